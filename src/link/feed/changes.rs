@@ -52,7 +52,11 @@ impl Writer<'_> {
                 None => self.doubts.raise_table(first + *table),
             }
             self.position.plan.doubted.set(first + *table, true);
+            self.doubts.ahead_of_cursor.insert(server);
+        } else if span.start < span.end {
+            self.doubts.ahead_of_cursor.remove(&server);
         }
+
         if self.position.cursors[server].contains(span) {
             return Ok(());
         }

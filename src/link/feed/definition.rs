@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Link, LinkSource, SourceTable};
 
-use super::position::{CopyCause, Plan, Position, TableSet};
+use super::position::{CopyCause, Plan, TableSet};
 use super::schemas::{checksums, checksums_of_present};
 use super::servers::{PartSources, Schemas};
 use crate::progress::to_json;
@@ -35,24 +35,19 @@ impl FedDefinition {
     }
 }
 
-/// Gives a stored position the present definition, and plans the copies that this needs.
-///
-/// `is_altered` says that the link has ever been altered. Plans of 0.4.0 have no definition. `is_inside_transaction` says
-/// that the position of some range lies inside a transaction.
-pub fn adapt(
-    position: &mut Position,
-    sources: &PartSources,
-    schemas: &Schemas,
-    is_altered: bool,
-    is_inside_transaction: bool,
-) {
-    let plan = &mut position.plan;
+/// Whether the logs may number the rows of a transaction differently than for this plan. `is_altered` says that the link
+/// has ever been altered: plans of 0.4.0 have no definition.
+pub fn has_other_stream(plan: &Plan, sources: &PartSources, is_altered: bool) -> bool {
+    plan.definition.as_ref().map_or(is_altered, |former| former.stream != FedDefinition::of(sources).stream)
+}
+
+/// Gives a stored plan the present definition, and plans the copies that this needs. `skips_events` demands them all.
+pub fn adapt(plan: &mut Plan, sources: &PartSources, schemas: &Schemas, is_altered: bool, skips_events: bool) {
     let present = FedDefinition::of(sources);
     let former = plan.definition.replace(present.clone());
     let keeps_rows = match &former {
         None => !is_altered,
-        Some(former) if former.mapping != present.mapping => false,
-        Some(former) if former.stream != present.stream && is_inside_transaction => false,
+        Some(former) if skips_events || former.mapping != present.mapping => false,
         Some(former) => former.tables == present.tables || renumber(plan, &former.tables, sources, schemas),
     };
     if keeps_rows {

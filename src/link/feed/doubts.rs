@@ -6,7 +6,7 @@
 //!
 //! The plan stores only which tables have doubts. After a restart, or with too many doubts, the link compares them whole.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -40,6 +40,8 @@ pub struct Doubts {
     waiting: DoubtList,
     running: Arc<DoubtList>,
     resolved: u64,
+    /// The servers whose last cascade belongs to a transaction of which the cursor has no part yet.
+    pub ahead_of_cursor: BTreeSet<usize>,
 }
 
 impl DoubtList {

@@ -3,9 +3,11 @@
 //! An inquiry never overlaps with a round of a sweep. That round could write a row that it has read before the cascade.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
+use trivet_base::runtime::sleep;
 use trivet_base::types::{Row, ScanBounds, Template};
 use trivet_client::bulk::PageReader;
 
@@ -16,15 +18,25 @@ use super::references::References;
 use super::rounds::Round;
 use super::sweep::take_turn;
 use crate::context::Failure;
-use crate::source::CHUNK_ROWS_MAX;
+use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX};
 
+/// How often an inquiry checks whether the cursor has reached the transaction of a cascade.
+const CURSOR_POLL: Duration = Duration::from_millis(5);
 /// Maximum number of prefixes that are read at once, and of the rows in each of their pages.
 const SCANS_MAX: usize = 16;
 const PREFIX_ROWS_MAX: usize = CHUNK_ROWS_MAX / SCANS_MAX;
 
 /// Resolves the doubts so far. Returns false if a table has become stale, so that its copy comes first.
 pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool, Failure> {
-    let doubts = feeder.writer.lock().await.doubts.begin();
+    // A round waits until the source shows the transactions of the cursor. Without that, it would still find the children.
+    let doubts = loop {
+        let mut writer = feeder.writer.lock().await;
+        if writer.doubts.ahead_of_cursor.is_empty() {
+            break writer.doubts.begin();
+        }
+        drop(writer);
+        sleep(CURSOR_POLL).await;
+    };
     let mut inquiry = Inquiry { feeder, tally: Tally::default() };
 
     let rows = doubts.rows.iter().filter(|((table, _), _)| !doubts.tables.contains(*table));
@@ -100,7 +112,7 @@ impl<'a, 'link> Inquiry<'a, 'link> {
                 scans.extend(next.map(|cursor| (reader, Some(cursor))));
             }
 
-            if scans.is_empty() || probes.len() >= CHUNK_ROWS_MAX || probe_bytes >= crate::source::CHUNK_BYTES_MAX {
+            if scans.is_empty() || probes.len() >= CHUNK_ROWS_MAX || probe_bytes >= CHUNK_BYTES_MAX {
                 probe_bytes = 0;
                 if !self.look_up(std::mem::take(&mut probes)).await? {
                     return Ok(false);

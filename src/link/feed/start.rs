@@ -194,18 +194,24 @@ fn open_writer<'a>(
     saver: &'a Saver,
     requests: LinkRequests,
 ) -> Writer<'a> {
-    let ClaimedTable { context, table, ranges, plan, resumed } = claimed;
+    let ClaimedTable { context, table, ranges, mut plan, resumed } = claimed;
     let begins = resumed.is_none();
-    let Resumed { all, some } = resumed.unwrap_or_else(|| Resumed::at(&common.all));
-    let mut position = Position { cursors: all, plan };
+    let mut cursors = resumed.unwrap_or_else(|| Resumed::at(&common.all));
 
     if !begins && sources.servers.have_tables() {
-        let is_inside_transaction = ranges.positions().flat_map(|it| &it.cursors).any(Cursor::is_inside_transaction);
-        definition::adapt(&mut position, &sources, &schemas, requests.alterations > 0, is_inside_transaction);
+        // With other numbers, the rest of a transaction is unknown. So the table skips it, and is copied.
+        let is_altered = requests.alterations > 0;
+        let is_inside_transaction = ranges.positions().flat_map(|it| &it.cursors).any(|it| *it != it.rounded_up());
+        let skips_events = is_inside_transaction && definition::has_other_stream(&plan, &sources, is_altered);
+        if skips_events {
+            cursors = Resumed::at(&cursors.some.iter().map(Cursor::rounded_up).collect::<Vec<_>>());
+        }
+        definition::adapt(&mut plan, &sources, &schemas, is_altered, skips_events);
     }
 
+    let position = Position { cursors: cursors.all, plan };
     let mut writer = Writer::new(context, saver, table, ranges, sources, schemas, position);
-    writer.ahead = some;
+    writer.ahead = cursors.some;
     writer.note_first_schemas();
     if begins {
         // The copy finds the rows that are still bad.

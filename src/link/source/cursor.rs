@@ -89,9 +89,13 @@ impl Cursor {
         common
     }
 
-    /// Whether the cursor has only a part of some transaction.
-    pub fn is_inside_transaction(&self) -> bool {
-        self.intervals().any(|(_, _, end)| end.1 > 0)
+    /// The cursor with the rest of each transaction in which it ends.
+    pub fn rounded_up(&self) -> Cursor {
+        let mut whole = self.clone();
+        for (stream, start, end) in self.intervals().filter(|(_, _, end)| end.1 > 0) {
+            whole.insert(stream, start, Point(end.0.saturating_add(1), 0));
+        }
+        whole
     }
 
     /// The point after the last row of a stream. `None` if the cursor has none of its rows.

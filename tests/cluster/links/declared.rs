@@ -5,7 +5,7 @@ use super::site::{FILES, Site};
 use crate::load::connect;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn apply_replaces_a_link_only_with_confirmation_and_never_ends_its_pause() {
+async fn apply_alters_a_link_replaces_it_only_with_confirmation_and_never_ends_its_pause() {
     let site = Site::small().await;
     let declare = |lag: &str| {
         site.write("a.toml", &format!("[links.hook]\nfrom.table = 't'\nto.connection = 'web'\nmax_lag = '{lag}'"))
@@ -20,12 +20,21 @@ async fn apply_replaces_a_link_only_with_confirmation_and_never_ends_its_pause()
     declare("120s");
     site.run("apply a.toml --check").ok();
 
+    let id = site.describe("hook")["id"].clone();
     declare("3m");
+    site.fails("apply a.toml", 0, "stays paused");
+    let altered = site.describe("hook");
+    assert_eq!((&altered["id"], &altered["definition"]["max_lag"]), (&id, &"3m".into()));
+
+    site.write("a.toml", "[links.hook]\nfrom.table = 't'\nto.connection = 'disk'");
+    site.fails("link alter a.toml", 1, "`to.connection` of the link 'hook' cannot change");
     site.fails("apply a.toml --yes", 1, "resume or drop it first");
     site.run("link resume hook").ok();
+    site.wait("hook").ok();
+    assert_eq!(site.describe("hook")["rows"], 1, "the altered link has sent no row again");
     site.fails("apply a.toml", 2, "add --yes");
     site.run("apply a.toml --yes").ok();
-    assert!(site.run("link describe hook").ok().contains("\"3m\""));
+    assert_ne!(site.describe("hook")["id"], id);
     site.write("a.toml", "");
     site.run("apply a.toml --prune --yes").ok();
     site.fails("link describe hook", 3, "no link");
@@ -42,11 +51,10 @@ async fn apply_keeps_a_link_to_files_if_its_replacement_would_take_the_same_fold
     declare("out", "interval = '100ms'");
     site.run("link check a.toml --connections connections.toml").ok();
     site.run("apply a.toml").ok();
-    for (name, to) in [("out", "interval = '200ms'"), ("renamed", "path = 'out'")] {
-        declare(name, to);
-        site.fails("apply a.toml --prune --yes", 1, "set another `to.path`");
-        assert!(site.run("link describe out").ok().contains("100ms"));
-    }
+    declare("renamed", "path = 'out'");
+    site.fails("apply a.toml --prune --yes", 1, "set another `to.path`");
+    assert!(site.run("link describe out").ok().contains("100ms"));
+
     declare("out", "interval = '200ms', path = 'next'");
     site.run("apply a.toml --yes").ok();
     site.wait("out").ok();

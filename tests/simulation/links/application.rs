@@ -7,7 +7,7 @@ use std::time::Duration;
 use trivet::runtime::sleep;
 
 use super::LinkPlan;
-use super::databases::{Change, Commit, Defect, MOVING, Order, PLACES, Place, SETTLED, Shared, UNLOGGED, USERS};
+use super::databases::{Change, Commit, Defect, IDS, MOVING, Order, PLACES, Place, SETTLED, Shared, UNLOGGED, USERS};
 use crate::entropy::Random;
 use crate::run::Report;
 
@@ -15,6 +15,8 @@ use crate::run::Report;
 const ROWS_MAX: u64 = 5;
 /// Of a thousand written rows, this many are bad.
 const BAD_PER_MILLE: u64 = 100;
+/// Of a thousand transactions, this many follow a cascade.
+const CASCADE_PER_MILLE: u64 = 200;
 /// The mean time between two truncations.
 const TRUNCATE_EVERY: Duration = Duration::from_secs(8);
 
@@ -39,7 +41,21 @@ impl Application {
                 self.commit(place.server, vec![Change::Truncate(place)]);
                 self.report.count("source tables truncated");
             }
+            if self.plan.cascades && self.random.per_mille(CASCADE_PER_MILLE) {
+                self.delete_user();
+            }
             self.write();
+        }
+    }
+
+    /// Deletes the rows of a user by a cascade. The dead letter of a bad row would stay until the next repair.
+    fn delete_user(&mut self) {
+        let place = *self.random.pick(&PLACES);
+        let user = self.random.below(USERS);
+        let is_bad_child = |row: Order| row.user == user && row.defect.is_some();
+        if !IDS.filter_map(|id| self.databases.lock().newest(place, id)).any(is_bad_child) {
+            self.commit(place.server, vec![Change::Cascade(place, user)]);
+            self.report.count("cascades");
         }
     }
 

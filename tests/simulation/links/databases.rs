@@ -75,6 +75,8 @@ pub enum Change {
     /// A row before and after the change.
     Row(Option<Order>, Option<Order>),
     Truncate(Place),
+    /// The deletion of a user, which deletes its rows in one table.
+    Cascade(Place, u64),
 }
 
 /// A transaction in a log. Its index is its number.
@@ -148,6 +150,10 @@ impl Databases {
         for change in changes {
             match *change {
                 Change::Truncate(place) => rows.extend(IDS.map(|id| (place, id, None))),
+                Change::Cascade(place, user) => {
+                    let is_child = |&id: &u64| self.newest(place, id).is_some_and(|row| row.user == user);
+                    rows.extend(IDS.filter(is_child).map(|id| (place, id, None)));
+                }
                 Change::Row(old, new) => {
                     let removed = old.filter(|old| new.is_none_or(|new| new.id != old.id));
                     rows.extend(removed.map(|old| (old.place, old.id, None)));

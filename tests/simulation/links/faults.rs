@@ -12,8 +12,8 @@ use trivet::runtime::{Clock, sleep};
 use trivet::types::{FedRange, Feed, LinkId};
 use trivet_link::{Connections, Runner};
 
-use super::FED;
 use super::source::Modelled;
+use super::{ECHO, FED};
 use crate::entropy::Random;
 use crate::network::{Host, Network};
 use crate::run::connect;
@@ -62,8 +62,8 @@ impl Faults {
     fn start_runner(&self, host: Host) -> Scope {
         let (scope, model, nodes) = (Scope::start(), Arc::new(self.model.clone()), self.nodes.clone());
         self.network.place(scope, host);
-        let text =
-            ["db0", "db1"].map(|name| format!("[{name}]\nurl = 'mysql://t@{name}.invalid'\ntables = ['{FED}']\n"));
+        let text = ["db0", "db1"]
+            .map(|name| format!("[{name}]\nurl = 'mysql://t@{name}.invalid'\ntables = ['{FED}', '{ECHO}']\n"));
         let connections = Connections::parse(&text.concat()).expect("valid connections");
         scope.spawn(async move {
             let client = connect(&nodes, Options::default()).await;

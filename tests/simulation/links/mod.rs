@@ -1,4 +1,5 @@
 //! A link in the simulated cluster: real runners copy four tables of two modelled servers into a table with a view.
+//! In some runs, the same link also feeds a second table from tables that echo every change.
 //!
 //! | file | job |
 //! |---|---|
@@ -28,7 +29,7 @@ pub mod stage;
 
 use std::time::Duration;
 
-use trivet::types::LinkAction;
+use trivet::types::{Link, LinkAction};
 
 pub use self::faults::LinkFault;
 use crate::driver::{self, Batch};
@@ -39,6 +40,8 @@ const LINK: &str = "orders-in";
 /// The table that the link feeds, and its view by user.
 const FED: &str = "fed";
 const BY_USER: &str = "fed_by_user";
+/// The second table, which the operator adds to the link and removes from it.
+const ECHO: &str = "echo";
 /// The tables whose shards the nemesis changes, in the proportion of its choices.
 pub const TABLES: [&str; 3] = [FED, FED, BY_USER];
 
@@ -53,6 +56,9 @@ const FLOORS: &[(&str, u64)] = &[
     ("dead letters compared", 100),
     ("colliding keys compared", 50),
     ("source tables truncated", 50),
+    ("cascades", 200),
+    ("links altered", 50),
+    ("source ages of the second table judged", 1_000),
     ("runners killed", 50),
     ("runners frozen", 50),
     ("outages of sources", 50),
@@ -86,6 +92,12 @@ pub struct LinkPlan {
     pub faults: Vec<LinkFault>,
     /// The commands of the operator.
     pub actions: Vec<LinkAction>,
+    /// Whether foreign keys delete rows without events.
+    pub cascades: bool,
+    /// Whether the log omits unchanged values.
+    pub omits_values: bool,
+    /// Whether the link has a second table.
+    pub has_echo: bool,
 }
 
 impl LinkPlan {
@@ -109,8 +121,27 @@ impl LinkPlan {
                 .chain([OldFeed])
                 .collect(),
             actions: [Pause, Sweep, Retry].into_iter().filter(|_| random.per_mille(350)).chain([Verify]).collect(),
+            cascades: random.per_mille(400),
+            omits_values: random.per_mille(400),
+            has_echo: random.per_mille(400),
         }
     }
+}
+
+/// The link, with or without its second table.
+fn definition(with_echo: bool) -> Link {
+    let text = match with_echo {
+        true => format!(
+            "from.connections = ['db0', 'db1']\n\
+             tables.{FED} = {{ from = 'shop.orders_{{0..2}}', key = '{{region}}-{{id}}' }}\n\
+             tables.{ECHO} = {{ from = 'shop.echo_{{0..2}}', key = '{{region}}-{{id}}' }}\n"
+        ),
+        false => format!(
+            "from = {{ connections = ['db0', 'db1'], tables = 'shop.orders_{{0..2}}' }}\n\
+             to = {{ table = '{FED}', key = '{{region}}-{{id}}' }}\n"
+        ),
+    };
+    toml::from_str(&text).expect("a definition")
 }
 
 #[test]

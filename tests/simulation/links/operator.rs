@@ -8,7 +8,7 @@ use trivet::runtime::sleep;
 use trivet::types::{LinkAction, LinkReport, LinkState, Result, Verification};
 
 use super::databases::Shared;
-use super::{FED, LINK, judge};
+use super::{ECHO, FED, LINK, definition, judge};
 use crate::entropy::Random;
 use crate::run::Report;
 
@@ -22,6 +22,8 @@ const BETWEEN_MAX: Duration = Duration::from_secs(3);
 pub struct Operator {
     pub client: Client,
     pub report: Report,
+    /// Whether the second table exists.
+    pub has_echo: bool,
 }
 
 impl Operator {
@@ -61,9 +63,24 @@ impl Operator {
         self.until(|_| true).await
     }
 
+    /// The tables that the link feeds at the end of the run.
+    pub fn tables(&self) -> &'static [&'static str] {
+        if self.has_echo { &[FED, ECHO] } else { &[FED] }
+    }
+
+    /// Adds the second table to the link, or removes it.
+    pub async fn alter(&self, with_echo: bool) {
+        self.report.event(format_args!("the operator alters the link: with the second table: {with_echo}"));
+        let admin = self.client.admin();
+        let link = definition(with_echo);
+        if self.insist(|| admin.alter_link(LINK, &link)).await {
+            self.report.count("links altered");
+        }
+    }
+
     /// Waits until the link has applied all earlier commits.
     pub async fn wait(&self) {
-        let snapshot = self.insist(|| self.client.snapshot(&[FED])).await;
+        let snapshot = self.insist(|| self.client.snapshot(self.tables())).await;
         self.until(|link| link.status.state == LinkState::Following && link.status.keep_from >= snapshot).await;
     }
 
@@ -84,6 +101,11 @@ impl Operator {
     pub async fn run(&self, actions: &[LinkAction], databases: &Shared, mut random: Random) -> Infallible {
         loop {
             sleep(random.span(Duration::ZERO, BETWEEN_MAX)).await;
+            if self.has_echo && random.per_mille(400) {
+                self.alter(false).await;
+                sleep(random.span(Duration::ZERO, BETWEEN_MAX)).await;
+                self.alter(true).await;
+            }
             match *random.pick(actions) {
                 LinkAction::Verify => {
                     let (at, found) = (self.report.micros(), self.verify().await);

@@ -8,7 +8,7 @@ use trivet::runtime::{Clock, sleep};
 use trivet::types::{Header, Read, ReadLevel, Request, Response, Role, ScanBounds, ScanRequest, Timestamp, Token};
 
 use super::databases::{MOVING, Shared, USERS, key_of};
-use super::{BY_USER, FED, judge};
+use super::{BY_USER, ECHO, FED, judge};
 use crate::entropy::Random;
 use crate::run::Report;
 
@@ -28,6 +28,8 @@ pub struct Reader {
     pub report: Report,
     /// The versions at which the table has answered.
     pub versions: Vec<Timestamp>,
+    /// Whether the second table exists.
+    pub has_echo: bool,
 }
 
 impl Reader {
@@ -68,10 +70,14 @@ impl Reader {
     async fn read_keys(&mut self, level: ReadLevel) -> Result<(), String> {
         let (ids, sent_at) = ([(); KEYS].map(|()| self.random.below(MOVING.end)), self.report.micros());
         let read = Read { keys: ids.map(|id| key_of(id).into()).into(), level, any_replica: true };
-        let Some(Response::Values(answers)) = self.call(FED, Request::Read(read)).await else { return Ok(()) };
+        let (table, counter) = match self.has_echo && self.random.per_mille(500) {
+            true => (ECHO, "source ages of the second table judged"),
+            false => (FED, "source ages of the table judged"),
+        };
+        let Some(Response::Values(answers)) = self.call(table, Request::Read(read)).await else { return Ok(()) };
         for (id, answer) in ids.into_iter().zip(answers) {
-            self.versions.push(answer.header.as_of);
-            if let Some(at) = self.claimed(sent_at, &answer.header, "source ages of the table judged") {
+            self.versions.extend((table == FED).then_some(answer.header.as_of));
+            if let Some(at) = self.claimed(sent_at, &answer.header, counter) {
                 let judged = judge::row(&self.databases.lock(), id, answer.body.map(|row| row.value).as_ref(), at);
                 judged.map_err(|why| format!("{why}; {:?}", answer.header))?;
             }

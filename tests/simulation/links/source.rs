@@ -3,6 +3,7 @@
 //! Server 0 names its transactions one by one, so the end of its log has gaps while commits are not visible. Server 1
 //! names everything up to a point, and purges the log that a runner confirms.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,14 +11,17 @@ use parking_lot::Mutex;
 use trivet::runtime::sleep;
 use trivet_link::Failure;
 use trivet_link::source::{
-    Call, Chunk, Cursor, Event, EventKind, Log, Point, Schema, Scope, Shape, Source, SourceRow, Sources, Span, Tables,
+    Call, Chunk, Cursor, Event, EventKind, Found, Log, Point, Reference, Schema, Scope, Shape, Source, SourceRow,
+    Sources, Span, Tables,
 };
 
 use super::LinkPlan;
-use super::databases::{Change, Commit, Databases, Defect, IDS, Order, PLACES, Place, Shared};
+use super::databases::{Change, Commit, Databases, Defect, IDS, Order, PLACES, Place, Shared, USERS};
 use crate::entropy::Random;
 use crate::run::Report;
 
+/// The number of names of each part of the link. The tables of the second part echo those of the first.
+const NAMES: usize = 3;
 const COLUMNS: [&str; 4] = ["region", "id", "user", "w"];
 /// Pause between two checks of a condition.
 const POLL: Duration = Duration::from_millis(10);
@@ -89,8 +93,13 @@ impl Session {
         commits.map(|(number, _)| self.span(Point(number, 0), Point(number + 1, 0))).collect()
     }
 
-    fn row(&self, order: Order) -> SourceRow {
-        self.shapes[order.place.table].row(&mut |column, out| {
+    /// The place of a table of the scope.
+    fn place(&self, table: usize) -> Place {
+        Place::new(self.server, table % NAMES)
+    }
+
+    fn row(&self, table: usize, order: Order) -> SourceRow {
+        self.shapes[table].row(&mut |column, out| {
             let json = match (COLUMNS[column], order.defect) {
                 ("region", Some(Defect::NullInKey)) => "null".to_owned(),
                 ("region", _) => "\"eu\"".to_owned(),
@@ -104,18 +113,45 @@ impl Session {
         })
     }
 
-    /// The event that begins at a point of a commit.
-    fn event(&self, commit: &Commit, at: Point) -> Event {
-        let kind = match commit.changes.get(at.1 as usize) {
-            None => return Event { span: self.span(Point(at.0, 0), Point(at.0 + 1, 0)), kind: EventKind::Passed },
-            Some(&Change::Truncate(place)) => EventKind::Altered(vec![place.table]),
-            Some(&Change::Row(old, new)) => EventKind::Changed {
-                table: old.or(new).expect("a change has a row").place.table,
-                old: old.map(|old| self.row(old).key),
-                new: new.map(|new| self.row(new)),
-            },
-        };
-        Event { span: self.span(at, Point(at.0, at.1 + 1)), kind }
+    /// The events of a commit. As in a real log, only the rows of linked tables have numbers.
+    fn events(&self, number: u64, commit: &Commit) -> VecDeque<Event> {
+        let mut events = VecDeque::new();
+        let mut at = Point(number, 0);
+        for change in &commit.changes {
+            for first in (0..self.shapes.len()).step_by(NAMES) {
+                let kind = self.kind(first, *change);
+                let end = if matches!(kind, EventKind::Cascaded { .. }) { at } else { Point(number, at.1 + 1) };
+                let span = if end == at { Span { start: at, ..self.span(at, at) } } else { self.span(at, end) };
+                events.push_back(Event { span, kind });
+                at = end;
+            }
+        }
+        events.push_back(Event { span: self.span(Point(number, 0), Point(number + 1, 0)), kind: EventKind::Passed });
+        events
+    }
+
+    /// What a change does to the part whose tables begin with this index.
+    fn kind(&self, first: usize, change: Change) -> EventKind {
+        match change {
+            Change::Truncate(place) => EventKind::Altered(vec![first + place.table]),
+            Change::Cascade(place, user) => {
+                let values = vec![format!("\"u{user}\"")];
+                let parent = Reference { columns: ["user".to_owned()].into(), values, is_exact: false };
+                EventKind::Cascaded { table: first + place.table, parent: Some(parent).filter(|_| user > 0) }
+            }
+            Change::Row(old, new) => {
+                let table = first + old.or(new).expect("a change has a row").place.table;
+                let is_unchanged = |new: &Order| old.is_some_and(|old| (old.user, old.defect) == (new.user, None));
+                let logged =
+                    |new: Order| match self.model.plan.omits_values && is_unchanged(&new) && new.defect.is_none() {
+                        true => {
+                            SourceRow { kept: vec!["user".to_owned()], ..self.row(table, Order { user: USERS, ..new }) }
+                        }
+                        false => self.row(table, new),
+                    };
+                EventKind::Changed { table, old: old.map(|old| self.row(table, old).key), new: new.map(logged) }
+            }
+        }
     }
 }
 
@@ -139,8 +175,8 @@ impl Source for Session {
                 return Err(Failure::stop("the runner needs a part of the log that was confirmed".into()));
             }
             // The log begins with the whole transaction in which the cursor ends.
-            let next = Point(from.intervals().next().map_or(0, |(_, _, end)| end.0), 0);
-            Ok(Box::new(Following { session: self.clone(), next }) as Box<dyn Log>)
+            let next = from.intervals().next().map_or(0, |(_, _, end)| end.0);
+            Ok(Box::new(Following { session: self.clone(), next, rest: VecDeque::new() }) as Box<dyn Log>)
         })
     }
 
@@ -165,7 +201,7 @@ impl Tables for Session {
         let schema = move |table| {
             let (columns, primary) = (COLUMNS.map(String::from).into(), vec!["id".to_owned()]);
             let schema = Schema { columns, primary, fingerprint: "constant".into() };
-            PLACES.contains(&Place::new(self.server, table)).then_some(schema)
+            PLACES.contains(&self.place(table)).then_some(schema)
         };
         Box::pin(self.query(move |_, _| (0..self.shapes.len()).map(schema).collect()))
     }
@@ -187,18 +223,18 @@ impl Tables for Session {
         Box::pin(self.query(move |databases, now| {
             let first = after.map_or(0, |after| after.parse::<u64>().expect("an id") + 1);
             let limit = self.model.random.lock().within(1, self.model.plan.chunk_rows) as usize;
-            let rows = (first..IDS.end).filter_map(|id| databases.visible(Place::new(self.server, table), id, now));
+            let rows = (first..IDS.end).filter_map(|id| databases.visible(self.place(table), id, now));
             let rows: Vec<Order> = rows.take(limit).collect();
             let next = rows.get(limit - 1).map(|last| last.id.to_string());
-            Chunk { rows: rows.into_iter().map(|row| self.row(row)).collect(), next }
+            Chunk { rows: rows.into_iter().map(|row| self.row(table, row)).collect(), next }
         }))
     }
 
-    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, trivet_link::source::Found> {
+    fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found> {
         Box::pin(self.query(move |databases, now| {
             let ids = IDS.rev().filter(|id| keys.contains(&vec![id.to_string()]));
-            let rows = ids.filter_map(|id| databases.visible(Place::new(self.server, table), id, now));
-            rows.map(|row| self.row(row)).collect::<Vec<_>>().into()
+            let rows = ids.filter_map(|id| databases.visible(self.place(table), id, now));
+            rows.map(|row| self.row(table, row)).collect::<Vec<_>>().into()
         }))
     }
 }
@@ -206,7 +242,9 @@ impl Tables for Session {
 /// An open log.
 struct Following {
     session: Session,
-    next: Point,
+    /// The number of the next commit, and the events of the last one that are not sent yet.
+    next: u64,
+    rest: VecDeque<Event>,
 }
 
 impl Following {
@@ -215,9 +253,14 @@ impl Following {
         let Modelled { databases, random, report, .. } = &self.session.model;
         let (server, now, mut events) = (&databases.lock().servers[self.session.server], report.micros(), Vec::new());
         let is_due = |commit: &&Commit| commit.sent_at.max(server.stalled_until) <= now;
-        while let Some(commit) = server.log.get(self.next.0 as usize).filter(is_due) {
-            let event = self.session.event(commit, self.next);
-            self.next = event.span.end;
+        loop {
+            if self.rest.is_empty()
+                && let Some(commit) = server.log.get(self.next as usize).filter(is_due)
+            {
+                self.rest = self.session.events(self.next, commit);
+                self.next += 1;
+            }
+            let Some(event) = (server.stalled_until <= now).then(|| self.rest.pop_front()).flatten() else { break };
             events.push(event);
             if random.lock().per_mille(LAST_EVENT_PER_MILLE) {
                 break;

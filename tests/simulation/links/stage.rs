@@ -8,7 +8,7 @@ use tokio::sync::oneshot;
 use trivet::client::{Client, Connection};
 use trivet::runtime::simulation::Scope;
 use trivet::runtime::{Clock, Task, sleep, timeout};
-use trivet::types::{Link, LinkAction, LinkId, Reason, ScanBounds};
+use trivet::types::{LinkAction, LinkId, Reason, ScanBounds};
 use trivet::wire::admin::{NewTable, NewView};
 use trivet_link::dead_letters;
 
@@ -18,7 +18,7 @@ use super::faults::Faults;
 use super::operator::Operator;
 use super::reader::Reader;
 use super::source::Modelled;
-use super::{BY_USER, FED, LINK, LinkPlan, judge};
+use super::{BY_USER, ECHO, FED, LINK, LinkPlan, definition, judge};
 use crate::cluster::Cluster;
 use crate::entropy::Random;
 use crate::run::{Report, insist};
@@ -56,7 +56,7 @@ impl Linking {
         };
         (0..EARLY_WRITES).for_each(|_| application.write());
         let mut faults = Faults::new(model.clone(), cluster.network.clone(), cluster.addresses(), of_faults);
-        let operator = Operator { client: client.clone(), report: report.clone() };
+        let operator = Operator { client: client.clone(), report: report.clone(), has_echo: plan.has_echo };
         let link = timeout(DONE_WITHIN, create(&operator, plan)).await.ok_or("the link is not created in time")??;
         let reader = Reader {
             connections: cluster.addresses().into_iter().map(|node| Connection::new(node, Clock::system())).collect(),
@@ -64,6 +64,7 @@ impl Linking {
             random: of_reader,
             report: report.clone(),
             versions: Vec::new(),
+            has_echo: plan.has_echo,
         };
         let (stop, stopped) = oneshot::channel();
         let task = scope.spawn(async move {
@@ -104,11 +105,11 @@ async fn create(operator: &Operator, plan: &LinkPlan) -> Result<LinkId, String> 
         "name = '{BY_USER}'\nkind = 'rekeyed'\nshards = 1\n\
          [[sources]]\ntable = '{FED}'\npartition_by = 'user'\norder_by = ['id']\ninclude = ['id', 'w']\n"
     );
-    let link = format!(
-        "from = {{ connections = ['db0', 'db1'], tables = 'shop.orders_{{0..2}}' }}\n\
-         to = {{ table = '{FED}', key = '{{region}}-{{id}}' }}\n"
-    );
-    let (admin, link) = (operator.client.admin(), toml::from_str::<Link>(&link).expect("a definition"));
+    let admin = operator.client.admin();
+    let link = definition(plan.has_echo);
+    if plan.has_echo {
+        insist(Reason::TableExists, || admin.create_table(NewTable::hash(ECHO, 1))).await?;
+    }
     insist(Reason::TableExists, || admin.create_table(NewTable::hash(FED, plan.shards))).await?;
     insist(Reason::TableExists, || admin.create_view(NewView::of(&view))).await?;
     operator.insist(|| admin.create_link(LINK, &link)).await;
@@ -125,6 +126,7 @@ struct Ending {
 impl Ending {
     /// Lets the link finish the commands that are under way, and compares.
     async fn settle(&self, application: &mut Application) -> Result<(), String> {
+        self.operator.alter(self.operator.has_echo).await;
         self.operator.request(LinkAction::Resume).await;
         application.insert_unlogged_rows();
         self.operator.until(|link| link.status.handled == link.row.requests).await;
@@ -134,7 +136,9 @@ impl Ending {
     /// While the application writes, a verification finds exactly the unlogged changes, and a repair corrects them.
     async fn find_unlogged_changes(&self, application: &mut Application) -> Result<(), String> {
         (application.plan.truncates, application.plan.moves) = (false, false);
-        let expected = (1 + judge::hidden_rows(&self.databases.lock()), 1, 1);
+        application.plan.cascades = false;
+        let tables = self.operator.tables().len() as u64;
+        let expected = (tables * (1 + judge::hidden_rows(&self.databases.lock())), tables, tables);
         application.bypass_log();
         let (found, ()) = tokio::select! {
             never = application.run() => match never {},
@@ -147,13 +151,32 @@ impl Ending {
         self.compare().await
     }
 
-    /// Waits for the link, and compares the table, its history, the view and the dead letters with the servers.
+    /// Waits for the link, and compares its tables and the view with the servers.
     async fn compare(&self) -> Result<(), String> {
-        let (operator, Operator { client, report }) = (&self.operator, &self.operator);
+        let operator = &self.operator;
         let at = self.databases.lock().all_visible_at();
-        sleep(Duration::from_micros(at.saturating_sub(report.micros()))).await;
+        sleep(Duration::from_micros(at.saturating_sub(operator.report.micros()))).await;
         operator.wait().await;
-        let (table, view) = (client.table(FED), client.table(BY_USER));
+
+        let mut rows = 0;
+        for name in operator.tables() {
+            rows = self.compare_table(name, at).await.map_err(|why| format!("{name}: {why}"))?;
+        }
+
+        let view = operator.client.table(BY_USER);
+        for user in 0..USERS {
+            let list = operator.insist(|| view.scan(ScanBounds::Tag(format!("u{user}").into())).collect()).await;
+            judge::list(&self.databases.lock(), user, &list, at)?;
+        }
+        let found = operator.insist(|| view.count(ScanBounds::All)).await;
+        if found == rows { Ok(()) } else { Err(format!("the view has {found} rows instead of {rows}")) }
+    }
+
+    /// Compares a table, its history and its dead letters with the servers. Returns the number of its rows.
+    async fn compare_table(&self, name: &str, at: u64) -> Result<u64, String> {
+        let operator = &self.operator;
+        let Operator { client, report, .. } = operator;
+        let table = client.table(name);
         let mut rows = 0;
         for id in IDS {
             let versions = operator.insist(|| table.history(key_of(id), None, VERSIONS_MAX)).await.body.rows;
@@ -168,18 +191,15 @@ impl Ending {
                 versions.iter().for_each(|_| report.count("versions of fed keys judged"));
             }
         }
-        for user in 0..USERS {
-            let list = operator.insist(|| view.scan(ScanBounds::Tag(format!("u{user}").into())).collect()).await;
-            judge::list(&self.databases.lock(), user, &list, at)?;
+
+        let found = operator.insist(|| table.count(ScanBounds::All)).await;
+        if found != rows {
+            return Err(format!("it has {found} rows instead of {rows}"));
         }
-        for table in [table, view] {
-            let found = operator.insist(|| table.count(ScanBounds::All)).await;
-            if found != rows {
-                return Err(format!("{} has {found} rows instead of {rows}", table.name()));
-            }
-        }
-        let letters = operator.insist(|| dead_letters(client, self.link)).await;
+
+        let mut letters = operator.insist(|| dead_letters(client, self.link)).await;
+        letters.retain(|letter| letter.table.as_deref().unwrap_or(FED) == name);
         letters.iter().for_each(|_| report.count("dead letters compared"));
-        judge::letters(&self.databases.lock(), &letters)
+        judge::letters(&self.databases.lock(), &letters).map(|()| rows)
     }
 }

@@ -3,17 +3,19 @@
 use super::shop::Case;
 use crate::harness::eventually;
 
-pub async fn a_vanished_table_stops_the_link(case: Case<'_>) {
+pub async fn a_vanished_table_keeps_its_rows_until_it_is_back(case: Case<'_>) {
     case.sql(1, "INSERT INTO @_0 (id) VALUES (1), (2)").await;
     case.link("").await;
-    // The other server still has a table with this name.
-    case.sql(1, "ALTER TABLE @_0 RENAME TO @_away").await;
-    case.site.described(&case.name, "the link stops", |found| found["state"] == "stopped").await;
-    case.fails("link wait @", 1, "shop.@_0");
+
+    // The other server still has tables with these names.
+    case.sql(1, "ALTER TABLE @_1 RENAME TO @_aside; ALTER TABLE @_0 RENAME TO @_away").await;
+    let is_missing = |found: &serde_json::Value| found["error"].as_str().is_some_and(|error| error.contains("missing"));
+    case.site.described(&case.name, "the link waits", is_missing).await;
+    case.fails("link wait @ --timeout 1s", 4, "link @");
     assert_eq!(case.keys().await, "eu-1 eu-2", "the rows still serve");
 
-    case.sql(1, "DELETE FROM @_away WHERE id = 1; ALTER TABLE @_away RENAME TO @_0").await;
-    case.run("link resume @").ok();
+    case.sql(1, "DELETE FROM @_away WHERE id = 1; ALTER TABLE @_away RENAME TO @_0; ALTER TABLE @_aside RENAME TO @_1")
+        .await;
     case.assert_equal().await;
 }
 

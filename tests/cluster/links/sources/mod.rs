@@ -3,6 +3,7 @@
 mod faults;
 mod lifecycle;
 mod rows;
+mod schema;
 mod shop;
 mod sweeps;
 mod writers;
@@ -24,7 +25,7 @@ async fn run_cases(engine: Engine) {
         rows::a_bad_row_stops_a_strict_link(case("stops")).boxed(),
         sweeps::verify_finds_exactly_the_unlogged_changes(case("verify")).boxed(),
         sweeps::regular_sweeps_repair(case("regular")).boxed(),
-        lifecycle::a_vanished_table_stops_the_link(case("vanishes")).boxed(),
+        lifecycle::a_vanished_table_keeps_its_rows_until_it_is_back(case("vanishes")).boxed(),
         lifecycle::a_link_that_would_lose_rows_does_not_start(case("refused")).boxed(),
         lifecycle::a_new_link_continues_a_dropped_one(case("dropped")).boxed(),
     ]);

@@ -1,0 +1,188 @@
+//! One link for several tables: it changes in place, and handles an administrator's routine work.
+
+use serde_json::Value;
+
+use crate::harness::{Cluster, eventually};
+use crate::links::servers::{Engine, Server};
+use crate::links::site::Site;
+
+const ORDERS: &str = "tables.orders = { from = 'shop.orders', key = '{id}', exclude = ['card'] }\n";
+const ITEMS: &str = "tables.items = { from = 'shop.items', key = '{id}' }\n";
+
+struct Schema {
+    site: Site,
+    server: Server,
+}
+
+impl Schema {
+    async fn start(engine: Engine) -> Option<Schema> {
+        let (server, cluster) = futures::join!(Server::start(engine), Cluster::of(1));
+        let server = server?;
+        let site = Site::with(cluster, &server.connection("db", &["orders", "items"])).await;
+        for table in ["orders", "items"] {
+            site.cluster.create_hash_table(table, 1).await;
+        }
+
+        let schema = Schema { site, server };
+        schema.create("orders", "card VARCHAR(20), total INT").await;
+        schema.create("items", "note VARCHAR(20)").await;
+        Some(schema)
+    }
+
+    async fn create(&self, table: &str, columns: &str) {
+        self.server.sql(&format!("CREATE TABLE {table} (id INT PRIMARY KEY, {columns})")).await;
+        if self.server.engine == Engine::Postgres {
+            let is_published = format!("SELECT count(*) FROM pg_publication_tables WHERE tablename = '{table}'");
+            if self.server.value(&is_published).await == "0" {
+                self.server.sql(&format!("ALTER PUBLICATION trivet ADD TABLE {table}")).await;
+            }
+        }
+    }
+
+    /// Runs a command with the definition of the link, and waits for the link.
+    fn define(&self, command: &str, tables: &str) {
+        self.site.write("shop.toml", &format!("[links.shop]\nfrom.connections = ['db']\n{tables}"));
+        self.site.run(&format!("{command} shop.toml")).ok();
+        self.site.wait("shop").ok();
+    }
+
+    async fn change(&self, statements: &str) {
+        self.server.sql(statements).await;
+        self.site.wait("shop").ok();
+    }
+
+    /// A field of all documents of a table, sorted.
+    fn fields(&self, table: &str, field: &str) -> String {
+        let scanned = self.site.run(&format!("scan {table} -o json")).ok();
+        let of_row = |line: &str| {
+            let row: Value = serde_json::from_str(line).expect("a row");
+            let document: Value = serde_json::from_str(row["value"].as_str()?).expect("a document");
+            Some(document[field].to_string())
+        };
+        let mut fields: Vec<String> = scanned.lines().filter_map(of_row).collect();
+        fields.sort();
+        fields.join(" ")
+    }
+
+    async fn streams(&self) -> String {
+        let query = match self.server.engine {
+            Engine::Postgres => "SELECT count(*) FROM pg_replication_slots",
+            _ => "SELECT COUNT(*) FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'",
+        };
+        self.server.value(query).await
+    }
+}
+
+async fn tables_join_and_leave_one_stream(engine: Engine) {
+    let Some(schema) = Schema::start(engine).await else { return };
+    let site = &schema.site;
+    schema.server.sql("INSERT INTO orders VALUES (1, 'private', 10); INSERT INTO items VALUES (1, 'a')").await;
+    schema.define("link create", &format!("{ORDERS}{ITEMS}"));
+    assert_eq!(schema.streams().await, "1");
+    site.fails("put orders 2 {}", 1, "READ_ONLY_TABLE");
+    site.fails("table drop orders --yes", 1, "TABLE_IN_USE");
+
+    // A table that has left misses changes, and gets them when it joins again.
+    let id = site.describe("shop")["id"].clone();
+    schema.define("link alter", ORDERS);
+    schema.change("UPDATE orders SET total = 11; DELETE FROM items; INSERT INTO items VALUES (2, 'b')").await;
+    assert_eq!((schema.fields("orders", "total"), schema.fields("items", "id")), ("11".into(), "1".into()));
+    schema.define("apply", &format!("{ORDERS}{ITEMS}"));
+    assert_eq!(schema.fields("items", "id"), "2");
+    assert_eq!(site.describe("shop")["id"], id);
+    site.run("link verify shop --timeout 60s").ok();
+
+    schema.change("ALTER TABLE orders RENAME COLUMN card TO pan; UPDATE orders SET total = 12").await;
+    assert!(!site.run("history orders 1").ok().contains("private"));
+    assert!(site.run("link describe shop").ok().contains("omit the column 'pan'"));
+
+    // A column can be excluded before it exists.
+    schema.define("link alter", &(ORDERS.replace("'card'", "'pan', 'total', 'pin'") + ITEMS));
+    schema.change("ALTER TABLE orders ADD pin INT DEFAULT 4711, ADD tax INT DEFAULT 2").await;
+    let fields = ["total", "pan", "pin", "tax"].map(|field| schema.fields("orders", field));
+    assert_eq!(fields, ["null", "null", "null", "2"]);
+
+    schema.define("link alter", &ITEMS.replace("{id}", "item-{id}"));
+    assert!(site.run("scan items").ok().contains("item-2"));
+    assert_eq!(schema.fields("items", "id"), "2");
+    site.run("put orders 2 {}").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn tables_of_mariadb_join_and_leave_one_stream() {
+    tables_join_and_leave_one_stream(Engine::Mariadb).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn tables_of_postgres_join_and_leave_one_slot() {
+    tables_join_and_leave_one_stream(Engine::Postgres).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn monthly_tables_come_and_go_and_a_missing_table_ages_only_itself() {
+    let Some(schema) = Schema::start(Engine::Mariadb).await else { return };
+    let site = &schema.site;
+    let months =
+        |last: u32| format!("tables.items = {{ from = 'shop.items_{{01..{last:02}}}', key = '{{id}}' }}\n{ORDERS}");
+    for month in [1, 3] {
+        schema.create(&format!("items_0{month}"), "note TEXT").await;
+        schema.server.sql(&format!("INSERT INTO items_0{month} (id) VALUES ({month})")).await;
+    }
+    schema.define("link create", &months(2));
+    assert!(site.run("link describe shop").ok().contains("no connection has shop.items_02"));
+
+    schema.change("CREATE TABLE items_02 LIKE items_01; INSERT INTO items_02 (id) VALUES (2)").await;
+    schema.define("link alter", &months(3));
+    assert_eq!(schema.fields("items", "id"), "1 2 3");
+
+    schema.server.sql("DROP TABLE items_01; INSERT INTO orders (id) VALUES (7)").await;
+    let waiting = site.described("shop", "the link waits", |link| link["error"].is_string()).await;
+    assert_eq!(waiting["copies"].as_array().map(Vec::len), Some(1), "{waiting}");
+    assert_eq!(waiting["copies"][0]["table"], "items");
+    eventually("the other table stays fresh", || async {
+        let read = site.run("get orders 7 --max-source-age 3s");
+        if read.code == 0 { Ok(()) } else { Err(read) }
+    })
+    .await;
+
+    site.wait("shop").ok();
+    assert_eq!(schema.fields("items", "id"), "2 3");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn a_copy_asks_before_it_deletes_most_rows_that_the_source_still_has() {
+    let Some(schema) = Schema::start(Engine::Mariadb).await else { return };
+    let site = &schema.site;
+    let count = || site.run("scan items --count").ok();
+    schema.server.sql("INSERT INTO items SELECT seq, 'a' FROM seq_1_to_30").await;
+    schema.define("link create", &ITEMS.replace("{id}", "{id}/{note}"));
+
+    // Every row gets a document that is too large.
+    let spoil = async || {
+        schema.server.sql("ALTER TABLE items ADD big LONGTEXT AS (REPEAT('\\\\', 600000)) VIRTUAL").await;
+        site.fails("link wait shop --timeout 60s", 1, "would delete most rows of items");
+        assert_eq!(site.describe("shop")["cause"], "would_delete_rows");
+        assert_eq!(count(), "30\n");
+    };
+    spoil().await;
+    schema.server.sql("ALTER TABLE items DROP big").await;
+    site.run("link resume shop").ok();
+    site.wait("shop").ok();
+
+    spoil().await;
+    site.run("link sweep shop").ok();
+    site.fails("link wait shop --timeout 60s", 6, "30 dead letters");
+    assert_eq!(count(), "0\n");
+    site.fails("link bad shop --dismiss", 0, "items 1/a");
+    site.wait("shop").ok();
+
+    // Rows that the source has lost go without a question.
+    schema.change("ALTER TABLE items DROP big").await;
+    assert_eq!(count(), "30\n");
+    schema.change("TRUNCATE items").await;
+    assert_eq!(count(), "0\n");
+}
