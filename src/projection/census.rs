@@ -48,8 +48,6 @@ pub struct Surveyor {
     projector: Projector,
     /// The definition compiled for the newest edition of the rules for views, if the view follows another edition.
     newest: Option<Projector>,
-    /// Whether the source has a `where`. Without one, all editions agree on the documents that are not bad.
-    has_filter: bool,
     is_counter: bool,
     for_each: Option<String>,
     census: Census,
@@ -61,21 +59,20 @@ impl Surveyor {
         let newest = (edition != Edition::NEWEST).then(|| Projector::new(definition, Edition::NEWEST)).transpose()?;
         let census = Census { lacking: definition.fields_of(source)?, ..Census::default() };
         let declared = definition.sources.get(source);
-        let has_filter = declared.is_some_and(|source| source.filter.is_some());
         let is_counter = declared.is_some_and(|source| source.counter);
         let for_each = declared.and_then(|source| source.for_each.clone());
-        Ok(Surveyor { source, projector, newest, has_filter, is_counter, for_each, census })
+        Ok(Surveyor { source, projector, newest, is_counter, for_each, census })
     }
 
     /// Examines a document.
     pub fn add(&mut self, key: &[u8], value: &[u8]) {
         let census = &mut self.census;
         census.documents += 1;
-        match self.projector.tag_of(self.source, key, value) {
-            Ok(tag) => {
-                census.belonging += u64::from(tag.is_some());
-                let differs = |newest: &Projector| newest.tag_of(self.source, key, value) != Ok(tag);
-                census.changed += u64::from(self.has_filter && self.newest.as_ref().is_some_and(differs));
+        match self.projector.contributions(self.source, key, value) {
+            Ok(parts) => {
+                census.belonging += u64::from(!parts.is_empty());
+                let differs = |newest: &Projector| newest.contributions(self.source, key, value) != Ok(parts);
+                census.changed += u64::from(self.newest.as_ref().is_some_and(differs));
             }
             Err(why) => {
                 census.unfit.entry(why).or_insert_with(|| (0, key.to_vec())).0 += 1;

@@ -13,8 +13,9 @@ use super::document::{Document, Scalar, scalar_of};
 use super::elements::{Element, Fields, counter_document, counter_of};
 use super::filter::{Filter, Run};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
-use super::order::ordering;
+use super::order::{ordering, sort_value};
 use super::source::{PartitionValue, Source};
+use super::spelling::Spelling;
 
 /// Memory reserved at once for the part of a key after its tag, in bytes.
 const REST_BYTES_USUAL: usize = 80;
@@ -23,6 +24,7 @@ const REST_BYTES_USUAL: usize = 80;
 type Result<T> = std::result::Result<T, String>;
 
 /// The contribution of one document to the rows with one tag.
+#[derive(PartialEq, Eq)]
 pub struct Contribution {
     /// The tag.
     pub tag: Bytes,
@@ -182,12 +184,15 @@ impl Contributor {
     ) -> Result<()> {
         for together in elements.chunks(if self.declared.distinct { elements.len() } else { 1 }) {
             let mut rest = String::with_capacity(REST_BYTES_USUAL);
-            for order in &self.declared.order_by {
+            let mut spellings = String::new();
+            for (place, order) in self.declared.order_by.iter().enumerate() {
+                let written = input.fields.scalar(&order.path, &together[0])?;
+                let sorted = sort_value(&written, self.edition);
                 rest.push(':');
-                let scalar = input.fields.scalar(&order.path, &together[0])?;
-                rest.push_str(&order_of(&scalar, order.descending, &order.path)?);
+                rest.push_str(&order_of(&sorted, order.descending, &order.path)?);
+                spellings.extend(Spelling::of(place, &written, &sorted).map(|spelling| spelling.encode()));
             }
-            rest.extend([self.number_in_keys.as_str(), "/", &percent_encoded(input.key)]);
+            rest.extend([spellings.as_str(), self.number_in_keys.as_str(), "/", &percent_encoded(input.key)]);
             if self.declared.has_row_per_element() {
                 rest.push_str(&format!("/{:03}", together[0].index));
             }
@@ -212,7 +217,9 @@ impl Contributor {
                 if matches!(function, Function::Avg(_)) {
                     part.sums.push(counted(values));
                 }
-            } else if let Some((order, raw)) = extreme(input, path, elements, matches!(function, Function::Max(_)))? {
+            } else if let Some((order, raw)) =
+                extreme(input, path, elements, matches!(function, Function::Max(_)), self.edition)?
+            {
                 // The elements of a document come and go together, so only its own extreme can become the group's.
                 let (members, number) = (key::members_of(place), self.number_in_keys.as_bytes());
                 let rest = [&members[..], order.as_bytes(), number, b"/", input.key].concat();
@@ -268,6 +275,7 @@ fn extreme<'a>(
     path: &'a str,
     elements: &[Element<'a>],
     greatest: bool,
+    edition: Edition,
 ) -> Result<Option<(String, &'a str)>> {
     let mut found: Option<(String, &'a str)> = None;
     for element in elements {
@@ -275,7 +283,7 @@ fn extreme<'a>(
         if scalar == Scalar::Nothing {
             continue;
         }
-        let order = order_of(&scalar, false, path)?;
+        let order = order_of(&sort_value(&scalar, edition), false, path)?;
         if found.as_ref().is_none_or(|(known, _)| if greatest { order > *known } else { order < *known }) {
             found = Some((order, input.fields.raw(path, element).unwrap_or("null")));
         }

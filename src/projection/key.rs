@@ -9,7 +9,8 @@
 //! {TAG}\x01pSOURCE/KEY                   a document that can become a part of a merged document
 //! ```
 //! The rows of the last two kinds are called *members*. SOURCE and AGGREGATE are positions in the definition. `/SOURCE`
-//! is omitted if the view has only one source. ORDER is an encoded field value (see `order`).
+//! is omitted if the view has only one source. ORDER is an encoded field value (see `order`). In a visible row,
+//! the last ORDER can be followed by the spellings of times (see `spelling`).
 //!
 //! TAG is percent-encoded, so that it contains no braces or slashes and people can read it. KEY is the key of the
 //! source row. It is percent-encoded in visible rows only. Hidden rows must sort like the source's keys, and percent

@@ -41,8 +41,11 @@ mod preview;
 mod projector;
 mod recompute;
 mod source;
+mod spelling;
 #[cfg(test)]
 mod tests;
+mod time_order;
+mod time_text;
 mod window;
 
 pub use apply::{Members, apply};

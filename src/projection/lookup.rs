@@ -1,19 +1,19 @@
 //! Lookups: translates conditions on values into a range of keys, and decodes the keys that the range contains.
 //!
 //! The keys of a partition sort like the values of their `order_by` fields (`key`, `order`). So equal values for the
-//! first fields are a prefix of the key, and bounds on the next field are a range under this prefix. All editions write
-//! keys alike.
+//! first fields are a prefix of the key, and bounds on the next field are a range under this prefix.
 
 use bytes::Bytes;
 use serde_json::value::RawValue;
-use trivet_base::types::{Comparison, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
+use trivet_base::types::{Comparison, Edition, Error, FieldTest, Lookup, Reason, Result, ViewKey, percent_decoded};
 
 use super::definition::{Definition, Kind};
 use super::document::{Scalar, scalar_of};
 use super::excerpt::shortened;
 use super::key::VIEW_KEY_BYTES_MAX;
-use super::order::{ordering, write_json};
+use super::order::{ordering, sort_value, write_json};
 use super::source::OrderBy;
+use super::spelling::{SPELLING_START, Spelling};
 
 /// Sorts after every byte that can follow a tag or an encoded value in a visible key.
 const PAST: &str = "~";
@@ -24,6 +24,7 @@ const VALUES_BYTES_USUAL: usize = 48;
 #[derive(Debug)]
 pub struct KeyFormat {
     kind: Kind,
+    edition: Edition,
     /// The names of the partition's values.
     labels: Vec<String>,
     sources: Vec<SourceFormat>,
@@ -40,7 +41,7 @@ struct SourceFormat {
 }
 
 impl KeyFormat {
-    /// Takes the format from a definition.
+    /// Takes the format from a definition, for a view of the newest edition.
     pub fn of(definition: &Definition) -> KeyFormat {
         let name = |order: &OrderBy| format!("{}:", serde_json::Value::from(order.path.as_str()));
         let sources = definition.sources.iter().map(|source| SourceFormat {
@@ -56,7 +57,12 @@ impl KeyFormat {
         };
         let common = first.iter().enumerate().take_while(is_common).count();
         let labels = definition.labels().into_iter().map(str::to_owned).collect();
-        KeyFormat { kind: definition.kind, labels, sources, common }
+        KeyFormat { kind: definition.kind, edition: Edition::NEWEST, labels, sources, common }
+    }
+
+    /// The format for a view of this edition.
+    pub fn in_edition(self, edition: Edition) -> KeyFormat {
+        KeyFormat { edition, ..self }
     }
 
     /// The keys `[start, end)` of the rows that a lookup in the view `name` selects.
@@ -89,10 +95,10 @@ impl KeyFormat {
             let descending = self.sources[0].order_by[place].descending;
             prefix.push(':');
             if tests.len() == 1 && test.comparison == Comparison::Equal {
-                prefix.push_str(&encoded_operand(test, descending)?);
+                prefix.push_str(&encoded_operand(test, descending, self.edition)?);
                 equal += 1;
             } else {
-                range = Some(ends(tests, descending)?);
+                range = Some(ends(tests, descending, self.edition)?);
             }
         }
         // The hidden rows of a group follow its visible row.
@@ -165,7 +171,9 @@ impl KeyFormat {
         let number = |digits: &[u8]| std::str::from_utf8(digits).ok()?.parse::<u32>().ok();
         let after_tag = key.iter().position(|&byte| byte == b'}')? + 1;
         let mut parts = key[after_tag..].split(|&byte| byte == b'/');
-        let mut order = parts.next()?.split(|&byte| byte == b':').skip(1);
+        let mut ordered = parts.next()?.split(|&byte| byte == SPELLING_START);
+        let mut order = ordered.next()?.split(|&byte| byte == b':').skip(1);
+        let spellings: Vec<Spelling> = ordered.map(Spelling::decode).collect::<Option<_>>()?;
         let source = if self.sources.len() > 1 { number(parts.next()?)? } else { 0 };
         let format = self.sources.get(source as usize)?;
         values.push(b'{');
@@ -174,7 +182,8 @@ impl KeyFormat {
                 values.push(b',');
             }
             values.extend_from_slice(name.as_bytes());
-            write_json(order.next()?, field.descending, values)?;
+            let spelling = spellings.iter().find(|spelling| spelling.place == place);
+            write_json(order.next()?, field.descending, spelling, values)?;
         }
         values.push(b'}');
         let stored = parts.next()?;
@@ -185,7 +194,7 @@ impl KeyFormat {
 }
 
 /// The start and the end, after their common prefix, of the keys within the bounds on one field.
-fn ends(tests: &[(usize, &FieldTest)], descending: bool) -> Result<(String, String)> {
+fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Result<(String, String)> {
     let (mut start, mut end) = (None, None);
     // The first hex digit of an encoded value says its type.
     let mut kind: Option<String> = None;
@@ -201,7 +210,7 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool) -> Result<(String, Stri
                 return refuse("cannot be looked up: use =, <, <=, > or >=, and = null for a missing field");
             }
         };
-        let mut bound = encoded_operand(test, descending)?;
+        let mut bound = encoded_operand(test, descending, edition)?;
         if test.operand.trim_ascii() == b"null" {
             return refuse("have null as a bound: use a text, a number, true or false");
         }
@@ -222,13 +231,13 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool) -> Result<(String, Stri
 }
 
 /// The operand of a condition, as keys contain it.
-fn encoded_operand(test: &FieldTest, descending: bool) -> Result<String> {
+fn encoded_operand(test: &FieldTest, descending: bool, edition: Edition) -> Result<String> {
     let refuse = |why: &str| Error::invalid(format!("the value for {} {why}", test.path));
     let raw = serde_json::from_slice::<&RawValue>(&test.operand).ok();
     let scalar: Scalar<'_> = raw
         .and_then(|raw| scalar_of(raw.get()))
         .ok_or_else(|| refuse("must be JSON: a text in double quotes, a number, true, false or null"))?;
-    ordering(&scalar, descending).ok_or_else(|| refuse("has too many digits"))
+    ordering(&sort_value(&scalar, edition), descending).ok_or_else(|| refuse("has too many digits"))
 }
 
 #[cfg(test)]
@@ -239,7 +248,6 @@ mod tests {
     use proptest::prelude::*;
     use proptest::sample::select;
     use serde_json::{Value, json};
-    use trivet_base::types::Edition;
 
     use super::*;
     use crate::key::under;
@@ -309,7 +317,7 @@ mod tests {
         ) {
             let order_by = [0, 1, 2].map(|at| format!("{}{}", if descending[at] { "-" } else { "" }, FIELDS[at]));
             let definition = definition("rekeyed", &[ordered_by("t", &order_by.each_ref().map(String::as_str))]);
-            let (projector, format) = (Projector::new(&definition, edition)?, KeyFormat::of(&definition));
+            let (projector, format) = (Projector::new(&definition, edition)?, KeyFormat::of(&definition).in_edition(edition));
             let documents = rows.iter().enumerate().map(|(number, (user, values))| {
                 // Half of the documents share the values that the lookup asks for.
                 let value = |at: usize| if at < equal && number % 2 == 0 { &rows[0].1[at] } else { &values[at] };

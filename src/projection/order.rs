@@ -2,8 +2,12 @@
 //! compared exactly, whatever their size; strings by their bytes. No encoding is a prefix of another, so the rest of a
 //! key cannot change the order.
 
+use trivet_base::types::Edition;
+
 use super::decimal::Digits;
 use super::document::Scalar;
+use super::spelling::Spelling;
+use super::time_order::sort_text;
 
 const NOTHING: u8 = 0x10;
 const FALSE: u8 = 0x20;
@@ -16,6 +20,15 @@ const ABOVE_ZERO: u8 = 3;
 const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
 /// Maximum number of zeros between the digits of a decoded number and its point.
 const ZEROS_MAX: usize = 20;
+
+/// The value by which a scalar sorts in this edition. It differs from the scalar only for a time.
+pub fn sort_value<'a>(scalar: &Scalar<'a>, edition: Edition) -> Scalar<'a> {
+    let sorted = match scalar {
+        Scalar::Text(text) if edition.reads_time_texts() => sort_text(text),
+        _ => None,
+    };
+    sorted.map_or_else(|| scalar.clone(), |text| Scalar::Text(text.into()))
+}
 
 /// Encodes a scalar; `None` for a number with too many digits.
 fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
@@ -71,8 +84,9 @@ pub fn ordering(scalar: &Scalar<'_>, descending: bool) -> Option<String> {
     Some(hex)
 }
 
-/// Appends the value that [`ordering`] has encoded to `out`, as JSON. `None` if `hex` is no such encoding.
-pub fn write_json(hex: &[u8], descending: bool, out: &mut Vec<u8>) -> Option<()> {
+/// Appends the value that [`ordering`] has encoded to `out`, as JSON in this spelling. `None` if `hex` is no such
+/// encoding.
+pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out: &mut Vec<u8>) -> Option<()> {
     let flip = if descending { 0xFF } else { 0 };
     let half = |digit: u8| if digit > b'9' { (digit & 0x7) + 9 } else { digit & 0xF };
     let mut bytes = hex.chunks_exact(2).map(|pair| ((half(pair[0]) << 4) | half(pair[1])) ^ flip);
@@ -97,6 +111,9 @@ pub fn write_json(hex: &[u8], descending: bool, out: &mut Vec<u8>) -> Option<()>
                     break;
                 }
                 text.push(byte);
+            }
+            if let Some(spelling) = spelling {
+                spelling.restore(&mut text);
             }
             serde_json::to_writer(out, std::str::from_utf8(&text).ok()?).ok()?;
         }
@@ -196,7 +213,7 @@ mod tests {
         fn a_decoded_number_is_json_with_the_value_that_was_encoded(text in number(), descending in any::<bool>()) {
             let hex = ordering(&Scalar::Number(&text), descending).expect("few digits");
             let mut decoded = Vec::new();
-            write_json(hex.as_bytes(), descending, &mut decoded).expect("an encoding");
+            write_json(hex.as_bytes(), descending, None, &mut decoded).expect("an encoding");
             let decoded = String::from_utf8(decoded).expect("ASCII");
             prop_assert!(serde_json::from_str::<f64>(&decoded).is_ok(), "{}", decoded);
             prop_assert_eq!(compare(&decoded, &text), Ordering::Equal);

@@ -4,6 +4,7 @@
 mod golden;
 mod history;
 mod lists;
+mod times;
 mod unchanged;
 
 use std::collections::BTreeMap;

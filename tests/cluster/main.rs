@@ -86,4 +86,5 @@ mod together;
 mod transactions;
 mod view_kinds;
 mod views;
+mod views_of_sql_rows;
 mod zones;

@@ -286,14 +286,15 @@ impl<'a> RestorePlan<'a> {
 
             if view.edition.is_none() && can_choose {
                 self.notes.push(format!(
-                    "the view {} gets the newest rules, because the backup does not record its own. If a release before \
-                     0.4.0 has created it, it now contains rows with a time to live, and its `where` may select others",
+                    "the view {} gets the newest rules, because the backup does not record its own. If an older release \
+                     has created it, it now orders times by time and contains rows with a time to live, and its `where` \
+                     may select others",
                     names.name
                 ));
             }
 
             let older = view.edition.filter(|edition| *edition < Edition::NEWEST);
-            if older.is_some() && !can_choose {
+            if !can_choose && view.edition.is_some_and(|edition| edition != Edition::of_level(job.client.level())) {
                 self.notes.push(format!(
                     "the view {} may get other rows: it keeps the rules of its release only in a restore after \
                      `trivet cluster upgrade`",

@@ -156,7 +156,7 @@ impl Directory {
     /// The newest edition of the view rules that all nodes and the feature level support.
     pub fn edition(&self) -> Edition {
         let known = self.nodes().map(|row| Edition::of_version(&row.version)).min().unwrap_or_default();
-        if self.level().level >= crate::types::Level::TRANSACTIONS { known } else { known.min(Edition::Third) }
+        known.min(Edition::of_level(self.level().level))
     }
 
     /// The data directory that was last decommissioned under this node id, if any.

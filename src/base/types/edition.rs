@@ -1,5 +1,7 @@
 //! Editions: versions of the rules by which documents become rows of a view.
 
+use super::Level;
+
 /// A version of the rules by which documents become rows of a view.
 ///
 /// When a document changes, the view loses the contribution of the old document and gains that of the new one. Nodes of
@@ -20,21 +22,41 @@ pub enum Edition {
     /// whole, and patterns mean what they mean in RE2.
     Third,
     /// Values with a time to live belong to views until they are deleted, which happens when they expire. Needs
-    /// [`Level::TRANSACTIONS`](super::Level::TRANSACTIONS).
+    /// [`Level::TRANSACTIONS`].
     Fourth,
+    /// Texts that are times sort and compare by time. `date` and `timestamp` accept the times of SQL databases. Needs
+    /// [`Level::TIME_ORDER`].
+    Fifth,
 }
 
 impl Edition {
     /// Edition of new views if all nodes know it.
-    pub const NEWEST: Edition = Edition::Fourth;
+    pub const NEWEST: Edition = Edition::Fifth;
 
     /// The newest edition that a node of this version knows.
     pub fn of_version(version: &str) -> Edition {
         match version {
             "0.1.0" => Edition::First,
             "0.2.0" | "0.3.0" => Edition::Second,
+            "0.4.0" => Edition::Fourth,
             _ => Edition::NEWEST,
         }
+    }
+
+    /// The newest edition that a cluster at this feature level can use.
+    pub fn of_level(level: Level) -> Edition {
+        if level >= Level::TIME_ORDER {
+            Edition::Fifth
+        } else if level >= Level::TRANSACTIONS {
+            Edition::Fourth
+        } else {
+            Edition::Third
+        }
+    }
+
+    /// Whether views read texts such as `2030-01-01T12:00:00Z` as times.
+    pub fn reads_time_texts(self) -> bool {
+        self >= Edition::Fifth
     }
 
     /// Whether views contain values with a time to live.
@@ -56,6 +78,7 @@ impl From<u32> for Edition {
             0 | 1 => Edition::First,
             2 => Edition::Second,
             3 => Edition::Third,
+            4 => Edition::Fourth,
             _ => Edition::NEWEST,
         }
     }
@@ -68,6 +91,7 @@ impl From<Edition> for u32 {
             Edition::Second => 2,
             Edition::Third => 3,
             Edition::Fourth => 4,
+            Edition::Fifth => 5,
         }
     }
 }
@@ -78,7 +102,9 @@ mod tests {
 
     #[test]
     fn view_editions_are_stored_as_numbers_and_unknown_numbers_mean_the_newest_one() {
-        for (edition, text) in [(Edition::First, "1"), (Edition::Second, "2"), (Edition::Third, "3")] {
+        for (edition, text) in
+            [(Edition::First, "1"), (Edition::Second, "2"), (Edition::Third, "3"), (Edition::Fourth, "4")]
+        {
             assert_eq!(serde_json::to_string(&edition).expect("a number"), text);
             assert_eq!(serde_json::from_str::<Edition>(text).expect("a number"), edition);
         }
@@ -90,5 +116,12 @@ mod tests {
         assert_eq!(Edition::of_version(env!("CARGO_PKG_VERSION")), Edition::NEWEST);
         assert_eq!(Edition::of_version("0.1.0"), Edition::First);
         assert_eq!(Edition::of_version("0.2.0"), Edition::Second);
+        assert_eq!(Edition::of_version("0.4.0"), Edition::Fourth);
+    }
+
+    #[test]
+    fn a_feature_level_allows_no_edition_that_its_release_lacks() {
+        assert_eq!(Edition::of_level(Level::TRANSACTIONS), Edition::of_version("0.4.0"));
+        assert_eq!(Edition::of_level(Level::NEWEST), Edition::NEWEST);
     }
 }

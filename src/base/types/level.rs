@@ -49,6 +49,8 @@ impl Level {
     pub const MIRROR_PROMISES: Level = Level(4);
     /// From this level on, a restore can choose the edition of a view.
     pub const RESTORED_EDITIONS: Level = Level(4);
+    /// From this level on, new views order texts that are times by time.
+    pub const TIME_ORDER: Level = Level(4);
     /// From this level on, shards limit the stored values that a command restores, and that a log entry reads.
     pub const WORK_LIMITS: Level = Level(4);
     /// From this level on, all nodes can repeat a transaction that was rehearsed before its queue was created.

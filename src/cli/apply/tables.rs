@@ -181,7 +181,7 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
         return plan.refuse(place, format!("{name} is a table: choose another name for the view"));
     }
     let checked = definition.check_level(plan.options.level).and_then(|()| definition.check_functions(Edition::NEWEST));
-    if let Err(error) = checked.and_then(|()| definition.check_literals(Edition::NEWEST)) {
+    if let Err(error) = checked.and_then(|()| definition.check_literals(Edition::of_level(plan.options.level))) {
         plan.refuse(place, format!("view {name}: {}", error.message));
     }
     definition.warnings().into_iter().for_each(|warning| plan.warn(place, warning));

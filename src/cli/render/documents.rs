@@ -21,14 +21,14 @@ pub fn lines(view: &ViewDetails) -> String {
     if found.unfit_until_rebuilt > 0 {
         said.push_str(&format!(
             "  {} of them would be accepted by the current rules; to use these, run \
-             `trivet view rebuild {name}`\n",
+             `trivet view rebuild {name}` at the newest feature level\n",
             found.unfit_until_rebuilt
         ));
     }
     if found.changed_by_rebuild > 0 {
         said.push_str(&format!(
-            "  it follows older rules for `where` or times to live; the current rules give another result for {}; \
-             to use them, run `trivet view rebuild {name}`\n",
+            "  it follows older rules for `where`, the order of times or times to live; the current rules give another \
+             result for {}; to use them, run `trivet view rebuild {name}` at the newest feature level\n",
             text::count(found.changed_by_rebuild, "document")
         ));
     }

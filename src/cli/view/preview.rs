@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
-use trivet_base::types::{Edition, Level, Result, ScanBounds};
+use trivet_base::types::{Edition, Result, ScanBounds};
 use trivet_client::Client;
 use trivet_projection::{Census, Definition, Kind, Preview};
 use trivet_wire::admin::{BadDocumentGroup, LackingField, ViewDocuments};
@@ -25,13 +25,13 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// Reads the first `rows_max` rows of each source, and applies the rules for views of this build.
+    /// Reads the first `rows_max` rows of each source, and applies the rules that a new view gets.
     pub async fn read(client: &Client, definition: &str, rows_max: u64) -> Result<Sample> {
-        let edition = Edition::NEWEST;
+        let edition = Edition::of_level(client.level());
         let definition = Definition::parse_without_expressions(definition)?;
         definition.check_functions(edition).and_then(|()| definition.check_literals(edition))?;
         let mut preview = Preview::new(&definition, edition)?;
-        let has_expiring_rows = client.level() >= Level::TRANSACTIONS;
+        let has_expiring_rows = edition.has_expiring_rows();
         let mut complete = true;
         for (number, source) in definition.source_tables().into_iter().enumerate() {
             // One more row shows whether the sample is the whole table.

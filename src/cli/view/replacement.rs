@@ -49,7 +49,7 @@ impl ReplacementRisks {
     /// Compares the two definitions on the first rows of their sources.
     pub async fn assess(client: &Client, old: &ServingView, new: &Definition) -> ReplacementRisks {
         let unchanged = Definition { shards: new.shards, ..old.definition.clone() };
-        if old.edition == Edition::NEWEST && unchanged == *new {
+        if old.edition == Edition::of_level(client.level()) && unchanged == *new {
             return ReplacementRisks::default();
         }
 
@@ -128,7 +128,7 @@ async fn sample<'a>(
     new: &'a Definition,
 ) -> Result<BTreeMap<&'a str, SampleCounts>> {
     let old = Derivation::new(&old.definition, old.edition, client.level())?;
-    let new = Derivation::new(new, Edition::NEWEST, client.level())?;
+    let new = Derivation::new(new, Edition::of_level(client.level()), client.level())?;
     let tables: BTreeSet<&str> = old.tables.iter().chain(&new.tables).copied().collect();
 
     let mut counts = BTreeMap::new();

@@ -40,7 +40,7 @@ impl ServingView {
 
         let stored = if object.replaced.is_empty() { &object.definition } else { &object.replaced };
         let definition = read_definition(&serde_json::from_str(stored).ok()?, &object.name, 1)?;
-        Some(ServingView { definition, edition: object.edition.map_or(Edition::NEWEST, Edition::from) })
+        Some(ServingView { definition, edition: object.edition.map_or(Edition::Fourth, Edition::from) })
     }
 }
 

@@ -8,15 +8,16 @@ use std::sync::Arc;
 
 use parking_lot::RwLock;
 use trivet_base::catalog::TableEntry;
-use trivet_base::types::{Answer, Error, Page, Result, ScanBounds, ScanRequest, TableId};
+use trivet_base::types::{Answer, Edition, Error, Page, Result, ScanBounds, ScanRequest, TableId};
 use trivet_projection::{Definition, KeyFormat};
 
 use super::entry_point::Router;
 use super::routing::Context;
+use crate::views::edition_of;
 
-/// The key formats of the views that have been read, each with the definition that it was taken from.
+/// The key formats of the views that have been read, each with the definition and the edition that it was taken from.
 #[derive(Default)]
-pub(super) struct KeyFormats(RwLock<HashMap<TableId, (String, Arc<KeyFormat>)>>);
+pub(super) struct KeyFormats(RwLock<HashMap<TableId, (String, Edition, Arc<KeyFormat>)>>);
 
 impl Router {
     /// Reads the next page of a scan, whose bounds may be a lookup.
@@ -43,16 +44,19 @@ impl Router {
         let Some(view) = &entry.descriptor.view else {
             return Err(Error::invalid(format!("{name} is a table, not a view: scan it, or create a view of it")));
         };
-        if let Some((definition, format)) = self.key_formats.0.read().get(&id)
+        let directory = self.member.directory();
+        let edition = edition_of(view, &directory);
+        if let Some((definition, known, format)) = self.key_formats.0.read().get(&id)
             && *definition == view.definition
+            && *known == edition
         {
             return Ok(format.clone());
         }
-        let format = Arc::new(KeyFormat::of(&Definition::parse_without_expressions(&view.definition)?));
-        let directory = self.member.directory();
+        let format =
+            Arc::new(KeyFormat::of(&Definition::parse_without_expressions(&view.definition)?).in_edition(edition));
         let mut formats = self.key_formats.0.write();
         formats.retain(|id, _| directory.table(*id).is_some());
-        formats.insert(id, (view.definition.clone(), format.clone()));
+        formats.insert(id, (view.definition.clone(), edition, format.clone()));
         Ok(format)
     }
 }

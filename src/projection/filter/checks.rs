@@ -10,7 +10,7 @@ use trivet_base::types::{Edition, Error, Result};
 
 use super::patterns::{self, Patterns};
 use super::syntax::{literal_text, parse, parts};
-use super::{ENVIRONMENT, Usage, tags, times};
+use super::{ENVIRONMENT, Usage, tags, time_texts, times};
 use crate::excerpt::shortened;
 
 /// Functions that are called without an object, such as `size(doc.tags)`. `has` is not listed, because the parser
@@ -102,8 +102,10 @@ pub fn check_literals(expression: &str, edition: Edition) -> Result<()> {
             "duration" if times::nanoseconds(text).is_none() => {
                 Some("write numbers with the units h, m, s, ms, us or ns and no blanks, as in '1h30m'".to_owned())
             }
-            "timestamp" if fails(call) => Some("write a time in RFC 3339, as in '2026-01-31T12:00:00Z'".to_owned()),
-            "bool" | "double" | "int" | "uint" if fails(call) => Some(format!("the text is no {name}")),
+            "timestamp" if fails(call, edition) => {
+                Some("write a time in RFC 3339, as in '2026-01-31T12:00:00Z'".to_owned())
+            }
+            "bool" | "double" | "int" | "uint" if fails(call, edition) => Some(format!("the text is no {name}")),
             _ if METHODS_OF_TIMES.contains(&name) && !times::is_zone(text) => {
                 Some("give an offset from UTC between '-23:59' and '+23:59'".to_owned())
             }
@@ -115,8 +117,13 @@ pub fn check_literals(expression: &str, edition: Edition) -> Result<()> {
 }
 
 /// Whether a call of one literal fails.
-fn fails(call: &CallExpr) -> bool {
-    let constant = IdedExpr { id: 0, expr: Expr::Call(call.clone()) };
+fn fails(call: &CallExpr, edition: Edition) -> bool {
     let is_constant = call.target.is_none() && call.args.len() == 1;
+    let mut call = call.clone();
+    if edition.reads_time_texts() {
+        time_texts::replace(&mut call);
+    }
+
+    let constant = IdedExpr { id: 0, expr: Expr::Call(call) };
     is_constant && Value::resolve(&constant, &Context::with_env(ENVIRONMENT.clone())).is_err()
 }

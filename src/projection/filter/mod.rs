@@ -12,6 +12,7 @@
 //! | `numbers` | decimal arithmetic on numbers of any kind | from the second |
 //! | `patterns` | compiles each regular expression once; from the third edition on, reads it as RE2 does | all |
 //! | `times` | times in UTC, and durations as CEL specifies them | from the third |
+//! | `time_texts` | comparisons, `timestamp` and `date` read the times of SQL databases | from the fifth |
 //! | `cost` | limits the steps of one evaluation | from the third |
 //! | `tags` | the functions that only `partition_by` has | all |
 //!
@@ -30,6 +31,7 @@ mod syntax;
 mod tags;
 #[cfg(test)]
 mod tests;
+mod time_texts;
 mod times;
 
 use std::collections::{BTreeSet, HashSet};
@@ -57,6 +59,7 @@ static ENVIRONMENT: LazyLock<Arc<Env>> = LazyLock::new(|| {
     numbers::declare(&mut environment);
     patterns::declare(&mut environment);
     times::declare(&mut environment);
+    time_texts::declare(&mut environment);
     cost::declare(&mut environment);
     tags::declare(&mut environment);
     Arc::new(environment)
@@ -145,6 +148,9 @@ impl Filter {
             patterns.replace(call);
             if edition >= Edition::Third {
                 times::replace(call);
+            }
+            if edition.reads_time_texts() {
+                time_texts::replace(call);
             }
             if edition.is_first() {
                 if TIMES.contains(&call.func_name.as_str()) {

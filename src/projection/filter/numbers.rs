@@ -255,7 +255,8 @@ fn negate<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     }
 }
 
-fn boolean<'b, 'v>(holds: bool) -> CowVal<'b, 'v> {
+/// A result that is true or false.
+pub fn boolean<'b, 'v>(holds: bool) -> CowVal<'b, 'v> {
     CowVal::owned(CelBool::from(holds))
 }
 
@@ -274,7 +275,8 @@ fn unequal<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     Ok(boolean(!is_equal(values)))
 }
 
-fn order(values: Vec<CowVal<'_, '_>>) -> Result<Ordering, ExecutionError> {
+/// The order of two operands.
+pub fn order(values: Vec<CowVal<'_, '_>>) -> Result<Ordering, ExecutionError> {
     match numbers(values) {
         Ok((one, other)) => one.compare(other).ok_or_else(|| undefined("<")),
         Err([one, other]) => one.as_comparer().ok_or_else(|| undefined("<"))?.compare(other.as_ref()),

@@ -4,7 +4,7 @@ use cel::{Context, ExecutionError, Value};
 
 use super::checks::TIMES;
 use super::evaluation::{EVALUATION, Evaluation, STEPS_MAX};
-use super::{ENVIRONMENT, Filter, tags, value_of};
+use super::{ENVIRONMENT, Filter, tags, time_texts, value_of};
 
 /// An expression and the document that it reads. All elements share one limit of steps.
 ///
@@ -97,6 +97,10 @@ impl<'a> Run<'a> {
                 "{place} calls date with a value that is no time in the years 1 to 9998: use whole milliseconds since \
                  1970, a day such as 2026-03-02, or an RFC 3339 text with Z or an offset such as '+02:00' instead of \
                  the name of a time zone"
+            )),
+            Err(ExecutionError::FunctionError { function, .. }) if function == time_texts::DATE => Err(format!(
+                "{place} calls date with a value that is no time in the years 1 to 9999: use whole milliseconds since \
+                 1970, a day such as 2026-03-02, or a time such as 2026-03-02T12:00:00, with or without Z or an offset"
             )),
             Err(ExecutionError::FunctionError { function, .. }) if tags::NAMES.contains(&function.as_str()) => {
                 Err(format!("{place} calls {function} with a value of another type, or out of range"))

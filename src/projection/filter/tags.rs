@@ -21,8 +21,10 @@ const EXACT_DIGITS_MAX: usize = 15;
 
 /// The function that fails for a number that may have been rounded, and returns other values unchanged.
 pub const EXACT: &str = "exact number";
-const DATE: &str = "date in UTC";
-const DATE_AT: &str = "date at an offset";
+/// The function behind `date(TIME)`.
+pub const DATE: &str = "date in UTC";
+/// The function behind `date(TIME, OFFSET)`.
+pub const DATE_AT: &str = "date at an offset";
 const SPLIT: &str = "split a text";
 const SUBSTRING: &str = "part of a text";
 
@@ -95,12 +97,13 @@ fn offset_of(zone: &str) -> Option<FixedOffset> {
     DateTime::parse_from_rfc3339(&format!("2000-01-01T00:00:00{offset}")).ok().map(|time| *time.offset())
 }
 
-fn text_of<'a>(value: &'a CowVal<'_, '_>) -> Option<&'a str> {
+/// The text in a value of this type.
+pub fn text_of<'a>(value: &'a CowVal<'_, '_>) -> Option<&'a str> {
     value.downcast_ref::<CelString>().map(|text| text.inner())
 }
 
 /// A timestamp, a text in RFC 3339, or milliseconds since 1970.
-fn time_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
+pub fn time_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
     if let Some(millis) = value.downcast_ref::<CelInt>() {
         return DateTime::from_timestamp_millis(*millis.inner());
     }
@@ -124,11 +127,15 @@ fn date<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let day = day_of(&values[0]);
     // A plain day has no time, so an offset does not move it.
     let zone = values.get(1).filter(|_| day.is_none());
-    let offset = offset_of(zone.and_then(|zone| text_of(zone)).unwrap_or("UTC"));
     let time = day.or_else(|| time_of(&values[0])).filter(|time| (1..9999).contains(&time.year()));
-    let (Some(time), Some(offset)) = (time, offset) else { return Err(refused("date")) };
-    let local = time.with_timezone(&offset);
-    Ok(CowVal::owned(CelString::from(format!("{:04}-{:02}-{:02}", local.year(), local.month(), local.day()))))
+    let day = time.and_then(|time| day_in_zone(time, zone)).ok_or_else(|| refused("date"))?;
+    Ok(CowVal::owned(CelString::from(day)))
+}
+
+/// The day of a time in a zone, or in UTC without one.
+pub fn day_in_zone(time: DateTime<Utc>, zone: Option<&CowVal<'_, '_>>) -> Option<String> {
+    let local = time.with_timezone(&offset_of(zone.and_then(|zone| text_of(zone)).unwrap_or("UTC"))?);
+    Some(format!("{:04}-{:02}-{:02}", local.year(), local.month(), local.day()))
 }
 
 fn split<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
@@ -153,6 +160,7 @@ fn substring<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     Ok(CowVal::owned(CelString::from(part)))
 }
 
-fn refused(function: &str) -> ExecutionError {
+/// The error of a function for an argument that it cannot use.
+pub fn refused(function: &str) -> ExecutionError {
     ExecutionError::function_error(function, "an argument does not fit")
 }

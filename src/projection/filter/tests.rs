@@ -20,6 +20,7 @@ fn result_of(expression: &str) -> std::result::Result<bool, String> {
     let result_of = result_in(Edition::First, expression);
     assert_eq!(result_of, result_in(Edition::Second, expression), "{expression}");
     assert_eq!(result_of, result_in(Edition::Third, expression), "{expression}");
+    assert_eq!(result_of, result_in(Edition::NEWEST, expression), "{expression}");
     result_of
 }
 

@@ -46,7 +46,7 @@ fn check(data: &[u8]) {
     assert_eq!(Definition::parse(&kept).as_ref(), Ok(&definition), "{kept}");
     assert!(!definition.source_tables().is_empty());
     let documents: Vec<&[u8]> = documents.lines().take(DOCUMENTS_MAX).map(str::as_bytes).collect();
-    for edition in [Edition::First, Edition::Second, Edition::Third] {
+    for edition in [Edition::First, Edition::Second, Edition::Third, Edition::NEWEST] {
         let projector = Projector::new(&definition, edition).expect("an accepted definition can be compiled");
         for source in 0..definition.sources.len() {
             follow((&definition, edition), &projector, source, &documents);

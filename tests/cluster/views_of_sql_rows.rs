@@ -1,0 +1,52 @@
+//! Views of the rows that links write: their times in texts, and several rows that belong to one merged document.
+
+use serde_json::{Value, json};
+use trivet::client::Client;
+use trivet::types::{Edition, Lookup};
+use trivet::wire::admin::NewView;
+
+use crate::harness::{Cluster, eventually};
+use crate::load::connect;
+
+/// In ascending order.
+const TIMES: [&str; 4] =
+    ["2030-01-01T12:00:00Z", "2030-01-01T14:00:00.100+02:00", "2030-01-01T12:00:00.12", "2030-01-01T12:00:00.123Z"];
+const BY_DAY: &str = "name = 'v'\nkind = 'rekeyed'\nshards = 1\n[[sources]]\ntable = 't'\n\
+                      partition_by = { day = 'date(doc.at)' }\norder_by = ['at']\n";
+
+/// The times that a lookup finds, as their keys spell them.
+async fn times(client: &Client, lookup: Lookup) -> Vec<Value> {
+    let rows = client.table("v").lookup(lookup).collect_view_rows().await.expect("a lookup");
+    rows.iter().map(|row| serde_json::from_slice::<Value>(&row.key.order_by).expect("JSON")["at"].clone()).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn an_older_view_orders_times_by_their_bytes_until_it_is_rebuilt() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("t", 2).await;
+    let client = connect(&cluster).await;
+    for (number, at) in TIMES.iter().enumerate() {
+        client.table("t").put(format!("k{number}"), json!({"at": at}).to_string()).await.expect("written");
+    }
+    let day = || Lookup::of(["2030-01-01"]);
+
+    client.admin().restore_view("v", NewView::of(BY_DAY), Edition::Fourth).await.expect("created");
+    eventually("the view is ready, and asks for a rebuild", || async {
+        let said = cluster.trivet(&["view", "describe", "v"]).ok();
+        let findings = ["READY", "1 of them would be accepted", "another result for 3 documents"];
+        if findings.iter().all(|words| said.contains(words)) { Ok(()) } else { Err(said) }
+    })
+    .await;
+    assert_eq!(times(&client, day()).await, [TIMES[3], TIMES[0], TIMES[1]]);
+    assert_eq!(times(&client, day().equal("at", TIMES[0])).await, [TIMES[0]]);
+
+    let said = cluster.trivet(&["view", "rebuild", "v", "--wait"]).ok();
+    assert!(!said.contains("view rebuild"), "{said}");
+    assert_eq!(times(&client, day()).await, TIMES);
+    assert_eq!(
+        times(&client, day().above("at", TIMES[0]).at_most("at", "2030-01-01T12:00:00.120Z")).await,
+        TIMES[1..3]
+    );
+    cluster.trivet(&["view", "verify", "v"]).ok();
+}
