@@ -5,7 +5,7 @@ use trivet::client::Client;
 use trivet::types::{Edition, Lookup};
 use trivet::wire::admin::NewView;
 
-use crate::harness::{Cluster, eventually};
+use crate::harness::{Cluster, Finished, eventually};
 use crate::load::connect;
 
 /// In ascending order.
@@ -49,4 +49,37 @@ async fn an_older_view_orders_times_by_their_bytes_until_it_is_rebuilt() {
         TIMES[1..3]
     );
     cluster.trivet(&["view", "verify", "v"]).ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_merged_view_warns_only_while_it_hides_rows() {
+    let cluster = Cluster::of(1).await;
+    cluster.create_hash_table("orders", 1).await;
+    cluster.create_hash_table("items", 4).await;
+    let client = connect(&cluster).await;
+    let items = client.table("items");
+    client.table("orders").put("o1", r#"{"id":1}"#).await.expect("written");
+    for (key, order, is_gift) in [("a", 1, false), ("b", 1, false), ("c", 1, true), ("d", 2, false)] {
+        items.put(key, json!({"order": order, "gift": is_gift}).to_string()).await.expect("written");
+    }
+
+    let file = cluster.root().join("pages.toml");
+    let definition = "name = 'pages'\nkind = 'merged'\nshards = 1\nsources = [\
+                      { table = 'orders', as = 'order', partition_by = 'id' }, \
+                      { table = 'items', as = 'item', partition_by = 'order', where = '!doc.gift' }]";
+    std::fs::write(&file, definition).expect("a file is written");
+    let path = file.to_string_lossy();
+    for command in
+        [&["view", "create", &*path, "--dry-run"][..], &["view", "create", &*path], &["view", "describe", "pages"]]
+    {
+        let Finished { code, err, .. } = cluster.trivet(command);
+        assert!(code == 0 && err.contains("several rows of items") && err.contains("rekeyed"), "{command:?}: {err}");
+        assert!(!err.contains("rows of orders"), "{command:?}: {err}");
+    }
+
+    // The gift still has the tag of another item, but does not belong to the view.
+    items.delete("b").await.expect("deleted");
+    let described = cluster.trivet(&["view", "describe", "pages"]);
+    assert!(described.code == 0 && described.err.is_empty(), "{described:?}");
 }

@@ -9,6 +9,7 @@ use trivet_client::Client;
 use trivet_projection::Definition;
 use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, ViewDetails, ViewState};
 
+use super::hidden_rows;
 use super::preview::Sample;
 use super::progress::spinner;
 use super::replacement::ReplacementRisks;
@@ -123,6 +124,9 @@ async fn dry_run(client: &Client, request: NewView, rows_max: u64, global: &Glob
         Err(error) if error.reason != Reason::PermissionDenied => return Err(error.into()),
         planned => planned,
     };
+    if let Ok(view) = &planned {
+        hidden_rows::warn(client, view).await;
+    }
     let sample = Sample::read(client, &definition, rows_max).await;
     match (&planned, &sample) {
         (Ok(_), Ok(_)) => {}
@@ -173,6 +177,7 @@ async fn check_replacement(client: &Client, request: &NewView, is_confirmed: boo
 async fn build(client: &Client, request: NewView, wait: Option<Duration>, global: &Global) -> Ended {
     let dry_run = request.dry_run;
     let mut view = client.admin().create_view(request).await?;
+    hidden_rows::warn(client, &view).await;
     if let Some(timeout) = wait {
         view = wait_until_ready(client, view, timeout, global.deadline).await?;
     }

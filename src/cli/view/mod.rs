@@ -1,9 +1,10 @@
 //! The subcommands of `trivet view`: create, list, describe, verify, rebuild, pause, resume, drop.
 //!
 //! `create` builds views, with `preview` for a dry run. `verify` compares them with their sources. `replacement`
-//! compares a new definition with the one that is `serving`.
+//! compares a new definition with the one that is `serving`. `hidden_rows` warns of merged views that hide rows.
 
 mod create;
+mod hidden_rows;
 mod preview;
 mod progress;
 pub mod replacement;
@@ -108,11 +109,16 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             Ok(Exit::Ok)
         }
         Verb::Describe(args) => {
-            let view = global.connect().await?.admin().view(&args.name).await?;
+            let client = global.connect().await?;
+            let view = client.admin().view(&args.name).await?;
             if global.json() {
                 say!("{}", render::view_json(&view));
             } else {
                 say_text!("{}", render::view(&view));
+                // The cluster reports on documents only to callers who may read the sources.
+                if view.documents.is_some() {
+                    hidden_rows::warn(&client, &view).await;
+                }
             }
             Ok(Exit::Ok)
         }
