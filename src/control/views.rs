@@ -65,6 +65,10 @@ pub async fn create_view(node: &Node, request: NewView, original: Option<Edition
     let edition = directory.edition();
     let checked = on_view_thread(move || {
         if let Some(original) = original {
+            // From this edition on, a restore needs no further right.
+            if original >= Edition::Fourth {
+                definition.check_literals(original)?;
+            }
             return Projector::new(&definition, original).map(|_| definition);
         }
         if !is_known {

@@ -18,7 +18,7 @@ pub struct ViewDocuments {
     /// Number of bad documents that the view would accept after a rebuild. The view rejects them because it still
     /// follows the rules of an older release.
     pub unfit_until_rebuilt: u64,
-    /// Number of other documents for which `where` would have another result after a rebuild.
+    /// Number of other documents that a rebuild would add, remove or sort differently.
     pub changed_by_rebuild: u64,
     /// Fields that the definition names, but no document of the source has.
     pub lacking: Vec<LackingField>,

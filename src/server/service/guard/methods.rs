@@ -7,7 +7,7 @@ use prost::Message;
 use trivet_base::access::Right::{self, Backup, Cluster, Monitor, Read, Schema, Users, Write};
 use trivet_base::access::{Keys, Need, Principal};
 use trivet_base::catalog::Directory;
-use trivet_base::types::{Error, Result, percent_encoded};
+use trivet_base::types::{Edition, Error, Result, percent_encoded};
 use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, USER_BALANCES};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
@@ -301,7 +301,7 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
     let record = check(scope, message)?;
     if request.mirror.is_some() {
         mirror::check_step(scope.caller, &step)?;
-    } else if request.view_edition.is_some() {
+    } else if request.view_edition.is_some_and(|edition| Edition::from(edition) < Edition::Fourth) {
         // Older editions do not limit the cost of an expression.
         scope.caller.require(Need::Table(Schema, "*", Keys::ALL))?;
     }
