@@ -28,6 +28,9 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "triv
 TOOLS = CACHE / "tools"
 # The server and the client of each engine.
 PROGRAMS = {"mariadb": ("mariadbd", "mariadb"), "mysql": ("mysqld", "mysql"), "postgres": ("postgres", "psql")}
+# Further versions of an engine. Each has its programs in the folder of the cache with its name.
+VERSIONS = {"postgres14": "postgres", "postgres18": "postgres"}
+ENGINES = [*PROGRAMS, *VERSIONS]
 START_SECONDS_MAX = 240
 EXIT_MISSING = 3
 NOBODY = 65534
@@ -83,14 +86,14 @@ def find(engine: str) -> tuple[Path, Path]:
     """Returns the programs of the server and of the client."""
     prefixes = {
         "mariadb": [TOOLS / "usr", Path("/usr")],
-        "mysql": [CACHE / "mysql"],
         "postgres": [path for root in (Path("/"), TOOLS) for path in sorted(root.glob("usr/lib/postgresql/*"), reverse=True)],
     }
-    for prefix in prefixes[engine]:
-        server, client = (shutil.which(name, path=f"{prefix}/sbin:{prefix}/bin") for name in PROGRAMS[engine])
+    for prefix in prefixes.get(engine, [CACHE / engine]):
+        server, client = (shutil.which(name, path=f"{prefix}/sbin:{prefix}/bin") for name in PROGRAMS[VERSIONS.get(engine, engine)])
         if server and client:
             return Path(server), Path(client)
-    raise Missing(f"{engine} is not installed: run `. cluster/lib.sh && install_{engine}`")
+    function = f"install_{engine}" if engine in prefixes else "install_database_versions"
+    raise Missing(f"{engine} is not installed: run `. cluster/lib.sh && {function}`")
 
 
 def run(*command: str | Path, text: str = "") -> str:
@@ -115,13 +118,14 @@ class Server:
 
     def __init__(self, engine: str, directory: str | Path, port: int = 0, settings: Sequence[str] = (), *,
                  tls: bool = False, fresh: bool = False) -> None:
-        self.engine, self.directory, self.port = engine, Path(directory).resolve(), port or free_port()
+        self.version, self.engine = engine, VERSIONS.get(engine, engine)
+        self.directory, self.port = Path(directory).resolve(), port or free_port()
         self.settings, self.tls, self.fresh = list(settings), tls, fresh
         self.program, self.client_program = find(engine)
         self.data, self.password_file = self.directory / "data", self.directory / "password"
         self.process: subprocess.Popen[bytes] | None = None
         # PostgreSQL treats SIGQUIT as a crash, but ends its children and frees its shared memory.
-        self.crash = signal.SIGQUIT if engine == "postgres" else signal.SIGKILL
+        self.crash = signal.SIGQUIT if self.engine == "postgres" else signal.SIGKILL
 
     def __enter__(self) -> Self:
         self.start()
@@ -134,7 +138,7 @@ class Server:
         """Starts the server with the data that it had before, if any, and waits until it answers."""
         self.directory.mkdir(parents=True, exist_ok=True)
         self.directory.chmod(0o700)
-        (self.directory / "server.json").write_text(json.dumps({"engine": self.engine, "port": self.port}))
+        (self.directory / "server.json").write_text(json.dumps({"engine": self.version, "port": self.port}))
         if not self.data.exists():
             self.password_file.unlink(missing_ok=True)
             self._create_data()
@@ -193,8 +197,11 @@ class Server:
         nobody = ["setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups"]
         try:
             run(*nobody, "test", "-x", self.directory.parent)
+            if self.version in VERSIONS:
+                # These programs have the paths of their files built in, so a copy would not help.
+                run(*nobody, "test", "-x", self.program)
         except Failed:
-            # Only root can reach the directory, or this namespace has no other user.
+            # Only root can reach the files, or this namespace has no other user.
             return ["unshare", f"--map-user={NOBODY}", f"--map-group={NOBODY}"]
         if self.program.is_relative_to(TOOLS):
             for part in ("usr/lib/postgresql", "usr/share/postgresql"):
@@ -272,9 +279,9 @@ def serve(options: argparse.Namespace) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
-    commands.add_parser("find", help="print the paths of server and client").add_argument("engine", choices=PROGRAMS)
+    commands.add_parser("find", help="print the paths of server and client").add_argument("engine", choices=ENGINES)
     serving = commands.add_parser("serve", help="run a server until SIGTERM, or until the parent process ends")
-    serving.add_argument("engine", choices=PROGRAMS)
+    serving.add_argument("engine", choices=ENGINES)
     serving.add_argument("directory", type=Path)
     serving.add_argument("--port", type=int, default=0, help="default: a free port")
     serving.add_argument("--set", action="append", default=[], metavar="NAME=VALUE", help="a setting of the server")

@@ -99,7 +99,7 @@ unpack_packages() (
     { rm -f "$program"; false; }
 ) >/dev/null 2>&1
 
-# These three provide the servers and clients that cluster/databases.py starts.
+# These provide the servers and clients that cluster/databases.py starts.
 install_mariadb() {
   "$ROOT/cluster/databases.py" find mariadb >/dev/null 2>&1 || unpack_packages usr/sbin/mariadbd mariadb-server-core mariadb-client-core
 }
@@ -109,11 +109,21 @@ install_postgres() {
   version=$(apt-cache depends postgresql 2>/dev/null | sed -n 's/^ *Depends: postgresql-\([0-9]*\)$/\1/p')
   unpack_packages "usr/lib/postgresql/$version/bin/postgres" "postgresql-$version" "postgresql-client-$version"
 }
-# Debian has no MySQL.
-install_mysql() {
-  "$ROOT/cluster/databases.py" find mysql ||
-    micromamba create -q -y -p "${XDG_CACHE_HOME:-$HOME/.cache}/trivet/mysql" --override-channels -c conda-forge mysql-server=8.4 mysql-client=8.4
+install_mysql() { install_from_conda mysql mysql-server=8.4 mysql-client=8.4; }
+# Debian has no MySQL, and only one version of PostgreSQL.
+install_database_versions() {
+  install_mysql && install_from_conda postgres14 postgresql=14 && install_from_conda postgres18 postgresql=18
+}
+# install_from_conda ENGINE PACKAGE…
+install_from_conda() {
+  "$ROOT/cluster/databases.py" find "$1" ||
+    micromamba create -q -y -p "${XDG_CACHE_HOME:-$HOME/.cache}/trivet/$1" --override-channels -c conda-forge "${@:2}"
 } >/dev/null 2>&1
+
+install_pgbouncer() {
+  PATH=$PATH:${XDG_CACHE_HOME:-$HOME/.cache}/trivet/tools/usr/sbin command -v pgbouncer >/dev/null ||
+    unpack_packages usr/sbin/pgbouncer pgbouncer
+}
 
 # The scripts of all checkouts share one target directory, so a new checkout compiles only Trivet's own crates.
 build_environment() {

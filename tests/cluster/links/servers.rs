@@ -29,6 +29,8 @@ pub struct Options {
     pub tls: bool,
     /// Whether the data is initialised anew. Otherwise all PostgreSQL servers have the same system id.
     pub fresh: bool,
+    /// The major version of PostgreSQL, 14 or 18, instead of the system's.
+    pub version: Option<u32>,
 }
 
 pub struct Server {
@@ -50,15 +52,21 @@ impl Server {
         let directory = tempfile::tempdir().expect("a directory");
         let mut server = Server { engine, port: free_port(), options, directory, script: None };
         if server.launch().await.is_none() {
-            println!("skipped: links with {engine:?} (it needs the server and python3)");
+            println!("skipped: links with {} (it needs the server and python3)", server.name());
             return None;
         }
         Some(server)
     }
 
+    /// The name of the engine and its version in the script.
+    fn name(&self) -> String {
+        let version = self.options.version.map(|version| version.to_string());
+        format!("{:?}{}", self.engine, version.unwrap_or_default()).to_lowercase()
+    }
+
     async fn launch(&mut self) -> Option<()> {
         let mut command = Command::new("python3");
-        command.arg(root().join("cluster/databases.py")).arg("serve").arg(format!("{:?}", self.engine).to_lowercase());
+        command.arg(root().join("cluster/databases.py")).arg("serve").arg(self.name());
         let zone = if self.engine == Engine::Postgres { "timezone=<+08>-08" } else { "default_time_zone=+08:00" };
         command.arg(self.directory()).args(["--until-stdin-closes", "--port", &self.port.to_string(), "--set", zone]);
         command.args(self.options.settings.iter().flat_map(|setting| ["--set", setting]));
