@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde_json::json;
-use trivet_base::types::{ConnectionKind, LinkAction, LinkReport, LinkRow, LinkState, Timestamp};
+use trivet_base::types::{ConnectionKind, LinkAction, LinkCause, LinkReport, LinkRow, LinkState, Timestamp};
 
 use super::watch::{Watch, delivered, refuse_dead_letters, refuse_stop};
 use super::{find, show};
@@ -124,8 +124,13 @@ pub async fn wait(args: Args, global: &Global) -> Ended {
 
 /// Runs `link pause`, `resume`, `sweep` and `retry`.
 pub async fn request(args: Args, action: LinkAction, global: &Global) -> Ended {
-    let watch = Watch::new(args.name, args.timeout, global).await?;
+    let watch = Watch::new(args.name.clone(), args.timeout, global).await?;
+    let may_stop = action == LinkAction::Resume && watch.read().await?.status.cause() == Some(LinkCause::PositionLost);
     let mut link = watch.perform(action).await?;
+    if may_stop {
+        let brief = Watch::new(args.name, START_MAX, global).await?;
+        link = brief.until("started", |link| link.state() == LinkState::Stopped).await.unwrap_or(link);
+    }
     if action == LinkAction::Retry {
         if link.status.bad_rows > 0 {
             // A corrected row arrives as a change.

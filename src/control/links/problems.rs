@@ -1,6 +1,6 @@
 //! Finds the problems of links. All are warnings, so they hold up no restart and no upgrade.
 
-use trivet_base::types::{LINKS_TABLE, LinkReport, LinkState, Problem, ProblemCode, show_duration_ms};
+use trivet_base::types::{LINKS_TABLE, LinkCause, LinkReport, LinkState, Problem, ProblemCode, show_duration_ms};
 use trivet_node::Node;
 
 use super::reports::reports;
@@ -33,6 +33,9 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
             Some((ProblemCode::LinkNotRunning, format!("has had no runner with the connection {connection} for {age}")))
         }
         LinkState::Stopped => Some((ProblemCode::LinkStopped, "has stopped".to_owned())),
+        _ if status.cause() == Some(LinkCause::PositionLost) => {
+            Some((ProblemCode::LinkStopped, "cannot continue at its position".to_owned()))
+        }
         _ if report.lag() > row.link.max_lag() => {
             let paused = if row.paused { "paused, and " } else { "" };
             let (lag, [source, _]) = (seconds(report.lag().as_secs()), row.link.ends());

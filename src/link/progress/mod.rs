@@ -33,6 +33,8 @@ pub struct Progress {
     pub handled: LinkRequests,
     /// The log that a source keeps for the link.
     pub retained: Option<RetainedLog>,
+    /// Set if a source has discarded that log. A paused link reports it, because no other step would notice it.
+    pub lost_log: Option<Failure>,
     /// The tables that the link feeds.
     pub fed: FedTables,
     requested: LinkRequests,
@@ -62,6 +64,7 @@ impl Progress {
             letters,
             handled,
             retained,
+            lost_log: None,
             fed: FedTables::default(),
             requested: handled,
             verification,
@@ -180,7 +183,7 @@ impl Progress {
         let is_sweeping = self.position.phase != Phase::Changes || self.position.sweeps != self.handled.sweeps;
         let obstacle = || context.error.get().or_else(|| self.fed.obstacle().map(Failure::restart));
         let (state, failure) = match &self.stopped {
-            _ if self.paused => (LinkState::Paused, None),
+            _ if self.paused => (LinkState::Paused, self.lost_log.clone()),
             Some(failure) => (LinkState::Stopped, Some(failure.clone())),
             None if self.is_new => (LinkState::Starting, context.error.get()),
             None if is_sweeping => (LinkState::Sweeping, obstacle()),

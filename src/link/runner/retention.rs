@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trivet_base::runtime::sleep;
-use trivet_base::types::RetainedLog;
+use trivet_base::types::{LinkCause, RetainedLog};
 use trivet_client::{Backoff, Client};
 
 use crate::context::{Context, Failure};
@@ -26,10 +26,19 @@ pub async fn keep_measuring(sources: &dyn Sources, context: &Context, saver: &Sa
     let share = |log: &RetainedLog| (log.bytes.saturating_mul(1_000).checked_div(log.bytes_max), log.bytes);
     loop {
         let calls: Vec<_> = scopes.iter().map(|scope| sources.retained(scope.clone())).collect();
+        let mut lost = None;
         for (measured, known) in join_all(calls).await.into_iter().zip(&mut known) {
-            *known = measured.unwrap_or(*known);
+            match measured {
+                Ok(log) => *known = log,
+                Err(failure) if failure.cause == LinkCause::PositionLost => {
+                    *known = None;
+                    lost = Some(failure);
+                }
+                Err(_) => {}
+            }
         }
         saver.progress.lock().retained = known.iter().flatten().copied().max_by_key(share);
+        saver.progress.lock().lost_log = lost;
         sleep(MEASURE_EVERY).await;
     }
 }
