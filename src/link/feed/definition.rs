@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use trivet_base::types::{Link, LinkSource, SourceTable};
 
 use super::position::{CopyCause, Plan, TableSet};
-use super::schemas::{checksums, checksums_of_present};
+use super::schemas::{checksums, continue_checksum, known_schemas};
 use super::servers::{PartSources, Schemas};
 use crate::progress::to_json;
 
@@ -80,7 +80,8 @@ fn renumber(plan: &mut Plan, former_pattern: &str, sources: &PartSources, schema
     let numbers: Vec<usize> =
         (0..servers).flat_map(|server| indexes.iter().map(move |index| server * sources.names + index)).collect();
     let former_schemas: Schemas = numbers.iter().map(|&table| schemas[table].clone()).collect();
-    if checksums(&former_schemas, former.len()) != plan.schemas {
+    let mut by_server = former_schemas.chunks(former.len().max(1)).zip(&plan.schemas);
+    if plan.schemas.len() != servers || !by_server.all(|(schemas, stored)| continue_checksum(schemas, *stored)) {
         return false;
     }
 
@@ -90,7 +91,7 @@ fn renumber(plan: &mut Plan, former_pattern: &str, sources: &PartSources, schema
     plan.stale = renumbered(&plan.stale);
     plan.doubted = renumbered(&plan.doubted);
     plan.present = renumbered(&plan.present);
-    plan.schemas = checksums_of_present(plan, schemas, sources.names);
+    plan.schemas = checksums(&known_schemas(plan, schemas), sources.names);
     copied.iter().for_each(|table| plan.make_stale(table, CopyCause::Definition));
     true
 }

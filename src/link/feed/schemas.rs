@@ -20,17 +20,36 @@ const MISSING_WAIT: Duration = Duration::from_secs(15);
 
 /// For each server, a checksum of the schemas of its tables.
 pub fn checksums(schemas: &Schemas, names: usize) -> Vec<u32> {
-    let checksum = |schemas: &[Option<Schema>]| {
-        let fields = schemas.iter().map(|it| it.as_ref().map(|it| (&it.columns, &it.primary, &it.fingerprint)));
-        crc32fast::hash(&to_json(&fields.collect::<Vec<_>>()))
-    };
-    schemas.chunks(names.max(1)).map(checksum).collect()
+    schemas.chunks(names.max(1)).map(|schemas| checksum(schemas, None)).collect()
 }
 
-/// The same without the tables that the plan does not know yet.
-pub fn checksums_of_present(plan: &Plan, schemas: &Schemas, names: usize) -> Vec<u32> {
+/// The checksum of one server's tables, with their present fingerprints or with the earlier ones at an index.
+fn checksum(schemas: &[Option<Schema>], earlier: Option<usize>) -> u32 {
+    let fields = schemas.iter().map(|schema| {
+        let schema = schema.as_ref()?;
+        let fingerprint = earlier.and_then(|index| schema.earlier.get(index)).unwrap_or(&schema.fingerprint);
+        Some((&schema.columns, &schema.primary, fingerprint))
+    });
+    crc32fast::hash(&to_json(&fields.collect::<Vec<_>>()))
+}
+
+/// Whether the tables of one server have come from this checksum without a need for a copy.
+pub fn continue_checksum(schemas: &[Option<Schema>], stored: u32) -> bool {
+    let indexes = 0..schemas.iter().flatten().map(|schema| schema.earlier.len()).max().unwrap_or(0);
+    [None].into_iter().chain(indexes.map(Some)).any(|earlier| checksum(schemas, earlier) == stored)
+}
+
+/// The same for one table and its former schema.
+fn continues(present: Option<&Schema>, former: Option<&Schema>) -> bool {
+    let (Some(present), Some(former)) = (present, former) else { return present == former };
+    let is_known = present.fingerprint == former.fingerprint || present.earlier.contains(&former.fingerprint);
+    is_known && (&present.columns, &present.primary) == (&former.columns, &former.primary)
+}
+
+/// The schemas without the tables that the plan does not know yet.
+pub fn known_schemas(plan: &Plan, schemas: &Schemas) -> Schemas {
     let if_known = |(table, schema): (usize, &Option<Schema>)| schema.clone().filter(|_| plan.present.contains(table));
-    checksums(&schemas.iter().enumerate().map(if_known).collect(), names)
+    schemas.iter().enumerate().map(if_known).collect()
 }
 
 impl Writer<'_> {
@@ -39,13 +58,13 @@ impl Writer<'_> {
     pub fn note_first_schemas(&mut self) {
         let plan = &self.position.plan;
         let names = self.sources.names;
-        let former = checksums_of_present(plan, &self.schemas, names);
+        let known = known_schemas(plan, &self.schemas);
+        let by_server = known.chunks(names.max(1)).zip(&plan.schemas);
+        let are_same: Vec<bool> = by_server.map(|(schemas, stored)| continue_checksum(schemas, *stored)).collect();
 
-        let has_changed = |&table: &usize| match plan.schemas.get(table / names) {
+        let has_changed = |&table: &usize| match are_same.get(table / names) {
             None => false,
-            Some(stored) => {
-                *stored != former[table / names] || plan.present.contains(table) != self.schemas[table].is_some()
-            }
+            Some(is_same) => !is_same || plan.present.contains(table) != self.schemas[table].is_some(),
         };
         self.note_changes((0..self.schemas.len()).filter(has_changed).collect());
     }
@@ -53,7 +72,8 @@ impl Writer<'_> {
     /// Brings new schemas into the plan.
     pub fn note_schemas(&mut self, schemas: &Arc<Schemas>) {
         let former = std::mem::replace(&mut self.schemas, schemas.clone());
-        self.note_changes((0..schemas.len()).filter(|&table| former[table] != schemas[table]).collect());
+        let has_changed = |&table: &usize| !continues(schemas[table].as_ref(), former[table].as_ref());
+        self.note_changes((0..schemas.len()).filter(has_changed).collect());
     }
 
     fn note_changes(&mut self, changed: Vec<usize>) {

@@ -145,7 +145,12 @@ impl Table {
     pub fn schema(&self) -> Schema {
         let primary = self.key_columns().map(|column| column.name.clone()).collect();
         let needed = self.columns.iter().filter(|column| column.is_needed);
-        Schema { columns: self.names(), primary, fingerprint: needed.map(Column::fingerprint).collect() }
+        Schema {
+            columns: self.names(),
+            primary,
+            fingerprint: needed.map(Column::fingerprint).collect(),
+            earlier: Vec::new(),
+        }
     }
 }
 

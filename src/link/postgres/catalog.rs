@@ -1,18 +1,20 @@
 //! Describes tables with two queries. They lock no table, so they do not wait for DDL.
+//!
+//! `fingerprint` explains the fields `version` and `released_version`.
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
+use std::collections::BTreeSet;
+use std::ops::Range;
+
 use serde::Deserialize;
-use sha2::{Digest, Sha256};
-use trivet_base::types::{SourceTable, Template};
+use trivet_base::types::Template;
 
+use super::conversion::{Conversion, UnloggedColumn};
 use super::errors::Error;
 use super::session::Session;
 use super::types::Types;
-use crate::source::{Schema, Scope};
+use crate::context::Failure;
+use crate::source::Scope;
 
-/// The bytes of a hash that a fingerprint keeps.
-const FINGERPRINT_BYTES: usize = 12;
 /// How often the tables are described while DDL drops one of their types between the two queries.
 const ATTEMPTS_MAX: usize = 5;
 
@@ -28,7 +30,7 @@ pub struct Catalog {
     /// The publication, if it exists.
     pub publication: Option<Publication>,
     /// Each table, if it exists.
-    pub tables: Vec<Option<Table>>,
+    pub tables: Vec<Option<LinkedTable>>,
     /// The types of their columns.
     pub types: Types,
     /// The quoted name of the user.
@@ -42,11 +44,25 @@ pub struct Publication {
     pub has_all_operations: bool,
     /// Whether the changes of a partition have the name and the columns of its root.
     pub via_root: bool,
+    /// The number of its tables. `None` if it has all tables of the database or of a schema.
+    pub listed_tables: Option<usize>,
+}
+
+/// A table, as the link maps it.
+pub struct LinkedTable {
+    /// The table.
+    pub table: Table,
+    /// Converts the values of [`Table::logged_columns`].
+    pub conversion: Conversion,
+    /// The generated columns that the definition names.
+    pub unlogged: Vec<UnloggedColumn>,
 }
 
 /// A table with its partitions.
 #[derive(Deserialize)]
 pub struct Table {
+    /// Its id.
+    pub oid: u32,
     /// The quoted name with its schema.
     pub name: String,
     /// The quoted name of its schema, if the user may not use it.
@@ -55,7 +71,7 @@ pub struct Table {
     pub kind: char,
     /// Whether row security applies to the user.
     pub hides_rows: bool,
-    /// The table itself and all its descendants.
+    /// The table itself and all its descendants, in the order of their ids.
     pub parts: Vec<Part>,
     /// The columns in their order.
     pub columns: Vec<Column>,
@@ -67,7 +83,10 @@ pub struct Table {
     pub operator_schemas: String,
     /// The entries of the publication that cover the table.
     pub entries: Vec<Entry>,
-    version: String,
+    /// The ids of the table, of its primary key and of the publication, and the options of the publication.
+    pub version: String,
+    /// The same in release 0.4.0.
+    pub released_version: String,
 }
 
 /// A table or one of its descendants.
@@ -77,11 +96,41 @@ pub struct Part {
     pub oid: u32,
     /// The quoted name with its schema.
     pub name: String,
-    /// Whether it has `REPLICA IDENTITY FULL`.
-    pub logs_old_rows: bool,
+    /// False if only its partitions have rows. Its replica identity then has no effect.
+    pub has_rows: bool,
+    /// The number of its rows in the server's statistics.
+    pub rows_estimate: u64,
     /// Whether its changes reach the log.
     pub is_logged: bool,
-    version: String,
+    /// Its replica identity.
+    pub identity: Identity,
+    /// The columns of [`Identity::Index`]. None are left once the index has been dropped.
+    pub identity_columns: Vec<String>,
+    /// Whether a publication has only some of its columns. The link's own entry for the table does not count.
+    pub has_column_list: bool,
+    /// Whether it was certainly created as a partition and has its first file, so that the log has all its rows.
+    pub began_empty: bool,
+    /// Its id, its file, and the transaction that has attached it.
+    pub version: String,
+    /// The same in release 0.4.0.
+    pub released_version: String,
+}
+
+/// The columns of an old row that the log has.
+#[derive(Clone, Copy, Deserialize, PartialEq, Eq)]
+pub enum Identity {
+    /// Those of the primary key.
+    #[serde(rename = "d")]
+    Default,
+    /// All.
+    #[serde(rename = "f")]
+    Full,
+    /// Those of an index.
+    #[serde(rename = "i")]
+    Index,
+    /// None.
+    #[serde(rename = "n")]
+    Nothing,
 }
 
 /// A column of a table.
@@ -89,6 +138,8 @@ pub struct Part {
 pub struct Column {
     /// Its name.
     pub name: String,
+    /// Its number, which no later column of the table gets.
+    pub number: u16,
     /// The id of its type.
     pub type_oid: u32,
     /// Whether the log has it. That is false for generated columns, unless the publication asks for them.
@@ -97,7 +148,8 @@ pub struct Column {
     pub is_stored: bool,
     /// Whether the user may read it.
     pub is_readable: bool,
-    version: String,
+    /// Its version in release 0.4.0.
+    pub released_version: String,
 }
 
 /// A table, a schema or all tables, as a publication lists them.
@@ -105,36 +157,48 @@ pub struct Column {
 pub struct Entry {
     /// The ancestor of a partition through which the entry covers it.
     pub ancestor: Option<String>,
+    /// Whether it names one table.
+    pub is_listed: bool,
     /// Whether it has a row filter or a column list.
     pub is_filtered: bool,
-    version: String,
+    /// Its ids. For a schema, also the transaction that has put the table there.
+    pub version: String,
+    /// The same in release 0.4.0.
+    pub released_version: String,
 }
 
 impl Catalog {
-    /// Describes tables on a server with this major version.
+    /// Describes these tables of the scope, on a server with this major version.
     pub async fn load(
         session: &mut Session,
         version: u32,
         scope: &Scope,
-        tables: &[SourceTable],
-    ) -> Result<Catalog, Error> {
+        indexes: Range<usize>,
+    ) -> Result<Catalog, Failure> {
         let sql = match version {
             ..15 => query!("SELECT 0::oid, 0::oid, 0::oid"),
             _ => query!("SELECT oid, pnpubid, pnnspid FROM pg_publication_namespace"),
         };
-        let names = serde_json::json!(Vec::from_iter(tables.iter().map(|table| [&table.schema, &table.name])));
+        let names = scope.tables[indexes.clone()].iter().map(|table| [&table.schema, &table.name]);
+        let names = serde_json::json!(Vec::from_iter(names)).to_string();
+
         let mut attempts = 1;
         loop {
             let (user, publication, found): (_, _, Vec<Option<Table>>) =
-                session.query(sql, &[&names.to_string(), publication(scope)]).await?;
-            if found.len() != tables.len() {
-                return Err(Error::malformed());
+                session.query(sql, &[&names, publication(scope)]).await?;
+            if found.len() != indexes.len() {
+                return Err(Error::malformed().into());
             }
-            let oids: Vec<u32> =
-                found.iter().flatten().flat_map(|table| &table.columns).map(|it| it.type_oid).collect();
+
+            let columns = found.iter().flatten().flat_map(|table| &table.columns);
+            let oids: BTreeSet<u32> = columns.map(|column| column.type_oid).collect();
             let types = Types::load(session, &oids).await?;
             if attempts == ATTEMPTS_MAX || oids.iter().all(|oid| !types.base_name(*oid).is_empty()) {
-                return Ok(Catalog { publication, tables: found, types, user });
+                let link = |(index, table): (usize, Option<Table>)| {
+                    table.map(|table| LinkedTable::new(scope, index, table, &types)).transpose()
+                };
+                let tables = indexes.zip(found).map(link).collect::<Result<_, _>>()?;
+                return Ok(Catalog { publication, tables, types, user });
             }
             attempts += 1;
         }
@@ -142,33 +206,35 @@ impl Catalog {
 }
 
 impl Table {
-    /// The columns that the link reads.
-    pub fn used_columns(&self, scope: &Scope) -> Vec<&Column> {
-        let is_used = |column: &&Column| self.primary.contains(&column.name) || is_mapped(scope, &column.name);
-        self.columns.iter().filter(|column| column.is_logged).filter(is_used).collect()
-    }
-
-    /// The description for the runner.
-    pub fn schema(&self, scope: &Scope, types: &Types) -> Schema {
-        let mut facts = vec![self.version.clone()];
-        facts.extend(self.parts.iter().map(|part| part.version.clone()));
-        facts.extend(self.entries.iter().map(|entry| entry.version.clone()));
-        for Column { name, type_oid, version, .. } in self.used_columns(scope) {
-            facts.push(format!("{name} {version} {:?} {}", types.kind(*type_oid), types.labels(*type_oid)));
-        }
-        Schema {
-            columns: self.columns.iter().map(|column| column.name.clone()).collect(),
-            primary: self.primary.clone(),
-            fingerprint: STANDARD.encode(&Sha256::digest(facts.join("\0"))[..FINGERPRINT_BYTES]),
-        }
+    /// The columns that the log has.
+    pub fn logged_columns(&self) -> impl Iterator<Item = &Column> {
+        self.columns.iter().filter(|column| column.is_logged)
     }
 }
 
-/// Whether the document or the key has a column.
-pub fn is_mapped(scope: &Scope, column: &str) -> bool {
-    let link = &scope.context.link;
-    let has_column = |key: &str| Template::parse(key).is_ok_and(|key| key.fields().any(|field| field == column));
-    !link.excludes(column) || link.to.key.as_deref().is_some_and(has_column)
+impl LinkedTable {
+    /// Maps the table with this index in the scope. Stops the link if its definition does not fit the columns.
+    pub fn new(scope: &Scope, index: usize, table: Table, types: &Types) -> Result<LinkedTable, Failure> {
+        let definition = scope.definition(index);
+        let key = Template::parse(definition.to.key.as_deref().unwrap_or_default()).map_err(Failure::stop)?;
+        let is_named = |name: &str| definition.excludes(name) || key.fields().any(|field| field == name);
+        let unlogged = table.columns.iter().enumerate().filter(|(_, it)| !it.is_logged && is_named(&it.name));
+        let unlogged: Vec<_> = unlogged.map(|(place, it)| UnloggedColumn { place, name: it.name.clone() }).collect();
+
+        let logged = table.logged_columns().map(|column| (column.name.clone(), types.kind(column.type_oid)));
+        let conversion = Conversion::new(scope, index, logged.collect(), &unlogged)?;
+        Ok(LinkedTable { table, conversion, unlogged })
+    }
+
+    /// Whether the link reads a column.
+    pub fn uses(&self, column: &Column) -> bool {
+        column.is_logged && (self.conversion.uses(&column.name) || self.table.primary.contains(&column.name))
+    }
+
+    /// The columns that the link reads.
+    pub fn used_columns(&self) -> impl Iterator<Item = &Column> {
+        self.table.columns.iter().filter(|column| self.uses(column))
+    }
 }
 
 /// The name of a link's publication.

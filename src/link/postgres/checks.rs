@@ -1,211 +1,217 @@
-//! Finds everything that prevents a link, and the statements that correct it.
+//! Finds everything in the catalog that prevents a link, and the statements that correct it.
+//!
+//! No statement may make the application's writes fail. So a table is published last, and only if nothing else is wrong
+//! with it. `identity` lists the dangers.
 
-use serde::Deserialize;
-
-use super::catalog::{Catalog, Table, publication};
+use super::catalog::{Catalog, Identity, LinkedTable, Part, Table, publication};
 use super::connection::quoted;
-use super::errors::Error;
-use super::session::Session;
+use super::identity::{self, VERSION_WITH_GENERATED, Verdict};
+use super::problems::Problems;
 use super::values::Kind;
-use crate::context::Failure;
 use crate::source::Scope;
 
-/// The oldest major version whose `pgoutput` sends markers.
-pub const VERSION_MIN: u32 = 14;
-/// From this version on, `REPLICA IDENTITY FULL` makes updates fail unless stored generated columns are published.
-const VERSION_WITH_GENERATED: u32 = 18;
+/// A warning names at most this many tables or columns.
+const SHOWN_NAMES_MAX: usize = 3;
+const VIA_ROOT: &str = "publish_via_partition_root = true";
+const WITH_GENERATED: &str = "publish_generated_columns = stored";
 
-/// The settings of a server that matter to a link.
-#[derive(Deserialize)]
-pub struct Settings {
-    /// The major version.
-    pub version: u32,
-    /// Whether the server is a standby.
-    pub is_standby: bool,
-    is_logical: bool,
-    limits_slots: bool,
-    standby_names: String,
-    slots_max: u32,
-    other_slots: u32,
+/// One check of a catalog.
+struct Check<'a> {
+    catalog: &'a Catalog,
+    /// The major version of the server.
+    version: u32,
+    /// The quoted name of the publication.
+    publication: String,
+    problems: &'a mut Problems,
 }
 
-impl Settings {
-    /// Reads them for the link with this slot.
-    pub async fn load(session: &mut Session, slot: &str) -> Result<Settings, Error> {
-        let sql = "SELECT json_build_object(
-            'version', current_setting('server_version_num')::int / 10000, 'is_standby', pg_is_in_recovery(),
-            'is_logical', current_setting('wal_level') = 'logical',
-            'limits_slots', (current_setting('max_slot_wal_keep_size', true) <> '-1') IS TRUE,
-            'standby_names', current_setting('synchronous_standby_names'),
-            'slots_max', current_setting('max_replication_slots')::int,
-            'other_slots', (SELECT count(*) FROM pg_replication_slots WHERE slot_name <> $1))";
-        session.query(sql, &[slot]).await
+/// Checks the tables and the publication on a server with this major version.
+pub fn check(scope: &Scope, catalog: &Catalog, version: u32, problems: &mut Problems) {
+    let mut check = Check { catalog, version, publication: quoted(publication(scope)), problems };
+    let tables: Vec<&LinkedTable> = catalog.tables.iter().flatten().filter(|table| check.accepts(table)).collect();
+
+    tables.iter().for_each(|table| check.grant_rights(table));
+    tables.iter().for_each(|table| check.publish_all_columns(table));
+    tables.iter().for_each(|table| check.set_identities(table));
+    tables.iter().for_each(|table| check.set_logged(&table.table));
+    check.publish(&tables);
+}
+
+/// What an operator should know about tables that have passed the check.
+pub fn warnings(scope: &Scope, catalog: &Catalog, version: u32) -> Vec<String> {
+    let tables = || catalog.tables.iter().flatten();
+    let mut warnings = Vec::new();
+
+    let full = tables().flat_map(|it| &it.table.parts).filter(|it| it.has_rows && it.identity == Identity::Full);
+    if let Some(names) = shown(full.map(|part| part.name.clone())).filter(|_| version >= VERSION_WITH_GENERATED) {
+        warnings.push(format!(
+            "REPLICA IDENTITY FULL makes all updates of {names} fail while they have a generated column that is not \
+             published: prefer the default replica identity, which is enough if `to.key` has only the primary key"
+        ));
+    }
+
+    let omitted = tables().flat_map(|linked| {
+        let generated = linked.table.columns.iter().filter(|column| !column.is_logged);
+        let unnamed = generated.filter(move |column| linked.unlogged.iter().all(|named| named.name != column.name));
+        unnamed.map(move |column| format!("{}.{}", linked.table.name, column.name))
+    });
+    if let Some(names) = shown(omitted).filter(|_| scope.context.is_check()) {
+        warnings.push(format!("the documents omit {names}, because the log lacks these generated columns"));
+    }
+    warnings
+}
+
+/// The first names of a list, unless it is empty.
+fn shown(names: impl Iterator<Item = String>) -> Option<String> {
+    let names: Vec<String> = names.collect();
+    let first = names[..names.len().min(SHOWN_NAMES_MAX)].join(", ");
+    match names.len() {
+        0 => None,
+        1..=SHOWN_NAMES_MAX => Some(first),
+        count => Some(format!("{first} and {} more", count - SHOWN_NAMES_MAX)),
     }
 }
 
-/// Causes, each with the statements that remove it. The statements can run in this order.
-#[derive(Default)]
-pub struct Problems(Vec<(String, Vec<String>)>);
+impl Check<'_> {
+    /// Whether statements can make a table fit. Otherwise, it notes the cause.
+    fn accepts(&mut self, linked: &LinkedTable) -> bool {
+        let Table { name, kind, parts, primary, is_deferrable, entries, .. } = &linked.table;
+        let via_root = self.catalog.publication.as_ref().is_some_and(|publication| publication.via_root);
+        let root = entries.iter().find_map(|entry| entry.ancestor.as_ref()).filter(|_| via_root);
 
-impl Problems {
-    /// Adds a statement to a cause.
-    pub fn correct(&mut self, cause: &str, statement: String) {
-        match self.0.iter_mut().find(|(known, _)| known == cause) {
-            Some((_, statements)) if statements.contains(&statement) => {}
-            Some((_, statements)) => statements.push(statement),
-            None => self.0.push((cause.to_owned(), vec![statement])),
-        }
+        let refusal = if !matches!(kind, 'r' | 'p') {
+            Some(format!("{name} is no table, so the log lacks its changes: link the tables behind it"))
+        } else if *kind == 'r' && parts.len() > 1 {
+            Some(format!("other tables inherit from {name}, so its key is not unique: link those tables"))
+        } else if primary.is_empty() {
+            Some(format!("{name} has no primary key: add one"))
+        } else if *is_deferrable {
+            Some(format!("the primary key of {name} is deferrable, so rows can share it: make it NOT DEFERRABLE"))
+        } else if let Some(root) = root {
+            Some(format!("the publication sends {name} as {root}: link that table, or set `from.publication`"))
+        } else {
+            self.refusal_of_key(linked).or_else(|| self.refusal_of_identity(linked))
+        };
+        let Some(text) = refusal else { return true };
+        self.problems.refuse(text);
+        false
     }
 
-    fn refuse(&mut self, text: String) {
-        self.0.push((text, Vec::new()));
-    }
-
-    /// Stops the link if there is any problem.
-    pub fn finish(self) -> Result<(), Failure> {
-        let mut lines = Vec::new();
-        for (cause, statements) in self.0 {
-            lines.push(if statements.is_empty() { cause } else { format!("{cause}:") });
-            lines.extend(statements.iter().map(|statement| format!("  {statement};")));
-        }
-        if lines.is_empty() { Ok(()) } else { Err(Failure::stop(lines.join("\n"))) }
-    }
-
-    /// Checks the server.
-    pub fn check_settings(&mut self, settings: &Settings) {
-        if !settings.is_logical {
-            let cause = "the log has no rows; run this and restart the server";
-            self.correct(cause, "ALTER SYSTEM SET wal_level = logical".into());
-        }
-        if settings.other_slots >= settings.slots_max {
-            let cause = "no replication slot is free; drop an unused one, or run this and restart the server";
-            let slots = settings.slots_max.saturating_add(10);
-            self.correct(cause, format!("ALTER SYSTEM SET max_replication_slots = {slots}"));
-        }
-        if !settings.limits_slots {
-            let cause = "a stopped link would fill the server's disk; set a limit that fits the disk";
-            self.correct(cause, "ALTER SYSTEM SET max_slot_wal_keep_size = '10GB'".into());
-            self.correct(cause, "SELECT pg_reload_conf()".into());
-        }
-        if settings.standby_names.contains('*') {
-            let text = "the link would count as a synchronous standby: replace the `*` in synchronous_standby_names \
-                        with the names of the standbys";
-            self.refuse(text.into());
-        }
-    }
-
-    /// Checks the tables and the publication on a server with this major version.
-    pub fn check_catalog(&mut self, scope: &Scope, catalog: &Catalog, version: u32) {
-        let (tables, others): (Vec<_>, Vec<_>) =
-            catalog.tables.iter().flatten().partition(|it| matches!(it.kind, 'r' | 'p'));
-        for Table { name, .. } in others {
-            self.refuse(format!("{name} is no table, so the log lacks its changes: link the tables behind it"));
-        }
-        for table in &tables {
-            self.check_storage(table);
-            self.check_columns(scope, catalog, table);
-            self.check_rights(scope, &catalog.user, table);
-        }
-        let name = quoted(publication(scope));
-        self.check_publication(&name, catalog, &tables);
-        let mut columns = tables.iter().flat_map(|table| &table.columns);
-        if version >= VERSION_WITH_GENERATED && columns.any(|column| column.is_stored && !column.is_logged) {
-            let cause =
-                "updates would fail for generated columns; run this in one transaction with the statements above";
-            self.correct(cause, format!("ALTER PUBLICATION {name} SET (publish_generated_columns = stored)"));
-        }
-    }
-
-    fn check_storage(&mut self, table: &Table) {
-        if table.kind == 'r' && table.parts.len() > 1 {
-            let name = &table.name;
-            return self
-                .refuse(format!("other tables inherit from {name}, so its key is not unique: link those tables"));
-        }
-        for part in &table.parts {
-            if !part.is_logged {
-                self.correct("the log lacks unlogged tables", format!("ALTER TABLE {} SET LOGGED", part.name));
+    fn refusal_of_key(&self, linked: &LinkedTable) -> Option<String> {
+        let Table { name, primary, columns, .. } = &linked.table;
+        let types = &self.catalog.types;
+        columns.iter().find_map(|column| {
+            let is_primary = primary.contains(&column.name);
+            let is_key = is_primary || linked.conversion.key_columns().any(|key| *key == column.name);
+            let can_be_logged = column.is_logged || (column.is_stored && self.version >= VERSION_WITH_GENERATED);
+            if is_key && !can_be_logged {
+                return Some(format!("the key of {name} has a generated column, which the log lacks: use another key"));
             }
-            if !part.logs_old_rows {
-                self.correct("the log lacks the old rows", format!("ALTER TABLE {} REPLICA IDENTITY FULL", part.name));
-            }
-        }
+
+            (is_primary && matches!(types.kind(column.type_oid), Kind::Json | Kind::Array(_))).then(|| {
+                let type_name = types.base_name(column.type_oid).trim_start_matches("pg_catalog.");
+                format!("the column '{}' of {name} has the type {type_name}: use another primary key", column.name)
+            })
+        })
     }
 
-    fn check_columns(&mut self, scope: &Scope, catalog: &Catalog, table: &Table) {
-        let name = &table.name;
-        if table.primary.is_empty() {
-            self.refuse(format!("{name} has no primary key: add one"));
-        }
-        if table.is_deferrable {
-            self.refuse(format!(
-                "the primary key of {name} is deferrable, so rows can share it: make it NOT DEFERRABLE"
-            ));
-        }
-        if table.columns.iter().any(|column| !column.is_logged && table.primary.contains(&column.name)) {
-            self.refuse(format!(
-                "the primary key of {name} has a generated column, which the log lacks: use another key"
-            ));
-        }
-        for column in table.used_columns(scope) {
-            let advice = match (catalog.types.kind(column.type_oid), table.primary.contains(&column.name)) {
-                (None | Some(Kind::Json | Kind::Array(_)), true) => "use another primary key",
-                (None, false) => "add it to `to.exclude`",
-                _ => continue,
-            };
-            let type_name = catalog.types.base_name(column.type_oid).trim_start_matches("pg_catalog.");
-            self.refuse(format!(
-                "the column '{}' of {name} has the unsupported type {type_name}: {advice}",
-                column.name
-            ));
-        }
+    fn refusal_of_identity(&self, linked: &LinkedTable) -> Option<String> {
+        let mut parts = linked.table.parts.iter().filter(|part| part.has_rows);
+        parts.find_map(|part| match identity::judge(self.catalog, linked, part, self.version) {
+            Verdict::Refused(text) => Some(text),
+            _ => None,
+        })
     }
 
-    fn check_rights(&mut self, scope: &Scope, user: &str, table: &Table) {
+    fn grant_rights(&mut self, linked: &LinkedTable) {
+        let (table, user) = (&linked.table, &self.catalog.user);
         let cause = "the user may not read the tables";
         if let Some(schema) = &table.denied_schema {
-            self.correct(cause, format!("GRANT USAGE ON SCHEMA {schema} TO {user}"));
+            self.problems.correct(cause, format!("GRANT USAGE ON SCHEMA {schema} TO {user}"));
         }
-        if table.used_columns(scope).iter().any(|column| !column.is_readable) {
-            self.correct(cause, format!("GRANT SELECT ON {} TO {user}", table.name));
+        if linked.used_columns().any(|column| !column.is_readable) {
+            self.problems.correct(cause, format!("GRANT SELECT ON {} TO {user}", table.name));
         }
         if table.hides_rows {
-            self.correct("row security hides rows from the user", format!("ALTER ROLE {user} BYPASSRLS"));
+            self.problems.correct("row security hides rows from the user", format!("ALTER ROLE {user} BYPASSRLS"));
         }
     }
 
-    fn check_publication(&mut self, name: &str, catalog: &Catalog, tables: &[&Table]) {
-        const VIA_ROOT: &str = "(publish_via_partition_root = true)";
-        let Some(publication) = &catalog.publication else {
-            let names = Vec::from_iter(tables.iter().map(|table| table.name.as_str())).join(", ");
-            let list = if names.is_empty() { names } else { format!(" FOR TABLE {names}") };
-            return self
-                .correct("the publication is missing", format!("CREATE PUBLICATION {name}{list} WITH {VIA_ROOT}"));
+    /// Makes an existing publication send each column that a replica identity may get.
+    fn publish_all_columns(&mut self, linked: &LinkedTable) {
+        let Table { name, columns, parts, primary, entries, .. } = &linked.table;
+        let is_identity = |column: &String| {
+            let in_part = |part: &Part| {
+                part.has_rows && (part.identity == Identity::Full || part.identity_columns.contains(column))
+            };
+            primary.contains(column) || parts.iter().any(in_part)
         };
-        let alter = |action: &str, object: &str| format!("ALTER PUBLICATION {name} {action} {object}");
-        if !publication.has_all_operations {
-            self.correct(
-                "the publication omits operations",
-                alter("SET", "(publish = 'insert, update, delete, truncate')"),
-            );
+        let needs_generated = columns.iter().any(|it| it.is_stored && !it.is_logged && is_identity(&it.name));
+        if needs_generated && self.version >= VERSION_WITH_GENERATED && self.catalog.publication.is_some() {
+            self.alter("updates would fail for generated columns", &format!("SET ({WITH_GENERATED})"));
         }
-        for Table { name, kind, entries, .. } in tables {
-            if *kind == 'p' && !publication.via_root {
-                self.correct("the publication names partitions instead of their table", alter("SET", VIA_ROOT));
-            }
-            if let Some(root) =
-                entries.iter().find_map(|entry| entry.ancestor.as_ref()).filter(|_| publication.via_root)
-            {
-                self.refuse(format!(
-                    "the publication sends {name} as {root}: link that table, or set `from.publication`"
-                ));
-            } else if entries.is_empty() {
-                self.correct("the publication lacks tables", alter("ADD TABLE", name));
-            } else if entries.iter().any(|entry| entry.is_filtered) {
-                for action in ["DROP TABLE", "ADD TABLE"] {
-                    self.correct("the publication has row filters or column lists", alter(action, name));
-                }
+
+        if entries.iter().any(|entry| entry.is_filtered) {
+            for action in ["DROP TABLE", "ADD TABLE"] {
+                self.alter("the publication has row filters or column lists", &format!("{action} {name}"));
             }
         }
+    }
+
+    fn set_identities(&mut self, linked: &LinkedTable) {
+        const NEEDS_FULL: &str = "the log lacks old values that `to.key` needs; use a key within the replica identity, \
+                                  or run this, which makes each update log its whole old row";
+        for part in linked.table.parts.iter().filter(|part| part.has_rows) {
+            let (cause, identity) = match identity::judge(self.catalog, linked, part, self.version) {
+                Verdict::NeedsDefault(cause) => (cause, "DEFAULT"),
+                Verdict::NeedsFull => (NEEDS_FULL, "FULL"),
+                Verdict::Fits | Verdict::Refused(_) => continue,
+            };
+            self.problems.correct(cause, format!("ALTER TABLE {} REPLICA IDENTITY {identity}", part.name));
+        }
+    }
+
+    fn set_logged(&mut self, table: &Table) {
+        let cause = "the log lacks unlogged tables; this locks each one while it rewrites it";
+        for part in table.parts.iter().filter(|part| !part.is_logged) {
+            self.problems.correct(cause, format!("ALTER TABLE {} SET LOGGED", part.name));
+        }
+    }
+
+    /// The statements name each table. A publication of a schema would block the updates of any table without a key.
+    fn publish(&mut self, tables: &[&LinkedTable]) {
+        let tables = || tables.iter().map(|linked| &linked.table);
+        let Some(publication) = &self.catalog.publication else {
+            let names = Vec::from_iter(tables().map(|table| table.name.as_str())).join(", ");
+            let list = if names.is_empty() { names } else { format!(" FOR TABLE {names}") };
+            let options =
+                if self.version >= VERSION_WITH_GENERATED { &[VIA_ROOT, WITH_GENERATED][..] } else { &[VIA_ROOT] };
+            let statement = format!("CREATE PUBLICATION {}{list} WITH ({})", self.publication, options.join(", "));
+            return self.problems.correct("the publication is missing", statement);
+        };
+
+        if tables().any(|table| table.kind == 'p') && !publication.via_root {
+            self.alter("the publication names partitions instead of their table", &format!("SET ({VIA_ROOT})"));
+        }
+        for table in tables().filter(|table| table.entries.is_empty()) {
+            self.alter("the publication lacks tables", &format!("ADD TABLE {}", table.name));
+        }
+
+        let is_listed = |table: &&Table| table.entries.iter().any(|entry| entry.is_listed && entry.ancestor.is_none());
+        if publication.has_all_operations {
+            return;
+        }
+        if publication.listed_tables == Some(tables().filter(is_listed).count()) {
+            self.alter("the publication omits operations", "SET (publish = 'insert, update, delete, truncate')");
+        } else {
+            let text = "the publication omits operations, and has further tables whose updates may fail without a \
+                        replica identity: name a new one in `from.publication`, or check those tables and publish all \
+                        four operations";
+            self.problems.refuse(text.into());
+        }
+    }
+
+    fn alter(&mut self, cause: &str, action: &str) {
+        self.problems.correct(cause, format!("ALTER PUBLICATION {} {action}", self.publication));
     }
 }

@@ -2,24 +2,37 @@
 //!
 //! The number of a transaction is the position of its commit. Its rows are all changes that the publication has,
 //! including those of other tables. The server applies the publication as it was then, so each reading counts alike.
+//!
+//! The log announces a table before its first change after DDL. If that differs from the description, the next change
+//! becomes [`EventKind::Altered`]. One such event is enough, because the copy first catches up with the log.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use super::catalog::is_mapped;
+use super::conversion::Conversion;
+use super::description::Description;
 use super::errors::Error;
 use super::pgoutput::{Change, Datum, Message, Relation};
 use super::timelines::Timelines;
-use super::values::{self, Kind};
+use super::types::Types;
 use super::visibility::Visibility;
-use crate::source::{Event, EventKind, Point, Scope, Shape};
+use crate::source::{Event, EventKind, Point, Scope};
 
 /// A linked table with the columns that the log has announced.
 struct Mapping {
     table: usize,
-    kinds: Vec<Option<Kind>>,
-    /// `None` if the link cannot convert these columns.
-    shape: Option<Shape>,
+    /// `None` if the definition does not fit these columns.
+    conversion: Option<Conversion>,
+}
+
+/// The first change of a partition in a session, or after DDL.
+pub struct PartitionChange {
+    /// The linked table.
+    pub table: usize,
+    /// The id of the partition.
+    pub partition: u32,
+    /// The id of the transaction.
+    pub xid: u32,
 }
 
 /// The state of one reading of the log.
@@ -28,6 +41,10 @@ pub struct Decoder {
     timelines: Timelines,
     visibility: Arc<Visibility>,
     mappings: HashMap<u32, Mapping>,
+    /// For the id of a table, the linked tables that its next change makes stale.
+    doubts: HashMap<u32, BTreeSet<usize>>,
+    /// The id and the replica identity of the table or partition that has the next change, if it was just announced.
+    announced: Option<(u32, Vec<String>)>,
     /// The point after the last received row of the open transaction, and its id.
     transaction: Option<(Point, u32)>,
     /// The end of the last event.
@@ -37,7 +54,16 @@ pub struct Decoder {
 impl Decoder {
     /// A decoder that omits the events before `from`.
     pub fn new(scope: Scope, timelines: Timelines, visibility: Arc<Visibility>, from: Point) -> Decoder {
-        Decoder { scope, timelines, visibility, mappings: HashMap::new(), transaction: None, passed: from }
+        let (mappings, doubts) = Default::default();
+        Decoder { scope, timelines, visibility, mappings, doubts, announced: None, transaction: None, passed: from }
+    }
+
+    /// Prepares for a new session, and returns the position at which it must begin.
+    pub fn restart(&mut self) -> u64 {
+        self.mappings.clear();
+        self.announced = None;
+        self.transaction = None;
+        self.passed.0
     }
 
     /// The index of a relation among the linked tables.
@@ -45,62 +71,111 @@ impl Decoder {
         self.scope.tables.iter().position(|table| table.name == relation.name && table.schema == relation.schema)
     }
 
-    /// Appends the events of a message. `kind_of` must know the types of a linked relation.
-    pub fn decode(
-        &mut self,
-        message: Message<'_>,
-        kind_of: &dyn Fn(u32) -> Option<Kind>,
-        events: &mut Vec<Event>,
-    ) -> Result<(), Error> {
+    /// For a message between two transactions, the position before which all commits have arrived.
+    pub fn boundary(&self, message: &Message<'_>) -> Option<u64> {
         match (message, self.transaction) {
-            (Message::Begin(commit, xid), None) => self.transaction = Some((Point(commit, 0), xid)),
+            (Message::Begin(position, _) | Message::Keepalive(position), None) => Some(*position),
+            _ => None,
+        }
+    }
+
+    /// The partition that the log has just announced for a change of a linked table.
+    pub fn partition(&self, change: &Change<'_>) -> Option<PartitionChange> {
+        let (partition, _) = self.announced.as_ref().filter(|(oid, _)| *oid != change.oid)?;
+        let (_, xid) = self.transaction?;
+        Some(PartitionChange { table: self.mappings.get(&change.oid)?.table, partition: *partition, xid })
+    }
+
+    /// Makes a linked table stale with the next change of the table `oid`.
+    pub fn doubt(&mut self, oid: u32, table: usize) {
+        self.doubts.entry(oid).or_default().insert(table);
+    }
+
+    /// Notes a relation. `types` must have those of a linked one. Returns false if its name contradicts the description.
+    pub fn announce(&mut self, relation: &Relation, types: &Types, described: &[Option<Description>]) -> bool {
+        let Relation { oid, columns, .. } = relation;
+        let identity = columns.iter().filter(|column| column.is_identity).map(|column| column.name.clone());
+        self.announced = Some((*oid, identity.collect()));
+        self.mappings.remove(oid);
+
+        let by_name = self.table(relation);
+        let by_oid = described.iter().position(|table| table.as_ref().is_some_and(|table| table.oid == *oid));
+        if by_name != by_oid {
+            by_name.into_iter().chain(by_oid).for_each(|table| self.doubt(*oid, table));
+        }
+
+        if let Some(table) = by_name {
+            let description = described.get(table).and_then(Option::as_ref);
+            let formats: Vec<_> = columns.iter().map(|it| (it.name.clone(), types.format(it.type_oid))).collect();
+            if description.is_none_or(|description| description.columns != formats) {
+                self.doubt(*oid, table);
+            }
+
+            let kinds = columns.iter().map(|column| (column.name.clone(), types.kind(column.type_oid))).collect();
+            let unlogged = description.map_or(&[][..], |description| &description.unlogged);
+            let conversion = Conversion::new(&self.scope, table, kinds, unlogged).ok();
+            self.mappings.insert(*oid, Mapping { table, conversion });
+        }
+        by_name == by_oid
+    }
+
+    /// Appends the events of a message. A relation needs [`Decoder::announce`] instead.
+    pub fn decode(&mut self, message: &Message<'_>, events: &mut Vec<Event>) -> Result<(), Error> {
+        match (message, self.transaction) {
+            (Message::Begin(commit, xid), None) => self.transaction = Some((Point(*commit, 0), *xid)),
             (Message::Commit(end), Some(_)) | (Message::Keepalive(end), None) => {
                 self.transaction = None;
-                self.emit(Point(end, 0), EventKind::Passed, events);
+                self.emit(Point(*end, 0), EventKind::Passed, events);
             }
-            (Message::Relation(relation), _) => self.map(relation, kind_of),
-            (message @ (Message::Change(_) | Message::Truncate(_)), Some((Point(commit, rows), xid))) => {
+            (Message::Change(_) | Message::Truncate(_), Some((Point(commit, rows), xid))) => {
                 let point = Point(commit, rows + 1);
                 self.transaction = Some((point, xid));
+                self.check_identity(message);
                 if point > self.passed
-                    && let Some(kind) = self.effect(&message)
+                    && let Some(kind) = self.effect(message)
                 {
                     self.visibility.decoded(commit, xid);
                     self.emit(point, kind, events);
                 }
             }
-            (Message::Keepalive(_) | Message::Other, _) => {}
+            (Message::Keepalive(_) | Message::Relation(_) | Message::Other, _) => {}
             _ => return Err(Error::malformed()),
         }
         Ok(())
     }
 
-    fn map(&mut self, relation: Relation, kind_of: &dyn Fn(u32) -> Option<Kind>) {
-        self.mappings.remove(&relation.oid);
-        let Some(table) = self.table(&relation) else { return };
-        let kinds: Vec<_> = relation.types.into_iter().map(kind_of).collect();
-        let converts =
-            relation.columns.iter().zip(&kinds).all(|(name, kind)| kind.is_some() || !is_mapped(&self.scope, name));
-        let shape = Shape::new(&self.scope, table, relation.columns).ok().filter(|_| converts);
-        self.mappings.insert(relation.oid, Mapping { table, kinds, shape });
-    }
-
-    /// A sweep replaces a change that the log describes too poorly. If the cause remains, the checks stop that sweep.
-    fn effect(&self, message: &Message<'_>) -> Option<EventKind> {
-        match message {
-            Message::Change(change) => {
-                let mapping = self.mappings.get(&change.oid)?;
-                Some(mapping.convert(change).unwrap_or_else(|| EventKind::Altered(vec![mapping.table])))
-            }
-            Message::Truncate(oids) => {
-                let tables: Vec<_> = oids.iter().filter_map(|oid| Some(self.mappings.get(oid)?.table)).collect();
-                (!tables.is_empty()).then_some(EventKind::Altered(tables))
-            }
-            _ => None,
+    /// Doubts a table if the log can omit a change of the key. Each partition has its own replica identity.
+    fn check_identity(&mut self, message: &Message<'_>) {
+        let (Some((_, identity)), Message::Change(change)) = (self.announced.take(), message) else { return };
+        if let Some(Mapping { table, conversion: Some(conversion) }) = self.mappings.get(&change.oid)
+            && !conversion.key_columns().all(|column| identity.contains(column))
+        {
+            self.doubts.entry(change.oid).or_default().insert(*table);
         }
     }
 
-    fn emit(&mut self, point: Point, kind: EventKind, events: &mut Vec<Event>) {
+    /// A copy replaces a change that the log describes too poorly. If the cause remains, the checks hold that copy up.
+    fn effect(&mut self, message: &Message<'_>) -> Option<EventKind> {
+        let oids = match message {
+            Message::Change(change) if self.doubts.contains_key(&change.oid) => std::slice::from_ref(&change.oid),
+            Message::Change(change) => {
+                let mapping = self.mappings.get(&change.oid)?;
+                return Some(mapping.convert(change).unwrap_or_else(|| EventKind::Altered(vec![mapping.table])));
+            }
+            Message::Truncate(oids) => oids,
+            _ => return None,
+        };
+
+        let mut tables = BTreeSet::new();
+        for oid in oids {
+            tables.extend(self.doubts.remove(oid).into_iter().flatten());
+            tables.extend(self.mappings.get(oid).map(|mapping| mapping.table));
+        }
+        (!tables.is_empty()).then(|| EventKind::Altered(tables.into_iter().collect()))
+    }
+
+    /// Appends an event that ends at a point, unless an earlier one has passed that point.
+    pub fn emit(&mut self, point: Point, kind: EventKind, events: &mut Vec<Event>) {
         if point <= self.passed {
             return;
         }
@@ -115,22 +190,16 @@ impl Decoder {
 
 impl Mapping {
     fn convert(&self, change: &Change<'_>) -> Option<EventKind> {
-        let shape = self.shape.as_ref().filter(|_| !change.is_partial)?;
-        let mut is_complete = true;
-        let mut write = |row: &[Datum<'_>], column: usize, out: &mut Vec<u8>| match (
-            row.get(column),
-            change.old.as_ref().and_then(|old| old.get(column)),
-        ) {
-            (Some(Datum::Value(value)), _) | (Some(Datum::Unchanged), Some(Datum::Value(value @ Some(_)))) => {
-                values::write(self.kinds[column].as_ref(), *value, out)
-            }
-            _ => {
-                is_complete = false;
-                Err(String::new())
-            }
+        let conversion = self.conversion.as_ref()?;
+        let old_datum = |index: usize| change.old.as_ref()?.get(index).copied();
+        // The old row has NULL in the columns outside the replica identity.
+        let new_datum = |index: usize| match (change.new.as_ref()?.get(index)?, old_datum(index)) {
+            (Datum::Unchanged, old @ Some(Datum::Value(Some(_)))) => old,
+            (new, _) => Some(*new),
         };
-        let old = change.old.as_ref().map(|row| shape.key(&mut |column, out| write(row, column, out)));
-        let new = change.new.as_ref().map(|row| shape.row(&mut |column, out| write(row, column, out)));
-        is_complete.then_some(EventKind::Changed { table: self.table, old, new })
+
+        let old = if change.old.is_some() { Some(conversion.key(&old_datum)?) } else { None };
+        let new = if change.new.is_some() { Some(conversion.row(&new_datum)?) } else { None };
+        Some(EventKind::Changed { table: self.table, old, new })
     }
 }

@@ -15,6 +15,8 @@ pub const DENIED: &str = "42501";
 pub const UNDEFINED: &str = "42704";
 /// The SQLSTATE of a slot that another session holds.
 pub const IN_USE: &str = "55006";
+/// The SQLSTATEs of a text that the server cannot convert between its encoding and UTF-8.
+pub const UNTRANSLATABLE: [&str; 2] = ["22P05", "22021"];
 /// The status of a link explains a wait that takes longer than this.
 const UNEXPLAINED_MAX: Duration = Duration::from_secs(2);
 
@@ -48,6 +50,11 @@ impl Error {
         Error::Broken("the server closed the connection: check that it runs, and see its log".into())
     }
 
+    /// Two sessions of a source have not reached the same server.
+    pub fn other_server() -> Error {
+        Error::Broken("the sessions have reached different servers: name the primary in `url`".into())
+    }
+
     /// The login has failed on this side.
     pub fn login() -> Error {
         Error::Broken(
@@ -70,7 +77,7 @@ impl From<Error> for Failure {
         };
         Failure::restart(match code.as_str() {
             DENIED => return Failure::stop(format!("{message}: grant that right to the user of the connection")),
-            "22P05" | "22021" => {
+            code if UNTRANSLATABLE.contains(&code) => {
                 let text = "the server cannot convert a text between its encoding and UTF-8: see its log, correct the \
                             row, and run `trivet link sweep`";
                 return Failure::stop(text.into());

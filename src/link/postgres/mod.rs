@@ -8,26 +8,36 @@
 //! | file | job |
 //! |---|---|
 //! | `connection`, `session`, `errors` | TLS, the login, queries, and their failures |
-//! | `catalog`, `checks` | describe the tables, and find what prevents a link |
-//! | `types`, `values` | convert the text of a column to JSON |
+//! | `catalog`, `description`, `fingerprint` | describe the tables |
+//! | `settings`, `checks`, `identity`, `problems` | find what prevents a link, and safe statements that correct it |
+//! | `types`, `values`, `conversion` | convert the texts of a row to its key and its document |
 //! | `pgoutput`, `timelines`, `decoder`, `stream` | turn the log into events |
 //! | `slot` | creates, acquires and removes the slot |
+//! | `shared` | the state that the source and its log share |
 //! | `visibility`, `rows` | read the tables for sweeps |
 //! | `server` | combines these parts into a source |
 //!
 //! Invariants
 //! - The slot advances only to positions that the runner has confirmed.
-//! - The log has no DDL. So each statement that can change documents or hide changes also changes a fingerprint.
+//! - The log has no DDL. So each statement that can change documents or hide changes changes a fingerprint, or
+//!   shows in the log's announcement of a table.
 
 mod catalog;
 mod checks;
 mod connection;
+mod conversion;
 mod decoder;
+mod description;
 mod errors;
+mod fingerprint;
+mod identity;
 mod pgoutput;
+mod problems;
 mod rows;
 mod server;
 mod session;
+mod settings;
+mod shared;
 mod slot;
 mod stream;
 #[cfg(test)]

@@ -7,7 +7,7 @@ use super::errors::Error;
 pub enum Datum<'a> {
     /// Its text, or NULL.
     Value(Option<&'a [u8]>),
-    /// A large value that the update has not changed. The old row has it.
+    /// A large value that the update has not changed. The old row has it if the replica identity includes it.
     Unchanged,
 }
 
@@ -20,10 +20,19 @@ pub struct Relation {
     pub schema: String,
     /// Its name.
     pub name: String,
-    /// The names of its columns.
-    pub columns: Vec<String>,
-    /// The ids of their types.
-    pub types: Vec<u32>,
+    /// Its columns.
+    pub columns: Vec<RelationColumn>,
+}
+
+/// A column of a [`Relation`].
+#[derive(Debug)]
+pub struct RelationColumn {
+    /// Its name.
+    pub name: String,
+    /// The id of its type.
+    pub type_oid: u32,
+    /// Whether the replica identity includes it.
+    pub is_identity: bool,
 }
 
 /// An insertion, an update or a deletion.
@@ -31,12 +40,10 @@ pub struct Relation {
 pub struct Change<'a> {
     /// The table.
     pub oid: u32,
-    /// The row before the change.
+    /// The replica identity before the change. An update omits it if it is unchanged and small.
     pub old: Option<Vec<Datum<'a>>>,
     /// The row after it.
     pub new: Option<Vec<Datum<'a>>>,
-    /// Whether the log lacks the old row, or some of its columns.
-    pub is_partial: bool,
 }
 
 /// One message.
@@ -48,7 +55,7 @@ pub enum Message<'a> {
     Begin(u64, u32),
     /// The transaction ends. It has the position after its commit.
     Commit(u64),
-    /// Precedes the first change of a table in a session, and the first after DDL.
+    /// Precedes the first change of a table in a session, and the first after DDL. A partition follows its root.
     Relation(Relation),
     /// A row has changed.
     Change(Change<'a>),
@@ -154,11 +161,10 @@ impl<'a> Input<'a> {
     fn relation(&mut self) -> Result<Relation, Error> {
         let (oid, schema, name, _identity) = (self.u32()?, self.name()?, self.name()?, self.u8()?);
         let column = |input: &mut Self| {
-            let (_flags, name, type_oid, _modifier) = (input.u8()?, input.name()?, input.u32()?, input.u32()?);
-            Ok((name, type_oid))
+            let (flags, name, type_oid, _modifier) = (input.u8()?, input.name()?, input.u32()?, input.u32()?);
+            Ok(RelationColumn { name, type_oid, is_identity: flags & 1 == 1 })
         };
-        let (columns, types) = self.list(column)?.into_iter().unzip();
-        Ok(Relation { oid, schema, name, columns, types })
+        Ok(Relation { oid, schema, name, columns: self.list(column)? })
     }
 
     fn change(&mut self, tag: u8) -> Result<Change<'a>, Error> {
@@ -169,6 +175,6 @@ impl<'a> Input<'a> {
             (b'D', b'O' | b'K') => (first, None),
             _ => return Err(Error::malformed()),
         };
-        Ok(Change { oid, old, new, is_partial: tag != b'I' && image != b'O' })
+        Ok(Change { oid, old, new })
     }
 }

@@ -2,17 +2,20 @@
 
 use serde::de::IgnoredAny;
 
-use super::catalog::Table;
+use super::catalog::{Column, LinkedTable};
 use super::connection::quoted;
-use super::errors::Error;
+use super::conversion::Conversion;
+use super::errors::{Error, UNTRANSLATABLE};
+use super::pgoutput::Datum;
 use super::session::Session;
 use super::types::Types;
-use super::values::{self, Kind};
-use crate::context::Failure;
-use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Scope, Shape, SourceRow};
+use super::values::Kind;
+use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Found, SourceRow};
 
 /// The class of the SQLSTATEs of values that do not fit their types.
 const BAD_VALUE: &str = "22";
+/// The SQLSTATE with which some types of extensions refuse a value.
+const BAD_SYNTAX: &str = "42601";
 
 /// A column of the primary key.
 struct KeyColumn {
@@ -20,32 +23,36 @@ struct KeyColumn {
     index: usize,
     name: String,
     type_name: String,
+    kind: Kind,
 }
 
 /// The queries for one table.
 pub struct Reader {
-    shape: Shape,
-    kinds: Vec<Option<Kind>>,
+    conversion: Conversion,
     key: Vec<KeyColumn>,
     select: String,
     operator_schemas: String,
 }
 
 impl Reader {
-    /// A reader for the table with this index in the scope, which has passed the checks.
-    pub fn new(scope: &Scope, index: usize, table: &Table, types: &Types) -> Result<Reader, Failure> {
-        let columns = table.used_columns(scope);
+    /// A reader for a table that has passed the checks.
+    pub fn new(linked: LinkedTable, types: &Types) -> Result<Reader, Error> {
+        let table = &linked.table;
         let key_column = |name: &String| {
-            let index = columns.iter().position(|column| column.name == *name).ok_or_else(Error::malformed)?;
-            Ok(KeyColumn { index, name: quoted(name), type_name: types.base_name(columns[index].type_oid).to_owned() })
+            let found = table.logged_columns().enumerate().find(|(_, column)| column.name == *name);
+            let (index, column) = found.ok_or_else(Error::malformed)?;
+            let type_name = types.base_name(column.type_oid).to_owned();
+            Ok(KeyColumn { index, name: quoted(name), type_name, kind: types.kind(column.type_oid) })
         };
-        let list = Vec::from_iter(columns.iter().map(|column| format!("t.{}", quoted(&column.name)))).join(", ");
+
+        // The user may lack the right to read an excluded column.
+        let item = |it: &Column| if linked.uses(it) { format!("t.{}", quoted(&it.name)) } else { "NULL".to_owned() };
+        let list = Vec::from_iter(table.logged_columns().map(item)).join(", ");
         Ok(Reader {
-            shape: Shape::new(scope, index, columns.iter().map(|column| column.name.clone()).collect())?,
-            kinds: columns.iter().map(|column| types.kind(column.type_oid)).collect(),
             key: table.primary.iter().map(key_column).collect::<Result<_, Error>>()?,
             select: format!("SELECT {list} FROM {} t", table.name),
             operator_schemas: table.operator_schemas.clone(),
+            conversion: linked.conversion,
         })
     }
 
@@ -60,8 +67,8 @@ impl Reader {
         let (mut chunk, mut bytes) = (Chunk::default(), 0);
         let mut visit = |texts: &[Option<&[u8]>]| {
             let row = self.row(texts);
-            bytes += row.bytes();
-            chunk.rows.push(row);
+            bytes += row.as_ref().map_or(0, SourceRow::bytes);
+            chunk.rows.extend(row);
             if chunk.rows.len() >= CHUNK_ROWS_MAX || bytes >= CHUNK_BYTES_MAX {
                 let last = Vec::from_iter(self.key.iter().map(|column| texts.get(column.index)));
                 chunk.next = Some(serde_json::json!([self.typed_key(), last]).to_string());
@@ -74,38 +81,44 @@ impl Reader {
     }
 
     /// Reads the rows with these keys. If the server refuses a value, the reader halves the list until it finds the key.
-    pub async fn look_up(&self, session: &mut Session, keys: &[Vec<String>]) -> Result<Vec<SourceRow>, Error> {
+    pub async fn look_up(&self, session: &mut Session, keys: &[Vec<String>]) -> Result<Found, Error> {
         let arrays = self.list(|number, _| format!("pg_catalog.unnest(${number}::pg_catalog.text[])"));
         let (names, condition) = (self.list(|number, _| format!("c{number}")), self.condition("=", "k.c"));
         // LIMIT makes the server search the index once for each key.
         let sql =
             format!("SELECT r.* FROM ROWS FROM ({arrays}) k({names}), LATERAL ({} {condition} LIMIT 1) r", self.select);
-        let keys: Vec<Vec<String>> = keys.iter().filter_map(|key| self.elements(key)).collect();
-        let (mut rows, mut lists) = (Vec::new(), Vec::from_iter(keys.chunks(CHUNK_ROWS_MAX)));
+        let numbered = |(index, key): (usize, &Vec<String>)| Some((index, self.elements(key)?));
+        let keys: Vec<(usize, Vec<String>)> = keys.iter().enumerate().filter_map(numbered).collect();
+
+        let (mut found, mut lists) = (Found::default(), Vec::from_iter(keys.chunks(CHUNK_ROWS_MAX)));
         self.find_operators(session).await?;
         while let Some(list) = lists.pop() {
-            let array =
-                |at: usize| format!("{{{}}}", Vec::from_iter(list.iter().map(|key| key[at].as_str())).join(","));
-            let parameters: Vec<_> = (0..self.key.len()).map(|at| array(at).into_bytes()).collect();
-            let mut found = Vec::new();
+            let elements = |at: usize| Vec::from_iter(list.iter().map(|(_, key)| key[at].as_str())).join(",");
+            let parameters: Vec<_> =
+                (0..self.key.len()).map(|at| format!("{{{}}}", elements(at)).into_bytes()).collect();
+            let mut rows = Vec::new();
             let mut visit = |texts: &[Option<&[u8]>]| {
-                found.push(self.row(texts));
+                rows.extend(self.row(texts));
                 true
             };
             match session.fetch(&sql, &parameters, &mut visit).await {
-                Ok(()) => rows.append(&mut found),
-                Err(error) if !error.is(BAD_VALUE) => return Err(error),
+                Ok(()) => found.rows.append(&mut rows),
+                Err(error) if !error.is(BAD_VALUE) && !error.is(BAD_SYNTAX) => return Err(error),
                 Err(_) if list.len() > 1 => lists.extend(list.chunks(list.len().div_ceil(2))),
+                // These errors do not prove that the key is at fault, so its row may exist.
+                Err(error) if error.is(BAD_SYNTAX) || UNTRANSLATABLE.iter().any(|code| error.is(code)) => {
+                    found.unknown.push(list[0].0);
+                }
                 Err(_) => {}
             }
         }
-        Ok(rows)
+        Ok(found)
     }
 
     /// The values of a key as elements of arrays. `None` if the key does not fit the columns.
     fn elements(&self, key: &[String]) -> Option<Vec<String>> {
         let element = |(column, json): (&KeyColumn, &String)| {
-            let text = self.kinds[column.index].as_ref()?.input(json)?;
+            let text = column.kind.input(json)?;
             Some(format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"")))
         };
         (key.len() == self.key.len()).then(|| self.key.iter().zip(key).map(element).collect())?
@@ -132,9 +145,8 @@ impl Reader {
         Vec::from_iter((1..).zip(&self.key).map(|(number, column)| item(number, column))).join(", ")
     }
 
-    fn row(&self, texts: &[Option<&[u8]>]) -> SourceRow {
-        self.shape.row(&mut |column, out| {
-            values::write(self.kinds[column].as_ref(), *texts.get(column).ok_or("the server sent no value")?, out)
-        })
+    /// `None` only if the server has sent too few columns.
+    fn row(&self, texts: &[Option<&[u8]>]) -> Option<SourceRow> {
+        self.conversion.row(&|index| texts.get(index).copied().map(Datum::Value))
     }
 }

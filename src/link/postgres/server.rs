@@ -1,23 +1,25 @@
 //! One database as the source of a link.
 
+use std::ops::Range;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio::sync::Mutex;
 use trivet_base::runtime::sleep;
-use trivet_base::types::SourceTable;
 
 use super::catalog::Catalog;
-use super::checks::{Problems, Settings, VERSION_MIN};
-use super::decoder::Decoder;
+use super::checks;
+use super::description::Description;
 use super::errors::{DENIED, Error, explained, gap};
+use super::problems::Problems;
 use super::rows::Reader;
 use super::session::Session;
+use super::settings::{Settings, VERSION_MIN};
+use super::shared::{Shared, inserted_end};
 use super::slot;
 use super::stream::Stream;
 use super::timelines::{Timelines, last_point};
-use super::visibility::Visibility;
 use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::{Call, Chunk, Cursor, Found, Log, Schema, Scope, Source, Tables};
@@ -25,22 +27,16 @@ use crate::source::{Call, Chunk, Cursor, Found, Log, Schema, Scope, Source, Tabl
 /// How long a sweep waits for invisible transactions before the link starts again, and the pause between two looks.
 const INVISIBLE_MAX: Duration = Duration::from_secs(600);
 const INVISIBLE_PAUSE: Duration = Duration::from_millis(25);
+/// How long the link waits for a server that has all applied transactions, and the pause between two looks.
+const FAILOVER_MAX: Duration = Duration::from_secs(300);
+const FAILOVER_PAUSE: Duration = Duration::from_secs(1);
 
 struct Server {
-    scope: Scope,
-    /// The major version.
-    version: u32,
-    timelines: Timelines,
-    /// The session for queries that wait for no lock.
-    control: Arc<Mutex<Session>>,
+    shared: Arc<Shared>,
     /// The session for rows, and for the creation of the slot.
     reading: Mutex<Session>,
     /// The session for the log, until the runner follows it.
     replication: Mutex<Option<Session>>,
-    /// The last description, and the ids of its tables and partitions.
-    described: parking_lot::Mutex<(Vec<Option<Schema>>, Vec<u32>)>,
-    visibility: Arc<Visibility>,
-    confirmed: Arc<AtomicU64>,
 }
 
 /// Connects to a database, and checks its settings, the tables and the user's rights. It changes nothing.
@@ -55,94 +51,114 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     if settings.is_standby {
         return Err(Failure::restart("the server is a standby: name the primary in `url`".into()));
     }
-    let catalog = Catalog::load(&mut control, version, &scope, &scope.tables).await?;
+
+    let catalog = Catalog::load(&mut control, version, &scope, 0..scope.tables.len()).await?;
     let mut problems = Problems::default();
-    problems.check_settings(&settings);
+    settings.check(&mut problems);
     // Hosted servers grant this right in ways of their own, so only a login shows it.
     let replication = Session::open(database, &name, true).await;
     if replication.as_ref().is_err_and(|error| error.is(DENIED)) {
         problems.correct("the user may not read the log", format!("ALTER ROLE {} REPLICATION", catalog.user));
     }
-    problems.check_catalog(&scope, &catalog, version);
-    problems.finish()?;
+
+    // A migration or the restore of a dump passes through states that the checks refuse, so a link with a slot retries.
+    let retries = settings.has_slot && problems.is_empty();
+    checks::check(&scope, &catalog, version, &mut problems);
+    problems.finish().map_err(if retries { Failure::restart } else { Failure::stop })?;
+
     let (mut replication, reading) = (replication?, Session::open(database, &name, false).await?);
     if replication.started != control.started || reading.started != control.started {
-        return Err(Failure::restart("the sessions have reached different servers: name the primary in `url`".into()));
+        return Err(Error::other_server().into());
     }
-    Ok(Box::new(Server {
-        timelines: Timelines::load(&mut replication).await?,
+    let shared = Shared {
+        database: database.clone(),
         scope,
         version,
-        control: Arc::new(Mutex::new(control)),
-        reading: Mutex::new(reading),
-        replication: Mutex::new(Some(replication)),
+        timelines: Timelines::load(&mut replication).await?,
+        control: Mutex::new(control),
         described: Default::default(),
+        renewals: Default::default(),
         visibility: Arc::default(),
-        confirmed: Arc::default(),
-    }))
+        confirmed: Default::default(),
+    };
+    let replication = Mutex::new(Some(replication));
+    Ok(Box::new(Server { shared: Arc::new(shared), reading: Mutex::new(reading), replication }))
 }
 
 impl Server {
-    async fn checked_catalog(&self, tables: &[SourceTable]) -> Result<Catalog, Failure> {
-        let catalog = Catalog::load(&mut *self.control.lock().await, self.version, &self.scope, tables).await?;
+    async fn catalog(&self, tables: Range<usize>) -> Result<Catalog, Failure> {
+        let Shared { control, version, scope, .. } = &*self.shared;
+        Catalog::load(&mut *control.lock().await, *version, scope, tables).await
+    }
+
+    /// After a problem, the next start decides whether the link stops.
+    async fn checked_catalog(&self, tables: Range<usize>) -> Result<Catalog, Failure> {
+        let catalog = self.catalog(tables).await?;
         let mut problems = Problems::default();
-        problems.check_catalog(&self.scope, &catalog, self.version);
-        problems.finish().map(|()| catalog)
+        checks::check(&self.shared.scope, &catalog, self.shared.version, &mut problems);
+        problems.finish().map(|()| catalog).map_err(Failure::restart)
     }
 
     /// A reader for the present columns of a table, which may be newer than the last description.
     async fn reader(&self, index: usize) -> Result<Reader, Failure> {
-        let catalog = self.checked_catalog(&self.scope.tables[index..=index]).await?;
-        let missing = || Failure::restart(format!("{} was dropped or renamed", self.scope.tables[index]));
-        Reader::new(&self.scope, index, catalog.tables[0].as_ref().ok_or_else(missing)?, &catalog.types)
+        let Catalog { mut tables, types, .. } = self.checked_catalog(index..index + 1).await?;
+        let missing = || Failure::restart(format!("{} was dropped or renamed", self.shared.scope.tables[index]));
+        Ok(Reader::new(tables.pop().flatten().ok_or_else(missing)?, &types)?)
     }
 
-    async fn add_writers(&self, control: &mut Session) -> Result<(), Error> {
-        let oids = self.described.lock().1.clone();
-        self.visibility.add_writers(control, &oids).await
+    /// Fails unless the server has all applied transactions.
+    ///
+    /// A primary never gets the ones that it lacks. But during a failover, its address may soon lead to a better server.
+    async fn check_history(&self, applied: &Cursor) -> Result<(), Failure> {
+        let Shared { control, timelines, scope, .. } = &*self.shared;
+        if timelines.includes(applied, inserted_end(&mut *control.lock().await).await?) {
+            return Ok(());
+        }
+
+        let cause = "the server lacks transactions that the link has applied, because it is another server, or was \
+                     restored or promoted";
+        let lost = gap(&scope.context, cause);
+        if timelines.shares_system(applied) {
+            let minutes = FAILOVER_MAX.as_secs() / 60;
+            let text = format!("the link waits up to {minutes} minutes for another primary; {}", lost.text);
+            scope.context.error.note(Failure::restart(text).at(&scope.connection));
+
+            let deadline = scope.context.clock.now() + FAILOVER_MAX;
+            while scope.context.clock.now() < deadline {
+                sleep(FAILOVER_PAUSE).await;
+                self.shared.open(false).await?.close().await;
+            }
+        }
+        Err(lost)
     }
 }
 
 impl Source for Server {
     fn begin(&self) -> Call<'_, Cursor> {
-        Box::pin(async { Ok(self.timelines.cursor(slot::create(&mut *self.reading.lock().await, &self.scope).await?)) })
+        Box::pin(async {
+            let Shared { scope, version, timelines, .. } = &*self.shared;
+            Ok(timelines.cursor(slot::create(&mut *self.reading.lock().await, scope, *version).await?))
+        })
     }
 
     fn follow<'a>(&'a self, from: &'a Cursor, applied: &'a Cursor) -> Call<'a, Box<dyn Log>> {
         Box::pin(async move {
-            let mut replication = self.replication.lock().await.take().expect("the runner follows a source once");
-            let (mut control, context) = (self.control.lock().await, self.scope.context.clone());
-            let end = control.query("SELECT pg_current_wal_insert_lsn() - '0/0'", &[]).await?;
-            if !self.timelines.includes(applied, end) {
-                let cause = "the server lacks transactions that the link has applied, because it is another server, or \
-                             was restored or promoted";
-                return Err(gap(&context, cause));
-            }
-            let from = last_point(from);
-            slot::acquire(&mut control, &mut replication, &self.scope, from.0).await?;
-            self.add_writers(&mut control).await?;
-            let decoder = Decoder::new(self.scope.clone(), self.timelines.clone(), self.visibility.clone(), from);
-            let stream = Stream::start(context, replication, self.control.clone(), decoder, self.confirmed.clone());
+            let replication = self.replication.lock().await.take().expect("the runner follows a source once");
+            self.check_history(applied).await?;
+            let stream = Stream::start(self.shared.clone(), replication, last_point(from)).await?;
+            // The unread log may contain DDL.
+            self.shared.distrust_log().await?;
             Ok(Box::new(stream) as Box<dyn Log>)
         })
     }
 
-    /// The server sends only its durable log, but readers see asynchronous commits earlier. The commit of a marker makes
-    /// them durable. An idle server needs no marker, so the link writes nothing there.
     fn end(&self) -> Call<'_, Cursor> {
-        Box::pin(async {
-            let mut control = self.control.lock().await;
-            let position = match self.visibility.refresh(&mut control).await?.durable_end {
-                Some(position) => position,
-                None => control.query("SELECT pg_logical_emit_message(true, 'trivet', '') - '0/0'", &[]).await?,
-            };
-            Ok(self.timelines.cursor(position))
-        })
+        Box::pin(async { Ok(self.shared.timelines.cursor(self.shared.end().await?)) })
     }
 
     fn confirm(&self, stored: &Cursor) {
         // Inside a transaction, this is the start of its commit, so the server would send it again.
-        self.confirmed.fetch_max(last_point(stored).0, Ordering::Relaxed);
+        self.shared.confirmed.fetch_max(last_point(stored).0, Ordering::Relaxed);
     }
 
     fn tables(&self) -> Option<&dyn Tables> {
@@ -153,39 +169,41 @@ impl Source for Server {
 impl Tables for Server {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         Box::pin(async {
-            let Catalog { tables, types, .. } = self.checked_catalog(&self.scope.tables).await?;
-            for (index, table) in tables.iter().enumerate() {
-                table.as_ref().map(|table| Reader::new(&self.scope, index, table, &types)).transpose()?;
+            let Shared { scope, version, described, .. } = &*self.shared;
+            let catalog = self.checked_catalog(0..scope.tables.len()).await?;
+            let warnings = checks::warnings(scope, &catalog, *version);
+            scope.context.notes.set(&format!("connection {}", scope.connection), warnings);
+
+            let tables = catalog.tables.iter().map(|table| Some(Description::new(table.as_ref()?, &catalog.types)));
+            let present: Arc<[_]> = tables.collect();
+            let former = std::mem::replace(&mut *described.lock(), present.clone());
+
+            let fingerprint = |table: &Option<Description>| Some(table.as_ref()?.schema.fingerprint.clone());
+            if former.iter().zip(present.iter()).any(|(former, present)| fingerprint(former) != fingerprint(present)) {
+                self.shared.distrust_log().await?;
             }
-            let schemas = Vec::from_iter(tables.iter().map(|table| Some(table.as_ref()?.schema(&self.scope, &types))));
-            let oids = tables.iter().flatten().flat_map(|table| &table.parts).map(|part| part.oid).collect();
-            let mut control = self.control.lock().await;
-            let (known, _) = std::mem::replace(&mut *self.described.lock(), (schemas.clone(), oids));
-            if known != schemas {
-                // An open transaction may have written to a table before the publication had it.
-                self.add_writers(&mut control).await?;
-            }
-            Ok(schemas)
+            Ok(present.iter().map(|table| Some(table.as_ref()?.schema.clone())).collect())
         })
     }
 
     fn wait_until_visible<'a>(&'a self, applied: &'a Cursor) -> Call<'a, ()> {
+        let Shared { control, visibility, scope, .. } = &*self.shared;
         let wait = async move {
-            let mut control = self.control.lock().await;
-            if self.visibility.take_overflow() {
-                self.add_writers(&mut control).await?;
+            let mut session = control.lock().await;
+            if visibility.take_overflow() {
+                self.shared.add_writers(&mut session).await?;
             }
-            self.visibility.refresh(&mut control).await?;
-            drop(control);
-            while !self.visibility.is_visible(last_point(applied)) {
+            visibility.refresh(&mut session).await?;
+            drop(session);
+            while !visibility.is_visible(last_point(applied)) {
                 sleep(INVISIBLE_PAUSE).await;
-                self.visibility.refresh(&mut *self.control.lock().await).await?;
+                visibility.refresh(&mut *control.lock().await).await?;
             }
             Ok(())
         };
         let why = "the sweep waits for a transaction that has written to a linked table: end it, or check the \
                    synchronous standbys";
-        Box::pin(async move { Ok(explained(&self.scope.context, why, INVISIBLE_MAX, wait).await?) })
+        Box::pin(async move { Ok(explained(&scope.context, why, INVISIBLE_MAX, wait).await?) })
     }
 
     fn read<'a>(&'a self, table: usize, after: Option<&'a str>) -> Call<'a, Chunk> {
@@ -193,8 +211,16 @@ impl Tables for Server {
     }
 
     fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found> {
-        Box::pin(
-            async move { Ok(self.reader(table).await?.look_up(&mut *self.reading.lock().await, keys).await?.into()) },
-        )
+        Box::pin(async move { Ok(self.reader(table).await?.look_up(&mut *self.reading.lock().await, keys).await?) })
+    }
+
+    fn estimate_rows(&self, table: usize) -> Call<'_, u64> {
+        let described = self.shared.described.lock().clone();
+        Box::pin(async move { Ok(described.get(table).and_then(Option::as_ref).map_or(0, |it| it.rows_estimate)) })
+    }
+
+    /// Every user can read the catalog.
+    fn is_gone(&self, table: usize) -> Call<'_, bool> {
+        Box::pin(async move { Ok(self.catalog(table..table + 1).await?.tables.iter().all(Option::is_none)) })
     }
 }

@@ -23,12 +23,18 @@ const EVICTIONS_MAX: usize = 100;
 const EVICTION_PAUSE: Duration = Duration::from_millis(50);
 /// How long the creation of a slot may wait for the open transactions.
 const CREATION_MAX: Duration = Duration::from_secs(3_600);
+/// From this version on, standbys can synchronise a slot.
+const VERSION_WITH_FAILOVER: u32 = 17;
+/// What has happened to an invalidated slot.
+const LOST: &str = "has lost its log, as when it exceeds max_slot_wal_keep_size";
 
 #[derive(Deserialize)]
 struct State {
     is_active: bool,
     is_in_database: bool,
     is_lost: bool,
+    /// Whether standbys could synchronise it, but it does not ask for that.
+    lacks_failover: bool,
     confirmed: Option<u64>,
     retained_bytes: Option<u64>,
     /// Negative if there is no limit.
@@ -50,21 +56,23 @@ async fn state(session: &mut Session, scope: &Scope) -> Result<Option<State>, Er
     let sql = "SELECT json_build_object(
             'is_active', active, 'is_in_database', (database = current_database()) IS TRUE,
             'is_lost', (wal_status = 'lost') IS TRUE, 'confirmed', confirmed_flush_lsn - '0/0',
+            'lacks_failover', (to_jsonb(s) ->> 'failover' = 'false') IS TRUE,
             'retained_bytes', pg_current_wal_insert_lsn() - restart_lsn,
             'retained_bytes_max', pg_size_bytes(current_setting('max_slot_wal_keep_size')))
-        FROM pg_replication_slots WHERE slot_name = $1";
+        FROM pg_replication_slots s WHERE slot_name = $1";
     session.query(sql, &[&name(scope)]).await
 }
 
-/// Ends the sessions with smaller tokens, and waits until the slot is free. A session that is blocked in a write needs
-/// a second signal.
+/// Ends the sessions with smaller tokens and this start's own holder of the slot, and waits until the slot is free. A
+/// session that is blocked in a write needs a second signal.
 async fn evict(session: &mut Session, scope: &Scope, token: u64) -> Result<(), Error> {
     let sql = "WITH sessions AS (
             SELECT pid, substring(application_name FROM ' ([0-9]+)$')::numeric AS token FROM pg_stat_activity
             WHERE usename = session_user AND split_part(application_name, ' ', 1) = $1)
         SELECT json_build_array(
             EXISTS(SELECT FROM sessions WHERE token > $2),
-            (SELECT count(pg_terminate_backend(pid)) FROM sessions WHERE token < $2))";
+            (SELECT count(pg_terminate_backend(pid)) FROM sessions WHERE token < $2
+                OR token = $2 AND pid = (SELECT active_pid FROM pg_replication_slots WHERE slot_name::text = $1)))";
     for _ in 0..EVICTIONS_MAX {
         let (is_replaced, _ended): (bool, u64) = session.query(sql, &[&name(scope), &token.to_string()]).await?;
         if is_replaced {
@@ -86,13 +94,16 @@ async fn drop_slot(session: &mut Session, scope: &Scope, token: u64) -> Result<(
 }
 
 /// Replaces the slot by one at the end of the log, and returns its position.
-pub async fn create(session: &mut Session, scope: &Scope) -> Result<u64, Error> {
+pub async fn create(session: &mut Session, scope: &Scope, version: u32) -> Result<u64, Error> {
     drop_slot(session, scope, scope.context.token).await?;
     let [] = session.command("SET statement_timeout = 0").await?;
     session.silence_max = CREATION_MAX + SILENCE_MAX;
     let why = "the new replication slot waits for the server's open transactions: end old ones, which \
                pg_stat_activity and pg_prepared_xacts list";
-    let sql = "SELECT lsn - '0/0' FROM pg_create_logical_replication_slot($1, 'pgoutput')";
+    let sql = match version {
+        ..VERSION_WITH_FAILOVER => "SELECT lsn - '0/0' FROM pg_create_logical_replication_slot($1, 'pgoutput')",
+        _ => "SELECT lsn - '0/0' FROM pg_create_logical_replication_slot($1, 'pgoutput', failover => true)",
+    };
     let position = explained(&scope.context, why, CREATION_MAX, session.query(sql, &[&name(scope)])).await?;
     session.silence_max = SILENCE_MAX;
     session.command("RESET statement_timeout").await.map(|[]| position)
@@ -110,6 +121,15 @@ pub async fn acquire(
 ) -> Result<(), Failure> {
     evict(control, scope, scope.context.token).await?;
     let (slot, publication) = (name(scope), quoted(publication(scope)).replace('\'', "''"));
+
+    // Release 0.4.0 has created its slots without this option. After a refusal, the start below finds the cause.
+    if state(control, scope).await?.is_some_and(|state| state.lacks_failover)
+        && let Err(error @ Error::Broken(_)) =
+            replication.command::<0>(&format!("ALTER_REPLICATION_SLOT {} (FAILOVER true)", quoted(&slot))).await
+    {
+        return Err(error.into());
+    }
+
     let options = format!("proto_version '1', publication_names '{publication}', messages 'true'");
     let start =
         format!("START_REPLICATION SLOT {} LOGICAL {:X}/{:X} ({options})", quoted(&slot), from >> 32, from as u32);
@@ -119,7 +139,7 @@ pub async fn acquire(
     };
     let cause = match state(control, scope).await? {
         None => "is missing",
-        Some(state) if state.is_lost => "has lost its log, as when it exceeds max_slot_wal_keep_size",
+        Some(state) if state.is_lost => LOST,
         Some(state) if !state.is_in_database => "belongs to another database",
         Some(state) if state.confirmed > Some(from) => "is ahead of the link, because it was recreated or advanced",
         Some(_) => return Ok(started?),
@@ -127,11 +147,15 @@ pub async fn acquire(
     Err(gap(&scope.context, &format!("the replication slot {slot} {cause}")))
 }
 
-/// The log that the server keeps for a link. `None` without a valid slot.
+/// The log that the server keeps for a link. `None` without a slot. Fails with a lost position if the slot is invalid.
 pub async fn retained(database: &Database, scope: Scope) -> Result<Option<RetainedLog>, Failure> {
     let mut session = Session::open(database, "trivet", false).await?;
     let state = state(&mut session, &scope).await?;
     session.close().await;
+    if state.as_ref().is_some_and(|state| state.is_lost) {
+        let cause = format!("the replication slot {} {LOST}", name(&scope));
+        return Err(gap(&scope.context, &cause).at(&scope.connection));
+    }
     Ok(state.and_then(|it| {
         Some(RetainedLog { bytes: it.retained_bytes?, bytes_max: it.retained_bytes_max.try_into().unwrap_or(0) })
     }))

@@ -5,11 +5,14 @@ use std::sync::Arc;
 use trivet_base::runtime::Clock;
 use trivet_base::types::LinkId;
 
+use super::catalog::{LinkedTable, Table};
 use super::decoder::Decoder;
+use super::description::Description;
 use super::errors::Error;
 use super::pgoutput::Message;
 use super::session::refusal;
 use super::timelines::{Timelines, last_point};
+use super::types::Types;
 use super::values::{self, Kind};
 use super::visibility::{PENDING_MAX, Snapshot, Visibility};
 use crate::context::{Context, Failure};
@@ -24,11 +27,11 @@ fn mutations(bytes: &[u8]) -> impl Iterator<Item = Vec<u8>> {
 
 fn json(kind: &Kind, text: &[u8]) -> Result<String, String> {
     let mut out = Vec::new();
-    values::write(Some(kind), Some(text), &mut out).map(|()| String::from_utf8(out).unwrap())
+    values::write(kind, Some(text), &mut out).map(|()| String::from_utf8(out).unwrap())
 }
 
 #[test]
-fn texts_become_json_and_damaged_ones_become_json_or_errors() {
+fn texts_become_json_and_damaged_ones_become_other_json() {
     let array = |kind| Kind::Array(Box::new(kind));
     for (kind, text, expected) in [
         (Kind::Number, "-1.50e+300", "-1.50e+300"),
@@ -41,11 +44,12 @@ fn texts_become_json_and_damaged_ones_become_json_or_errors() {
         (array(array(Kind::Bool)), r#"{"{t,f}","{}"}"#, "[[true,false],[]]"),
     ] {
         assert_eq!(json(&kind, text.as_bytes()).as_deref(), Ok(expected));
-        for found in mutations(text.as_bytes()).filter_map(|text| json(&kind, &text).ok()) {
+        for found in mutations(text.as_bytes()).map(|text| json(&kind, &text).unwrap()) {
             assert!(serde_json::from_str::<serde::de::IgnoredAny>(&found).is_ok(), "{found}");
         }
     }
-    assert!(json(&array(Kind::Text), &[b'{'; 100_000]).is_err());
+    assert!(json(&array(Kind::Text), &[b'{'; 100_000]).unwrap().starts_with('"'));
+    assert_eq!(json(&Kind::Text, b"a\xe9").unwrap(), "\"a\u{fffd}\"");
 }
 
 #[test]
@@ -69,7 +73,9 @@ fn log() -> Vec<Vec<u8>> {
     let keepalive = |position: u64| [&b"k"[..], &position.to_be_bytes(), &[0; 9]].concat();
     let begin = |position: u64| data(&[b"B", &position.to_be_bytes(), &[0; 12]]);
     let commit = |position: u64| data(&[b"C", &[0; 9], &position.to_be_bytes(), &[0; 8]]);
-    let relation = |name: &[u8]| data(&[b"R\0\0\0\x01shop\0", name, b"\0f\0\x02\0id\0", &[0; 8], b"\0v\0", &[0; 8]]);
+    let relation = |name: &[u8], identity: u8| {
+        data(&[b"R\0\0\0\x01shop\0", name, b"\0d\0\x02", &[identity], b"id\0", &[0; 8], b"\0v\0", &[0; 8]])
+    };
     // A row is the tag of its image, its id, and its value or the tag of a missing one.
     let change = |tag: u8, table: u8, rows: &[&[u8; 3]]| {
         let datum = |byte| if matches!(byte, b'n' | b'u') { vec![byte] } else { vec![b't', 0, 0, 0, 1, byte] };
@@ -78,7 +84,7 @@ fn log() -> Vec<Vec<u8>> {
     };
     vec![
         begin(100),
-        relation(b"t"),
+        relation(b"t", 1),
         change(b'I', 1, &[b"N17"]),
         change(b'I', 2, &[b"N17"]),
         keepalive(110),
@@ -87,11 +93,13 @@ fn log() -> Vec<Vec<u8>> {
         commit(110),
         keepalive(50),
         begin(300),
-        change(b'U', 1, &[b"N18"]),
-        change(b'D', 1, &[b"K1n"]),
-        change(b'U', 1, &[b"O1n", b"N2u"]),
+        change(b'U', 1, &[b"N1u"]),
+        change(b'U', 1, &[b"K1n", b"Nu8"]),
+        change(b'U', 1, &[b"Nu8"]),
         data(&[b"T\0\0\0\x02\0\0\0\0\x02\0\0\0\x01"]),
-        relation(b"renamed"),
+        relation(b"t", 0),
+        change(b'U', 1, &[b"N18"]),
+        relation(b"renamed", 1),
         change(b'I', 1, &[b"N17"]),
         commit(310),
         keepalive(400),
@@ -105,10 +113,51 @@ fn scope() -> Scope {
         .remove(0)
 }
 
+/// The table of [`log`], with these partitions. Each has its id, and says whether it began empty.
+fn description(partitions: &[(u32, bool)]) -> Description {
+    let column = |name, number| {
+        serde_json::json!({
+            "name": name, "number": number, "type_oid": 0, "is_logged": true, "is_stored": false, "is_readable": true,
+            "released_version": "70",
+        })
+    };
+    let part = |&(oid, began_empty): &(u32, bool)| {
+        serde_json::json!({
+            "oid": oid, "name": "", "has_rows": true, "rows_estimate": 0, "is_logged": true, "identity": "d",
+            "identity_columns": [], "has_column_list": false, "began_empty": began_empty,
+            "version": oid.to_string(), "released_version": format!("{oid} 70 "),
+        })
+    };
+    let table = serde_json::json!({
+        "oid": 1, "name": "shop.t", "kind": "p", "hides_rows": false, "primary": ["id"], "is_deferrable": false,
+        "operator_schemas": "", "version": "1", "released_version": "60 5 6 61",
+        "columns": [column("id", 1), column("v", 2)],
+        "parts": Vec::from_iter([(1, false)].iter().chain(partitions).map(part)),
+        "entries": [{ "is_listed": true, "is_filtered": false, "version": "1 7", "released_version": "1 7" }],
+    });
+    let (table, types): (Table, _) = (serde_json::from_value(table).unwrap(), Types::default());
+    Description::new(&LinkedTable::new(&scope(), 0, table, &types).unwrap(), &types)
+}
+
+#[test]
+fn a_table_continues_the_released_fingerprint_and_those_without_its_newest_empty_partitions() {
+    assert_eq!(description(&[]).schema.earlier, ["8BtvDJ2eiZEXCR4D"]);
+
+    let former = description(&[(2, true)]).schema.fingerprint;
+    let continues = |partitions| description(partitions).schema.earlier.contains(&former);
+    assert!(continues(&[(2, true), (3, true)]) && continues(&[(2, false), (3, true), (4, true)]));
+    assert!(!continues(&[(2, true), (3, false), (4, true)]), "a partition was attached with its rows");
+    assert!(!continues(&[(3, true)]) && !continues(&[]), "a partition is gone");
+}
+
 fn decode(scope: &Scope, log: &[Vec<u8>], from: Point) -> Result<Vec<Event>, Error> {
     let (mut decoder, mut events) = (Decoder::new(scope.clone(), promoted(), Arc::default(), from), Vec::new());
+    let described = [Some(description(&[]))];
     for data in log {
-        decoder.decode(Message::parse(data)?, &|_| Some(Kind::Number), &mut events)?;
+        match Message::parse(data)? {
+            Message::Relation(relation) => _ = decoder.announce(&relation, &Types::default(), &described),
+            message => decoder.decode(&message, &mut events)?,
+        }
     }
     Ok(events)
 }
@@ -120,23 +169,27 @@ fn a_reading_from_any_point_gives_the_remaining_events() {
         let kind = match kind {
             EventKind::Changed { old, new, .. } => {
                 let old = old.as_ref().map_or(&b""[..], |key| key.as_bytes());
+                let kept =
+                    new.iter().flat_map(|row| &row.kept).map(|name| format!(" keeps {name}")).collect::<String>();
                 let new = new.clone().map(|row| row.value.unwrap()).unwrap_or_default();
-                String::from_utf8([old, b">", &new].concat()).unwrap()
+                String::from_utf8([old, b">", &new].concat()).unwrap() + &kept
             }
             other => format!("{other:?}"),
         };
         format!("{} {}.{} {kind}", span.stream, span.end.0, span.end.1)
     });
     let expected = [
-        r#"7/1/0 100.1 >{"id":1,"v":7,"_from":"db/shop.t"}"#,
-        r#"7/1/0 100.3 1>{"id":2,"v":7,"_from":"db/shop.t"}"#,
+        r#"7/1/0 100.1 >{"id":"1","v":"7","_from":"db/shop.t"}"#,
+        r#"7/1/0 100.3 1>{"id":"2","v":"7","_from":"db/shop.t"}"#,
         "7/1/0 100.4 2>",
         "7/1/0 110.0 Passed",
         "7/1/0 250.0 Passed",
-        "7/2/FA 300.1 Altered([0])",
-        "7/2/FA 300.2 Altered([0])",
+        r#"7/2/FA 300.1 >{"id":"1","v":null,"_from":"db/shop.t"} keeps v"#,
+        r#"7/2/FA 300.2 1>{"id":"1","v":"8","_from":"db/shop.t"}"#,
         "7/2/FA 300.3 Altered([0])",
         "7/2/FA 300.4 Altered([0])",
+        "7/2/FA 300.5 Altered([0])",
+        "7/2/FA 300.6 Altered([0])",
         "7/2/FA 400.0 Passed",
     ];
     assert_eq!(shown.collect::<Vec<_>>(), expected);

@@ -57,6 +57,11 @@ impl Timelines {
         Cursor::from_iter([self.until(Point(position, 0))])
     }
 
+    /// Whether a cursor comes from this server, or from one with a common ancestor.
+    pub fn shares_system(&self, cursor: &Cursor) -> bool {
+        cursor.intervals().all(|(stream, ..)| stream.split('/').next() == self.current.split('/').next())
+    }
+
     /// Whether a cursor is a part of this history, which ends at `end`.
     pub fn includes(&self, cursor: &Cursor, end: u64) -> bool {
         self.cursor(end).union(&self.former.iter().cloned().collect()).includes(cursor)

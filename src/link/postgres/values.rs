@@ -33,8 +33,9 @@ pub enum Kind {
     Array(Box<Kind>),
 }
 
-/// Appends the JSON of a value, or says why it has none.
-pub fn write(kind: Option<&Kind>, value: Option<&[u8]>, out: &mut Vec<u8>) -> Result<(), String> {
+/// Appends the JSON of a value, or says why it has none. A value that does not fit its kind becomes a text, and U+FFFD
+/// replaces bytes that are not UTF-8.
+pub fn write(kind: &Kind, value: Option<&[u8]>, out: &mut Vec<u8>) -> Result<(), String> {
     let Some(bytes) = value else {
         out.extend_from_slice(b"null");
         return Ok(());
@@ -42,8 +43,13 @@ pub fn write(kind: Option<&Kind>, value: Option<&[u8]>, out: &mut Vec<u8>) -> Re
     if bytes.len() > TEXT_BYTES_MAX {
         return Err("the value is too large: shorten it, or add the column to `to.exclude`".into());
     }
-    let text = str::from_utf8(bytes).map_err(|_| "the text is not UTF-8: correct it in the database")?;
-    kind.and_then(|kind| kind.write(text, out)).ok_or_else(|| "the value does not fit the type of its column".into())
+
+    let (text, start) = (String::from_utf8_lossy(bytes), out.len());
+    if kind.write(&text, out).is_none() {
+        out.truncate(start);
+        write_text(&text, out);
+    }
+    Ok(())
 }
 
 impl Kind {

@@ -80,6 +80,7 @@ pub trait Sources: Send + Sync {
     fn connect(&self, scope: Scope) -> Call<'_, Box<dyn Source>>;
 
     /// The log that the server keeps only for this link. The runner also asks while the link is paused or has stopped.
+    /// Fails with a lost position if the server has discarded that log.
     fn retained(&self, _scope: Scope) -> Call<'_, Option<RetainedLog>> {
         Box::pin(async { Ok(None) })
     }
@@ -99,6 +100,9 @@ pub struct Schema {
     pub primary: Vec<String>,
     /// A text that changes whenever documents may have changed without events, such as the types of the columns.
     pub fingerprint: String,
+    /// Earlier fingerprints from which the table has come without a need for a copy. After a start, the tables of one
+    /// part and server must all have had the fingerprints at the same index, or their present ones if they have fewer.
+    pub earlier: Vec<String>,
 }
 
 /// Consecutive rows of a table.

@@ -80,6 +80,16 @@ impl Shape {
         Shape { binary_columns: binary_columns.into_iter().collect(), ..self }
     }
 
+    /// The indexes of the columns that the key has.
+    pub fn key_columns(&self) -> &[usize] {
+        &self.key_columns
+    }
+
+    /// The indexes of the columns that documents have.
+    pub fn document_columns(&self) -> impl Iterator<Item = usize> {
+        self.fields.iter().map(|(column, _)| *column)
+    }
+
     /// Builds a row. It requests no excluded column, and those of the key twice.
     pub fn row(&self, values: Values<'_>) -> SourceRow {
         let (key, value) = match self.build_key(values) {

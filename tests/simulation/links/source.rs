@@ -200,7 +200,7 @@ impl Tables for Session {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         let schema = move |table| {
             let (columns, primary) = (COLUMNS.map(String::from).into(), vec!["id".to_owned()]);
-            let schema = Schema { columns, primary, fingerprint: "constant".into() };
+            let schema = Schema { columns, primary, fingerprint: "constant".into(), earlier: Vec::new() };
             PLACES.contains(&self.place(table)).then_some(schema)
         };
         Box::pin(self.query(move |_, _| (0..self.shapes.len()).map(schema).collect()))

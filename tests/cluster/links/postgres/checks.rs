@@ -4,7 +4,7 @@ use super::{Fixture, Options, definition};
 
 impl Fixture {
     #[track_caller]
-    fn refuses(&self, definition: &str, causes: &[&str]) -> String {
+    pub fn refuses(&self, definition: &str, causes: &[&str]) -> String {
         let checked = self.site.check(definition);
         for cause in causes {
             assert!(checked.code != 0 && checked.said().contains(cause), "{cause}: {checked:?}");
@@ -62,12 +62,12 @@ async fn the_printed_statements_prepare_a_database() {
         ("CREATE TABLE bad_1 (id int PRIMARY KEY DEFERRABLE)", "bad_1 is deferrable"),
         ("CREATE TABLE bad_2 (id int PRIMARY KEY); CREATE TABLE child () INHERITS (bad_2)", "inherit from shop.bad_2"),
         ("CREATE VIEW bad_3 AS SELECT 1 AS id", "bad_3 is no table"),
-        ("CREATE TABLE bad_4 (id int PRIMARY KEY, p point)", "type point: add it to `to.exclude`"),
+        ("CREATE TABLE bad_4 (id int[] PRIMARY KEY)", "type _int4: use another primary key"),
         ("CREATE TABLE bad_5 (id int PRIMARY KEY GENERATED ALWAYS AS (1) STORED)", "bad_5 has a generated column"),
         ("CREATE TABLE bad_6 (id jsonb PRIMARY KEY)", "type jsonb: use another primary key"),
         ("CREATE TABLE bad_7 PARTITION OF t_1 FOR VALUES IN (7)", "sends shop.bad_7 as shop.t_1"),
     ];
-    it.define(&cases.map(|case| case.0).join(";")).await;
+    it.server.sql(&cases.map(|case| case.0).join(";")).await;
     it.refuses(&definition("t", "bad_{0..7}"), &cases.map(|case| case.1));
     it.site.write("connections.toml", &it.server.connection("db", &["t"]).replace("tls = false", ""));
     it.refuses(&link, &["offers no TLS"]);
@@ -82,11 +82,12 @@ async fn each_kind_of_login_works_over_verified_tls() {
     std::fs::write(it.server.directory().join("data/pg_hba.conf"), rules).expect("written");
     let (password, link) = (it.server.password(), definition("t", "t"));
     let rights = format!("REPLICATION IN ROLE trivet PASSWORD '{password}'");
-    it.define(&format!(
-        "SELECT pg_reload_conf(); CREATE TABLE t (id int PRIMARY KEY); SET password_encryption = md5;
+    it.server
+        .sql(&format!(
+            "SELECT pg_reload_conf(); CREATE TABLE t (id int PRIMARY KEY); SET password_encryption = md5;
         CREATE USER hashed {rights}; CREATE USER plain {rights}"
-    ))
-    .await;
+        ))
+        .await;
     it.site.create(&link).ok();
     it.server.sql("INSERT INTO t VALUES (1)").await;
     it.assert_equal("t", &["t"]).await;

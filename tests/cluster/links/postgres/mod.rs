@@ -1,6 +1,9 @@
 //! The types, the checks and the traps of PostgreSQL as a source.
 
+mod advice;
 mod checks;
+mod large;
+mod routine;
 mod schemas;
 mod slots;
 mod types;
@@ -16,11 +19,31 @@ use super::site::Site;
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::load::connect;
 
-/// Gives all tables the replica identity that links need.
-const FULL: &str = "DO $$ DECLARE name regclass; BEGIN
-    FOR name IN SELECT oid FROM pg_class
-        WHERE relnamespace = 'shop'::regnamespace AND relkind IN ('r', 'p') AND relreplident <> 'f'
-    LOOP EXECUTE format('ALTER TABLE %s REPLICA IDENTITY FULL', name); END LOOP; END $$";
+/// Runs a test with the version of the system, and with the oldest and the newest one.
+macro_rules! on_each_version {
+    ($test:ident) => {
+        mod $test {
+            #[tokio::test(flavor = "multi_thread")]
+            #[ignore = "slice databases"]
+            async fn installed() {
+                super::$test(None).await;
+            }
+
+            #[tokio::test(flavor = "multi_thread")]
+            #[ignore = "slice versions"]
+            async fn version_14() {
+                super::$test(Some(14)).await;
+            }
+
+            #[tokio::test(flavor = "multi_thread")]
+            #[ignore = "slice versions"]
+            async fn version_18() {
+                super::$test(Some(18)).await;
+            }
+        }
+    };
+}
+use on_each_version;
 
 /// A node, a runner, and a server behind the connection `db`. Each link has the name of its table in Trivet.
 struct Fixture {
@@ -44,6 +67,10 @@ impl Fixture {
         Some(Fixture { site: Site::with(cluster, &server.connection("db", links)).await, server })
     }
 
+    async fn on(version: Option<u32>, links: &[&str]) -> Option<Fixture> {
+        Fixture::start(links, Options { version, ..Options::default() }).await
+    }
+
     /// Links the table `t`, which has one row.
     async fn linked() -> Option<Fixture> {
         Fixture::linked_with(&[], "").await
@@ -53,15 +80,22 @@ impl Fixture {
     async fn linked_with(settings: &[&str], lines: &str) -> Option<Fixture> {
         let settings = settings.iter().map(ToString::to_string).collect();
         let fixture = Fixture::start(&["t"], Options { settings, ..Options::default() }).await?;
-        fixture.define("CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t VALUES (1, 'a')").await;
+        fixture.server.sql("CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t VALUES (1, 'a')").await;
         fixture.site.create(&(definition("t", "t") + lines)).ok();
         fixture.assert_equal("t", &["t"]).await;
         Some(fixture)
     }
 
-    /// Runs statements that create tables.
-    async fn define(&self, statements: &str) {
-        self.server.sql(&format!("{statements}; {FULL}")).await;
+    /// Replaces the publication of all tables by one with this clause.
+    async fn new_publication(&self, tables: &str) {
+        let generated = if self.version().await < 18 { "" } else { ", publish_generated_columns = stored" };
+        let create = format!("CREATE PUBLICATION trivet {tables} WITH (publish_via_partition_root{generated})");
+        self.server.sql(&format!("DROP PUBLICATION IF EXISTS trivet; {create}")).await;
+    }
+
+    /// How often the link has begun to copy a table.
+    fn copies(&self) -> usize {
+        self.site.log().matches("the link copies a table").count()
     }
 
     /// The major version of the server.
@@ -88,11 +122,17 @@ impl Fixture {
     /// Runs `link wait`, and compares the documents with the server's own JSON.
     async fn assert_equal(&self, link: &str, tables: &[impl AsRef<str>]) {
         self.site.wait(link).ok();
-        let (mut found, mut session) = (self.documents(link).await, self.server.session().await);
-        let omitted = if self.version().await < 18 { "generated" } else { "" };
+        self.assert_has(link, tables).await;
+    }
+
+    /// Compares the documents of a table of Trivet with the server's own JSON, without the columns that the log lacks.
+    async fn assert_has(&self, target: &str, tables: &[impl AsRef<str>]) {
+        let (mut found, mut session) = (self.documents(target).await, self.server.session().await);
+        let omitted = if self.version().await < 18 { "{generated,secret}" } else { "{virtual,secret}" };
         let parse = |json: &str| serde_json::from_str::<Value>(json).expect("JSON");
         for table in tables.iter().map(AsRef::as_ref) {
-            let document = format!("to_jsonb(r) - '{omitted}' || jsonb_build_object('_from', 'db/shop.{table}')");
+            let document =
+                format!("to_jsonb(r) - '{omitted}'::text[] || jsonb_build_object('_from', 'db/shop.{table}')");
             for row in session.query(&format!("SELECT 'db/shop.{table}/' || id, {document} FROM {table} r")).await {
                 assert_eq!(found.remove(&row[0]).as_deref().map(parse), Some(parse(&row[1])), "{}", row[0]);
             }

@@ -1,6 +1,6 @@
 //! Statements that change documents, although the log has no rows for them.
 
-use super::{Fixture, Options, definition};
+use super::{Fixture, definition, on_each_version};
 
 const PLAIN: &str = "CREATE TABLE @ (id int PRIMARY KEY, v text)";
 /// The second partition has another order of columns.
@@ -24,7 +24,13 @@ const CASES: &[(&str, &str)] = &[
         ALTER TABLE @ RENAME TO @y; ALTER TABLE @x RENAME TO @; INSERT INTO @y VALUES (8)",
     ),
     (PLAIN, "ALTER PUBLICATION trivet DROP TABLE @; UPDATE @ SET v = 'b'; ALTER PUBLICATION trivet ADD TABLE @"),
-    (PLAIN, "ALTER TABLE @ REPLICA IDENTITY DEFAULT; UPDATE @ SET v = 'b'; DELETE FROM @ WHERE id = 1"),
+    (PLAIN, "ALTER TABLE @ REPLICA IDENTITY FULL; UPDATE @ SET v = 'b'; DELETE FROM @ WHERE id = 1"),
+    (PLAIN, "ALTER TABLE @ ADD w int; UPDATE @ SET w = 1; ALTER TABLE @ DROP w"),
+    (PLAIN, "ALTER TABLE @ ADD w tsvector DEFAULT 'a'; UPDATE @ SET w = 'b' WHERE id = 1"),
+    (
+        "CREATE TABLE @ (id int PRIMARY KEY, v text, u serial CONSTRAINT @u UNIQUE)",
+        "ALTER TABLE @ REPLICA IDENTITY USING INDEX @u; UPDATE @ SET id = -id; ALTER TABLE @ REPLICA IDENTITY DEFAULT",
+    ),
     (PLAIN, "SAVEPOINT s; DELETE FROM @; ROLLBACK TO s; SELECT pg_logical_emit_message(false, 'other', 'x')"),
     // The second update leaves a TOAST value unchanged.
     (
@@ -45,12 +51,14 @@ const CASES: &[(&str, &str)] = &[
     (PARTITIONED, "TRUNCATE @b"),
     (PARTITIONED, "ALTER TABLE @ DETACH PARTITION @b"),
     (PARTITIONED, "CREATE TABLE @c (LIKE @); INSERT INTO @c VALUES (20); ALTER TABLE @ ATTACH PARTITION @c DEFAULT"),
+    (PARTITIONED, "CREATE TABLE @c PARTITION OF @ DEFAULT; INSERT INTO @ VALUES (20); DROP TABLE @c"),
+    (PARTITIONED, "CREATE TABLE @c PARTITION OF @ DEFAULT; INSERT INTO @ VALUES (20); TRUNCATE @c"),
+    (PARTITIONED, "ALTER TABLE @ REPLICA IDENTITY FULL; UPDATE @ SET v = 'b'; DELETE FROM @ WHERE id = 4"),
 ];
 
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice databases"]
-async fn tables_stay_equal_through_ddl() {
-    let Some(it) = Fixture::start(&["t"], Options::default()).await else { return };
+on_each_version!(tables_stay_equal_through_ddl);
+async fn tables_stay_equal_through_ddl(version: Option<u32>) {
+    let Some(it) = Fixture::on(version, &["t"]).await else { return };
     let tables: Vec<String> = (0..CASES.len()).map(|n| format!("t_{n}")).collect();
     let fill =
         "INSERT INTO @ (id, v) VALUES (1, 'a'), (2, 'a'), (3, 'a'), (4, NULL); ALTER PUBLICATION trivet ADD TABLE @";
@@ -58,25 +66,46 @@ async fn tables_stay_equal_through_ddl() {
         (format!("{create}; {fill};").replace('@', table), change.replace('@', table) + ";")
     };
     let (creations, changes): (String, String) = CASES.iter().zip(&tables).map(both).unzip();
-    it.define(&format!(
-        "DROP PUBLICATION trivet; CREATE PUBLICATION trivet WITH (publish_via_partition_root); {creations}"
-    ))
-    .await;
-    if it.version().await >= 18 {
-        it.correct(&definition("t", "t_13"), &["publish_generated_columns"]).await;
-    }
+    it.new_publication("").await;
+    it.server.sql(&creations).await;
     it.site.create(&definition("t", &format!("t_{{0..{}}}", CASES.len() - 1))).ok();
     it.assert_equal("t", &tables).await;
-    it.server.sql(&format!("BEGIN; {changes} {}; COMMIT", super::FULL)).await;
+    it.server.sql(&format!("BEGIN; {changes} COMMIT")).await;
     it.assert_equal("t", &tables).await;
+}
 
-    // A new partition does not inherit the replica identity.
-    it.server
-        .sql("CREATE TABLE late PARTITION OF t_16 DEFAULT; INSERT INTO late VALUES (20); UPDATE late SET v = 'b'")
-        .await;
-    let statement = "ALTER TABLE shop.late REPLICA IDENTITY FULL;";
-    assert_eq!(it.reports("t", statement).await, "stopped");
-    it.server.sql(statement).await;
-    it.site.run("link resume t").ok();
-    it.assert_equal("t", &tables).await;
+on_each_version!(the_log_follows_swapped_schemas_and_attached_partitions);
+async fn the_log_follows_swapped_schemas_and_attached_partitions(version: Option<u32>) {
+    let Some(it) = Fixture::on(version, &["t"]).await else { return };
+    let create = "CREATE TABLE @.t_0 (id int PRIMARY KEY, v int); INSERT INTO @.t_0 VALUES (0, 0); \
+                  CREATE TABLE @.t_1 (id int PRIMARY KEY, v int) PARTITION BY LIST (id);";
+    let tables = ["shop", "other"].map(|schema| create.replace('@', schema)).concat();
+    it.server.sql(&format!("CREATE SCHEMA other; GRANT pg_read_all_data TO trivet; {tables}")).await;
+    it.new_publication("FOR TABLE shop.t_0, shop.t_1, other.t_0, other.t_1").await;
+    it.site.create(&definition("t", "t_{0..1}")).ok();
+    it.assert_equal("t", &["t_0", "t_1"]).await;
+
+    let swap = "ALTER SCHEMA shop RENAME TO x; ALTER SCHEMA other RENAME TO shop; ALTER SCHEMA x RENAME TO other";
+    for (round, is_paused) in [(1, false), (2, true)] {
+        let write = format!(
+            "UPDATE shop.t_0 SET v = v + 1; UPDATE shop.t_1 SET v = v + 1; INSERT INTO other.t_0 VALUES (txid_current(), 0)"
+        );
+        let attach = format!(
+            "CREATE TABLE p{round} (LIKE t_1); INSERT INTO p{round} VALUES ({round}, 0);
+             ALTER TABLE t_1 ATTACH PARTITION p{round} FOR VALUES IN ({round})"
+        );
+        for ddl in [swap, &attach] {
+            if is_paused {
+                it.pause().await;
+            }
+            it.server.sql(&write).await;
+            it.server.sql(ddl).await;
+            if is_paused {
+                it.site.run("link resume t").ok();
+            }
+            it.site.wait("t").ok();
+            it.server.sql(&write).await;
+            it.assert_equal("t", &["t_0", "t_1"]).await;
+        }
+    }
 }

@@ -7,6 +7,7 @@ use crate::links::site::in_parallel;
 const SETUP: &str = r#"
     CREATE EXTENSION citext SCHEMA public; CREATE TYPE mood AS ENUM ('sad', 'a "b"'); CREATE DOMAIN feeling AS mood;
     CREATE DOMAIN amount AS numeric(6, 2); CREATE DOMAIN price AS amount; CREATE DOMAIN pair AS int[];
+    CREATE TYPE place AS (name text, m mood); CREATE EXTENSION ltree SCHEMA public;
     ALTER ROLE trivet SET DateStyle = 'German'; ALTER ROLE trivet SET extra_float_digits = -10;
     ALTER ROLE trivet SET IntervalStyle = sql_standard; ALTER ROLE trivet SET bytea_output = escape;
     ALTER ROLE trivet SET statement_timeout = 1; ALTER ROLE trivet SET client_encoding = LATIN1;
@@ -55,6 +56,10 @@ const SCALARS: &[[&str; 3]] = &[
     ["macaddr8", "08002B0102030405", r#""08:00:2b:01:02:03:04:05""#],
     ["bit(3)", "010", r#""010""#],
     ["varbit", "00", r#""00""#],
+    ["tsvector", "b a:1", r#""'a':1 'b'""#],
+    ["int4range", "[1,2]", r#""[1,3)""#],
+    ["ltree", "a.b", r#""a.b""#],
+    ["place", "(\"a b\",sad)", r#""(\"a b\",sad)""#],
 ];
 
 /// The same for the other types.
@@ -64,6 +69,8 @@ const OTHERS: &[[&str; 3]] = &[
     ["xml", "<a> </a>", r#""<a> </a>""#],
     ["json", "{ \"b\": 1e999,\n \"b\": \"\\u0000 \" }", r#"{"b":1e999,"b":"\u0000 "}"#],
     ["jsonb", r#"{"b": 12345678901234567890.10, "a": [null]}"#, r#"{"a":[null],"b":12345678901234567890.10}"#],
+    ["point", "1, 2", r#""(1,2)""#],
+    ["box[]", "{(1,1),(0,0);(2,2),(0,0)}", r#""{(1,1),(0,0);(2,2),(0,0)}""#],
     ["int[]", "{}", "[]"],
     ["int[]", "[-1:0][5:6]={{1,NULL},{3,4}}", "[[1,null],[3,4]]"],
     ["int[]", "{{{{{{1}}}}}}", "[[[[[[1]]]]]]"],
@@ -90,7 +97,7 @@ async fn the_copy_and_the_log_give_the_expected_bytes() {
         setup += &format!("; CREATE TABLE k_{n} (id {column} PRIMARY KEY)");
         insert_keys += &format!("INSERT INTO k_{n} DEFAULT VALUES;");
     }
-    it.define(&format!("{setup}; {}", insert(1))).await;
+    it.server.sql(&format!("{setup}; {}", insert(1))).await;
     let keys = definition("keys", &format!("k_{{0..{}}}", SCALARS.len() - 1));
     it.site.create(&format!("{}to.exclude = ['p']\n{keys}", definition("t", "t"))).ok();
     in_parallel(["t", "keys"], |link| drop(it.site.wait(link).ok()));
@@ -112,7 +119,7 @@ async fn the_copy_and_the_log_give_the_expected_bytes() {
 async fn chunks_follow_the_index_of_a_composite_key() {
     let Some(it) = Fixture::start(&["t"], Options::default()).await else { return };
     // The rows are large, so the table has several chunks. Without its operators, citext sorts `B` before `a`.
-    it.define(&format!(
+    it.server.sql(&format!(
         r#"{SETUP}; CREATE TABLE t (id int, "A ""b" citext, m feeling, v text, PRIMARY KEY (m, "A ""b", id) INCLUDE (v));
         INSERT INTO t SELECT n, (ARRAY['a', 'B', 'c', 'D'])[n % 4 + 1], 'sad', repeat('x', 10000) FROM generate_series(1, 700) n"#
     ))
@@ -130,32 +137,45 @@ async fn chunks_follow_the_index_of_a_composite_key() {
     assert_eq!(scans[0][0], "t", "{scans:?}");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn two_binary_columns_give_a_key_that_can_be_split() {
+    let Some(it) = Fixture::start(&["t"], Options::default()).await else { return };
+    let insert = |id: &str| format!(r"INSERT INTO t VALUES ('\xffffff', '{id}')");
+    it.server.sql(&format!("CREATE TABLE t (a bytea, id bytea, PRIMARY KEY (a, id)); {}", insert("one"))).await;
+    it.site.create(&definition("t", "t").replace("{_from}", "{a}")).ok();
+    it.site.wait("t").ok();
+    it.server.sql(&insert("two")).await;
+    it.site.run("link verify t").ok();
+    assert_eq!(Vec::from_iter(it.documents("t").await.into_keys()), ["____/b25l", "____/dHdv"]);
+}
+
 mod long {
     use super::*;
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "slice databases"]
-    async fn other_encodings_become_utf8_or_dead_letters() {
+    async fn other_encodings_become_utf8() {
         let links = ["latin1", "sql_ascii"];
         let Some(it) = Fixture::start(&links, Options::default()).await else { return };
         let connections = links.map(|name| it.server.connection(name, &links).replace("/shop'", &format!("/{name}'")));
         it.site.write("connections.toml", &connections.concat());
         it.site.offers("first", "\"latin1\":").await;
         let insert = |id: u32| format!("INSERT INTO shop.t VALUES ({id}, E'\\xe9'), (-{id}, 'é')");
-        for (name, code, ids) in [("latin1", 0, &[-1, -2, 1, 2][..]), ("sql_ascii", 6, &[-1, -2])] {
+        for (name, single_byte) in [("latin1", 'é'), ("sql_ascii", char::REPLACEMENT_CHARACTER)] {
             it.server.sql(&format!("CREATE DATABASE {name} ENCODING {name} LOCALE 'C' TEMPLATE template0")).await;
             let mut session = it.server.admin().session_in(name).await.expect("a session");
             let setup = "CREATE SCHEMA shop; CREATE TABLE shop.t (id int PRIMARY KEY, \"ü\" text);
-            ALTER TABLE shop.t REPLICA IDENTITY FULL; CREATE PUBLICATION trivet FOR TABLE shop.t;
+            CREATE PUBLICATION trivet FOR TABLE shop.t;
             GRANT pg_read_all_data TO trivet";
             session.sql(&format!("{setup}; {}", insert(1))).await;
             it.site.create(&definition(name, "t").replace("'db'", &format!("'{name}'"))).ok();
-            assert_eq!(it.site.wait(name).code, code);
+            it.site.wait(name).ok();
             session.sql(&insert(2)).await;
-            assert_eq!(it.site.wait(name).code, code);
-            let expected = ids.iter().map(|id| format!(r#"{{"id":{id},"ü":"é","_from":"{name}/shop.t"}}"#));
+            it.site.wait(name).ok();
+            let rows = [(-1, 'é'), (-2, 'é'), (1, single_byte), (2, single_byte)];
+            let expected = rows.map(|(id, text)| format!(r#"{{"id":{id},"ü":"{text}","_from":"{name}/shop.t"}}"#));
             assert_eq!(Vec::from_iter(it.documents(name).await.into_values()), Vec::from_iter(expected));
         }
-        assert_eq!(it.site.run("link bad sql_ascii").out.matches("not UTF-8").count(), 2);
     }
 }

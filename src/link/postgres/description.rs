@@ -1,0 +1,39 @@
+//! What a source remembers about a table between two reads of the catalog.
+
+use super::catalog::LinkedTable;
+use super::conversion::UnloggedColumn;
+use super::fingerprint;
+use super::types::Types;
+use crate::source::Schema;
+
+/// A table, as the runner has last seen it.
+pub struct Description {
+    /// The runner's part.
+    pub schema: Schema,
+    /// The id of the table.
+    pub oid: u32,
+    /// The ids of the table and of its partitions.
+    pub parts: Vec<u32>,
+    /// The name and the [`Types::format`] of each column of the log.
+    pub columns: Vec<(String, u32)>,
+    /// The generated columns that the definition names.
+    pub unlogged: Vec<UnloggedColumn>,
+    /// The number of rows in the server's statistics.
+    pub rows_estimate: u64,
+}
+
+impl Description {
+    /// Describes a table of a catalog with these types.
+    pub fn new(linked: &LinkedTable, types: &Types) -> Description {
+        let table = &linked.table;
+        let estimates = table.parts.iter().filter(|part| part.has_rows).map(|part| part.rows_estimate);
+        Description {
+            schema: fingerprint::schema(linked, types),
+            oid: table.oid,
+            parts: table.parts.iter().map(|part| part.oid).collect(),
+            columns: table.logged_columns().map(|it| (it.name.clone(), types.format(it.type_oid))).collect(),
+            unlogged: linked.unlogged.clone(),
+            rows_estimate: estimates.fold(0, u64::saturating_add),
+        }
+    }
+}

@@ -1,0 +1,65 @@
+//! Condenses the catalog into a text that changes when documents may have changed without events.
+//!
+//! Indexes, constraints, defaults, rights and the replica identity are not part of it. A statement that changes values
+//! rewrites the table, so the file of each partition is a part. The decoder notices the changes of names and columns
+//! that are undone between two descriptions.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use sha2::{Digest, Sha256};
+
+use super::catalog::{Column, LinkedTable};
+use super::types::Types;
+use crate::source::Schema;
+
+/// The bytes of a hash that a fingerprint keeps.
+const FINGERPRINT_BYTES: usize = 12;
+/// A table may get this many partitions between two descriptions without a copy.
+const NEW_PARTITIONS_MAX: usize = 64;
+
+/// The description of a table for the runner.
+pub fn schema(linked: &LinkedTable, types: &Types) -> Schema {
+    let table = &linked.table;
+    let mut facts = vec![table.version.clone()];
+    facts.extend(table.entries.iter().map(|entry| entry.version.clone()));
+    for Column { name, number, type_oid, .. } in linked.used_columns() {
+        let (format, kind) = (types.format(*type_oid), types.kind(*type_oid));
+        facts.push(format!("{name} {number} {format} {kind:?} {}", types.definition(*type_oid)));
+    }
+    let mut hash = Sha256::new_with_prefix(facts.join("\0"));
+
+    // The log has all rows of the newest partitions, so the table also continues its states without them.
+    let new_parts = table.parts.iter().rev().take_while(|part| part.began_empty).take(NEW_PARTITIONS_MAX).count();
+    let mut earlier = Vec::new();
+    for (index, part) in table.parts.iter().enumerate() {
+        if index + new_parts >= table.parts.len() {
+            earlier.push(finish(hash.clone()));
+        }
+        hash.update(format!("\0{}", part.version));
+    }
+    earlier.push(released_fingerprint(linked, types));
+    earlier.reverse();
+
+    Schema {
+        columns: table.columns.iter().map(|column| column.name.clone()).collect(),
+        primary: table.primary.clone(),
+        fingerprint: finish(hash),
+        earlier,
+    }
+}
+
+/// The fingerprint that a runner of release 0.4.0 has stored if the table has not changed since.
+fn released_fingerprint(linked: &LinkedTable, types: &Types) -> String {
+    let table = &linked.table;
+    let mut facts = vec![table.released_version.clone()];
+    facts.extend(table.parts.iter().map(|part| part.released_version.clone()));
+    facts.extend(table.entries.iter().map(|entry| entry.released_version.clone()));
+    for Column { name, type_oid, released_version, .. } in linked.used_columns() {
+        facts.push(format!("{name} {released_version} Some({:?}) {}", types.kind(*type_oid), types.labels(*type_oid)));
+    }
+    finish(Sha256::new_with_prefix(facts.join("\0")))
+}
+
+fn finish(hash: Sha256) -> String {
+    STANDARD.encode(&hash.finalize()[..FINGERPRINT_BYTES])
+}

@@ -1,0 +1,97 @@
+//! The state that a source shares with its log.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
+use tokio::sync::Mutex;
+
+use super::description::Description;
+use super::errors::Error;
+use super::session::Session;
+use super::slot;
+use super::timelines::Timelines;
+use super::visibility::Visibility;
+use crate::connections::Database;
+use crate::source::Scope;
+
+/// Maximum number of renewals that wait for the log. Beyond that, the link starts again, which needs only one.
+const RENEWALS_MAX: usize = 256;
+
+/// One server, as long as the link stays connected to it.
+pub struct Shared {
+    /// Its address and login.
+    pub database: Database,
+    /// Its tables.
+    pub scope: Scope,
+    /// Its major version.
+    pub version: u32,
+    /// Its history.
+    pub timelines: Timelines,
+    /// The session for queries that wait for no lock.
+    pub control: Mutex<Session>,
+    /// The last description of each table, if it exists.
+    pub described: parking_lot::Mutex<Arc<[Option<Description>]>>,
+    /// The positions at which the log needs a new session.
+    pub renewals: parking_lot::Mutex<BTreeSet<u64>>,
+    /// The transactions that sweeps wait for.
+    pub visibility: Arc<Visibility>,
+    /// The position that the slot follows, unless it is zero.
+    pub confirmed: AtomicU64,
+}
+
+impl Shared {
+    /// A position after all commits that any reader could see. The log reaches it without further writes.
+    ///
+    /// The server sends only its durable log, but readers see asynchronous commits earlier. The commit of a marker makes
+    /// them durable. An idle server needs no marker, so the link writes nothing there.
+    pub async fn end(&self) -> Result<u64, Error> {
+        let mut control = self.control.lock().await;
+        match self.visibility.refresh(&mut control).await?.durable_end {
+            Some(position) => Ok(position),
+            None => control.query("SELECT pg_logical_emit_message(true, 'trivet', '') - '0/0'", &[]).await,
+        }
+    }
+
+    /// Notes the transactions that are writing to the linked tables.
+    pub async fn add_writers(&self, control: &mut Session) -> Result<(), Error> {
+        let described = self.described.lock().clone();
+        let oids: Vec<u32> = described.iter().flatten().flat_map(|table| &table.parts).copied().collect();
+        self.visibility.add_writers(control, &oids).await
+    }
+
+    /// Notes that DDL may have made the log incomplete, up to its present end.
+    ///
+    /// A session for replication can keep the name of a table, and its decision not to publish one, after DDL has
+    /// changed them. So a new session must read the log from there on. A copy begins later and covers the part before.
+    pub async fn distrust_log(&self) -> Result<(), Error> {
+        let mut control = self.control.lock().await;
+        let end = inserted_end(&mut control).await?;
+        {
+            let mut renewals = self.renewals.lock();
+            if renewals.len() >= RENEWALS_MAX {
+                return Err(Error::Broken(
+                    "the tables change faster than the link reads the log: it starts again".into(),
+                ));
+            }
+            renewals.insert(end);
+        }
+
+        // An open transaction may have written to a table before the publication had it.
+        self.add_writers(&mut control).await
+    }
+
+    /// Opens a further session to this server.
+    pub async fn open(&self, replicates: bool) -> Result<Session, Error> {
+        let session = Session::open(&self.database, &slot::session_name(&self.scope), replicates).await?;
+        if session.started != self.control.lock().await.started {
+            return Err(Error::other_server());
+        }
+        Ok(session)
+    }
+}
+
+/// The end of the log, including the part that is not durable yet.
+pub async fn inserted_end(session: &mut Session) -> Result<u64, Error> {
+    session.query("SELECT pg_current_wal_insert_lsn() - '0/0'", &[]).await
+}
