@@ -36,7 +36,7 @@ async fn unchanged_large_values_survive_updates_during_and_after_the_copy(versio
     let runtime = tokio::runtime::Handle::current();
     std::thread::scope(|scope| {
         scope.spawn(|| {
-            for round in (0..).take_while(|_| !is_copied.load(Ordering::Relaxed)) {
+            for round in (0..50).take_while(|_| !is_copied.load(Ordering::Relaxed)) {
                 runtime.block_on(session.sql(&format!("{}; SELECT pg_sleep(0.2)", updates(round))));
             }
         });
