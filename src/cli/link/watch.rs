@@ -164,10 +164,12 @@ pub fn refuse_stop(LinkReport { name, row, status, .. }: &LinkReport) -> Ended<(
 }
 
 /// Fails if the link has dead letters.
-pub fn refuse_dead_letters(LinkReport { name, status, .. }: &LinkReport) -> Ended<()> {
+pub fn refuse_dead_letters(LinkReport { name, row, status, .. }: &LinkReport) -> Ended<()> {
     if status.bad_rows == 0 {
         return Ok(());
     }
     let letters = text::count(status.bad_rows, "dead letter");
-    Err(Stop { exit: Exit::Mismatch, message: format!("link {name} has {letters}: see `trivet link bad {name}`") })
+    let more = if row.link.from.topic.is_some() { ", and add --dismiss to forget them" } else { "" };
+    let message = format!("link {name} has {letters}: see `trivet link bad {name}`{more}");
+    Err(Stop { exit: Exit::Mismatch, message })
 }

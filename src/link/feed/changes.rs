@@ -21,7 +21,11 @@ impl Writer<'_> {
             let (stored, mut done) = (self.read(keys).await?, 0);
             while done < length && !self.is_full() {
                 let (server, event) = &mut rest[done];
-                self.add_event(*server, *server * self.sources.names, event, &stored)?;
+                if let Err(failure) = self.add_event(*server, *server * self.sources.names, event, &stored) {
+                    // After a dismissal of the dead letters, the link must continue here, not before them.
+                    self.flush_all().await?;
+                    return Err(failure);
+                }
                 done += 1;
             }
             rest = &mut rest[done..];

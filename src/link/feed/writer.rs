@@ -151,6 +151,14 @@ impl<'a> Writer<'a> {
         };
         match self.saver.progress.lock().letters.add(letter) {
             true => Ok(is_new),
+            false if !self.sources.servers.have_tables() => {
+                let name = &self.context.name;
+                let text = format!(
+                    "the link has {LETTERS_MAX} dead letters: see `trivet link bad {name}`, and run `trivet link bad \
+                     {name} --dismiss` to continue after them"
+                );
+                Err(Failure::stop(text).because(LinkCause::TooManyBadRows))
+            }
             false => {
                 let why = format!("the link has {LETTERS_MAX} dead letters");
                 Err(self.stop_at_letters(LinkCause::TooManyBadRows, &why, "sweep"))
