@@ -18,9 +18,14 @@ impl Writer<'_> {
         while !rest.is_empty() {
             let (length, mut keys) = (rest.len().min(self.slice_rows()), Vec::new());
             rest[..length].iter_mut().for_each(|(_, event)| self.prepare(event, &mut keys));
-            let (stored, mut done) = (self.read(keys).await?, 0);
+            let (mut stored, mut done) = (self.read(keys).await?, 0);
             while done < length && !self.is_full() {
                 let (server, event) = &mut rest[done];
+                // If some range has the event, all ranges have its deletions.
+                if event.kind == EventKind::Emptied && !self.ahead[*server].contains(&event.span) {
+                    self.delete_all_rows().await?;
+                    stored.clear();
+                }
                 if let Err(failure) = self.add_event(*server, *server * self.sources.names, event, &stored) {
                     // After a dismissal of the dead letters, the link must continue here, not before them.
                     self.flush_all().await?;
@@ -38,6 +43,10 @@ impl Writer<'_> {
 
     /// Screens the row of an event, and lists the keys whose stored values it needs.
     fn prepare(&self, event: &mut Event, keys: &mut Vec<Bytes>) {
+        if let EventKind::ProbablyDeleted { key, .. } = &mut event.kind {
+            self.screen_key(key);
+            keys.extend(key.valid().cloned());
+        }
         let EventKind::Changed { old, new, .. } = &mut event.kind else { return };
         old.as_mut().map(|key| self.screen_key(key));
         new.iter_mut().for_each(|row| self.screen(row));
@@ -82,11 +91,20 @@ impl Writer<'_> {
                     self.add_change(table, &row.key, row.value.as_ref().map(Some), stored)?;
                 }
             }
+            EventKind::ProbablyDeleted { key, if_absent } => {
+                self.position.plan.counts.rows += u64::from(is_new);
+                let is_stored = key.valid().is_some_and(|key| self.value(stored, key).is_some());
+                if is_new && !is_stored && !self.has_letter(key.as_bytes()) {
+                    self.add_change(first, &if_absent.key, if_absent.value.as_ref().map(Some), stored)?;
+                } else if is_needed(self, key) {
+                    self.add_change(first, key, Ok(None), stored)?;
+                }
+            }
             // Also if some range has the event: an earlier runner may have read the transaction as rows.
             EventKind::Altered(tables) => {
                 tables.iter().for_each(|table| self.position.plan.make_stale(first + table, CopyCause::Statement));
             }
-            EventKind::Cascaded { .. } | EventKind::Passed => {}
+            EventKind::Emptied | EventKind::Cascaded { .. } | EventKind::Passed => {}
         }
         self.position.cursors[server].add(span);
         Ok(())

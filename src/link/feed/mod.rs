@@ -22,6 +22,7 @@
 //! | `orphans` | looks up the rows that other tables have under a key |
 //! | `references`, `doubts` | remember the rows that may have changed without events |
 //! | `changes` | applies the events of the logs |
+//! | `rewrite` | empties the table of a topic, or removes its excluded fields |
 //! | `compare` | compares rows of a source with the table, and repairs or counts the differences |
 //! | `deletions` | keeps a sweep from deleting most rows by mistake |
 //! | `start`, `feeder` | the start of a link, and the state that its activities share |
@@ -52,6 +53,7 @@ mod position;
 mod ranges;
 mod recent;
 mod references;
+mod rewrite;
 mod rounds;
 mod schemas;
 mod servers;

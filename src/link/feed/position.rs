@@ -62,6 +62,9 @@ pub struct Plan {
     /// Whether an operator has allowed that for the running copy.
     #[serde(skip_serializing_if = "is_default")]
     pub may_delete_bad_rows: bool,
+    /// For a topic: whether stored documents may have fields that the link excludes now.
+    #[serde(skip_serializing_if = "is_default")]
+    pub may_have_excluded_fields: bool,
     /// Whether this start is the first one for the table.
     #[serde(skip)]
     pub is_first: bool,

@@ -104,6 +104,9 @@ pub async fn start<'a>(
     // From now on, the sources discard the log that a removed table would need.
     saver.progress.lock().note_exclusions(servers.parts());
     saver.save().await?;
+    for writer in &mut writers {
+        writer.remove_excluded_fields().await?;
+    }
     Ok((StartedLink::new(client, context, writers), logs))
 }
 
@@ -153,6 +156,9 @@ async fn new_plan(
         largest: former.largest,
         definition: sources.servers.have_tables().then(|| FedDefinition::of(sources)),
         may_delete_bad_rows: former.has_asked && is_requested,
+        may_have_excluded_fields: former.generation > 0
+            && !sources.servers.have_tables()
+            && !claimed.context.link.to.exclude.is_empty(),
         is_first: former.generation == 0,
         ..Plan::default()
     };

@@ -37,6 +37,11 @@ pub trait Source: Send + Sync {
     /// Tells the source that no runner needs this part of the log again.
     fn confirm(&self, _stored: &Cursor) {}
 
+    /// For a topic: a stored document without its excluded fields. `None` if it has none.
+    fn without_excluded(&self, _document: &[u8]) -> Option<Bytes> {
+        None
+    }
+
     /// The tables of a database. `None` for a topic.
     fn tables(&self) -> Option<&dyn Tables>;
 }
@@ -151,6 +156,15 @@ pub enum EventKind {
         /// The row after an insertion or an update.
         new: Option<SourceRow>,
     },
+    /// A row of a topic was deleted, and the source cannot trust its key.
+    ProbablyDeleted {
+        /// The key.
+        key: SourceKey,
+        /// The dead letter if no row has that key, because the row may remain under another one.
+        if_absent: SourceRow,
+    },
+    /// All rows of a topic were deleted.
+    Emptied,
     /// Rows of these tables may have changed without events, as by `TRUNCATE` or `ALTER TABLE`.
     Altered(Vec<usize>),
     /// A foreign key may have changed rows of a table without events. The span must be empty, and the event must precede
@@ -227,7 +241,8 @@ impl Event {
                 old.as_ref().map_or(0, |key| key.as_bytes().len()) + new.as_ref().map_or(0, SourceRow::bytes)
             }
             EventKind::Cascaded { parent, .. } => parent.iter().flat_map(|it| &it.values).map(String::len).sum(),
-            EventKind::Altered(_) | EventKind::Passed => 0,
+            EventKind::ProbablyDeleted { key, if_absent } => key.as_bytes().len() + if_absent.bytes(),
+            EventKind::Emptied | EventKind::Altered(_) | EventKind::Passed => 0,
         }
     }
 }
