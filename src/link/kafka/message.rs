@@ -8,6 +8,7 @@ const VERSION: &CStr = c"trivet-version";
 const EXPIRES: &CStr = c"trivet-expires-ms";
 const LINK: &CStr = c"trivet-link";
 const TOKEN: &CStr = c"trivet-token";
+const ORIGIN: &CStr = c"trivet-origin";
 
 /// A record that a consumer has fetched.
 #[derive(Clone, Copy, Default)]
@@ -24,6 +25,38 @@ pub struct Message<'a> {
     pub value: Option<&'a [u8]>,
     /// The writer and the version of the row, if a link has written the record.
     pub stamp: Option<(Writer, Timestamp)>,
+    /// Where that link has written it.
+    pub origin: Origin,
+}
+
+impl Message<'_> {
+    /// The writer, unless a program has copied the record with its headers. A copy from another partition has no order
+    /// with the other records of its link.
+    pub fn direct_writer(&self) -> Option<Writer> {
+        self.stamp.filter(|_| self.origin != Origin::Elsewhere).map(|(writer, _)| writer)
+    }
+}
+
+/// The topic and the partition to which a link has written a record.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum Origin {
+    /// Those in which the consumer has found it.
+    Here,
+    /// Others.
+    Elsewhere,
+    /// The record does not say. Runners of 0.4.0 write no such header.
+    #[default]
+    Unknown,
+}
+
+impl Origin {
+    /// Reads the header of a record in this topic and partition.
+    pub fn of<'a>(header: impl Fn(&CStr) -> Option<&'a [u8]>, topic: &CStr, partition: usize) -> Origin {
+        let Some(origin) = header(ORIGIN) else { return Origin::Unknown };
+        let number = origin.strip_prefix(topic.to_bytes()).and_then(|rest| rest.strip_prefix(b"/"));
+        let number = number.and_then(|digits| str::from_utf8(digits).ok()?.parse::<usize>().ok());
+        if number == Some(partition) { Origin::Here } else { Origin::Elsewhere }
+    }
 }
 
 /// What a consumer receives.
@@ -53,11 +86,15 @@ impl Writer {
         self.link == other.link && self.token > other.token
     }
 
-    /// The headers of the record of a row.
-    pub fn headers(self, row: &Row) -> impl Iterator<Item = (&'static CStr, String)> {
-        [(VERSION, row.timestamp.to_string()), (LINK, self.link.to_string()), (TOKEN, self.token.to_string())]
-            .into_iter()
-            .chain(row.expires_ms.map(|ms| (EXPIRES, ms.to_string())))
+    /// The headers of the record of a row in this topic and partition.
+    pub fn headers(self, row: &Row, topic: &CStr, partition: i32) -> impl Iterator<Item = (&'static CStr, String)> {
+        let always = [
+            (VERSION, row.timestamp.to_string()),
+            (LINK, self.link.to_string()),
+            (TOKEN, self.token.to_string()),
+            (ORIGIN, format!("{}/{partition}", topic.to_string_lossy())),
+        ];
+        always.into_iter().chain(row.expires_ms.map(|ms| (EXPIRES, ms.to_string())))
     }
 }
 

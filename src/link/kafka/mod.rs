@@ -6,6 +6,7 @@
 //! | `topic` | opens clients, and requests the partitions and offsets of a topic |
 //! | `message` | a record of a topic, and the headers that a link writes |
 //! | `source` | a topic as the source of a link |
+//! | `sample` | decodes a few records for `link check` |
 //! | `progress` | turns records into events, and keeps what a cursor knows about a topic |
 //! | `format` | turns the bytes of a record into a key and a document |
 //! | `sink` | a topic as the target of a link |
@@ -15,6 +16,7 @@ mod format;
 mod message;
 mod native;
 mod progress;
+mod sample;
 mod sink;
 mod source;
 mod stale;

@@ -13,8 +13,8 @@ use std::sync::Arc;
 
 use trivet_base::types::LinkId;
 
-use super::format::Decoder;
-use super::message::{Fetched, Message, Writer};
+use super::format::{Decoder, Warning};
+use super::message::{Fetched, Message, Origin, Writer};
 use crate::context::Failure;
 use crate::source::{Cursor, Event, EventKind, Point, Span};
 
@@ -89,6 +89,7 @@ impl Progress {
         }
         let Point(token, link) = self.from.end(&format!("w{stream}")).unwrap_or_default();
         self.partitions.push(Partition { stream, next, known, newest: Writer { token, link: LinkId(link) } });
+        self.decoder.partitions = self.partitions.len();
         // A truncated log can grow beyond the position again. Then it has another record before the position.
         Ok(if checksum != 0 && next > oldest { next - 1 } else { next })
     }
@@ -120,15 +121,19 @@ impl Progress {
             return Err(truncated(&self.link, message.partition));
         }
         if message.offset < partition.next {
+            self.decoder.recall(message);
             return Ok(());
         }
         partition.next = end.0;
-        match message.stamp {
-            Some((writer, _)) if partition.newest.replaces(writer) => {
+        match message.direct_writer() {
+            Some(writer) if partition.newest.replaces(writer) => {
+                if message.origin == Origin::Unknown {
+                    self.decoder.warnings.add(Warning::UnknownOrigin);
+                }
                 events.push(passed(&partition.stream, end));
                 return Ok(());
             }
-            Some((writer, _)) if writer > partition.newest => {
+            Some(writer) if writer > partition.newest => {
                 partition.newest = writer;
                 events.push(passed(&format!("w{}", partition.stream), Point(writer.token, writer.link.0)));
             }

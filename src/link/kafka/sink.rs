@@ -16,7 +16,7 @@ use trivet_base::types::{Row, Timestamp};
 use super::message::{Fetched, Writer};
 use super::native::{Client, Code, Edge, Right, Role};
 use super::stale::Search;
-use super::topic::Topic;
+use super::topic::{Connected, Topic};
 use crate::connections::Kafka;
 use crate::context::{Context, Failure};
 use crate::position::Position;
@@ -31,6 +31,8 @@ const SEARCH_BYTES_MAX: usize = 128 << 20;
 const SILENCE_SHOWN: Duration = Duration::from_secs(3);
 /// The link restarts after Kafka was silent for this long.
 const SILENCE_MAX: Duration = Duration::from_secs(40);
+/// How often a busy link looks for added partitions.
+const DESCRIBE_EVERY: Duration = Duration::from_secs(300);
 
 /// Creates the sink of a link. Opens no file and no connection.
 pub fn sink(kafka: &Kafka, context: Context) -> Result<Box<dyn Sink>, Failure> {
@@ -42,24 +44,46 @@ pub async fn check(kafka: &Kafka, context: Context) -> Result<(), Failure> {
     connect(kafka, &context, Role::Producer).await.map(drop)
 }
 
-/// Returns a client, and the ends of the partitions.
-async fn connect(kafka: &Kafka, context: &Context, role: Role) -> Result<(Topic, Vec<u64>), Failure> {
-    let topic = Topic::open(kafka, context.link.to.topic.as_deref().unwrap_or_default(), role).await?;
-    let found = topic.describe(&[Right::RD_KAFKA_ACL_OPERATION_READ, Right::RD_KAFKA_ACL_OPERATION_WRITE]).await?;
-    let ends = topic.offsets(found.partitions, Edge::End).await?;
-    Ok((topic, ends))
+async fn connect(kafka: &Kafka, context: &Context, role: Role) -> Result<Connected, Failure> {
+    let rights = &[Right::RD_KAFKA_ACL_OPERATION_READ, Right::RD_KAFKA_ACL_OPERATION_WRITE];
+    Topic::connect(kafka, context, role, rights).await
 }
 
 struct TopicSink {
     kafka: Kafka,
     context: Context,
-    producer: Option<Topic>,
+    producer: Option<Producer>,
+}
+
+/// The client that writes. The sink chooses the partition of each record itself, because a header names it.
+struct Producer {
+    topic: Topic,
+    partitions: usize,
+    described_at: Instant,
 }
 
 /// Rows with their indexes in the records of a call.
 type Rows = Vec<(usize, Row)>;
 
 impl TopicSink {
+    async fn open_producer(&mut self) -> Result<(), Failure> {
+        let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Producer).await?;
+        self.producer = Some(Producer { topic, partitions: ends.len(), described_at: self.context.clock.now() });
+        Ok(())
+    }
+
+    async fn find_added_partitions(&mut self) -> Result<(), Failure> {
+        let now = self.context.clock.now();
+        let Some(producer) = self.producer.as_mut().filter(|it| now > it.described_at + DESCRIBE_EVERY) else {
+            return Ok(());
+        };
+        producer.described_at = now;
+        if producer.topic.describe(&[]).await?.partitions > producer.partitions {
+            self.open_producer().await?;
+        }
+        Ok(())
+    }
+
     async fn send_rows(&self, rows: Rows) -> Result<Vec<Refused>, Failure> {
         let mut stack: Vec<Rows> = rows.chunks(QUEUED_MAX).rev().map(<[_]>::to_vec).collect();
         let mut refused = Vec::new();
@@ -82,10 +106,11 @@ impl TopicSink {
 
     /// Sends rows once. Returns the indexes of the refused ones, with the reasons.
     async fn deliver(&self, rows: Rows) -> Result<BTreeMap<usize, &'static str>, Failure> {
-        let topic = self.producer.as_ref().expect("the runner resumes before it sends");
+        let producer = self.producer.as_ref().expect("the runner resumes before it sends");
+        let (topic, partitions) = (&producer.topic, producer.partitions);
         let (writer, mut pending) = (Writer { token: self.context.token, link: self.context.id }, rows.len());
         let produce = move |client: &Client| {
-            rows.iter().for_each(|(index, row)| client.produce(*index, row, writer));
+            rows.iter().for_each(|(index, row)| client.produce(*index, row, writer, partitions));
             Ok(())
         };
         topic.run(produce).await?;
@@ -130,7 +155,7 @@ impl TopicSink {
 
     /// Makes one pass of a search.
     async fn read_topic(&self, mut search: Search) -> Result<Search, Failure> {
-        let (topic, ends) = connect(&self.kafka, &self.context, Role::Searcher).await?;
+        let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Searcher).await?;
         let (oldest, mut unread) = (topic.offsets(ends.len(), Edge::Oldest).await?, BTreeMap::new());
         for (partition, (oldest, end)) in oldest.into_iter().zip(ends).enumerate() {
             if oldest < end {
@@ -189,7 +214,7 @@ fn refusal(code: Code) -> Option<&'static str> {
 impl Sink for TopicSink {
     fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
         Box::pin(async move {
-            self.producer = Some(connect(&self.kafka, &self.context, Role::Producer).await?.0);
+            self.open_producer().await?;
             Ok(saved)
         })
     }
@@ -204,9 +229,11 @@ impl Sink for TopicSink {
                     Record::SweepEnd(version) => self.delete_stale_keys(*version).await?,
                 }
             }
-            if let Some(topic) = self.producer.as_ref().filter(|_| rows.is_empty()) {
+            if !rows.is_empty() {
+                self.find_added_partitions().await?;
+            } else if let Some(producer) = &self.producer {
                 // The errors of an idle producer would accumulate in its queue.
-                topic.run(|client| client.serve(0)).await?;
+                producer.topic.run(|client| client.serve(0)).await?;
             }
             self.send_rows(rows).await.map(Sent::Delivered)
         })

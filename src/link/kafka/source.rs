@@ -8,13 +8,15 @@ use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
+use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
 
-use super::format::Decoder;
+use super::format::{Decoder, document_without_excluded};
 use super::native::{Client, Code, Edge, Right, Role};
 use super::progress::{Progress, check_identity, cursor, identity};
-use super::topic::Topic;
+use super::sample;
+use super::topic::{Connected, Topic};
 use crate::connections::Kafka;
 use crate::context::{Context, Failure};
 use crate::source::{CHUNK_BYTES_MAX, Call, Cursor, Event, Log, Scope, Source, Tables};
@@ -25,17 +27,19 @@ const SILENCE_MAX: Duration = Duration::from_secs(2);
 /// Connects to the topic of a link, and checks that the link can read it.
 pub async fn source(kafka: &Kafka, scope: Scope) -> Result<Box<dyn Source>, Failure> {
     let context = scope.context;
-    let (decoder, name) = (Decoder::new(&context.link)?, context.link.from.topic.clone().unwrap_or_default());
-    let topic = Topic::open(kafka, &name, Role::Consumer).await?;
-    let id = topic.describe(&[Right::RD_KAFKA_ACL_OPERATION_READ]).await?.id;
-    let inspector = Arc::new(Inspector { topic, context, id, partitions: AtomicUsize::new(0) });
-    inspector.offsets(Edge::End).await?;
-    Ok(Box::new(TopicSource { kafka: kafka.clone(), name, decoder, inspector }))
+    let decoder = Decoder::new(&context)?;
+    let Connected { topic, id, ends } =
+        Topic::connect(kafka, &context, Role::Consumer, &[Right::RD_KAFKA_ACL_OPERATION_READ]).await?;
+    if context.is_check() {
+        sample::show(&topic, &ends, decoder.clone(), &context).await?;
+    }
+
+    let inspector = Arc::new(Inspector { topic, context, id, partitions: AtomicUsize::new(ends.len()) });
+    Ok(Box::new(TopicSource { kafka: kafka.clone(), decoder, inspector }))
 }
 
 struct TopicSource {
     kafka: Kafka,
-    name: String,
     decoder: Decoder,
     inspector: Arc<Inspector>,
 }
@@ -61,6 +65,7 @@ impl Inspector {
 impl Source for TopicSource {
     fn begin(&self) -> Call<'_, Cursor> {
         Box::pin(async {
+            self.decoder.warnings.forget_earlier();
             let mut oldest = cursor(&self.inspector.offsets(Edge::Oldest).await?);
             oldest.add(&identity(self.inspector.id));
             Ok(oldest)
@@ -73,7 +78,7 @@ impl Source for TopicSource {
             check_identity(link, applied, inspector.id)?;
             let progress = Progress::new(link, self.decoder.clone(), from.clone(), applied.clone());
             progress.check_ends(&inspector.offsets(Edge::End).await?)?;
-            let topic = Topic::open(&self.kafka, &self.name, Role::Consumer).await?;
+            let topic = Topic::open(&self.kafka, &inspector.context, Role::Consumer).await?;
             let progress = Arc::new(Mutex::new(progress));
             let mut log = TopicLog { topic, inspector, progress, partitions: 0, failure: None };
             log.add_partitions().await?;
@@ -83,6 +88,10 @@ impl Source for TopicSource {
 
     fn end(&self) -> Call<'_, Cursor> {
         Box::pin(async { Ok(cursor(&self.inspector.offsets(Edge::End).await?)) })
+    }
+
+    fn without_excluded(&self, document: &[u8]) -> Option<Bytes> {
+        document_without_excluded(str::from_utf8(document).ok()?, &self.inspector.context.link).map(Bytes::from)
     }
 
     fn tables(&self) -> Option<&dyn Tables> {

@@ -57,7 +57,7 @@ impl Search {
     /// Notes the next record of a pass.
     pub fn note(&mut self, message: &Message<'_>) {
         let own = message.stamp.filter(|(writer, _)| writer.link == self.link);
-        if let Some((writer, _)) = own {
+        if let Some(writer) = own.and(message.direct_writer()) {
             let newest = self.newest.entry(message.partition).or_default();
             if newest.replaces(writer) {
                 return;

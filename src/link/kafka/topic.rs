@@ -1,26 +1,63 @@
 //! Opens clients, and moves their calls off the runner's thread.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::runtime::{sleep, spawn_blocking};
 
-use super::native::{Client, Code, Description, Edge, Right, Role};
+use super::native::{Client, Code, Description, Edge, Right, Role, address};
 use crate::connections::Kafka;
-use crate::context::Failure;
+use crate::context::{Context, Failure};
 
 /// How often a request is sent, and the pause in between. A broker learns of a new leader or topic with a delay.
 const ATTEMPTS_MAX: usize = 5;
 const PAUSE: Duration = Duration::from_millis(200);
+/// How many such pauses the search for unlisted brokers may take.
+const SEARCH_PAUSES_MAX: usize = 25;
 
 /// A client of a topic. Its clones share its connections.
 #[derive(Clone)]
 pub struct Topic(Arc<Client>);
 
+/// A client whose brokers have answered.
+pub struct Connected {
+    /// The client.
+    pub topic: Topic,
+    /// The id of the topic, as in [`Description`].
+    pub id: u128,
+    /// The end of each partition.
+    pub ends: Vec<u64>,
+}
+
 impl Topic {
-    /// Reads the secrets, and creates a client.
-    pub async fn open(kafka: &Kafka, name: &str, role: Role) -> Result<Topic, Failure> {
-        let (kafka, name) = (kafka.clone(), name.to_owned());
+    /// Checks that the topic of a link exists, that its leaders answer, and that the user has these rights.
+    pub async fn connect(
+        kafka: &Kafka,
+        context: &Context,
+        role: Role,
+        rights: &'static [Right],
+    ) -> Result<Connected, Failure> {
+        let topic = Topic::open(kafka, context, role).await?;
+        let inspect = async {
+            let Description { id, partitions } = topic.describe(rights).await?;
+            Ok::<_, Failure>((id, topic.offsets(partitions, Edge::End).await?))
+        };
+        let inspected = inspect.await;
+
+        let unlisted = topic.0.unlisted();
+        match inspected {
+            Ok((id, ends)) => Ok(Connected { topic, id, ends }),
+            Err(_) if context.is_check() && !unlisted.is_empty() => {
+                Err(Failure::stop(advise_brokers(kafka, context, unlisted).await?))
+            }
+            Err(failure) => Err(failure),
+        }
+    }
+
+    /// Reads the secrets, and creates a client for the topic of a link.
+    pub async fn open(kafka: &Kafka, context: &Context, role: Role) -> Result<Topic, Failure> {
+        let (kafka, name) = (kafka.clone(), context.link.topic().unwrap_or_default().to_owned());
         let secrets = kafka.files.load().await.map_err(Failure::restart)?;
         let client = blocking(move || Client::new(&kafka, &secrets, &name, role)).await?;
         Ok(Topic(Arc::new(client.map_err(Failure::restart)?)))
@@ -65,6 +102,25 @@ impl Topic {
         }
         send().await
     }
+}
+
+/// The error of `link check` for unlisted brokers. It has their addresses, because only the owner of the connection sees it.
+async fn advise_brokers(kafka: &Kafka, context: &Context, known: BTreeSet<(String, u16)>) -> Result<String, Failure> {
+    let scout = Topic::open(kafka, context, Role::Scout).await?;
+    let mut found = BTreeSet::new();
+    for _ in 0..SEARCH_PAUSES_MAX {
+        sleep(PAUSE).await;
+        let earlier = std::mem::replace(&mut found, scout.0.unlisted());
+        if !found.is_empty() && found == earlier {
+            break;
+        }
+    }
+
+    let all: BTreeSet<String> = kafka.brokers.iter().chain(&known).chain(&found).map(address).collect();
+    Ok(format!(
+        "Kafka advertises brokers that the connection does not list: if they are yours, give it the line brokers = {:?}",
+        Vec::from_iter(all)
+    ))
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Failure> {

@@ -1,4 +1,4 @@
-//! The rules of the formats `json` and `debezium`.
+//! The rules that the formats share, and those of `json`.
 //!
 //! The key and the value of a record may each have the wrapper of Kafka Connect. A record that a link has written is a
 //! row of a table, so it has no wrapper and no placeholder, whatever it looks like.
@@ -6,12 +6,15 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use trivet_base::types::{Link, TopicFormat};
+use trivet_base::types::TopicFormat;
 
+use super::debezium::History;
+use super::envelope::{Envelope, without_excluded};
 use super::mapping::{Fields, Mapping, RecordKey, key_text};
 use super::object::{Object, text};
-use super::schema::{Encoding, LastSchema};
-use crate::context::Failure;
+use super::schema::{Encoding, LastSchema, Schema};
+use super::warnings::{Warning, Warnings};
+use crate::context::{Context, Failure};
 use crate::kafka::message::Message;
 use crate::source::{EventKind, SourceKey, SourceRow};
 
@@ -21,7 +24,13 @@ pub struct Decoder {
     /// Whether `to.key` has given a row another key than a tombstone of its record would get. From then on, a plain key
     /// names no row, because the topic may have the id of a user where the template expects that of an order.
     pub keys_differ: bool,
-    mapping: Mapping,
+    /// The number of partitions of the topic.
+    pub partitions: usize,
+    /// The warnings about the records so far.
+    pub warnings: Warnings,
+    pub(super) is_check: bool,
+    pub(super) mapping: Mapping,
+    pub(super) history: History,
     key_schema: LastSchema,
     value_schema: LastSchema,
 }
@@ -30,8 +39,8 @@ pub struct Decoder {
 struct Part<'a> {
     json: &'a str,
     object: Option<Object<'a>>,
-    /// The encoding that the wrapper describes.
-    schema: Option<Arc<Encoding>>,
+    /// The schema in the wrapper.
+    schema: Option<Arc<Schema>>,
 }
 
 impl<'a> Part<'a> {
@@ -46,15 +55,23 @@ impl<'a> Part<'a> {
     }
 
     fn encoding(&self) -> &Encoding {
-        self.schema.as_deref().unwrap_or(&Encoding::Plain)
+        self.schema.as_deref().map_or(&Encoding::Plain, |schema| &schema.encoding)
     }
 }
 
 impl Decoder {
     /// The decoder of a link. Stops the link if its definition is invalid.
-    pub fn new(link: &Link) -> Result<Decoder, Failure> {
-        let (mapping, schema) = (Mapping::new(link).map_err(Failure::stop)?, LastSchema::default());
-        Ok(Decoder { keys_differ: false, mapping, key_schema: schema.clone(), value_schema: schema })
+    pub fn new(context: &Context) -> Result<Decoder, Failure> {
+        Ok(Decoder {
+            keys_differ: false,
+            partitions: 0,
+            warnings: Warnings::new(context.notes.clone()),
+            is_check: context.is_check(),
+            mapping: Mapping::new(&context.link).map_err(Failure::stop)?,
+            history: History::default(),
+            key_schema: LastSchema::default(),
+            value_schema: LastSchema::default(),
+        })
     }
 
     /// The effect of a record.
@@ -64,80 +81,70 @@ impl Decoder {
         let value = Part::parse(message.value, is_foreign, &mut self.value_schema);
         let is_debezium = self.mapping.link.from.format == Some(TopicFormat::Debezium);
         let key = record_key(message, &key, is_debezium || self.mapping.link.to.key.is_some());
+
         if message.value.is_none() || (is_foreign && value.json.trim() == "null") {
-            return Ok(if is_debezium { EventKind::Passed } else { deletion(message, self.key_alone(&key)) });
+            return Ok(if is_debezium {
+                self.tombstone(message, &key)
+            } else {
+                deletion(message, self.key_alone(&key))
+            });
         }
         let Some(object) = &value.object else {
             return Ok(self.bad(message, &key, "the value is not a JSON object: write it with a JSON serializer"));
         };
-        let fields = Fields(object, value.encoding());
         if is_debezium {
-            return self.envelope(message, &key, fields);
+            return self.event(message, &key, object, value.schema.as_deref().unwrap_or(&Schema::default()));
         }
-        Ok(changed(None, Some(self.row(message, &key, value.json, fields))))
+        Ok(changed(None, Some(self.plain_row(message, &key, value.json, Fields(object, value.encoding())))))
     }
 
-    fn envelope(
-        &mut self,
-        message: &Message<'_>,
-        key: &RecordKey<'_>,
-        value: Fields<'_>,
-    ) -> Result<EventKind, Failure> {
-        let Fields(envelope, schema) = value;
-        let operation = envelope.get("op").and_then(text).unwrap_or_default();
-        match operation.as_str() {
-            "c" | "r" | "u" | "d" => {}
-            "m" => return Ok(EventKind::Passed),
-            "t" => {
-                return Err(Failure::stop(format!(
-                    "the source table was truncated at {}: remove the topic's records up to that event with \
-                     kafka-delete-records, drop the link, truncate the table {}, and create the link again",
-                    place(message),
-                    self.mapping.link.to.table
-                )));
-            }
-            _ => {
-                return Ok(self.bad(message, key, "the value has no known `op`: use format = \"json\" for plain rows"));
-            }
-        }
-        if *schema == Encoding::Plain && self.mapping.link.from.types.is_empty() {
-            return Err(Failure::stop(format!(
-                "the record at {} has no schema, so decimals and times cannot be recognised: create the link again \
-                 with their types in `from.types`, or with one column as \"plain\" if the table has none",
-                place(message)
-            )));
-        }
-        let old = match envelope.get("before").and_then(Object::parse) {
-            Some(before) => self.mapping.key_of_row(key, Fields(&before, schema.field("before"))),
-            None => self.key_alone(key),
-        };
-        let old = old.map_err(|why| format!("the old key is unknown, as without REPLICA IDENTITY FULL: {why}"));
-        if operation == "d" {
-            return Ok(deletion(message, old));
-        }
-        let Some((json, after)) = envelope.get("after").and_then(|json| Some((json, Object::parse(json)?))) else {
-            return Ok(self.bad(message, key, "the field `after` is not an object"));
-        };
-        let mut new = self.row(message, key, json, Fields(&after, schema.field("after")));
-        // A row whose old image has no valid key was never stored. Without that image, it may remain under its old key.
-        if let (Err(why), "u", None | Some("null")) = (&old, operation.as_str(), envelope.get("before")) {
-            new.value = Err(why.clone());
-        }
-        Ok(changed(old.ok().filter(|_| operation == "u"), Some(new)))
+    /// Reads the last record that an earlier start has applied, because the next one may depend on it.
+    pub fn recall(&mut self, message: &Message<'_>) {
+        let keys_differ = self.keys_differ;
+        // The record has had its effect, and the cursor has its consequences for keys.
+        let _ = self.decode(message);
+        self.keys_differ = keys_differ;
     }
 
-    fn row(&mut self, message: &Message<'_>, key: &RecordKey<'_>, json: &str, row: Fields<'_>) -> SourceRow {
+    /// The row of a record in the format `json`.
+    fn plain_row(&mut self, message: &Message<'_>, key: &RecordKey<'_>, json: &str, row: Fields<'_>) -> SourceRow {
+        let Some(envelope) = Envelope::of(row.0) else { return self.row(message, key, json, row) };
+        if self.is_check || self.mapping.link.from.format.is_none() {
+            self.warnings.add(Warning::Envelope(envelope));
+        }
+
+        let Some(json) = without_excluded(json, &self.mapping.link) else { return self.row(message, key, json, row) };
+        match Object::parse(&json) {
+            Some(object) => self.row(message, key, &json, Fields(&object, row.1)),
+            None => {
+                letter(message, self.key_alone(key).ok(), "the event is invalid without its excluded fields".into())
+            }
+        }
+    }
+
+    /// The key and the document of a row.
+    pub(super) fn row(&mut self, message: &Message<'_>, key: &RecordKey<'_>, json: &str, row: Fields<'_>) -> SourceRow {
         let built = match self.mapping.key_of_row(key, row) {
             Ok(built) => built,
             Err(why) => return letter(message, self.key_alone(key).ok(), why),
         };
-        self.keys_differ |= matches!(key, RecordKey::Plain(_)) && self.key_alone(key).as_ref() != Ok(&built);
+        self.compare_keys(key, &built);
+
         let kept = if message.stamp.is_none() { self.mapping.kept(row) } else { Vec::new() };
-        SourceRow { key: SourceKey::Valid(built), value: self.mapping.document(json, row, !kept.is_empty()), kept }
+        let document = self.mapping.document(json, row, !kept.is_empty());
+        if let Some(field) = document.as_ref().ok().and_then(|(_, unconverted)| unconverted.first()) {
+            self.warnings.add(Warning::Unconverted { field, message });
+        }
+        SourceRow { key: SourceKey::Valid(built), value: document.map(|(bytes, _)| bytes), kept }
+    }
+
+    /// Notes whether the key of a row differs from the one that a tombstone of its record would get.
+    pub(super) fn compare_keys(&mut self, key: &RecordKey<'_>, of_row: &Bytes) {
+        self.keys_differ |= matches!(key, RecordKey::Plain(_)) && self.key_alone(key).as_ref() != Ok(of_row);
     }
 
     /// The key of a record that has no usable row.
-    fn key_alone(&self, key: &RecordKey<'_>) -> Result<Bytes, String> {
+    pub(super) fn key_alone(&self, key: &RecordKey<'_>) -> Result<Bytes, String> {
         if self.keys_differ && matches!(key, RecordKey::Plain(_)) {
             return Err("the keys of this topic differ from `to.key`, so the record names no row: use JSON objects \
                         with the fields of `to.key` as keys, or remove `to.key`"
@@ -146,7 +153,7 @@ impl Decoder {
         self.mapping.key_of_record(key)
     }
 
-    fn bad(&self, message: &Message<'_>, key: &RecordKey<'_>, why: &str) -> EventKind {
+    pub(super) fn bad(&self, message: &Message<'_>, key: &RecordKey<'_>, why: &str) -> EventKind {
         changed(None, Some(letter(message, self.key_alone(key).ok(), why.into())))
     }
 }
@@ -156,25 +163,25 @@ fn record_key<'a>(message: &Message<'_>, key: &'a Part<'a>, may_be_json: bool) -
     let plain = match (&key.object, &key.schema) {
         (_, None) if !may_be_json => raw(),
         (Some(object), _) => return RecordKey::Fields(Fields(object, key.encoding())),
-        (None, Some(encoding)) => key_text(key.json, encoding).map(Bytes::from),
+        (None, Some(schema)) => key_text(key.json, &schema.encoding).map(Bytes::from),
         (None, None) => text(key.json).map(Bytes::from).or_else(raw),
     };
     plain.filter(|bytes| !bytes.is_empty()).map_or(RecordKey::Absent, RecordKey::Plain)
 }
 
-fn changed(old: Option<Bytes>, new: Option<SourceRow>) -> EventKind {
+pub(super) fn changed(old: Option<Bytes>, new: Option<SourceRow>) -> EventKind {
     EventKind::Changed { table: 0, old: old.map(SourceKey::Valid), new }
 }
 
-fn deletion(message: &Message<'_>, key: Result<Bytes, String>) -> EventKind {
+pub(super) fn deletion(message: &Message<'_>, key: Result<Bytes, String>) -> EventKind {
     key.map_or_else(|why| changed(None, Some(letter(message, None, why))), |key| changed(Some(key), None))
 }
 
-fn letter(message: &Message<'_>, key: Option<Bytes>, why: String) -> SourceRow {
+pub(super) fn letter(message: &Message<'_>, key: Option<Bytes>, why: String) -> SourceRow {
     let key = key.map_or_else(|| SourceKey::Missing(place(message)), SourceKey::Valid);
     SourceRow { key, value: Err(why), kept: Vec::new() }
 }
 
-fn place(message: &Message<'_>) -> String {
+pub(super) fn place(message: &Message<'_>) -> String {
     format!("partition {} offset {}", message.partition, message.offset)
 }

@@ -10,9 +10,6 @@ use super::object::{Object, text};
 use super::schema::{Encoding, TYPE_NAMES};
 use super::values::{convert, is_unavailable, write_object};
 
-/// A reason repeats at most this many characters of the name of a field.
-const NAME_CHARS_MAX: usize = 100;
-
 /// An object of a record, with the encodings of its fields.
 #[derive(Clone, Copy)]
 pub struct Fields<'a>(pub &'a Object<'a>, pub &'a Encoding);
@@ -80,7 +77,13 @@ impl Mapping {
         })
     }
 
-    fn key_field(&self, fields: Fields<'_>, name: &str) -> Result<Cow<'static, str>, String> {
+    /// The fields of `to.key` that only the row has.
+    pub fn fields_outside<'a>(&'a self, key: &'a Object<'a>) -> impl Iterator<Item = &'a str> {
+        self.template.iter().flat_map(Template::fields).filter(|name| key.get(name).is_none())
+    }
+
+    /// The text of a field in a key.
+    pub fn key_field(&self, fields: Fields<'_>, name: &str) -> Result<Cow<'static, str>, String> {
         let json = fields.0.get(name).ok_or_else(|| format!("the record lacks the field '{name}' of `to.key`"))?;
         let text = key_text(json, self.encoding(fields, name));
         text.map(Cow::Owned).ok_or_else(|| format!("the field '{name}' of `to.key` is neither a text nor a number"))
@@ -100,21 +103,26 @@ impl Mapping {
         kept.map(|(name, _)| name.clone()).collect()
     }
 
-    /// The document of a row with this JSON. It has the same bytes, unless a field is excluded or converted.
-    pub fn document(&self, json: &str, row: Fields<'_>, has_kept: bool) -> Result<Bytes, String> {
+    /// The document of a row with this JSON, and the fields that do not fit their types. The document has the same bytes,
+    /// unless a field is excluded or converted.
+    pub fn document<'a>(
+        &'a self,
+        json: &str,
+        row: Fields<'a>,
+        has_kept: bool,
+    ) -> Result<(Bytes, Vec<&'a str>), String> {
         let stays = |name: &str| !self.link.excludes(name) && *self.encoding(row, name) == Encoding::Plain;
         if !has_kept && row.0.0.iter().all(|(name, _)| stays(name)) {
-            return Ok(Bytes::copy_from_slice(json.as_bytes()));
+            return Ok((Bytes::copy_from_slice(json.as_bytes()), Vec::new()));
         }
         let fields = row.0.0.iter().filter(|(name, _)| !self.link.excludes(name)).map(|(name, json)| {
             let encoding = self.encoding(row, name);
             (name.as_str(), if has_kept && is_unavailable(json, encoding) { "null" } else { *json }, encoding)
         });
         let mut out = Vec::with_capacity(json.len());
-        write_object(fields, &mut out).map_err(|name| {
-            format!("the field '{name:.NAME_CHARS_MAX$}' does not fit its type: correct `from.types`, or exclude it")
-        })?;
-        Ok(out.into())
+        let unconverted =
+            write_object(fields, &mut out).ok_or("the document is too large: exclude its largest fields")?;
+        Ok((out.into(), unconverted))
     }
 }
 

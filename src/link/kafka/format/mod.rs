@@ -2,16 +2,24 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `decoder` | the rules of the formats `json` and `debezium` |
+//! | `decoder` | the rules that the formats share, and those of `json` |
+//! | `debezium` | the rules of the format `debezium` |
+//! | `envelope` | recognises change events that the format `json` stores whole |
 //! | `mapping` | keys and documents: `to.key`, `to.exclude` and `from.types` |
 //! | `schema` | the encodings of fields |
 //! | `values` | converts decimals, times and embedded JSON |
 //! | `object` | splits an object without parsing its numbers |
+//! | `warnings` | what an operator should know about records that are no dead letters |
 
+mod debezium;
 mod decoder;
+mod envelope;
 mod mapping;
 mod object;
 mod schema;
 mod values;
+mod warnings;
 
 pub use self::decoder::Decoder;
+pub use self::envelope::document_without_excluded;
+pub use self::warnings::Warning;

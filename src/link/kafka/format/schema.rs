@@ -1,6 +1,6 @@
 //! The encodings of fields, from a schema of Kafka Connect or from `from.types`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde_json::Value;
@@ -27,6 +27,8 @@ pub enum Encoding {
     Timestamp(u32),
     /// A text in ISO 8601 with a zone.
     Instant,
+    /// A date or a timestamp as text, which needs no conversion unless it is infinite.
+    TimeText,
     /// A text that contains JSON.
     Json,
     /// An unsigned integer in base64, with its lowest byte first.
@@ -77,6 +79,7 @@ impl Encoding {
             "MicroTimestamp" => Encoding::Timestamp(6),
             "NanoTimestamp" => Encoding::Timestamp(9),
             "ZonedTimestamp" => Encoding::Instant,
+            "IsoDate" | "IsoTimestamp" => Encoding::TimeText,
             "Json" => Encoding::Json,
             "Bits" => Encoding::Bits,
             _ if schema["type"] == "array" => Encoding::Array(Box::new(Encoding::of_schema(&schema["items"]))),
@@ -98,16 +101,56 @@ impl Encoding {
     }
 }
 
+/// What a schema of Kafka Connect says about a key or a value.
+#[derive(Default)]
+pub struct Schema {
+    /// Its encoding.
+    pub encoding: Encoding,
+    /// For an event of Debezium: the defaults of the columns.
+    pub defaults: BTreeMap<String, Value>,
+    /// For an event of Debezium: the arrays whose types have no placeholder for an unchanged large value.
+    pub arrays_without_placeholder: BTreeSet<String>,
+}
+
+impl Schema {
+    fn parse(json: &str) -> Schema {
+        let Ok(value) = serde_json::from_str::<Value>(json) else {
+            return Schema { encoding: Encoding::Invalid, ..Schema::default() };
+        };
+
+        let mut schema = Schema { encoding: Encoding::of_schema(&value), ..Schema::default() };
+        for column in fields_of(&value).filter(|it| it["field"] == "after").flat_map(fields_of) {
+            let name = column["field"].as_str().unwrap_or_default();
+            if let Some(default) = column.get("default") {
+                schema.defaults.insert(name.to_owned(), default.clone());
+            }
+            if column["type"] == "array" && !has_placeholder(&column["items"]) {
+                schema.arrays_without_placeholder.insert(name.to_owned());
+            }
+        }
+        schema
+    }
+}
+
+fn fields_of(schema: &Value) -> impl Iterator<Item = &Value> {
+    schema["fields"].as_array().into_iter().flatten()
+}
+
+/// Whether Debezium has a placeholder for an array of these items.
+fn has_placeholder(items: &Value) -> bool {
+    matches!(items["type"].as_str(), Some("string" | "int32" | "int64"))
+        && matches!(Encoding::of_schema(items), Encoding::Plain | Encoding::Json | Encoding::Date)
+}
+
 /// The last schema. Each record repeats it, and it is much larger than the row.
 #[derive(Clone, Default)]
-pub struct LastSchema(String, Arc<Encoding>);
+pub struct LastSchema(String, Arc<Schema>);
 
 impl LastSchema {
-    /// The encoding that a schema describes.
-    pub fn parse(&mut self, json: &str) -> Arc<Encoding> {
+    /// The schema with this JSON.
+    pub fn parse(&mut self, json: &str) -> Arc<Schema> {
         if self.0 != json {
-            let encoding = serde_json::from_str(json).map_or(Encoding::Invalid, |it| Encoding::of_schema(&it));
-            *self = LastSchema(json.to_owned(), Arc::new(encoding));
+            *self = LastSchema(json.to_owned(), Arc::new(Schema::parse(json)));
         }
         self.1.clone()
     }

@@ -13,9 +13,18 @@ use crate::source::write_text;
 const INTEGER_BYTES_MAX: usize = 64 << 10;
 /// A conversion fails beyond this size, because a scale can turn a few bytes into many digits.
 const DOCUMENT_BYTES_MAX: usize = 32 << 20;
-/// The timestamps that stand for PostgreSQL's infinities.
-const INFINITY: &str = "9223372036825200000";
-const MINUS_INFINITY: &str = "-9223372036832400000";
+
+/// Debezium's values for PostgreSQL's `infinity` and `-infinity`. A date has one pair in a snapshot, and one in the log.
+/// The timestamps are in milliseconds, microseconds and nanoseconds.
+const INFINITE_DATES: &[[&str; 2]] = &[["-622191234", "-625821272"], ["-2147472692", "-2147472691"]];
+const INFINITE_MILLIS: [&str; 2] = ["9223372036825200", "-9223372036832400"];
+const INFINITE_MICROS: [&str; 2] = ["9223372036825200000", "-9223372036832400000"];
+const INFINITE_NANOS: [&str; 2] = ["9223372036854775807", "-9223372036854775808"];
+const INFINITE_TEXTS: &[[&str; 2]] = &[
+    [r#""+292278994-08-16Z""#, r#""+292269055-12-02Z""#],
+    [r#""-5877611-06-21Z""#, r#""-5877611-06-22Z""#],
+    [r#""+294247-01-10T04:00:25.2Z""#, r#""-290308-12-21T19:59:27.6Z""#],
+];
 
 /// Debezium's placeholder for an unchanged large value, in the forms of text, bytes, hstore and UUID.
 const UNAVAILABLE: [&str; 6] = [
@@ -41,12 +50,30 @@ pub fn is_unavailable(json: &str, encoding: &Encoding) -> bool {
                 || convert(json, encoding, &mut converted).is_some_and(|()| is_spelled(&converted)))
 }
 
+/// The name of the infinity that a value stands for.
+fn infinity(json: &str, encoding: &Encoding) -> Option<&'static str> {
+    let pairs: &[[&str; 2]] = match encoding {
+        Encoding::Date => INFINITE_DATES,
+        Encoding::Timestamp(3) => &[INFINITE_MILLIS, INFINITE_MICROS],
+        Encoding::Timestamp(6) => &[INFINITE_MICROS],
+        Encoding::Timestamp(_) => &[INFINITE_NANOS, INFINITE_MICROS],
+        Encoding::Instant => &[[r#""infinity""#, r#""-infinity""#]],
+        Encoding::TimeText => INFINITE_TEXTS,
+        _ => &[],
+    };
+    pairs.iter().find_map(|pair| pair.iter().position(|it| *it == json)).map(|sign| ["infinity", "-infinity"][sign])
+}
+
 /// Appends the converted value. `None` if it does not fit its encoding.
 pub fn convert(json: &str, encoding: &Encoding, out: &mut Vec<u8>) -> Option<()> {
+    if let Some(name) = infinity(json, encoding) {
+        write_text(name, out);
+        return Some(());
+    }
     match encoding {
         _ if out.len() > DOCUMENT_BYTES_MAX => return None,
         _ if json == "null" => out.extend(json.as_bytes()),
-        Encoding::Plain => out.extend(json.as_bytes()),
+        Encoding::Plain | Encoding::TimeText => out.extend(json.as_bytes()),
         Encoding::Decimal(_) | Encoding::AnyDecimal if is_number(json) => out.extend(json.as_bytes()),
         Encoding::Decimal(scale) => out.extend(decimal(bytes(json)?, *scale)?.as_bytes()),
         Encoding::AnyDecimal => out.extend(any_decimal(json)?.as_bytes()),
@@ -59,18 +86,14 @@ pub fn convert(json: &str, encoding: &Encoding, out: &mut Vec<u8>) -> Option<()>
             let (seconds, nanos) = split(units.checked_abs()?, *digits);
             write_text(&format!("{}{}", if units < 0 { "-" } else { "" }, clock(seconds, nanos)), out);
         }
-        Encoding::Timestamp(_) if json == INFINITY => write_text("infinity", out),
-        Encoding::Timestamp(_) if json == MINUS_INFINITY => write_text("-infinity", out),
         Encoding::Timestamp(digits) => {
             let (seconds, nanos) = split(json.parse().ok()?, *digits);
             write_text(&date_and_time(DateTime::from_timestamp(seconds, nanos)?.naive_utc()), out);
         }
-        Encoding::Instant => match text(json)?.as_str() {
-            infinity @ ("infinity" | "-infinity") => write_text(infinity, out),
-            instant => {
-                write_text(&(date_and_time(instant.parse::<DateTime<chrono::Utc>>().ok()?.naive_utc()) + "Z"), out)
-            }
-        },
+        Encoding::Instant => {
+            let instant = text(json)?.parse::<DateTime<chrono::Utc>>().ok()?;
+            write_text(&(date_and_time(instant.naive_utc()) + "Z"), out);
+        }
         Encoding::Json => out.extend(serde_json::from_str::<&RawValue>(&text(json)?).ok()?.get().as_bytes()),
         Encoding::Bits => out.extend(digits(&bytes(json)?.into_iter().rev().collect::<Vec<_>>()).as_bytes()),
         Encoding::Array(encoding) => {
@@ -83,27 +106,39 @@ pub fn convert(json: &str, encoding: &Encoding, out: &mut Vec<u8>) -> Option<()>
         }
         Encoding::Struct(_) => {
             let object = Object::parse(json)?;
-            write_object(object.0.iter().map(|(name, json)| (&**name, *json, encoding.field(name))), out).ok()?;
+            let fields = object.0.iter().map(|(name, json)| (&**name, *json, encoding.field(name)));
+            write_object(fields, out)?.is_empty().then_some(())?;
         }
         Encoding::Invalid => return None,
     }
     Some(())
 }
 
-/// Appends an object of converted fields. The error is the name of a field that does not fit its encoding.
+/// Appends an object of converted fields. A value that does not fit its encoding stays as it is, and the result has the
+/// name of its field. `None` if the object is too large.
 pub fn write_object<'a>(
     fields: impl Iterator<Item = (&'a str, &'a str, &'a Encoding)>,
     out: &mut Vec<u8>,
-) -> Result<(), &'a str> {
+) -> Option<Vec<&'a str>> {
+    let mut unconverted = Vec::new();
     out.push(b'{');
     for (index, (name, json, encoding)) in fields.enumerate() {
         out.extend((index > 0).then_some(b','));
         write_text(name, out);
         out.push(b':');
-        convert(json, encoding, out).ok_or(name)?;
+
+        let start = out.len();
+        if convert(json, encoding, out).is_none() {
+            if out.len() > DOCUMENT_BYTES_MAX {
+                return None;
+            }
+            out.truncate(start);
+            out.extend(json.as_bytes());
+            unconverted.push(name);
+        }
     }
     out.push(b'}');
-    Ok(())
+    Some(unconverted)
 }
 
 fn is_number(json: &str) -> bool {

@@ -13,6 +13,8 @@ use super::Code;
 
 /// The result of `getaddrinfo` for an unknown name.
 const EAI_NONAME: c_int = -2;
+/// Maximum number of unlisted brokers that a client remembers.
+const UNLISTED_MAX: usize = 1_000;
 
 type Resolver = unsafe extern "C" fn(*const c_char, *const c_char, *const c_void, *mut Addresses, *mut c_void) -> c_int;
 type Addresses = *mut c_void;
@@ -34,8 +36,8 @@ pub struct Shared {
 /// What the callbacks have noted.
 #[derive(Default)]
 pub struct Notes {
-    /// Whether Kafka has advertised a broker that is not listed.
-    pub has_unlisted: bool,
+    /// The brokers that Kafka has advertised, and that are not listed.
+    pub unlisted: BTreeSet<(String, u16)>,
     /// The last error of a connection.
     pub cause: Option<Code>,
     /// How often all brokers were unreachable.
@@ -47,9 +49,12 @@ pub struct Notes {
 impl Shared {
     /// Whether the connection lists a broker. Notes a refusal.
     pub fn permits(&self, host: &CStr, port: u16) -> bool {
-        let host = host.to_string_lossy().trim_matches(['[', ']']).to_ascii_lowercase();
-        let is_listed = self.brokers.contains(&(host, port));
-        self.notes.lock().has_unlisted |= !is_listed;
+        let broker = (host.to_string_lossy().trim_matches(['[', ']']).to_ascii_lowercase(), port);
+        let is_listed = self.brokers.contains(&broker);
+        let unlisted = &mut self.notes.lock().unlisted;
+        if !is_listed && unlisted.len() < UNLISTED_MAX {
+            unlisted.insert(broker);
+        }
         is_listed
     }
 

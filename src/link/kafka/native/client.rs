@@ -42,7 +42,6 @@ const CONSUMER: &[(&str, &str)] = &[
 const PRODUCER: &[(&str, &str)] = &[
     ("enable.idempotence", "true"),
     ("acks", "all"),
-    ("partitioner", "murmur2_random"),
     ("compression.type", "lz4"),
     ("linger.ms", "5"),
     ("message.timeout.ms", "30000"),
@@ -67,6 +66,8 @@ pub enum Role {
     Searcher,
     /// It writes records.
     Producer,
+    /// It only tries to reach all brokers, and so finds the unlisted ones.
+    Scout,
 }
 
 /// A client of one topic, with connections of its own.
@@ -92,13 +93,16 @@ impl Client {
     /// Creates a client, which connects in the background. Errors omit the texts of librdkafka, which repeat settings.
     pub fn new(kafka: &Kafka, secrets: &Secrets, topic: &str, role: Role) -> Result<Client, String> {
         let (kind, own) = match role {
-            Role::Consumer | Role::Searcher => (rd_kafka_type_t::RD_KAFKA_CONSUMER, CONSUMER),
+            Role::Consumer | Role::Searcher | Role::Scout => (rd_kafka_type_t::RD_KAFKA_CONSUMER, CONSUMER),
             Role::Producer => (rd_kafka_type_t::RD_KAFKA_PRODUCER, PRODUCER),
         };
         let mut settings = access(kafka, secrets)?;
         settings.extend(COMMON.iter().chain(own).map(|&(name, value)| (name.to_owned(), value.to_owned())));
         if matches!(role, Role::Searcher) {
             settings.set("isolation.level", "read_uncommitted");
+        }
+        if matches!(role, Role::Scout) {
+            settings.set("enable.sparse.connections", "false");
         }
         let settings = settings.create_native_config();
         let settings = settings.map_err(|_| "the user, `password_file` or `ca_file` has a zero byte: remove it")?;
@@ -133,11 +137,13 @@ impl Client {
     }
 }
 
+/// A broker in the form `HOST:PORT`.
+pub fn address((host, port): &(String, u16)) -> String {
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+}
+
 /// The settings for addresses, TLS and the login.
 fn access(kafka: &Kafka, secrets: &Secrets) -> Result<ClientConfig, String> {
-    let address = |(host, port): &(String, u16)| {
-        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
-    };
     let mut settings = ClientConfig::new();
     settings.set("bootstrap.servers", kafka.brokers.iter().map(address).collect::<Vec<_>>().join(","));
     let transport = if kafka.uses_tls { "ssl" } else { "plaintext" };

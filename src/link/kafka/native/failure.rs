@@ -1,5 +1,6 @@
 //! Explains the errors of librdkafka by their codes, because its texts contain addresses.
 
+use std::collections::BTreeSet;
 use std::ffi::c_int;
 
 use rdkafka::bindings::rd_kafka_poll;
@@ -15,10 +16,15 @@ impl Client {
         unsafe { rd_kafka_poll(handles.client.0, wait_ms) };
         let notes = handles.shared.notes.lock();
         match notes.cause {
-            _ if notes.has_unlisted => Err(Code::AllBrokersDown),
+            _ if !notes.unlisted.is_empty() => Err(Code::AllBrokersDown),
             Some(code @ (Code::Authentication | Code::Fatal)) => Err(code),
             _ => Ok(()),
         }
+    }
+
+    /// The brokers that the client has refused to reach, because the connection does not list them.
+    pub fn unlisted(&self) -> BTreeSet<(String, u16)> {
+        self.handles().shared.notes.lock().unlisted.clone()
     }
 
     /// The effect of an error on the link.
@@ -35,9 +41,9 @@ impl Client {
         let (notes, topic) = (self.handles().shared.notes.lock(), self.handles().name.to_string_lossy());
         let is_silent = matches!(code, Code::AllBrokersDown | Code::OperationTimedOut | Code::MessageTimedOut);
         match notes.cause.filter(|_| is_silent).unwrap_or(code) {
-            _ if notes.has_unlisted => {
-                "Kafka advertises a broker that the connection does not list: add all brokers to \
-                                        `brokers`, spelled as in their `advertised.listeners`"
+            _ if !notes.unlisted.is_empty() => {
+                "Kafka advertises a broker that the connection does not list: run `trivet link check`, which prints the \
+                 line for `brokers`"
                     .into()
             }
             Code::UnknownTopicOrPartition | Code::UnknownTopic | Code::InvalidTopic => {

@@ -13,7 +13,7 @@ mod records;
 pub use rdkafka::bindings::rd_kafka_AclOperation_t as Right;
 pub use rdkafka::types::RDKafkaErrorCode as Code;
 
-pub use self::client::{Client, Role};
+pub use self::client::{Client, Role, address};
 pub use self::metadata::{Description, Edge};
 
 /// An object of librdkafka, and the function that destroys it. The pointer may be null.

@@ -9,7 +9,7 @@ use trivet_base::types::Row;
 
 use super::callbacks::code_at;
 use super::{Client, Code, Owned, slice};
-use crate::kafka::message::{Fetched, Message, Writer, stamp};
+use crate::kafka::message::{Fetched, Message, Origin, Writer, stamp};
 use crate::source::CHUNK_ROWS_MAX;
 
 /// How long a call waits for its first record or report. A dropped link keeps its client for this long.
@@ -37,28 +37,33 @@ impl Client {
             let wait_ms = if taken == 0 { WAIT_MS_MAX } else { 0 };
             // SAFETY: the queue is valid.
             let message = unsafe { rd_kafka_consume_queue(self.handles().queue.0, wait_ms) };
-            if message.is_null() || !take(read(&Owned(message, rd_kafka_message_destroy))?) {
+            if message.is_null() || !take(read(&Owned(message, rd_kafka_message_destroy), &self.handles().name)?) {
                 break;
             }
         }
         Ok(())
     }
 
-    /// Queues the record of a row. Exactly one report with this number follows.
-    pub fn produce(&self, number: usize, row: &Row, writer: Writer) {
+    /// Queues the record of a row, in a topic with this many partitions. Exactly one report with this number follows.
+    pub fn produce(&self, number: usize, row: &Row, writer: Writer, partitions: usize) {
         let handles = self.handles();
+        let partitions = i32::try_from(partitions).unwrap_or(i32::MAX).max(1);
         let (value, length) = row.value.as_ref().map_or((null(), 0), |value| (value.as_ptr(), value.len()));
         // SAFETY: each tag precedes arguments of its types. librdkafka copies all bytes, and owns the headers of a
         // queued record.
         unsafe {
-            let headers = Owned(rd_kafka_headers_new(4), rd_kafka_headers_destroy);
-            for (name, text) in writer.headers(row) {
+            let (key, none) = (row.key.as_ptr().cast(), null_mut());
+            let partition =
+                rd_kafka_msg_partitioner_murmur2(handles.topic.0, key, row.key.len(), partitions, none, none);
+            let headers = Owned(rd_kafka_headers_new(5), rd_kafka_headers_destroy);
+            for (name, text) in writer.headers(row, &handles.name, partition) {
                 rd_kafka_header_add(headers.0, name.as_ptr(), -1, text.as_ptr().cast(), text.len().cast_signed());
             }
             #[rustfmt::skip]
             let code = rd_kafka_producev(
                 handles.client.0,
                 RD_KAFKA_VTYPE_RKT, handles.topic.0,
+                RD_KAFKA_VTYPE_PARTITION, partition,
                 RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY,
                 RD_KAFKA_VTYPE_KEY, row.key.as_ptr(), row.key.len(),
                 RD_KAFKA_VTYPE_VALUE, value, length,
@@ -85,7 +90,7 @@ impl Client {
     }
 }
 
-fn read(message: &Owned<rd_kafka_message_t>) -> Result<Fetched<'_>, Code> {
+fn read<'a>(message: &'a Owned<rd_kafka_message_t>, topic: &CStr) -> Result<Fetched<'a>, Code> {
     let message = message.0;
     // SAFETY: the message is not null, and owns its key, its value and its headers.
     unsafe {
@@ -111,6 +116,7 @@ fn read(message: &Owned<rd_kafka_message_t>) -> Result<Fetched<'_>, Code> {
             key: slice((*message).key.cast_const().cast(), (*message).key_len),
             value: slice((*message).payload.cast_const().cast(), (*message).len),
             stamp: if headers.is_null() { None } else { stamp(header) },
+            origin: if headers.is_null() { Origin::Unknown } else { Origin::of(header, topic, partition) },
         }))
     }
 }

@@ -5,7 +5,8 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
 use serde_json::value::RawValue;
 
-use super::{Decoder, EventKind, Failure, decoder, shown};
+use super::{Decoder, EventKind, Failure, context, decoder, shown};
+use crate::kafka::format::document_without_excluded;
 use crate::kafka::message::Message;
 
 const DEBEZIUM: &str = "from.format = 'debezium'\nfrom.types.id = 'plain'\n";
@@ -14,18 +15,23 @@ const DEBEZIUM: &str = "from.format = 'debezium'\nfrom.types.id = 'plain'\n";
 fn decode(decoder: &mut Decoder, key: &str, value: &str) -> String {
     let [key, value] = [key, value].map(|text| (text != "-").then_some(text.as_bytes()));
     let decoded = decoder.decode(&Message { key, value, ..Message::default() });
-    decoded.map_or_else(|failure| format!("{failure:?}"), |kind| shown(&kind))
+    decoded.map_or_else(
+        |failure| format!("{}: {}", if failure.stops { "stop" } else { "restart" }, failure.text),
+        |kind| shown(&kind),
+    )
 }
 
-/// Each line has a key, a value and the result, which may end with `…`.
+/// Each line has a key, a value and the result, which may end with `…`. Returns the warnings.
 #[track_caller]
-fn check(link: &str, lines: &str) {
-    let mut decoder = decoder(link).unwrap();
+fn check(link: &str, lines: &str) -> String {
+    let context = context("t", link);
+    let mut decoder = Decoder::new(&context).unwrap();
     for line in lines.lines() {
         let cells: Vec<&str> = line.split('|').map(str::trim).collect();
         let found = decode(&mut decoder, cells[0], cells[1]);
         assert!(cells[2].strip_suffix('…').map_or(found == cells[2], |it| found.starts_with(it)), "{line}\n{found}");
     }
+    context.notes.all().join("\n")
 }
 
 /// An insertion with its schema, which has one field of this type.
@@ -53,6 +59,39 @@ fn a_json_object_is_the_document_and_null_deletes() {
         - | {} | partition 0 offset 0! the record has no key…
         | - | partition 0 offset 0! the record has no key…"#,
     );
+}
+
+#[test]
+fn a_whole_event_is_noticed_and_has_no_excluded_field() {
+    let debezium = r#"k | {"op":"u","before":{"card":1},"after":{"Card":2,"n":1.10}} | k={"op":"u","before":{},"after":{"n":1.10}}
+        k | {"op":"c","after":"{\"card\":1,\"n\":2}"} | k={"op":"c","after":"{\"n\":2}"}
+        k | {"op":"c","after":{},"source":{"query":"card=1"}} | k={"op":"c","after":{},"source":{}}
+        k | {"op":"c", "after":{}, "source":{"query":null}} | k={"op":"c", "after":{}, "source":{"query":null}}"#;
+    assert!(check("to.exclude = ['card']", debezium).contains("events of Debezium"));
+    assert_eq!(check("to.exclude = ['card']\nfrom.format = 'json'", debezium), "");
+
+    let head = r#""database":"d","table":"t","type":"UPDATE","ts":1"#;
+    let canal = format!(
+        r#"k | {{{head},"sql":"card=1","data":[{{"card":1}},{{"n":2}}],"old":[{{"card":3}}]}} | k={{{head},"data":[{{}},{{"n":2}}],"old":[{{}}]}}"#
+    );
+    assert!(check("to.exclude = ['card']", &canal).contains("events of Canal"));
+    assert_eq!(
+        check("to.exclude = ['card']", r#"k | {"op":"x","after":{"card":1}} | k={"op":"x","after":{"card":1}}"#),
+        ""
+    );
+}
+
+#[test]
+fn a_stored_document_loses_the_same_fields_as_a_record() {
+    let link = context("t", "to.exclude = ['card']").link;
+    for (stored, expected) in [
+        (r#"{"card":1,"n":{"card":1.10}}"#, Some(r#"{"n":{"card":1.10}}"#)),
+        (r#"{"op":"c","after":{"card":1}}"#, Some(r#"{"op":"c","after":{}}"#)),
+        (r#"{"n": 1}"#, None),
+        ("card", None),
+    ] {
+        assert_eq!(document_without_excluded(stored, &link).as_deref(), expected);
+    }
 }
 
 #[test]
@@ -95,11 +134,13 @@ fn each_operation_of_debezium_has_its_effect() {
         {"a":"x/%","b":2} | {"op":"r","after":{}} | x%2F%25/2={}
         {"id":1} | {"op":"u","before":null,"after":{"n":2}} | 1={"n":2}
         {"id":1} | {"op":"d","before":{"id":1},"after":null} | -1
-        {"id":1} | - | passed
+        {"id":1} | - | -1
+        - | - | passed
         - | {"op":"m"} | passed
         {"id":1} | {"id":1} | 1! the value has no known `op`…
+        - | {"data":[],"database":"d","table":"t","ts":1,"type":"INSERT"} | partition 0 offset 0! links cannot apply…
         {"id":1} | {"op":"u","after":null} | 1! the field `after`…
-        - | {"op":"t"} | Stop("the source table was truncated…"#,
+        - | {"op":"t"} | stop: the source table was truncated…"#,
     );
     check(
         &format!("{DEBEZIUM}to.key = '{{u}}/{{id}}'"),
@@ -107,11 +148,21 @@ fn each_operation_of_debezium_has_its_effect() {
         {"id":1} | {"op":"u","before":{"u":null},"after":{"u":5}} | 5/1={"u":5}
         {"id":1} | {"op":"u","before":null,"after":{"u":5}} | 5/1! the old key is unknown…
         - | {"op":"d","before":{"id":1,"u":5}} | -5/1
-        {"id":1} | {"op":"d","before":{"id":1,"u":null}} | partition 0 offset 0! the old key is unknown…"#,
+        {"id":1} | {"op":"d","before":{"id":1,"u":null}} | partition 0 offset 0! the old key is unknown…
+        {"id":1} | - | passed
+        {"id":1} | - | partition 0 offset 0! only the tombstone…
+        {"id":1} | {"op":"d","before":{"u":5}} | -5/1
+        {"id":1} | {"op":"c","after":{"u":6}} | 6/1={"u":6}
+        {"id":1} | - | partition 0 offset 0! only the tombstone…"#,
+    );
+    check(
+        &format!("{DEBEZIUM}to.key = '{{id}}'"),
+        r#"42 | {"op":"d","before":{"id":7}} | -7
+        42 | - | passed"#,
     );
     check(
         "from.format = 'debezium'",
-        r#"k | {"op":"c","after":{}} | Stop("the record at partition 0 offset 0 has no…"#,
+        r#"k | {"op":"c","after":{}} | stop: the record at partition 0 offset 0 has no…"#,
     );
     let refused = decoder("from.types = { a = 'money', b = 'date', c = 'time(4)' }");
     assert!(matches!(refused, Err(Failure { stops: true, text, .. }) if text.contains("'a', 'c'")));
@@ -150,10 +201,10 @@ fn a_schema_and_a_declared_type_give_the_same_value() {
             panic!("{line}")
         };
         let found = decode(&mut by_schema, "k", &wrapped(&format!("io.debezium.{name}"), 0, value));
-        let expected = if expected == "!" { "k! the field 'v'".into() } else { format!(r#"k={{"v":{expected}}}"#) };
-        assert!(found.starts_with(&expected), "{line}: {found}");
+        assert_eq!(found, format!(r#"k={{"v":{}}}"#, if expected == "!" { value } else { expected }), "{line}");
         let link = format!("{DEBEZIUM}from.types.v = '{declared}'");
-        check(&link, &format!(r#"k | {{"op":"c","after":{{"v":{value}}}}} | {found}"#));
+        let warnings = check(&link, &format!(r#"k | {{"op":"c","after":{{"v":{value}}}}} | {found}"#));
+        assert_eq!(warnings.contains(r#""v" at partition 0 offset 0 does not fit"#), expected == "!", "{line}");
     }
     check(
         "from.format = 'debezium'\nfrom.types = { id = 'decimal(1)', v = 'date[]' }",
@@ -178,7 +229,7 @@ fn decimals_keep_their_sign_and_all_digits() {
     }
     let large = [&[1][..], &[0; 20]].concat();
     assert_eq!(read(&large, 2), r#"k={"v":14615016373309029182036848327162830196559325429.76}"#);
-    assert!(read(&[], 2).starts_with("k! ") && read(&[1], 1 << 20).starts_with("k! "));
+    assert_eq!([read(&[], 2), read(&[1], 1 << 20)], [r#"k={"v":""}"#, r#"k={"v":"AQ=="}"#]);
 }
 
 #[test]

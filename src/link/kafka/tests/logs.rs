@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use trivet_base::types::{LinkId, Timestamp};
 
-use super::{EventKind, Failure, decoder, shown};
-use crate::kafka::message::{Fetched, Message, Writer};
+use super::{Decoder, EventKind, Failure, context, decoder, shown};
+use crate::kafka::message::{Fetched, Message, Origin, Writer};
 use crate::kafka::progress::{Progress, cursor};
 use crate::kafka::stale::Search;
 use crate::source::{Cursor, Event};
@@ -48,6 +48,42 @@ fn a_runner_that_starts_after_any_event_of_a_compacted_log_reads_the_same_rest()
     for cut in 0..=all.len() {
         assert_eq!(read(&log, &after(&all[..cut]), &after(&all)).unwrap(), all[cut..]);
     }
+}
+
+#[test]
+fn only_a_record_in_its_own_partition_is_ignored_as_late() {
+    for (header, expected, has_warning) in [
+        (Some("t/0"), "passed", false),
+        (Some("t/1"), "-late", false),
+        (Some("t2/0"), "-late", false),
+        (None, "passed", true),
+    ] {
+        let context = context("t", "");
+        let mut progress = Progress::new("l", Decoder::new(&context).unwrap(), Cursor::default(), Cursor::default());
+        progress.add_partition(0).unwrap();
+
+        let origin = Origin::of(|_| header.map(str::as_bytes), c"t", 0);
+        let mut events = Vec::new();
+        for message in [record(0, "a", None, 1, 7), Message { origin, ..record(1, "late", None, 1, 5) }] {
+            progress.read(Fetched::Record(message), &mut events).unwrap();
+        }
+        assert_eq!(shown(&events.last().unwrap().kind), expected, "{header:?}");
+        assert_eq!(!context.notes.all().is_empty(), has_warning, "{header:?}");
+    }
+}
+
+#[test]
+fn a_start_between_a_deletion_and_its_tombstone_makes_no_dead_letter() {
+    let link = "from.format = 'debezium'\nfrom.types.id = 'plain'\nto.key = '{user}/{id}'";
+    let tombstone = Message { offset: 1, key: Some(br#"{"id":1}"#), ..Message::default() };
+    let deletion = Message { offset: 0, value: Some(br#"{"op":"d","before":{"user":4}}"#), ..tombstone };
+    let mut events = Vec::new();
+    for log in [&[deletion][..], &[deletion, tombstone]] {
+        let mut progress = Progress::new("l", decoder(link).unwrap(), after(&events), after(&events));
+        assert_eq!(progress.add_partition(0), Ok(0));
+        log.iter().for_each(|message| progress.read(Fetched::Record(*message), &mut events).unwrap());
+    }
+    assert_eq!(events.iter().map(|event| shown(&event.kind)).collect::<Vec<_>>(), ["-4/1", "passed"]);
 }
 
 #[test]

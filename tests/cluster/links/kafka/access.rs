@@ -65,7 +65,7 @@ fn an_unlisted_broker_gets_no_connection(case: &Case<'_>, _: &Mock) {
         mock.create(4);
         let connection = mock.connection(case.name);
         check(case, &connection, None);
-        with_unlisted(&mock, broker, || check(case, &connection, Some("`brokers`")));
+        with_unlisted(&mock, broker, || check(case, &connection, Some("brokers = [")));
     }
 }
 

@@ -59,6 +59,19 @@ impl Case<'_> {
         self.site.create(&(source(self.name, self.name) + more)).ok();
     }
 
+    /// Like [`Case::follow`], from another topic.
+    #[track_caller]
+    pub fn follow_topic(&self, topic: &str, more: &str) {
+        self.site.create(&(source(self.name, self.name).replace("'t'", &format!("'{topic}'")) + more)).ok();
+    }
+
+    /// Gives the link from the topic other lines of TOML.
+    #[track_caller]
+    pub fn alter(&self, more: &str) {
+        self.site.write(&format!("{}.toml", self.name), &(source(self.name, self.name) + more));
+        self.run("link alter @.toml");
+    }
+
     /// Waits for the link, which must have exactly the dead letters with these keys.
     #[track_caller]
     pub fn settles(&self, letters: &[&str]) {

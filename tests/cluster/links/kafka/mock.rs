@@ -96,9 +96,14 @@ impl Mock {
     }
 
     pub fn create(&self, partitions: i32) -> Topic {
-        succeeds(unsafe { rd_kafka_mock_topic_create(self.cluster, TOPIC.as_ptr(), partitions, 1) });
+        self.create_named("t", partitions)
+    }
+
+    pub fn create_named(&self, name: &str, partitions: i32) -> Topic {
+        let text = CString::new(name).expect("a name");
+        succeeds(unsafe { rd_kafka_mock_topic_create(self.cluster, text.as_ptr(), partitions, 1) });
         let settings = ClientConfig::new().set("bootstrap.servers", self.addresses().join(",")).clone();
-        Topic { settings, name: "t".into() }
+        Topic { settings, name: name.into() }
     }
 
     pub fn recreate(&self, partitions: i32) {

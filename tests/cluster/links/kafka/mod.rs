@@ -2,6 +2,8 @@
 
 mod access;
 mod case;
+mod checks;
+mod debezium;
 mod long;
 mod mock;
 mod round_trip;

@@ -17,6 +17,7 @@ async fn a_table_feeds_a_topic_by_each_rule() {
         ("large", only_a_record_that_is_refused_alone_is_a_dead_letter),
         ("swept", a_sweep_deletes_the_keys_that_it_lacks),
         ("fenced", a_source_ignores_the_late_records_of_a_replaced_runner),
+        ("merged", a_source_applies_all_records_that_were_copied_with_their_headers),
     ])
     .await;
 }
@@ -54,6 +55,7 @@ fn records_have_headers_and_the_partitions_of_java(case: &Case<'_>, mock: &Mock)
         let record = records.iter().find(|record| shown(record) == text).expect(text);
         let version = header(record, "trivet-version").expect("a version");
         assert_eq!((record.partition(), Some(&*version)), (partition, answer["version"].as_str()), "{text}");
+        assert_eq!(header(record, "trivet-origin"), Some(format!("t/{partition}")));
         let expiry = trivet::types::Timestamp(version.parse().expect("a number")).millis() + 3_600_000;
         assert_eq!(header(record, "trivet-expires-ms"), (text == "21=v").then(|| expiry.to_string()));
     }
@@ -113,4 +115,22 @@ fn a_source_ignores_the_late_records_of_a_replaced_runner(case: &Case<'_>, mock:
     topic.send_by(&producer, &[(0, "b", Some("{}"))], None);
     copy.run("link resume @");
     copy.has("b={}");
+}
+
+fn a_source_applies_all_records_that_were_copied_with_their_headers(case: &Case<'_>, mock: &Mock) {
+    let topic = start(case, mock, 13);
+    run(case, "put @ abc {}; link wait @; link pause @; link resume @; put @ foobar {}; link wait @");
+
+    let merged = mock.create_named("merged", 1);
+    let mut records = topic.read(13);
+    records.sort_by_key(|record| std::cmp::Reverse(header(record, "trivet-token")));
+    for record in &records {
+        let key = str::from_utf8(record.key().expect("a key")).expect("text");
+        merged.send_by(&merged.producer(&[]), &[(0, key, Some("{}"))], record.headers());
+    }
+
+    let copy = Case { site: case.site, name: "merged_copy", runtime: case.runtime.clone() };
+    copy.run("table create @ --hash --shards 1");
+    case.site.create(&source(case.name, copy.name).replace("'t'", "'merged'")).ok();
+    copy.has("abc={} foobar={}");
 }

@@ -1,6 +1,6 @@
 //! The rules for a topic as a source.
 
-use rdkafka::producer::Producer;
+use rdkafka::producer::{FutureRecord, Producer};
 use rdkafka::types::{RDKafkaApiKey, RDKafkaRespErr};
 use serde_json::json;
 
@@ -17,6 +17,8 @@ async fn a_topic_feeds_a_table_by_each_rule() {
         ("json", objects_put_tombstones_delete_and_other_values_are_dead_letters),
         ("debezium", envelopes_change_rows_until_a_truncation),
         ("untyped", envelopes_need_a_schema_or_declared_types),
+        ("altered", a_changed_mapping_reads_the_topic_again),
+        ("dismissed", a_dismissal_forgets_dead_letters_and_passes_their_limit),
         ("markers", the_link_reads_each_compression_and_passes_transaction_markers),
         ("expired", expired_offsets_stop_the_link_until_a_sweep),
         ("recreated", a_recreated_topic_stops_the_link_until_a_sweep),
@@ -49,7 +51,7 @@ fn envelopes_change_rows_until_a_truncation(case: &Case<'_>, mock: &Mock) {
     let send = |id: u32, operation: &str, after| {
         let key = json!({"schema": {"type": "struct"}, "payload": {"id": id}}).to_string();
         let value = json!({"schema": schema, "payload": {"op": operation, "before": null, "after": after}});
-        topic.send_by(&producer, &[(0, &key, Some(&value.to_string())), (0, &key, None)], None);
+        topic.send_by(&producer, &[(0, &key, Some(&value.to_string()))], None);
     };
     send(1, "r", json!({"sum": "ZA==", "note": "long"}));
     send(2, "c", json!({}));
@@ -62,10 +64,10 @@ fn envelopes_change_rows_until_a_truncation(case: &Case<'_>, mock: &Mock) {
     case.settles(&["3"]);
     send(0, "t", json!(null));
     send(4, "c", json!({}));
-    case.reports("truncated at partition 0 offset 10", true);
+    case.reports("truncated at partition 0 offset 5", true);
     assert_eq!(case.table(), r#"1={"sum":-1.50,"note":"long"}"#);
 
-    mock.expire(11);
+    mock.expire(6);
     case.run("link drop @ --yes");
     case.run("table truncate @ --yes");
     case.follow("from.format = 'debezium'");
@@ -77,9 +79,51 @@ fn envelopes_need_a_schema_or_declared_types(case: &Case<'_>, mock: &Mock) {
     case.follow("from.format = 'debezium'");
     topic.send(&[(0, r#"{"id":1}"#, Some(r#"{"op":"c","after":{"sum":"ZA==","day":1}}"#))]);
     case.reports("from.types", true);
-    case.run("link drop @ --yes");
-    case.follow("from.format = 'debezium'\nfrom.types = { sum = 'decimal(2)', day = 'date' }");
+    case.alter("from.format = 'debezium'\nfrom.types = { sum = 'decimal(2)', day = 'date' }");
     case.has(r#"1={"sum":1.00,"day":"1970-01-02"}"#);
+}
+
+fn a_changed_mapping_reads_the_topic_again(case: &Case<'_>, mock: &Mock) {
+    let topic = mock.create(1);
+    topic.send(&[(0, "1", Some(r#"{"op":"c","after":{"day":1,"card":4}}"#))]);
+    case.follow("to.exclude = ['card']");
+    case.has(r#"1={"op":"c","after":{"day":1}}"#);
+    assert!(case.run("link describe @").contains("events of Debezium"));
+
+    case.alter("from.format = 'debezium'\nfrom.types.day = 'plain'");
+    case.has(r#"1={"day":1,"card":4}"#);
+    assert!(!case.run("link describe @").contains("events of Debezium"));
+    case.alter("from.format = 'debezium'\nfrom.types.day = 'date'");
+    case.has(r#"1={"day":"1970-01-02","card":4}"#);
+
+    // Only the stored document knows a row whose record has expired.
+    topic.send(&[(0, "2", Some(r#"{"op":"c","after":{"day":2,"card":5}}"#))]);
+    case.settles(&[]);
+    mock.expire(1);
+    case.alter("from.format = 'debezium'\nfrom.types.day = 'date'\nto.exclude = ['card']");
+    case.has(r#"1={"day":"1970-01-02"} 2={"day":"1970-01-03"}"#);
+}
+
+fn a_dismissal_forgets_dead_letters_and_passes_their_limit(case: &Case<'_>, mock: &Mock) {
+    let topic = mock.create(1);
+    topic.send(&[(0, "", Some("stray")), (0, "a", EMPTY)]);
+    case.follow("");
+    case.site.fails("link wait dismissed --timeout 60s", 6, "--dismiss");
+    assert!(case.run("link bad @ --dismiss").contains("partition 0 offset 0"));
+    case.has("a={}");
+
+    // Records without keys fill no batch, so only the stop stores the position among them.
+    case.run("link pause @");
+    let producer = topic.producer(&[]);
+    for _ in 0..10_001 {
+        producer.send_result(FutureRecord::<str, str>::to("t").payload("x")).expect("queued");
+    }
+    producer.flush(WITHIN).expect("delivered");
+    topic.send(&[(0, "b", EMPTY)]);
+    case.stops_after_resume("`trivet link bad dismissed --dismiss`");
+    case.run("link bad @ --dismiss");
+    case.settles(&["partition 0 offset 10002"]);
+    assert_eq!(case.table(), "a={} b={}");
 }
 
 fn the_link_reads_each_compression_and_passes_transaction_markers(case: &Case<'_>, mock: &Mock) {

@@ -1,0 +1,193 @@
+//! The rules of the format `debezium`.
+//!
+//! A deletion is an event `d` and then a tombstone, and compaction can leave only the tombstone. Without `REPLICA IDENTITY
+//! FULL`, an update of PostgreSQL has no old row. That of a deletion then has the primary key, and *fillers* in all other
+//! columns: null, the default, or the zero of the type.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+use super::decoder::{Decoder, changed, deletion, letter, place};
+use super::envelope::Envelope;
+use super::mapping::{Fields, RecordKey};
+use super::object::{Object, text};
+use super::schema::{Encoding, Schema};
+use super::warnings::Warning;
+use crate::context::Failure;
+use crate::kafka::message::Message;
+use crate::source::{EventKind, SourceKey};
+
+/// Maximum number of deletions that wait for their tombstones. Debezium can be configured to send none.
+const DELETIONS_MAX: usize = 10_000;
+
+/// What the earlier events of this start have shown.
+#[derive(Clone, Default)]
+pub struct History {
+    /// The hashes of the keys whose last record is a deletion.
+    deletions: BTreeSet<u32>,
+    /// Whether the last update had its old row.
+    has_old_rows: bool,
+}
+
+impl History {
+    /// Notes a record. Returns whether the last one with its key was a deletion.
+    fn note(&mut self, message: &Message<'_>, is_deletion: bool) -> bool {
+        let hash = || crc32fast::hash(message.key.unwrap_or_default());
+        let follows_deletion = !self.deletions.is_empty() && self.deletions.remove(&hash());
+        if is_deletion {
+            if self.deletions.len() == DELETIONS_MAX {
+                self.deletions.pop_first();
+            }
+            self.deletions.insert(hash());
+        }
+        follows_deletion
+    }
+}
+
+impl Decoder {
+    /// The effect of a tombstone.
+    pub(super) fn tombstone(&mut self, message: &Message<'_>, key: &RecordKey<'_>) -> EventKind {
+        let follows_deletion = self.history.note(message, false);
+        match self.key_alone(key) {
+            Ok(key) => changed(Some(key), None),
+            // A compacted topic accepts no record without a key, so such a tombstone has lost no event.
+            Err(_) if follows_deletion || matches!(key, RecordKey::Absent) => EventKind::Passed,
+            Err(why) => {
+                let why = format!("only the tombstone of a deletion is left, so its row may remain: {why}");
+                deletion(message, Err(why))
+            }
+        }
+    }
+
+    /// The effect of a record with a value.
+    pub(super) fn event(
+        &mut self,
+        message: &Message<'_>,
+        key: &RecordKey<'_>,
+        event: &Object<'_>,
+        schema: &Schema,
+    ) -> Result<EventKind, Failure> {
+        let operation = event.get("op").and_then(text).unwrap_or_default();
+        self.history.note(message, operation == "d");
+        match operation.as_str() {
+            "c" | "r" | "u" | "d" => {}
+            "m" => return Ok(EventKind::Passed),
+            "t" => return self.truncation(message, event),
+            _ if Envelope::of(event) == Some(Envelope::Unsupported) => {
+                let why =
+                    "links cannot apply the events of Canal or Maxwell: link the database itself, or use Debezium";
+                return Ok(self.bad(message, key, why));
+            }
+            _ => {
+                return Ok(self.bad(message, key, "the value has no known `op`: use format = \"json\" for plain rows"));
+            }
+        }
+
+        if schema.encoding == Encoding::Plain && self.mapping.link.from.types.is_empty() {
+            return Err(Failure::stop(format!(
+                "the record at {} has no schema, so decimals and times cannot be recognised: declare their types in \
+                 `from.types`, or one column as \"plain\" if the table has none, and run `trivet link alter`",
+                place(message)
+            )));
+        }
+        if let (RecordKey::Fields(fields), true) = (key, self.is_check)
+            && let Some(field) = self.mapping.fields_outside(fields.0).next()
+        {
+            self.warnings.add(Warning::FieldOutsideKey(field));
+        }
+
+        let before = event.get("before").and_then(Object::parse);
+        let before = before.as_ref().map(|before| Fields(before, schema.encoding.field("before")));
+        let old = before.map_or_else(|| self.key_alone(key), |before| self.mapping.key_of_row(key, before));
+        let old = old.map_err(|why| format!("the old key is unknown, as without REPLICA IDENTITY FULL: {why}"));
+        if operation == "d" {
+            let Ok(old) = old else { return Ok(deletion(message, old)) };
+            self.compare_keys(key, &old);
+            if self.key_alone(key).is_ok() || !before.is_some_and(|row| self.may_have_filler(key, row, event, schema)) {
+                return Ok(changed(Some(old), None));
+            }
+            let why = "the deletion names no stored row, so its row may remain: PostgreSQL needs REPLICA IDENTITY FULL \
+                       for the fields of `to.key` that the record's key lacks";
+            let if_absent = letter(message, None, why.into());
+            return Ok(EventKind::ProbablyDeleted { key: SourceKey::Valid(old), if_absent });
+        }
+
+        let Some((json, after)) = event.get("after").and_then(|json| Some((json, Object::parse(json)?))) else {
+            return Ok(self.bad(message, key, "the field `after` is not an object"));
+        };
+        let mut new = self.row(message, key, json, Fields(&after, schema.encoding.field("after")));
+        if operation != "u" {
+            return Ok(changed(None, Some(new)));
+        }
+
+        self.history.has_old_rows = before.is_some();
+        if before.is_none() {
+            self.warn_of_null(&after, schema);
+            // The row may remain under its old key. A row whose old image has no valid key was never stored.
+            if let Err(why) = &old {
+                new.value = Err(why.clone());
+            }
+        }
+        Ok(changed(old.ok(), Some(new)))
+    }
+
+    /// Whether `to.key` may have taken a filler from the old row of a deletion.
+    fn may_have_filler(&self, key: &RecordKey<'_>, row: Fields<'_>, event: &Object<'_>, schema: &Schema) -> bool {
+        let no_fields = Object::default();
+        let in_key = match key {
+            RecordKey::Fields(fields) => fields.0,
+            RecordKey::Plain(_) => &no_fields,
+            // PostgreSQL publishes the deletions of a table without a key only with the whole row.
+            RecordKey::Absent => return false,
+        };
+
+        // Without a schema, any value may be a default.
+        let is_postgres = || source_field(event, "connector").is_some_and(|name| name == "postgresql");
+        if schema.encoding == Encoding::Plain && !self.history.has_old_rows && is_postgres() {
+            return true;
+        }
+
+        self.mapping.fields_outside(in_key).any(|name| {
+            let value = row.0.get(name).and_then(|json| serde_json::from_str::<Value>(json).ok());
+            value.as_ref() == schema.defaults.get(name)
+                || self.mapping.key_field(row, name).is_ok_and(|it| is_zero(&it))
+        })
+    }
+
+    fn warn_of_null(&mut self, row: &Object<'_>, schema: &Schema) {
+        let is_doubtful = |name: &&String| row.get(name) == Some("null") && !self.mapping.link.excludes(name);
+        if let Some(field) = schema.arrays_without_placeholder.iter().find(is_doubtful) {
+            self.warnings.add(Warning::DoubtfulNull(field));
+        }
+    }
+
+    /// The effect of `TRUNCATE`. The event has no order with the records of other partitions, and a topic with another name
+    /// than Debezium's own may have the rows of further tables.
+    fn truncation(&self, message: &Message<'_>, event: &Object<'_>) -> Result<EventKind, Failure> {
+        let field = |name| source_field(event, name);
+        let names = [field("name"), field("schema").or_else(|| field("db")), field("table")];
+        let own_topic = names.into_iter().collect::<Option<Vec<_>>>().map(|names| names.join("."));
+
+        let obstacle = match self.partitions {
+            1 if own_topic == self.mapping.link.from.topic => return Ok(EventKind::Emptied),
+            1 => "the topic may have the rows of other tables",
+            _ => "the topic has several partitions",
+        };
+        Err(Failure::stop(format!(
+            "the source table was truncated at {}, and {obstacle}: remove the topic's records up to that event with \
+             kafka-delete-records, drop the link, truncate the table {}, and create the link again",
+            place(message),
+            self.mapping.link.to.table
+        )))
+    }
+}
+
+fn source_field(event: &Object<'_>, name: &str) -> Option<String> {
+    text(Object::parse(event.get("source")?)?.get(name)?)
+}
+
+/// Whether a part of a key is the zero of its type.
+fn is_zero(text: &str) -> bool {
+    text == "false" || text.starts_with("1970-01-01") || text.chars().all(|c| "0.:-".contains(c))
+}
