@@ -17,15 +17,17 @@ pub struct Database {
     pub user: String,
     /// The database in the URL.
     pub name: Option<String>,
-    /// Whether the connection requires TLS with a verified name. Otherwise it uses no TLS.
+    /// Whether the connection requires TLS. Otherwise it uses none.
     pub uses_tls: bool,
+    /// The field `verify_name`. See [`Database::trust`] for its default.
+    pub verifies_name: Option<bool>,
     /// The password, and the trusted authorities.
     pub files: SecretFiles,
 }
 
 impl Database {
     pub(super) fn parse(url: &Url, port_default: u16, fields: &Fields<'_>) -> Result<Database, String> {
-        fields.only("a database", &["url", "tables", "password_file", "ca_file", "tls"])?;
+        fields.only("a database", &["url", "tables", "password_file", "ca_file", "tls", "verify_name"])?;
         let wrong =
             || format!("write `url` like {}://USER@HOST:{port_default}/DATABASE, without options", url.scheme());
         let decoded = |text| percent_decode_str(text).decode_utf8().map(String::from).map_err(|_| wrong());
@@ -35,7 +37,12 @@ impl Database {
             return Err(wrong());
         }
         let (uses_tls, files) = (fields.uses_tls()?, fields.secret_files()?);
+        let verifies_name = fields.flag("verify_name")?;
+        if verifies_name.is_some() && files.ca.is_none() {
+            return Err("`verify_name` is only for a private authority: set `ca_file`, or remove it".into());
+        }
+
         let (port, name) = (url.port().unwrap_or(port_default), Some(name).filter(|name| !name.is_empty()));
-        Ok(Database { host, port, user, name, uses_tls, files })
+        Ok(Database { host, port, user, name, uses_tls, verifies_name, files })
     }
 }

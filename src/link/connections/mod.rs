@@ -29,6 +29,7 @@ use self::fields::Fields;
 pub use self::kafka::Kafka;
 pub use self::secrets::{Reloaded, Secrets};
 pub use self::target::{S3, Target, Webhook};
+pub use self::tls::Trust;
 
 /// Maximum size of the file. The offer is smaller, and must fit into one row.
 const FILE_BYTES_MAX: u64 = 256 << 10;

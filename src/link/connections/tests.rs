@@ -59,6 +59,7 @@ fn errors_name_the_mistake_and_repeat_no_value() {
         (format!("{FILES}secret_file = 'hunter2'"), "for a directory"),
         (FILES.replace("///", "//out/"), "file:///"),
         (FILES.replace("///", ""), "not a URL"),
+        ("url = 'mysql://u@hunter2'\nverify_name = false".to_owned(), "set `ca_file`"),
         (BUCKET.to_owned(), "set either"),
         (BUCKET.replace("region", "#"), "`region` is missing"),
         (BUCKET.replace("b/", "b/a//"), "invalid prefix"),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use mysql_async::{Conn, DriverError, Error, OptsBuilder, SslOpts};
 use trivet_base::runtime::timeout;
 
-use crate::connections::Database;
+use crate::connections::{Database, Trust};
 use crate::context::Failure;
 use crate::sink::cause;
 
@@ -24,9 +24,7 @@ pub async fn connect_with(database: &Database, options: OptsBuilder) -> Result<C
     let secrets = database.files.load().await.map_err(Failure::restart)?;
     let mut tls = None;
     if database.uses_tls {
-        let authorities = secrets.authorities().await.map_err(Failure::restart)?;
-        let roots = authorities.iter().map(|certificate| certificate.to_vec().into()).collect();
-        tls = Some(SslOpts::default().with_disable_built_in_roots(true).with_root_certs(roots));
+        tls = Some(tls_options(&database.trust(&secrets).await.map_err(Failure::restart)?));
     }
     let password = secrets.password.map(String::from_utf8).transpose();
     let password = password.map_err(|_| Failure::restart("`password_file` is not UTF-8: correct it".into()))?;
@@ -41,6 +39,19 @@ pub async fn connect_with(database: &Database, options: OptsBuilder) -> Result<C
         .ssl_opts(tls)
         .init(vec!["SET NAMES utf8mb4, time_zone = '+00:00', autocommit = 1"]);
     within(CONNECT_TIMEOUT, Conn::new(options)).await?.map_err(failure)
+}
+
+/// The library takes no verifier, so it cannot accept a server's certificate that is marked as an authority.
+fn tls_options(trust: &Trust) -> SslOpts {
+    let roots = trust.authorities.iter().map(|certificate| certificate.to_vec().into()).collect();
+    let options = SslOpts::default().with_disable_built_in_roots(true).with_root_certs(roots);
+    if trust.verifies_name {
+        return options;
+    }
+
+    // mysql_async 0.37 recognises a wrong name by this word in the error. The text of rustls lacks the word, but it
+    // repeats the expected name. Only the error about the name does, and it follows the check of the authority.
+    options.with_danger_skip_domain_validation(true).with_danger_tls_hostname_override(Some("NotValidForName"))
 }
 
 /// Waits for an answer of the server.

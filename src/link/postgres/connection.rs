@@ -53,7 +53,7 @@ pub async fn open(database: &Database) -> Result<(Box<dyn Socket>, Secrets), Err
     }
     let name = ServerName::try_from(database.host.clone())
         .map_err(|_| Error::Broken("the host is no valid name for TLS: correct `url`".into()))?;
-    let connector = secrets.connector().await.map_err(Error::Broken)?;
+    let connector = database.connector(&secrets).await.map_err(Error::Broken)?;
     Ok((Box::new(connector.connect(name, socket).await?), secrets))
 }
 

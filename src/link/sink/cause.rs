@@ -13,7 +13,17 @@ use reqwest::StatusCode;
 const STATUS: &str = "Server returned non-2xx status code: ";
 
 /// Words in the error of a connection, and what they mean. The first match counts.
-const CONNECTION_ERRORS: [(&str, &str); 8] = [
+const CONNECTION_ERRORS: [(&str, &str); 10] = [
+    (
+        "CaUsedAsEndEntity",
+        "the server's certificate is self-signed as an authority: set `ca_file` to that certificate; MySQL and MariaDB \
+         need one with `basicConstraints = CA:FALSE`",
+    ),
+    (
+        "not valid for any names",
+        "the server's certificate lists no host: add one as its subjectAltName, or, for a database, set \
+         `verify_name = false` to verify only the authority",
+    ),
     ("UnknownIssuer", "the server's certificate comes from an unknown authority: set `ca_file` to that authority"),
     ("not valid for name", "the server's certificate is for another name: use a name that it lists"),
     ("certificate", "a certificate is invalid or has expired: check the server's, `ca_file` and the clock"),

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use reqwest::redirect::Policy;
-use reqwest::{Certificate, Client, ClientBuilder};
+use reqwest::{Client, ClientBuilder};
 use trivet_client::Backoff;
 
-use crate::connections::Secrets;
+use crate::connections::{Secrets, Trust};
 
 /// The first and the longest pause after a failure.
 const PAUSE_FIRST: Duration = Duration::from_millis(50);
@@ -31,7 +31,6 @@ pub fn client(builder: ClientBuilder, uses_tls: bool, secrets: &Secrets) -> Resu
         let advice = "this machine trusts no authority: install the package ca-certificates, or set `ca_file`";
         return builder.build().map_err(|_| advice.into());
     };
-    let authorities = Certificate::from_pem_bundle(pem).ok().filter(|found| !found.is_empty());
-    let client = authorities.and_then(|found| builder.tls_certs_only(found).build().ok());
-    client.ok_or_else(|| "`ca_file` holds no usable certificate: store that of the authority in PEM format".into())
+    let client = builder.tls_backend_preconfigured(Trust::of_file(pem)?.into_config()).build();
+    client.map_err(|_| "the HTTP client cannot use `ca_file`: check its certificates".into())
 }

@@ -1,5 +1,6 @@
 //! Links, tested from outside: real runners use webhooks, directories, databases and brokers that the test owns.
 
+mod certificates;
 pub mod commands;
 mod connections;
 mod declared;

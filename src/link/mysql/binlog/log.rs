@@ -108,7 +108,8 @@ pub async fn follow(
 async fn connect(server: &Server) -> Result<Wire, Failure> {
     let database = &server.database;
     let secrets = database.files.load().await.map_err(Failure::restart)?;
-    let tls = if database.uses_tls { Some(secrets.connector().await.map_err(Failure::restart)?) } else { None };
+    let tls =
+        if database.uses_tls { Some(database.connector(&secrets).await.map_err(Failure::restart)?) } else { None };
     let password = secrets.password.unwrap_or_default();
     let mut wire = within(CONNECT_TIMEOUT, Wire::open(database, &password, tls)).await?.map_err(failure)?;
     server.recognize(&answer(wire.query(identity_query(server.flavor))).await?)?;
