@@ -20,9 +20,18 @@ use crate::context::Failure;
 pub const CONNECT_MAX: Duration = Duration::from_secs(15);
 
 /// The settings of all sessions. They override those of the server, the database and the role.
-pub const SETTINGS: &str = "-c TimeZone=UTC -c DateStyle=ISO,YMD -c IntervalStyle=iso_8601 -c extra_float_digits=3 \
-                            -c bytea_output=hex -c standard_conforming_strings=on -c statement_timeout=30s \
-                            -c lock_timeout=0 -c jit=off -c default_transaction_isolation=read\\ committed";
+const SETTINGS: [(&str, &str); 10] = [
+    ("TimeZone", "UTC"),
+    ("DateStyle", "ISO,YMD"),
+    ("IntervalStyle", "iso_8601"),
+    ("extra_float_digits", "3"),
+    ("bytea_output", "hex"),
+    ("standard_conforming_strings", "on"),
+    ("statement_timeout", "30s"),
+    ("lock_timeout", "0"),
+    ("jit", "off"),
+    ("default_transaction_isolation", "read committed"),
+];
 
 /// A connection with or without TLS.
 pub trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -32,6 +41,11 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
 /// A name as SQL writes it.
 pub fn quoted(name: &str) -> String {
     escape_identifier(name)
+}
+
+/// The settings of all sessions, as the parameter `options` of a login.
+pub fn login_options() -> String {
+    SETTINGS.map(|(name, value)| format!("-c {name}={}", value.replace(' ', "\\ "))).join(" ")
 }
 
 /// Reads the secrets, and opens a connection that is ready for the login.
@@ -63,7 +77,7 @@ pub async fn connect(database: &Database) -> Result<Client, Failure> {
         let (socket, secrets) = open(database).await?;
         let mut config = Config::new();
         // The socket has negotiated TLS already.
-        config.user(&database.user).application_name("trivet").options(SETTINGS).ssl_mode(SslMode::Disable);
+        config.user(&database.user).application_name("trivet").ssl_mode(SslMode::Disable);
         config.dbname(database.name.as_ref().unwrap_or(&database.user));
         if let Some(password) = &secrets.password {
             config.password(password);
@@ -74,5 +88,9 @@ pub async fn connect(database: &Database) -> Result<Client, Failure> {
     };
     let (client, connection) = timeout(CONNECT_MAX, login).await.ok_or_else(Error::silent)??;
     spawn(async move { drop(connection.await) });
+
+    // PgBouncer refuses or ignores the options of a login.
+    let settings = SETTINGS.map(|(name, value)| format!("SET {name} = '{value}';")).concat();
+    timeout(CONNECT_MAX, client.batch_execute(&settings)).await.ok_or_else(Error::silent)?.map_err(failure)?;
     Ok(client)
 }

@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use trivet_base::runtime::timeout;
 
-use super::connection::{self, CONNECT_MAX, SETTINGS, Socket};
+use super::connection::{self, CONNECT_MAX, Socket};
 use super::errors::Error;
 use super::pgoutput::Input;
 use crate::connections::Database;
@@ -58,7 +58,7 @@ impl Session {
             let (received, unsent, prepared, started, money_scale) = Default::default();
             let mut session =
                 Session { socket, received, unsent, prepared, silence_max: SILENCE_MAX, started, money_scale };
-            let options = format!("{SETTINGS} {SOURCE_SETTINGS}");
+            let options = format!("{} {SOURCE_SETTINGS}", connection::login_options());
             let parameters = [
                 ("user", database.user.as_str()),
                 ("database", database.name.as_ref().unwrap_or(&database.user)),
