@@ -50,6 +50,7 @@ impl Fields<'_> {
     pub fn secret_files(&self) -> Result<SecretFiles, String> {
         Ok(SecretFiles {
             secret: self.path("secret_file")?,
+            second_secret: self.path("second_secret_file")?,
             token: self.path("token_file")?,
             password: self.path("password_file")?,
             ca: self.path("ca_file")?,

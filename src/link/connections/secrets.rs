@@ -21,6 +21,8 @@ const CA_BYTES_MAX: u64 = 1 << 20;
 pub struct SecretFiles {
     /// `secret_file`.
     pub secret: Option<PathBuf>,
+    /// `second_secret_file`.
+    pub second_secret: Option<PathBuf>,
     /// `token_file`.
     pub token: Option<PathBuf>,
     /// `password_file`.
@@ -34,6 +36,8 @@ pub struct SecretFiles {
 pub struct Secrets {
     /// The key that signs requests.
     pub secret: Option<Vec<u8>>,
+    /// The key of a second signature, during a rotation.
+    pub second_secret: Option<Vec<u8>>,
     /// The bearer token.
     pub token: Option<Vec<u8>>,
     /// The password of a login.
@@ -60,6 +64,7 @@ impl SecretFiles {
         };
         Ok(Secrets {
             secret: one("secret_file", &self.secret, SECRET_BYTES_MAX)?,
+            second_secret: one("second_secret_file", &self.second_secret, SECRET_BYTES_MAX)?,
             token: one("token_file", &self.token, SECRET_BYTES_MAX)?,
             password: one("password_file", &self.password, SECRET_BYTES_MAX)?,
             ca: one("ca_file", &self.ca, CA_BYTES_MAX)?,

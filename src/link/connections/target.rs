@@ -100,7 +100,9 @@ impl Target {
 }
 
 fn webhook(url: Url, fields: &Fields<'_>) -> Result<Webhook, String> {
-    fields.only("a webhook", &["url", "tables", "secret_file", "token_file", "ca_file", "timeout", "allow_http"])?;
+    let known =
+        ["url", "tables", "secret_file", "second_secret_file", "token_file", "ca_file", "timeout", "allow_http"];
+    fields.only("a webhook", &known)?;
     let files = fields.secret_files()?;
     if files.secret.is_none() {
         return Err("`secret_file` is missing: name a file with the secret that signs the requests".into());

@@ -4,7 +4,9 @@
 //! |---|---|
 //! | `interface` | what the runner needs from a sink |
 //! | `webhook` | lanes, batches, retries and refused rows |
-//! | `receiver` | one signed request to a webhook |
+//! | `batch_size` | learns how large a request to a webhook may be |
+//! | `receiver` | one request to a webhook |
+//! | `signer` | the signatures of that request |
 //! | `files` | collects records in files, and chains their manifests |
 //! | `manifest` | the format of a manifest |
 //! | `store` | one request to a directory or a bucket |
@@ -12,11 +14,13 @@
 //! | `transport` | the HTTP client, and the pauses between retries |
 //! | `cause` | describes errors without addresses and secrets |
 
+mod batch_size;
 pub mod cause;
 mod files;
 mod interface;
 mod manifest;
 mod receiver;
+mod signer;
 mod store;
 #[cfg(test)]
 mod tests;

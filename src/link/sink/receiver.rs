@@ -1,22 +1,17 @@
-//! One signed request to the receiver of a webhook.
+//! One request to the receiver of a webhook.
 
 use std::time::{Duration, UNIX_EPOCH};
 
 use bytes::Bytes;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderValue, RETRY_AFTER};
 use reqwest::{Client, Url};
-use ring::hmac;
 use trivet_base::runtime::Clock;
-use trivet_base::types::hex_bytes;
 
+use super::signer::Signer;
 use super::{cause, transport};
 use crate::connections::{Reloaded, Secrets, Webhook};
 use crate::record::Record;
 
-/// Maximum number of records in a request.
-pub const BATCH_RECORDS_MAX: usize = 500;
-/// Maximum size of a request, unless it has only one record.
-pub const BATCH_BYTES_MAX: usize = 1 << 20;
 /// A response is read up to this size, only so that the next request can use the same connection.
 const RESPONSE_BYTES_MAX: usize = 64 << 10;
 /// The longest pause that a receiver can request.
@@ -27,7 +22,7 @@ const BODY_END: &[u8] = b"]}";
 /// The receiver of one link.
 pub struct Receiver {
     url: Url,
-    client: Reloaded<(Client, hmac::Key)>,
+    client: Reloaded<(Client, Signer)>,
     body_start: String,
     clock: Clock,
 }
@@ -38,8 +33,20 @@ pub enum Answer {
     Accepted,
     /// The receiver refuses the content, for this reason.
     Refused(String),
-    /// The request may succeed later. The receiver requests at least this pause.
-    Failed(String, Duration),
+    /// The receiver refuses the size, for this reason.
+    TooLarge(String),
+    /// The request may succeed later.
+    Failed(Setback),
+}
+
+/// Why a request may succeed later.
+pub struct Setback {
+    /// The cause and the next step.
+    pub why: String,
+    /// The receiver requests at least this pause.
+    pub pause: Duration,
+    /// Whether a smaller request might have succeeded.
+    pub may_be_overload: bool,
 }
 
 impl Receiver {
@@ -51,14 +58,14 @@ impl Receiver {
         Receiver { url: webhook.url.clone(), client, body_start, clock }
     }
 
-    /// A body with as many of the first records as fit, and their number.
-    pub fn body<'a>(&self, table: &str, records: impl Iterator<Item = &'a Record>) -> (Bytes, usize) {
+    /// A body with as many of the first records as fit, and their number. The first record always fits.
+    pub fn body<'a>(&self, table: &str, records: impl Iterator<Item = &'a Record>, bytes_max: usize) -> (Bytes, usize) {
         let (mut body, mut count) = (self.body_start.clone().into_bytes(), 0);
-        for record in records.take(BATCH_RECORDS_MAX) {
+        for record in records {
             let before = body.len();
             body.extend((count > 0).then_some(b','));
             record.write_json(table, &mut body);
-            if count > 0 && body.len() + BODY_END.len() > BATCH_BYTES_MAX {
+            if count > 0 && body.len() + BODY_END.len() > bytes_max {
                 body.truncate(before);
                 break;
             }
@@ -71,7 +78,7 @@ impl Receiver {
     /// Posts an empty list, which a working receiver accepts.
     pub async fn post_empty(&self) -> Answer {
         match self.post([self.body_start.as_bytes(), BODY_END].concat().into()).await {
-            Answer::Refused(why) => Answer::Refused(format!(
+            Answer::Refused(why) | Answer::TooLarge(why) => Answer::Refused(format!(
                 "{why} to an empty list of records: make it accept one, and check that it has the secret of \
                  `secret_file`"
             )),
@@ -83,7 +90,7 @@ impl Receiver {
     pub async fn check(&self) -> Result<(), String> {
         match self.post_empty().await {
             Answer::Accepted => Ok(()),
-            Answer::Refused(why) | Answer::Failed(why, _) => Err(why),
+            Answer::Refused(why) | Answer::TooLarge(why) | Answer::Failed(Setback { why, .. }) => Err(why),
         }
     }
 
@@ -91,7 +98,7 @@ impl Receiver {
     pub async fn post(&self, body: Bytes) -> Answer {
         let mut response = match self.request(body).await {
             Ok(response) => response,
-            Err(why) => return Answer::Failed(why, Duration::ZERO),
+            Err(setback) => return Answer::Failed(setback),
         };
         let mut read = 0;
         while read <= RESPONSE_BYTES_MAX
@@ -102,7 +109,8 @@ impl Receiver {
         let answered = format!("the receiver answered {}", cause::status(response.status()));
         let advice = match response.status().as_u16() {
             200..300 => return Answer::Accepted,
-            400 | 413 | 422 => return Answer::Refused(answered),
+            400 | 422 => return Answer::Refused(answered),
+            413 => return Answer::TooLarge(answered),
             300..400 => "links follow no redirect, so write the final address into `url`",
             401 | 403 => "check `secret_file`, `token_file` and the clocks",
             404 | 405 => "check the path in `url`",
@@ -110,24 +118,31 @@ impl Receiver {
         };
         let header = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
         let pause = header.and_then(|text| retry_after(text, self.clock.wall_ms()));
-        Answer::Failed(format!("{answered}: {advice}"), pause.unwrap_or_default())
+        let may_be_overload = pause.is_none() && matches!(response.status().as_u16(), 408 | 500..);
+        Answer::Failed(Setback {
+            why: format!("{answered}: {advice}"),
+            pause: pause.unwrap_or_default(),
+            may_be_overload,
+        })
     }
 
-    async fn request(&self, body: Bytes) -> Result<reqwest::Response, String> {
-        let (client, key) = &*self.client.get().await?;
-        let seconds = self.clock.wall_ms() / 1_000;
-        let mut signature = hmac::Context::with_key(key);
-        signature.update(format!("{seconds}.").as_bytes());
-        signature.update(&body);
-        let request = client.post(self.url.clone()).header("trivet-timestamp", seconds);
-        let request =
-            request.header("trivet-signature", format!("sha256={}", hex_bytes::encode(signature.sign().as_ref())));
-        let sent = request.body(body).send().await;
-        sent.map_err(|error| format!("cannot reach the receiver: {}", cause::of_connection(&error.without_url())))
+    async fn request(&self, body: Bytes) -> Result<reqwest::Response, Setback> {
+        let setback = |why, may_be_overload| Setback { why, pause: Duration::ZERO, may_be_overload };
+        let (client, signer) = &*self.client.get().await.map_err(|why| setback(why, false))?;
+
+        let mut request = client.post(self.url.clone());
+        for (name, value) in signer.headers(&body, self.clock.wall_ms() / 1_000) {
+            request = request.header(name, value);
+        }
+
+        request.body(body).send().await.map_err(|error| {
+            let has_connected = !error.is_connect();
+            setback(format!("cannot reach the receiver: {}", cause::of_connection(&error.without_url())), has_connected)
+        })
     }
 }
 
-fn client(webhook: &Webhook, secrets: &Secrets) -> Result<(Client, hmac::Key), String> {
+fn client(webhook: &Webhook, secrets: &Secrets) -> Result<(Client, Signer), String> {
     let mut headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static("application/json"))]);
     if let Some(token) = &secrets.token {
         let mut value = HeaderValue::from_bytes(&[b"Bearer ", token.as_slice()].concat())
@@ -136,8 +151,7 @@ fn client(webhook: &Webhook, secrets: &Secrets) -> Result<(Client, hmac::Key), S
         headers.insert(AUTHORIZATION, value);
     }
     let builder = Client::builder().default_headers(headers).timeout(webhook.timeout);
-    let key = hmac::Key::new(hmac::HMAC_SHA256, secrets.secret.as_deref().ok_or("`secret_file` is missing")?);
-    Ok((transport::client(builder, webhook.url.scheme() == "https", secrets)?, key))
+    Ok((transport::client(builder, webhook.url.scheme() == "https", secrets)?, Signer::new(secrets)?))
 }
 
 /// The pause that the header `Retry-After` requests, as seconds or as a date.

@@ -5,25 +5,27 @@
 //!
 //! A refused batch is halved until one record remains. That record counts as refused only if the receiver then accepts
 //! an empty list and refuses the record again. So a receiver that refuses everything causes no dead letter, not even at
-//! the moment of its repair.
+//! the moment of its repair. A batch that is too large, or may have overloaded the receiver, also makes later ones smaller.
 
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures::future::{BoxFuture, try_join_all};
 use parking_lot::Mutex;
 use tokio::sync::RwLock;
 use trivet_base::runtime::{Instant, sleep, sleep_until};
 
+use super::batch_size::BatchSize;
 use super::interface::{Context, Failure, Refused, Sent, Sink};
-use super::receiver::{Answer, BATCH_BYTES_MAX, BATCH_RECORDS_MAX, Receiver};
+use super::receiver::{Answer, Receiver, Setback};
 use super::transport;
 use crate::connections::Webhook;
 use crate::position::Position;
 use crate::record::Record;
 
+/// The default of `to.batch_rows`.
+const BATCH_RECORDS_DEFAULT: usize = 500;
 /// Maximum number of requests in flight.
 const LANES_MAX: usize = 8;
 /// After this many failures in a row, one lane probes the receiver and the others wait.
@@ -33,6 +35,9 @@ const FAILURES_MAX: usize = 5;
 pub struct WebhookSink {
     receiver: Receiver,
     context: Context,
+    /// Maximum number of records in a request.
+    records_max: usize,
+    size: Mutex<BatchSize>,
     /// The failures of all lanes since the last accepted request.
     failures: AtomicUsize,
     /// Requests share this lock. The lane that probes holds it alone, also during its pauses.
@@ -54,7 +59,16 @@ impl WebhookSink {
     pub fn new(webhook: &Webhook, context: Context) -> WebhookSink {
         let receiver = Receiver::new(webhook, &context.name, context.clock.clone());
         let quiet_until = Mutex::new(context.clock.now());
-        WebhookSink { receiver, context, failures: AtomicUsize::new(0), turn: RwLock::new(()), quiet_until }
+        let records_max = context.link.to.batch_rows.map_or(BATCH_RECORDS_DEFAULT, |rows| rows as usize);
+        WebhookSink {
+            receiver,
+            context,
+            records_max,
+            size: Mutex::default(),
+            failures: AtomicUsize::new(0),
+            turn: RwLock::new(()),
+            quiet_until,
+        }
     }
 
     /// Sends the records with these indexes, in order.
@@ -62,9 +76,9 @@ impl WebhookSink {
         let (mut stack, mut refused) = (vec![lane.as_slice()], Vec::new());
         while let Some(part) = stack.pop() {
             let Some(&index) = part.first() else { continue };
-            let (body, count) = self.receiver.body(&self.context.link.from.table, part.iter().map(|at| &records[*at]));
+            let (count, delivered) = self.deliver(records, part).await;
             stack.push(&part[count..]);
-            match self.deliver(body, count == 1).await {
+            match delivered {
                 Ok(()) => {}
                 Err(_) if count > 1 => stack.extend([&part[count / 2..count], &part[..count / 2]]),
                 Err(reason) if matches!(records[index], Record::Row(_)) => refused.push(Refused { index, reason }),
@@ -80,8 +94,9 @@ impl WebhookSink {
         Ok(refused)
     }
 
-    /// Posts a batch until the receiver accepts or refuses it. The error is the reason of the refusal.
-    async fn deliver(&self, body: Bytes, is_single: bool) -> Result<(), String> {
+    /// Posts a batch from the start of `part` until the receiver accepts or refuses it. Returns the number of its records,
+    /// and the reason of a refusal.
+    async fn deliver(&self, records: &[Record], part: &[usize]) -> (usize, Result<(), String>) {
         let (mut pauses, mut step, mut probing) = (transport::pauses(), Step::First, None);
         let is_down = || self.failures.load(Relaxed) >= FAILURES_MAX;
         loop {
@@ -97,9 +112,10 @@ impl WebhookSink {
                 probing = is_down().then_some(alone);
                 continue;
             }
-            let answer = match step {
-                Step::First | Step::Again => self.receiver.post(body.clone()).await,
-                Step::Empty => self.receiver.post_empty().await,
+            let (count, answer) = match step {
+                Step::First => self.post(records, part).await,
+                Step::Empty => (0, self.receiver.post_empty().await),
+                Step::Again => self.post(records, &part[..1]).await,
             };
             drop(shared);
             if matches!(answer, Answer::Accepted) {
@@ -109,21 +125,41 @@ impl WebhookSink {
             }
             step = match (answer, step) {
                 (Answer::Accepted, Step::Empty) => Step::Again,
-                (Answer::Accepted, _) => return Ok(()),
-                (Answer::Refused(_), Step::First) if is_single => Step::Empty,
+                (Answer::Accepted, _) => return (count, Ok(())),
+                (Answer::TooLarge(_), _) if count > 1 => Step::First,
+                (Answer::Refused(_) | Answer::TooLarge(_), Step::First) if count == 1 => Step::Empty,
                 (Answer::Refused(why), Step::Empty) => {
                     self.fail(why, pauses.next()).await;
                     Step::First
                 }
-                (Answer::Refused(reason), _) => return Err(reason),
-                (Answer::Failed(why, requested), _) => {
-                    let until = (self.context.clock.now() + requested).max(*self.quiet_until.lock());
+                (Answer::Refused(reason) | Answer::TooLarge(reason), _) => return (count, Err(reason)),
+                (Answer::Failed(Setback { why, pause, .. }), _) => {
+                    let until = (self.context.clock.now() + pause).max(*self.quiet_until.lock());
                     *self.quiet_until.lock() = until;
                     self.fail(why, pauses.next()).await;
                     step
                 }
             };
         }
+    }
+
+    /// Posts as many of the first records of `part` as a request may have, and learns from the answer. Returns their number.
+    async fn post(&self, records: &[Record], part: &[usize]) -> (usize, Answer) {
+        let allowance = self.size.lock().allow();
+        let offered = &part[..part.len().min(self.records_max)];
+        let table = &self.context.link.from.table;
+        let (body, count) = self.receiver.body(table, offered.iter().map(|at| &records[*at]), allowance.bytes);
+
+        let bytes = body.len();
+        let answer = self.receiver.post(body).await;
+        match answer {
+            Answer::Accepted => self.size.lock().note_accepted(allowance, bytes, count < offered.len()),
+            Answer::TooLarge(_) | Answer::Failed(Setback { may_be_overload: true, .. }) if count > 1 => {
+                self.size.lock().note_failed(allowance, bytes);
+            }
+            _ => {}
+        }
+        (count, answer)
     }
 
     async fn fail(&self, why: String, pause: Duration) {
@@ -140,7 +176,9 @@ impl Sink for WebhookSink {
 
     fn send<'a>(&'a mut self, records: &'a [Record], _: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
         Box::pin(async move {
-            let lanes = try_join_all(lanes(records).into_iter().map(|lane| self.send_lane(records, lane))).await?;
+            let bytes_max = self.size.lock().bytes();
+            let lanes = lanes(records, self.records_max, bytes_max);
+            let lanes = try_join_all(lanes.into_iter().map(|lane| self.send_lane(records, lane))).await?;
             let mut refused: Vec<Refused> = lanes.into_iter().flatten().collect();
             refused.sort_unstable_by_key(|row| row.index);
             Ok(Sent::Delivered(refused))
@@ -149,9 +187,9 @@ impl Sink for WebhookSink {
 }
 
 /// The indexes of the records of each lane.
-fn lanes(records: &[Record]) -> Vec<Vec<usize>> {
+fn lanes(records: &[Record], records_max: usize, bytes_max: usize) -> Vec<Vec<usize>> {
     let bytes: usize = records.iter().map(Record::bytes).sum();
-    let batches = records.len().div_ceil(BATCH_RECORDS_MAX).max(bytes.div_ceil(BATCH_BYTES_MAX));
+    let batches = records.len().div_ceil(records_max).max(bytes.div_ceil(bytes_max));
     // Lanes fill unevenly. With a spare one, they rarely need a second request.
     let count = if batches > 1 { LANES_MAX.min(batches + 1) } else { 1 };
     let mut lanes = vec![Vec::new(); count];

@@ -4,7 +4,7 @@ use rustix::process::Signal;
 use serde_json::Value;
 
 use super::files::hex;
-use super::receiver::{BAD_VALUE, PATH, TOKEN};
+use super::receiver::{BAD_VALUE, PATH, Reply, TOKEN};
 use super::site::{HOOK, Site};
 use crate::harness::put;
 
@@ -71,6 +71,37 @@ async fn a_dead_letter_stays_until_its_key_is_delivered() {
     site.assert_delivered("hook").await;
     assert_eq!(site.run("link bad hook -o json").json().to_string(), "[]");
     site.has_problems(&[]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn dismissed_letters_stay_away_and_an_altered_link_keeps_its_position() {
+    let mut site = Site::small().await;
+    site.run("put t good 1").ok();
+    put_bad(&site, "a").await;
+    site.create(HOOK).ok();
+    assert_letters(&site, &["a"]);
+    site.run("link bad hook --dismiss").ok();
+    assert_letters(&site, &[]);
+    let sent = site.records("hook").len();
+
+    site.run("link pause hook").ok();
+    for key in ["b", "c", "d"] {
+        site.run(&format!("put t {key} 1")).ok();
+    }
+    site.write("altered.toml", &(HOOK.replace("'web'", "'web', batch_rows = 1") + "max_lag = '1h'"));
+    site.run("link alter altered.toml").ok();
+    site.receiver.state().replies.clear();
+    site.run("link resume hook").ok();
+    assert_letters(&site, &[]);
+    assert_eq!(site.records("hook").len(), sent + 3, "no sweep");
+    assert_eq!(site.receiver.state().replies[&Reply::Apply], 3, "one row in each request");
+
+    put_bad(&site, "e").await;
+    assert_letters(&site, &["e"]);
+    site.end_runner("first", Signal::TERM);
+    site.start_runner("second").await;
+    assert_letters(&site, &["e"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

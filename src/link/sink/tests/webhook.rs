@@ -52,6 +52,64 @@ async fn requests_carry_the_current_token_and_a_signature_with_the_current_secre
 }
 
 #[tokio::test]
+async fn requests_have_a_standard_signature_for_each_secret() {
+    let server = scripted(vec![500]).await;
+    let mut setup = setup(&server, "second_secret_file = 'second'");
+    setup.context.clock = Clock::manual(1_700_000_000_999).0;
+    setup.write("secret", "whsec_b2xkIHNlY3JldA==\n");
+    setup.write("second", "no base64\n");
+    for version in [7, 8] {
+        assert_eq!(send(&setup, vec![Record::SweepBegin(Timestamp(version))]).await, DELIVERED);
+    }
+
+    // The Python package standardwebhooks computes the same signatures.
+    let requests = server.requests.lock();
+    let signatures = "v1,Ut8zO9GHHfk8AMz69qE1NuFhUIi4CZ5Dj9bsZcoyqzI= v1,WQeiLEA80llrndbIWUL+iP9vMUQPx9ZIfmkbr8IOXd0=";
+    assert_eq!(
+        ["webhook-id", "webhook-timestamp", "webhook-signature"].map(|name| requests[0].header(name)),
+        ["msg_5a3dc27a0b51e68118dd8a0ab96a1904", "1700000000", signatures].map(Some)
+    );
+    let ids: Vec<_> = requests.iter().map(|request| request.header("webhook-id")).collect();
+    assert!(ids[0] == ids[1] && ids[1] != ids[2], "only a repetition has the same id");
+}
+
+#[tokio::test]
+async fn batch_rows_limits_each_request() {
+    let server = scripted(vec![]).await;
+    let mut setup = setup(&server, "");
+    setup.context.link.to.batch_rows = Some(7);
+    assert_eq!(send(&setup, rows(0..200, 1)).await, DELIVERED);
+    let sizes: Vec<usize> = server.requests.lock().iter().map(|request| versions(request).len()).collect();
+    assert_eq!((sizes.iter().max(), sizes.iter().sum()), (Some(&7), 200));
+}
+
+#[tokio::test]
+async fn batches_shrink_to_what_the_receiver_accepts_and_grow_again() {
+    for status in [413, 504] {
+        let limit = Arc::new(Mutex::new(100));
+        let shared = limit.clone();
+        let reply =
+            move |request: &Request| Reply::Status(if versions(request).len() > *shared.lock() { status } else { 200 });
+        let server = serve(None, reply).await;
+        let setup = setup(&server, "");
+        let (mut sink, records) = (setup.resumed(0).await, rows(1_000..1_400, 1));
+        let mut sizes = async |calls: usize| {
+            for _ in 0..calls {
+                assert_eq!(soon(sink.send(&records, &at(400))).await, DELIVERED);
+            }
+            Vec::from_iter(server.requests.lock().drain(..).map(|request| versions(&request).len()))
+        };
+
+        let (accepted, failed): (Vec<usize>, Vec<usize>) = sizes(20).await.into_iter().partition(|size| *size <= 100);
+        assert_eq!(accepted.iter().sum::<usize>(), 20 * 400);
+        assert!(failed.len() <= 8, "the sink remembers the size: {failed:?}");
+
+        *limit.lock() = 400;
+        assert!(sizes(100).await.iter().any(|size| *size > 150), "{status}");
+    }
+}
+
+#[tokio::test]
 async fn batches_are_bounded_and_small_calls_need_few_requests() {
     let server = scripted(vec![]).await;
     let setup = setup(&server, "");
@@ -116,7 +174,8 @@ async fn one_lane_probes_a_receiver_that_is_down() {
     let mut call = pin!(send(&setup, rows(0..3_500, 1)));
     let ends_with_probes = || {
         let requests = server.requests.lock();
-        requests.len() > 8 && requests.windows(2).rev().take(3).all(|pair| pair[0].body == pair[1].body)
+        let is_same_lane = |pair: &[Request]| versions(&pair[0])[0] == versions(&pair[1])[0];
+        requests.len() > 8 && requests.windows(2).rev().take(3).all(is_same_lane)
     };
     until(&mut call, ends_with_probes).await;
     assert!(server.requests.lock().len() <= 16, "eight lanes, four retries before the fifth failure, four probes");
