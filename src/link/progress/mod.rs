@@ -84,6 +84,10 @@ impl Progress {
         if requests != (LinkRequests { verifies: requests.verifies, ..self.handled }) {
             self.stopped = None;
         }
+        // Only an operator's sweep may remove the rows of others. A link that has not begun sweeps anyway.
+        if requests.alterations != self.handled.alterations && self.position.records == 0 {
+            self.position.sweeps += requests.sweeps.saturating_sub(self.handled.sweeps);
+        }
         if requests.dismissals != self.handled.dismissals {
             self.letters.retain(|_| false);
         }
