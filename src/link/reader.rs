@@ -54,6 +54,8 @@ pub struct Reader {
     table: Table,
     context: Context,
     position: Position,
+    /// The exact limit of a chunk, if it has one.
+    rows_max: Option<usize>,
     changes: Option<Followed>,
     complete_at: Option<Instant>,
     /// When to advance the quiet shards. `None` if nothing has changed since the last time.
@@ -64,7 +66,12 @@ impl Reader {
     /// A reader that continues at this position.
     pub fn new(client: &Client, context: &Context, position: Position) -> Reader {
         let (client, context, table) = (client.clone(), context.clone(), client.table(&*context.link.from.table));
-        Reader { client, table, context, position, changes: None, complete_at: None, advance_at: None }
+        Reader { client, table, context, position, rows_max: None, changes: None, complete_at: None, advance_at: None }
+    }
+
+    /// Limits the rows of each chunk.
+    pub fn with_rows_max(self, rows_max: Option<usize>) -> Reader {
+        Reader { rows_max, ..self }
     }
 
     /// Reads the next chunk. Retries without end, unless the table no longer has the history of the position.
@@ -106,7 +113,10 @@ impl Reader {
 
     async fn read_rows(&mut self) -> Result<Vec<Record>> {
         let timestamp = self.position.version;
-        let reader = PageReader::new(self.table.at(ReadLevel::AsOf(timestamp)));
+        let mut reader = PageReader::new(self.table.at(ReadLevel::AsOf(timestamp)));
+        if let Some(rows_max) = self.rows_max {
+            reader = reader.rows_max(rows_max);
+        }
         let (rows, next) = reader.page(self.cursor()).await?;
 
         if next.is_none() {
@@ -125,7 +135,7 @@ impl Reader {
         if !records.is_empty() {
             self.advance_at.get_or_insert(now + ADVANCE_EVERY);
         }
-        while (1..CHUNK_RECORDS_MAX).contains(&records.len()) && bytes < CHUNK_BYTES_MAX {
+        while self.rows_max.is_none() && (1..CHUNK_RECORDS_MAX).contains(&records.len()) && bytes < CHUNK_BYTES_MAX {
             // After an error, the next call requests the same page again.
             let Some(Ok(page)) = timeout_at(now + COLLECT_MAX, changes.next_page()).await else { break };
             bytes += self.add(page, &mut records);
@@ -135,7 +145,11 @@ impl Reader {
     }
 
     fn follow(&self) -> Followed {
-        let changes = self.table.changes(ScanBounds::All).every(IDLE_MAX);
+        let mut changes = self.table.changes(ScanBounds::All).every(IDLE_MAX);
+        if let Some(rows_max) = self.rows_max {
+            // A page that is not full yet takes a whole page of another shard.
+            changes = changes.page(rows_max.div_ceil(2));
+        }
         match self.cursor() {
             Some(cursor) => changes.resume(cursor).follow(),
             None => changes.after(self.position.version).follow(),

@@ -60,7 +60,7 @@ impl Pump<'_> {
         if position.sweeps != requests.sweeps {
             position = Position { sweeps: requests.sweeps, phase: Phase::SweepBegin, ..position };
         }
-        let mut reader = Reader::new(self.client, self.context, position);
+        let mut reader = Reader::new(self.client, self.context, position).with_rows_max(self.transaction_rows_max());
         let mut verifier = self.progress.lock().needs_verification().then(|| Verifier::new(self.client, self.context));
         let mut chunk = reader.next().await?;
         loop {
@@ -79,6 +79,11 @@ impl Pump<'_> {
             let ((), next) = try_join(work, reader.next().inspect(|_| has_next.store(true, Relaxed)).map(Ok)).await?;
             chunk = next?;
         }
+    }
+
+    /// The limit of a transaction, if the sink has transactions. Each call of such a sink is one.
+    fn transaction_rows_max(&mut self) -> Option<usize> {
+        self.sink.as_table().and(self.context.link.to.batch_rows).map(|rows| rows as usize)
     }
 
     async fn deliver(&mut self, mut chunk: Chunk, verifier: Option<&mut Verifier>) -> Result<(), Failure> {
@@ -101,12 +106,18 @@ impl Pump<'_> {
 
     /// Removes the rows that the table did not have at this version. Returns whether any became a dead letter.
     async fn remove_extras(&mut self, version: Timestamp) -> Result<bool, Failure> {
+        let rows_max = self.transaction_rows_max().unwrap_or(usize::MAX);
         let (Some(target), link) = (self.sink.as_table(), &self.context.link) else { return Ok(false) };
         let table = self.client.table(&*link.from.table).at(ReadLevel::AsOf(version));
         let (mut extras, mut has_kept_rows) = (Extras::new(table, self.context), false);
         while let Some(keys) = extras.next(target).await? {
-            for Refused { index, reason } in target.remove(&keys).await? {
-                let letter = match &keys[index] {
+            let mut kept = Vec::new();
+            for part in keys.chunks(rows_max) {
+                kept.extend(target.remove(part).await?.into_iter().map(|row| (&part[row.index], row.reason)));
+            }
+
+            for (key, reason) in kept {
+                let letter = match key {
                     TargetKey { key: Some(key), .. } => {
                         DeadLetter { key: key.to_vec(), version, reason, from: None, table: None }
                     }
@@ -174,7 +185,8 @@ impl Pump<'_> {
         // No record can reach a row of the target that has no key.
         let letters: Vec<DeadLetter> =
             self.progress.lock().letters.all().filter(|letter| letter.from.is_none()).cloned().collect();
-        for part in letters.chunks(RETRY_ROWS_MAX) {
+        let rows_max = self.transaction_rows_max().map_or(RETRY_ROWS_MAX, |rows| rows.min(RETRY_ROWS_MAX));
+        for part in letters.chunks(rows_max) {
             let keys: Vec<Bytes> = part.iter().map(|letter| letter.key.clone().into()).collect();
             let current = table.batch_get(&keys).await?;
             let records: Vec<_> =
