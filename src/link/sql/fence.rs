@@ -6,7 +6,8 @@
 
 use trivet_base::types::SourceTable;
 
-use super::session::{Dialect, Fault, Session};
+use super::fault::Fault;
+use super::session::{Dialect, Session};
 use super::statements::Target;
 use crate::context::{Context, Failure};
 use crate::position::Position;

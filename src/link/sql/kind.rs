@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::value::RawValue;
 use trivet_base::types::hex_bytes;
 
-use super::numbers::{Number, same_json, same_number};
+use super::numbers::{Number, Rounding, same_json, same_mysql_json, same_number};
 use super::session::Value;
 
 /// PostgreSQL's limit for arrays.
@@ -123,10 +123,18 @@ impl Kind {
     }
 
     /// Whether a stored column has this value.
-    pub fn holds(&self, cell: Option<&[u8]>, value: &Value) -> bool {
+    pub fn holds(&self, cell: Option<&[u8]>, value: &Value, rounding: Rounding) -> bool {
+        let same = |stored: &str, sent: &str| match rounding {
+            _ if self.same(stored, sent) => true,
+            Rounding::Decimals(decimals) => {
+                self.float(stored).is_some_and(|stored| self.same(&format!("{stored:.decimals$}"), sent))
+            }
+            Rounding::MysqlJson => same_mysql_json(stored, sent),
+            Rounding::None => false,
+        };
         match (cell, value) {
             (None, _) => *value == Value::Null,
-            (Some(cell), Value::Text(text)) => std::str::from_utf8(cell).is_ok_and(|stored| self.same(stored, text)),
+            (Some(cell), Value::Text(text)) => std::str::from_utf8(cell).is_ok_and(|stored| same(stored, text)),
             (Some(cell), _) => self.stored(cell) == *value,
         }
     }

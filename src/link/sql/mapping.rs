@@ -1,9 +1,7 @@
-//! Maps keys and documents to the rows of a table.
+//! Maps documents to the rows of a table.
 //!
 //! A row depends only on its key and its newest document: the key gives the primary key, and an absent field is NULL.
-//! Each value has one spelling in keys, so `7` has a row and `07` has none.
 
-use bytes::Bytes;
 use trivet_base::types::{Link, Row, SourceTable, Template};
 
 use super::kind::Kind;
@@ -23,7 +21,8 @@ pub struct Mapping {
     pub columns: Vec<Column>,
     /// The number of columns of the primary key.
     pub key_length: usize,
-    template: Template,
+    /// The template of `to.key`.
+    pub template: Template,
     generated: Vec<String>,
     link: Link,
 }
@@ -73,35 +72,6 @@ impl Mapping {
         &self.columns[..self.key_length]
     }
 
-    /// The primary key of a key's row, or why it has none.
-    pub fn primary_key(&self, key: &[u8]) -> Result<Vec<Value>, String> {
-        let parts = std::str::from_utf8(key).ok().and_then(|key| self.template.values(key));
-        let parts = parts.ok_or("the key does not have the form of `to.key`")?;
-        let value = |Column { name, kind, decimals, .. }: &Column| {
-            let part = parts[self.template.fields().position(|field| field == name).expect("checked by `new`")];
-            let value = kind.parse(part).map_err(|need| format!("the key column '{name}' needs {need}"))?;
-            if kind.in_key(&value, *decimals) != part {
-                return Err(format!("the key column '{name}' would change the spelling of the key"));
-            }
-            Ok(value)
-        };
-        self.key_columns().iter().map(value).collect()
-    }
-
-    /// The primary key of a stored row that begins with these cells.
-    pub fn stored_key<'a>(&self, cells: impl IntoIterator<Item = &'a Vec<u8>>) -> Vec<Value> {
-        self.key_columns().iter().zip(cells).map(|(column, cell)| column.kind.stored(cell)).collect()
-    }
-
-    /// The key whose row has this primary key, if there is one.
-    pub fn key(&self, primary_key: &[Value]) -> Option<Bytes> {
-        let key = self.template.key(|field| {
-            let found = self.columns.iter().zip(primary_key).find(|(column, _)| column.name == field);
-            Ok(found.map(|(column, value)| column.kind.in_key(value, column.decimals)).unwrap_or_default())
-        });
-        key.ok().filter(|key| self.primary_key(key).is_ok_and(|again| again == primary_key))
-    }
-
     /// The values of all columns, or why the table cannot hold this row.
     pub fn values(&self, row: &Row) -> Result<Vec<Value>, String> {
         let mut values = self.primary_key(&row.key)?;
@@ -110,7 +80,7 @@ impl Mapping {
         }
         let document = row.value.as_deref().unwrap_or_default();
         let mut fields: Fields<'_> = serde_json::from_slice(document).map_err(|_| "the value is not a JSON object")?;
-        for (index, Column { name, kind, is_nullable, .. }) in self.columns.iter().enumerate() {
+        for (index, Column { name, kind, is_nullable, has_default, .. }) in self.columns.iter().enumerate() {
             let field = fields.remove(name).map(|json| kind.encode(json.get())).transpose();
             match (field.map_err(|need| format!("the column '{name}' needs {need}"))?, values.get(index)) {
                 (Some(Value::Text(field)), Some(Value::Text(key))) if kind.same(key, &field) => {}
@@ -122,7 +92,9 @@ impl Mapping {
                     values.push(Value::Text("null".into()))
                 }
                 (None | Some(Value::Null), None) if !is_nullable => {
-                    return Err(format!("the column '{name}' is NOT NULL, but its field is absent or null"));
+                    let advice =
+                        if *has_default { "; if the database is to fill it, name it in `to.exclude`" } else { "" };
+                    return Err(format!("the column '{name}' is NOT NULL, but its field is absent or null{advice}"));
                 }
                 (field, None) => values.push(field.unwrap_or(Value::Null)),
             }
@@ -140,10 +112,10 @@ impl Mapping {
     }
 
     /// The first column in which a stored row differs from these values.
-    pub fn difference(&self, stored: &Cells, values: &[Value]) -> Option<&str> {
+    pub fn difference(&self, stored: &Cells, values: &[Value]) -> Option<&Column> {
         let mut columns = self.columns.iter().zip(stored).zip(values);
         columns
-            .find(|((column, cell), value)| !column.kind.holds(cell.as_deref(), value))
-            .map(|((column, _), _)| &*column.name)
+            .find(|((column, cell), value)| !column.kind.holds(cell.as_deref(), value, column.rounding))
+            .map(|((column, _), _)| column)
     }
 }

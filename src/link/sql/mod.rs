@@ -5,18 +5,24 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `session` | runs statements on either database, and classifies their errors |
+//! | `session` | runs statements on either database |
+//! | `fault` | sorts their errors by cause |
 //! | `numbers` | compares numbers and JSON without losing digits |
 //! | `kind` | converts fields to the values of columns, and compares them |
 //! | `schema` | reads the columns of a table, and finds what makes it unsuitable |
-//! | `mapping` | maps keys and documents to rows |
+//! | `keys` | maps keys to primary keys, and back |
+//! | `mapping` | maps documents to rows |
 //! | `statements` | reads, writes and deletes many rows |
-//! | `batch` | applies a chunk, and isolates its bad rows |
+//! | `batch` | applies or compares a chunk |
+//! | `isolation` | finds the bad rows of a chunk |
 //! | `fence` | the link's row in `trivet_links`: token and position |
 //! | `writer` | the sink, and `link check` |
 
 mod batch;
+mod fault;
 mod fence;
+mod isolation;
+mod keys;
 mod kind;
 mod mapping;
 mod numbers;

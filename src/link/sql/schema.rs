@@ -5,16 +5,19 @@
 
 use trivet_base::types::SourceTable;
 
+use super::fault::Fault;
 use super::kind::Kind;
-use super::session::{Dialect, Fault, Session};
+use super::numbers::Rounding;
+use super::session::{Dialect, Session};
 
-// The queries for columns return name, type, a detail of the type, and flags: `k` in the primary key, `n` nullable,
-// `g` generated, `d` has a default, `i` compared inexactly.
+// The queries for columns return name, type, a detail of the type, flags, and the exact type. The flags are `k` in the
+// primary key, `n` nullable, `g` generated, `f` fixed, `d` has a default, `i` compared inexactly.
 const MYSQL_COLUMNS: &str = "SELECT column_name, data_type,
         concat_ws(',', numeric_precision, numeric_scale, datetime_precision), concat(
         if(column_key = 'PRI', 'k', ''), if(is_nullable = 'YES', 'n', ''), if(generation_expression <> '', 'g', ''),
         if(column_default IS NOT NULL OR extra LIKE '%auto_increment%', 'd', ''),
-        if(collation_name NOT LIKE '%nopad_bin' AND collation_name <> 'utf8mb4_0900_bin', 'i', ''))
+        if(collation_name NOT LIKE '%nopad_bin' AND collation_name <> 'utf8mb4_0900_bin', 'i', '')),
+        concat_ws(' ', column_type, collation_name)
     FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY ordinal_position";
 const POSTGRES_TABLE: &str = "WITH RECURSIVE target AS (SELECT c.oid FROM pg_class c
     JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname = $2)";
@@ -26,21 +29,24 @@ const POSTGRES_COLUMNS: &str = ", types(number, type, is_array) AS (
     SELECT attname, typname, CASE WHEN is_array THEN '[]' END, concat(
         (SELECT 'k' FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p' AND attnum = ANY(conkey)),
         CASE WHEN NOT attnotnull THEN 'n' END, CASE WHEN attgenerated <> '' THEN 'g' END,
-        CASE WHEN atthasdef OR attidentity <> '' THEN 'd' END,
-        (SELECT 'i' FROM pg_collation c WHERE c.oid = attcollation AND NOT collisdeterministic))
+        CASE WHEN attidentity = 'a' THEN 'f' END, CASE WHEN atthasdef OR attidentity <> '' THEN 'd' END,
+        (SELECT 'i' FROM pg_collation c WHERE c.oid = attcollation AND NOT collisdeterministic)),
+        concat_ws(' ', atttypid, atttypmod, attcollation)
     FROM target JOIN pg_attribute ON attrelid = target.oid JOIN types ON number = attnum JOIN pg_type t ON t.oid = type
     WHERE typtype <> 'd' AND typcategory <> 'A' ORDER BY attnum";
 
 // The queries for facts return the kind of a fact and a name. The columns of the primary key come in its order.
-const MYSQL_FACTS: [&str; 2] = [
+const MYSQL_FACTS: [&str; 3] = [
     "SELECT CASE WHEN index_name <> 'PRIMARY' THEN 'unique' WHEN sub_part IS NULL THEN 'key' ELSE 'prefix' END,
         if(index_name = 'PRIMARY', column_name, index_name)
      FROM information_schema.statistics WHERE table_schema = ? AND table_name = ? AND non_unique = 0
      ORDER BY index_name, seq_in_index",
     "SELECT 'engine', t.engine FROM information_schema.tables t JOIN information_schema.engines e ON e.engine = t.engine
      WHERE table_schema = ? AND table_name = ? AND (e.transactions <> 'YES' OR e.savepoints <> 'YES')",
+    "SELECT 'trigger', trigger_name FROM information_schema.triggers WHERE event_object_schema = ? AND event_object_table = ?
+     AND action_timing = 'BEFORE' AND event_manipulation <> 'DELETE' ORDER BY trigger_name",
 ];
-const POSTGRES_FACTS: [&str; 2] = [
+const POSTGRES_FACTS: [&str; 3] = [
     "SELECT 'key', attname FROM target JOIN pg_constraint ON conrelid = target.oid AND contype = 'p'
      JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY(conkey) ORDER BY array_position(conkey, attnum)",
     ", parts AS (SELECT oid FROM target UNION SELECT relid::oid FROM target, pg_partition_tree(target.oid))
@@ -50,6 +56,9 @@ const POSTGRES_FACTS: [&str; 2] = [
      UNION SELECT 'rule', rulename FROM target JOIN pg_rewrite ON ev_class = target.oid
      WHERE ev_type IN ('2', '3') AND ev_enabled IN ('O', 'A')
      UNION SELECT 'unlogged', relname FROM parts JOIN pg_class USING (oid) WHERE relpersistence <> 'p' ORDER BY 1, 2",
+    // The bits of the type are 1 for each row, 2 before, 4 insert, and 16 update.
+    "SELECT 'trigger', tgname FROM target JOIN pg_trigger ON tgrelid = target.oid
+     WHERE tgtype & 3 = 3 AND tgtype & 20 <> 0 AND tgenabled IN ('O', 'A') ORDER BY 2",
 ];
 const MYSQL_FOREIGN_KEYS: &str = "SELECT DISTINCT table_schema, table_name, constraint_name
     FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL
@@ -65,6 +74,10 @@ pub struct Column {
     pub name: String,
     /// How its values are converted.
     pub kind: Kind,
+    /// Its exact type. The text only shows that the type has changed.
+    pub declared: String,
+    /// How the database changes the numbers that it stores.
+    pub rounding: Rounding,
     /// The expression that reads it from the table `t`.
     pub read: String,
     /// The type to which a parameter must be cast for an exact comparison.
@@ -75,6 +88,8 @@ pub struct Column {
     pub is_nullable: bool,
     /// Whether the database computes it.
     pub is_generated: bool,
+    /// Whether it keeps the value of the row's insertion: an identity that is `GENERATED ALWAYS`.
+    pub is_fixed: bool,
     /// Whether it has a default.
     pub has_default: bool,
 }
@@ -86,6 +101,8 @@ pub struct Schema {
     pub columns: Vec<Column>,
     /// The columns of the primary key, in its order.
     pub key: Vec<String>,
+    /// The triggers that can change a row before it is stored, as far as the user sees them.
+    pub triggers: Vec<String>,
     /// Why its transactions are not atomic or not durable, with the next step.
     pub storage_problem: Option<String>,
     /// Why its keys and indexes do not suit a link, each with the next step.
@@ -95,7 +112,8 @@ pub struct Schema {
 /// Describes a table.
 pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Schema, Fault> {
     let (dialect, mut schema) = (session.dialect(), Schema::default());
-    for [name, mut of_type, detail, flags] in ask(session, table, MYSQL_COLUMNS, POSTGRES_COLUMNS).await? {
+    for [name, mut of_type, detail, flags, declared] in ask(session, table, MYSQL_COLUMNS, POSTGRES_COLUMNS).await? {
+        let rounding = rounding(dialect, &of_type, &detail);
         if dialect == Dialect::Mysql && of_type == "longtext" && has_json_check(session, table, &name).await? {
             of_type = "json".to_owned();
         }
@@ -105,17 +123,30 @@ pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Sche
             schema.problems.extend(problem.map(|problem| format!("the key column '{name}' of {table} {problem}")));
         }
         let cast = (dialect == Dialect::Mysql && kind == Kind::Decimal).then(|| format!("DECIMAL({detail})"));
-        let [is_nullable, is_generated, has_default] = ['n', 'g', 'd'].map(|flag| flags.contains(flag));
+        let [is_nullable, is_generated, is_fixed, has_default] = ['n', 'g', 'f', 'd'].map(|flag| flags.contains(flag));
         let is_time = matches!(kind, Kind::Local | Kind::Instant);
         let decimals = detail.parse().ok().filter(|_| is_time).unwrap_or(0);
-        schema.columns.push(Column { name, kind, read, cast, decimals, is_nullable, is_generated, has_default });
+        schema.columns.push(Column {
+            name,
+            kind,
+            declared,
+            rounding,
+            read,
+            cast,
+            decimals,
+            is_nullable,
+            is_generated,
+            is_fixed,
+            has_default,
+        });
     }
     let alter = format!("\nALTER TABLE {}", dialect.table(table));
     for (mysql, postgres) in MYSQL_FACTS.into_iter().zip(POSTGRES_FACTS) {
         for [fact, name] in ask(session, table, mysql, postgres).await? {
             schema.key.extend(matches!(&*fact, "key" | "prefix").then(|| name.clone()));
+            schema.triggers.extend((fact == "trigger").then(|| name.clone()));
             let problem = match &*fact {
-                "key" => continue,
+                "key" | "trigger" => continue,
                 "prefix" => format!("the primary key of {table} has only a prefix of '{name}': use the whole column"),
                 "deferred" => format!("the primary key of {table} is deferrable: create it without DEFERRABLE"),
                 "rule" => format!("{table} has the rule '{name}' for INSERT or UPDATE: replace it by a trigger"),
@@ -185,7 +216,7 @@ pub async fn rights(
             _ => format!("DELETE FROM {name} WHERE false"),
         };
         match session.run(&format!("EXPLAIN {statement}")).await {
-            Ok(()) | Err(Fault::Rejected { .. }) => {}
+            Ok(()) | Err(Fault::Rejected(_)) => {}
             Err(Fault::Denied(_)) => missing.push(right),
             Err(fault) => return Err(fault),
         }
@@ -224,6 +255,15 @@ fn key_problem(dialect: Dialect, kind: &Kind, of_type: &str, flags: &str) -> Opt
              collation"
         }
     })
+}
+
+fn rounding(dialect: Dialect, of_type: &str, detail: &str) -> Rounding {
+    let scale = detail.split_once(',').and_then(|(_, scale)| scale.parse().ok());
+    match (dialect, of_type, scale) {
+        (Dialect::Mysql, "float" | "double", Some(decimals)) => Rounding::Decimals(decimals),
+        (Dialect::Mysql, "json", _) => Rounding::MysqlJson,
+        _ => Rounding::None,
+    }
 }
 
 /// The kind of a column, and the expression that reads it.

@@ -9,6 +9,7 @@ use tokio_postgres::types::{Format, FromSql, IsNull, ToSql, Type, to_sql_checked
 use trivet_base::runtime::timeout;
 use trivet_base::types::SourceTable;
 
+use super::fault::Fault;
 use crate::connections::Database;
 use crate::context::Failure;
 use crate::{mysql, postgres};
@@ -69,91 +70,6 @@ pub enum Value {
 
 /// A row of a result.
 pub type Cells = Vec<Option<Vec<u8>>>;
-
-/// Why a statement has failed.
-pub enum Fault {
-    /// The database has rejected a value.
-    Rejected {
-        /// The reason, without any value.
-        reason: String,
-        /// The server's words, which may name the column. They can contain values, so they are never shown.
-        hint: String,
-    },
-    /// The user lacks a right.
-    Denied(Failure),
-    /// Any other cause.
-    Failed(Failure),
-}
-
-impl From<Fault> for Failure {
-    fn from(fault: Fault) -> Failure {
-        match fault {
-            Fault::Rejected { reason, .. } => Failure::restart(format!("{reason}: see the log of the database")),
-            Fault::Denied(failure) | Fault::Failed(failure) => failure,
-        }
-    }
-}
-
-fn rejected(state: &str, hint: String) -> Fault {
-    let cause = match state {
-        "22001" => "a value is too long",
-        "22003" | "22008" => "a value is out of range",
-        "22007" | "22009" | "22018" | "22P02" | "42601" | "01000" => "a value is not valid for the type of its column",
-        "22012" => "the row causes a division by zero",
-        "22021" => "a text contains a NUL character, which the database cannot store",
-        "22P05" => "a text contains a NUL character, or one that the database's encoding lacks",
-        "22032" => "a value is not valid JSON for the database",
-        "2202E" => "the dimensions of an array do not match",
-        "22004" | "23502" => "the row violates a constraint: a value must not be NULL",
-        "23503" => "the row violates a foreign key",
-        "23505" | "23P01" => "the row conflicts with another one in an index",
-        "23000" | "23514" => "the row violates a constraint",
-        "42000" | "54000" => "the row is too large for the table or an index",
-        "54001" => "a value or a trigger is nested too deeply",
-        "45000" | "P0001" => "a trigger has refused the row",
-        _ => "the database has rejected a value",
-    };
-    rejected_because(cause, state, hint)
-}
-
-fn rejected_because(cause: &str, state: &str, hint: String) -> Fault {
-    Fault::Rejected { reason: format!("{cause} (SQLSTATE {state})"), hint }
-}
-
-impl From<mysql_async::Error> for Fault {
-    fn from(error: mysql_async::Error) -> Fault {
-        let mysql_async::Error::Server(server) = &error else { return Fault::Failed(mysql::failure(error)) };
-        match (server.code, server.state.get(..2)) {
-            (1142 | 1143, _) => Fault::Denied(mysql::failure(error)),
-            // No default, no partition, or a failed check.
-            (1364 | 1526 | 3819, _) => rejected("23000", server.message.clone()),
-            (1267 | 1270 | 1271 | 1300 | 1366 | 1525 | 3854 | 3988, _) => {
-                let cause = "a value is not valid for the type or the character set of its column";
-                rejected_because(cause, &server.state, server.message.clone())
-            }
-            // A row that is too large, or a value that would be cut.
-            (1118 | 1265, _) | (_, Some("22" | "23" | "45")) => rejected(&server.state, server.message.clone()),
-            _ => Fault::Failed(mysql::failure(error)),
-        }
-    }
-}
-
-impl From<tokio_postgres::Error> for Fault {
-    fn from(error: tokio_postgres::Error) -> Fault {
-        let Some(server) = error.as_db_error() else { return Fault::Failed(postgres::failure(error)) };
-        let (state, place) = (server.code().code(), server.where_().unwrap_or_default());
-        // The parsers of some types report a bad parameter as a syntax error or an internal error.
-        let is_bad_parameter = matches!(state, "42601" | "XX000") && place.contains('$');
-        if is_bad_parameter || matches!(state.get(..2), Some("21" | "22" | "23" | "54" | "P0")) {
-            return rejected(state, place.to_owned());
-        }
-        if server.routine() == Some("check_enable_rls") {
-            let advice = "give the user BYPASSRLS, or disable row security for that table";
-            return Fault::Denied(Failure::stop(format!("{}: {advice}", server.message())));
-        }
-        if state == "42501" { Fault::Denied(postgres::failure(error)) } else { Fault::Failed(postgres::failure(error)) }
-    }
-}
 
 /// One connection.
 pub enum Session {

@@ -3,9 +3,10 @@
 
 use std::collections::HashMap;
 
+use super::fault::{Fault, Rejection};
 use super::mapping::Mapping;
-use super::schema::Column;
-use super::session::{Cells, Dialect, Fault, Session, Value};
+use super::schema::{Column, Schema};
+use super::session::{Cells, Dialect, Session, Value};
 
 /// The limits of one statement. A single row may exceed the bytes.
 const ROWS_MAX: usize = 256;
@@ -21,16 +22,48 @@ const PAGE_KEYS: usize = 2_000;
 pub struct Target {
     /// The connection.
     pub session: Session,
-    /// The table.
+    /// The table for which the session has prepared its statements. They keep the types of their parameters.
+    pub schema: Schema,
+    /// How the link fills it.
     pub mapping: Mapping,
     /// See [`Session::packet_bytes_max`].
     pub packet_bytes_max: usize,
+    /// Whether a row or a key has not fitted the table since `schema` was last confirmed.
+    pub has_refused: bool,
+}
+
+/// An end of a table, in the order of its primary key.
+#[derive(Clone, Copy)]
+pub enum End {
+    /// The smallest key.
+    First,
+    /// The greatest key.
+    Last,
 }
 
 impl Target {
     /// Inserts or updates rows.
     pub async fn upsert(&mut self, rows: &[&[Value]]) -> Result<(), Fault> {
-        self.for_rows(rows, self.mapping.columns.len(), upsert).await.map(drop)
+        let statement = |dialect: Dialect, mapping: &Mapping, count| {
+            let mut next = dialect.placeholders();
+            let rows = joined(0..count, ",", |_| format!("({})", joined(&mapping.columns, ",", |_| next())));
+            upsert(dialect, mapping, &format!("VALUES {rows}"))
+        };
+        self.for_rows(rows, self.mapping.columns.len(), statement).await.map(drop)
+    }
+
+    /// Writes the row at one end of the table again. In an empty table, the statement runs without a row.
+    pub async fn rewrite(&mut self, end: End) -> Result<(), Fault> {
+        let (dialect, mapping) = (self.session.dialect(), &self.mapping);
+        let name = |column: &Column| format!("t.{}", dialect.quoted(&column.name));
+        let direction = if matches!(end, End::First) { "ASC" } else { "DESC" };
+        let order = joined(mapping.key_columns(), ", ", |column| format!("{} {direction}", name(column)));
+
+        // The aliases keep the names in MySQL's clause for duplicates unambiguous.
+        let columns =
+            joined(mapping.columns.iter().enumerate(), ", ", |(at, column)| format!("{} AS trivet_{at}", name(column)));
+        let row = format!("SELECT {columns} FROM {} t ORDER BY {order} LIMIT 1", dialect.table(&mapping.table));
+        self.session.run(&upsert(dialect, mapping, &format!("SELECT * FROM ({row}) trivet_row WHERE true"))).await
     }
 
     /// Deletes rows by the primary keys that they are stored with.
@@ -74,7 +107,7 @@ impl Target {
     }
 
     /// Whether these values fit into one packet.
-    pub fn can_send(&self, values: &[Value]) -> bool {
+    fn can_send(&self, values: &[Value]) -> bool {
         PACKET_OVERHEAD + size(values) <= self.packet_bytes_max
     }
 
@@ -96,7 +129,7 @@ impl Target {
             let Some((count, statement)) = fitting.filter(|_| self.can_send(&rows[0][..width])) else {
                 let limit = self.packet_bytes_max;
                 let reason = format!("the row exceeds the database's max_allowed_packet of {limit} bytes: raise it");
-                return Err(Fault::Rejected { reason, hint: String::new() });
+                return Err(Fault::Rejected(Rejection::because(reason)));
             };
             let (part, rest) = rows.split_at(count);
             let values: Vec<&Value> = part.iter().flat_map(|row| &row[..width]).collect();
@@ -155,16 +188,20 @@ fn has_key(dialect: Dialect, mapping: &Mapping, count: usize) -> String {
     }
 }
 
-fn upsert(dialect: Dialect, mapping: &Mapping, count: usize) -> String {
-    let names: Vec<String> = mapping.columns.iter().map(|column| dialect.quoted(&column.name)).collect();
-    let ((key, others), mut next) = (names.split_at(mapping.key_length), dialect.placeholders());
-    let rows = joined(0..count, ",", |_| format!("({})", joined(&names, ",", |_| next())));
-    let insert = format!("INSERT INTO {} ({})", dialect.table(&mapping.table), names.join(", "));
+/// `rows` is a list of values, or a query.
+fn upsert(dialect: Dialect, mapping: &Mapping, rows: &str) -> String {
+    let name = |column: &Column| dialect.quoted(&column.name);
+    let insert = format!("INSERT INTO {} ({})", dialect.table(&mapping.table), joined(&mapping.columns, ", ", name));
+    let key: Vec<String> = mapping.key_columns().iter().map(name).collect();
+    let others: Vec<String> =
+        mapping.columns[mapping.key_length..].iter().filter(|column| !column.is_fixed).map(name).collect();
+
     if dialect == Dialect::Mysql {
-        let set = joined(if others.is_empty() { key } else { others }, ", ", |name| format!("{name} = VALUES({name})"));
-        return format!("{insert} VALUES {rows} ON DUPLICATE KEY UPDATE {set}");
+        let set =
+            joined(if others.is_empty() { &key } else { &others }, ", ", |name| format!("{name} = VALUES({name})"));
+        return format!("{insert} {rows} ON DUPLICATE KEY UPDATE {set}");
     }
-    let set = joined(others, ", ", |name| format!("{name} = excluded.{name}"));
+    let set = joined(&others, ", ", |name| format!("{name} = excluded.{name}"));
     let action = if others.is_empty() { "NOTHING".to_owned() } else { format!("UPDATE SET {set}") };
-    format!("{insert} OVERRIDING SYSTEM VALUE VALUES {rows} ON CONFLICT ({}) DO {action}", key.join(", "))
+    format!("{insert} OVERRIDING SYSTEM VALUE {rows} ON CONFLICT ({}) DO {action}", key.join(", "))
 }

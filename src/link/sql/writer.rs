@@ -10,7 +10,7 @@ use trivet_base::types::{Difference, Row, SourceTable};
 
 use super::fence::{self, Fence};
 use super::mapping::Mapping;
-use super::schema::{self, Schema};
+use super::schema;
 use super::session::{Cells, Dialect, Session};
 use super::statements::Target;
 use crate::connections::Database;
@@ -19,7 +19,7 @@ use crate::position::Position;
 use crate::record::Record;
 use crate::sink::{Refused, Sent, Sink, TableSink, TargetKey};
 
-/// How often the sink checks whether the table was altered. It also does so before it refuses a row.
+/// How often the sink checks whether the table was altered. It also does so before it trusts a refusal.
 const DESCRIBE_EVERY: Duration = Duration::from_secs(10);
 /// The rights on the table. `trivet_links` needs all but the last.
 const RIGHTS: [&str; 4] = ["SELECT", "INSERT", "UPDATE", "DELETE"];
@@ -33,7 +33,15 @@ pub fn sink(dialect: Dialect, database: &Database, context: Context) -> Result<B
 /// Checks the tables and the rights of a link. Changes nothing.
 pub async fn check(dialect: Dialect, database: &Database, context: Context) -> Result<(), Failure> {
     let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::stop(error.message))?;
-    let (mut target, _) = connect(dialect, database, &table, &context).await?;
+    let mut target = connect(dialect, database, &table, &context).await?;
+
+    let note = |trigger: &String| {
+        format!(
+            "the trigger '{trigger}' of {table} can change rows, which makes them dead letters: name the columns that it \
+             sets in `to.exclude`"
+        )
+    };
+    context.notes.set("triggers", target.schema.triggers.iter().map(note).collect());
     Fence::check(&mut target, &context.name).await
 }
 
@@ -43,7 +51,7 @@ async fn connect(
     database: &Database,
     table: &SourceTable,
     context: &Context,
-) -> Result<(Target, Schema), Failure> {
+) -> Result<Target, Failure> {
     let (mut session, user) = (Session::open(dialect, database).await?, &database.user);
     let schema = schema::describe(&mut session, table).await?;
     let mapping = Mapping::new(&context.link, table, &schema);
@@ -76,7 +84,9 @@ async fn connect(
     problems.extend(schema.storage_problem.clone());
     let packet_bytes_max = session.packet_bytes_max().await?;
     match mapping {
-        Ok(mapping) if problems.is_empty() => Ok((Target { session, mapping, packet_bytes_max }, schema)),
+        Ok(mapping) if problems.is_empty() => {
+            Ok(Target { session, schema, mapping, packet_bytes_max, has_refused: false })
+        }
         _ => Err(Failure::stop(problems.join("\n"))),
     }
 }
@@ -93,8 +103,25 @@ struct Writer {
 struct Open {
     target: Target,
     fence: Fence,
-    schema: Schema,
     described_at: Instant,
+}
+
+impl Open {
+    /// Restarts the link, and so prepares new statements, if the table was altered. Asks the database only after a
+    /// refusal, or when that is due.
+    async fn confirm_schema(&mut self, now: Instant) -> Result<(), Failure> {
+        let Target { session, schema, mapping, has_refused, .. } = &mut self.target;
+        if !*has_refused && now < self.described_at + DESCRIBE_EVERY {
+            return Ok(());
+        }
+
+        let table = &mapping.table;
+        if schema::describe(session, table).await? != *schema {
+            return Err(Failure::restart(format!("{table} was altered, so the link reads its columns again")));
+        }
+        (*has_refused, self.described_at) = (false, now);
+        Ok(())
+    }
 }
 
 /// Names the connection in the failure of a call.
@@ -118,31 +145,25 @@ impl Writer {
 impl Sink for Writer {
     fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
         at(self.connection(), async move {
-            let (mut target, schema) = connect(self.dialect, &self.database, &self.table, &self.context).await?;
+            let mut target = connect(self.dialect, &self.database, &self.table, &self.context).await?;
             let (fence, position) = Fence::claim(&mut target, &self.context, saved, self.will_sweep).await?;
-            self.open = Some(Open { target, fence, schema, described_at: self.context.clock.now() });
+            self.open = Some(Open { target, fence, described_at: self.context.clock.now() });
             Ok(position)
         })
     }
 
     fn send<'a>(&'a mut self, records: &'a [Record], after: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
         at(self.connection(), async move {
-            let now = self.context.clock.now();
-            let Open { target, fence, schema, described_at } = self.open();
+            let (now, open) = (self.context.clock.now(), self.open());
             if records.is_empty() {
-                fence.confirm(&mut target.session).await?;
+                open.fence.confirm(&mut open.target.session).await?;
                 return Ok(Sent::Delivered(Vec::new()));
             }
-            fence.begin(&mut target.session).await?;
-            let refused = target.apply(records).await?;
-            if !refused.is_empty() || now >= *described_at + DESCRIBE_EVERY {
-                let table = &target.mapping.table;
-                if schema::describe(&mut target.session, table).await? != *schema {
-                    return Err(Failure::restart(format!("{table} was altered, so the link reads its columns again")));
-                }
-                *described_at = now;
-            }
-            fence.advance(&mut target.session, after).await?;
+
+            open.fence.begin(&mut open.target.session).await?;
+            let refused = open.target.apply(records).await?;
+            open.confirm_schema(now).await?;
+            open.fence.advance(&mut open.target.session, after).await?;
             Ok(Sent::Uncommitted(refused))
         })
     }
@@ -163,10 +184,11 @@ impl TableSink for Writer {
 
     fn compare<'a>(&'a mut self, rows: &'a [Row]) -> BoxFuture<'a, Result<Vec<(Bytes, Difference)>, Failure>> {
         at(self.connection(), async move {
-            let Open { target, fence, .. } = self.open();
-            fence.begin(&mut target.session).await?;
-            let differences = target.compare(rows).await?;
-            target.session.run("ROLLBACK").await?;
+            let (now, open) = (self.context.clock.now(), self.open());
+            open.fence.begin(&mut open.target.session).await?;
+            let differences = open.target.compare(rows).await?;
+            open.confirm_schema(now).await?;
+            open.target.session.run("ROLLBACK").await?;
             Ok(differences)
         })
     }
@@ -186,14 +208,13 @@ impl TableSink for Writer {
 
     fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<Vec<Refused>, Failure>> {
         at(self.connection(), async move {
-            if keys.is_empty() {
-                return Ok(Vec::new());
-            }
-            let Open { target, fence, .. } = self.open();
-            let keys: Vec<_> = keys.iter().map(|key| target.mapping.stored_key(&key.columns)).collect();
-            fence.begin(&mut target.session).await?;
-            let refused = target.remove(keys).await?;
-            target.session.run("COMMIT").await?;
+            let (now, open) = (self.context.clock.now(), self.open());
+            let keys: Vec<_> = keys.iter().map(|key| open.target.mapping.stored_key(&key.columns)).collect();
+
+            open.fence.begin(&mut open.target.session).await?;
+            let refused = open.target.remove(keys).await?;
+            open.confirm_schema(now).await?;
+            open.target.session.run("COMMIT").await?;
             Ok(refused)
         })
     }

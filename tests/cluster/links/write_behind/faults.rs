@@ -78,7 +78,7 @@ impl Shop {
 }
 
 pub async fn run(engine: Engine, rounds: i64) {
-    let Some(mut shop) = Shop::start(engine).await else { return };
+    let Some(mut shop) = Shop::start(engine, &["checked", "model"]).await else { return };
     shop.server.sql(TABLES).await;
     shop.server.sql(shop.either(MYSQL_TRIGGER, POSTGRES_TRIGGER)).await;
     let stop = CancellationToken::new();

@@ -1,7 +1,10 @@
 //! Write-behind to real databases. The cases of an engine share one server and one node, and most run at once.
 
+mod alterations;
 mod faults;
+mod isolation;
 mod ownership;
+mod pool;
 mod refusals;
 mod values;
 
@@ -16,8 +19,10 @@ use crate::harness::{Cluster, HEALTHY_WITHIN};
 use crate::load::connect;
 
 /// Each table has one link, with the same name.
-const TABLES: [&str; 10] =
-    ["types", "odd", "spelled", "letters", "owned", "restored", "model", "checked", "kept", "large"];
+const TABLES: [&str; 9] = ["types", "odd", "spelled", "letters", "owned", "restored", "checked", "kept", "large"];
+/// The same for [`routine_cases`].
+const ROUTINE_TABLES: [&str; 9] =
+    ["checked", "guarded", "widened", "filled", "pairs", "numbered", "batched", "altered", "occupied"];
 
 struct Shop {
     site: Site,
@@ -35,14 +40,13 @@ fn plain(name: &str) -> String {
 }
 
 impl Shop {
-    async fn start(engine: Engine) -> Option<Shop> {
+    async fn start(engine: Engine, tables: &[&str]) -> Option<Shop> {
         let (server, cluster) = tokio::join!(Server::start(engine), Cluster::of(1));
         let server = server?;
-        futures::future::join_all(
-            TABLES.map(|table| cluster.create_hash_table(table, if table == "model" { 2 } else { 1 })),
-        )
-        .await;
-        let connections = server.connection_as("writer", "db", &TABLES) + &server.connection("reader", &TABLES);
+        let shards = |table: &str| if matches!(table, "model" | "batched") { 2 } else { 1 };
+        let creations: Vec<_> = tables.iter().map(|&table| cluster.create_hash_table(table, shards(table))).collect();
+        futures::future::join_all(creations).await;
+        let connections = server.connection_as("writer", "db", tables) + &server.connection("reader", tables);
         let shop = Shop { client: connect(&cluster).await, site: Site::with(cluster, &connections).await, server };
         shop.server.sql("CREATE TABLE checked (id INT PRIMARY KEY)").await;
         shop.follow_advice(&plain("checked"), "trivet_links").await;
@@ -78,6 +82,12 @@ impl Shop {
 
     async fn put(&self, table: &str, key: &str, value: &str) {
         self.table(table).put(key.to_owned(), value.to_owned()).await.expect("written");
+    }
+
+    /// Runs `link alter`.
+    fn alter(&self, name: &str, definition: &str) {
+        self.site.write(&format!("{name}.toml"), definition);
+        self.site.run(&format!("link alter {name}.toml")).ok();
     }
 
     /// The result of a query, such as `1,a 2,b`.
@@ -128,7 +138,7 @@ async fn finish(mut tasks: JoinSet<()>) {
 }
 
 async fn cases(engine: Engine) {
-    let Some(shop) = Shop::start(engine).await.map(Arc::new) else { return };
+    let Some(shop) = Shop::start(engine, &TABLES).await.map(Arc::new) else { return };
     let mut cases = JoinSet::new();
     cases.spawn(values::are_stored_exactly_or_refused(shop.clone()));
     cases.spawn(values::names_and_keys_may_contain_sql(shop.clone()));
@@ -143,6 +153,39 @@ async fn cases(engine: Engine) {
     shop.site.assert_hidden_by("letters", &[&shop.server.password(), refusals::PRIVATE]);
 }
 
+async fn routine_cases(engine: Engine) {
+    let Some(shop) = Shop::start(engine, &ROUTINE_TABLES).await.map(Arc::new) else { return };
+    let mut cases = JoinSet::new();
+    cases.spawn(values::binary_keys_have_the_spelling_of_sources(shop.clone()));
+    cases.spawn(isolation::only_an_error_that_depends_on_the_row_makes_a_dead_letter(shop.clone()));
+    cases.spawn(alterations::a_widened_key_takes_puts_and_deletions(shop.clone()));
+    cases.spawn(alterations::only_a_changed_exclude_sweeps(shop.clone()));
+    cases.spawn(alterations::a_changed_exclude_removes_no_rows_of_others(shop.clone()));
+    if engine == Engine::Postgres {
+        cases.spawn(isolation::columns_that_the_database_fills_are_named(shop.clone()));
+        cases.spawn(alterations::batch_rows_limits_each_transaction(shop.clone()));
+    }
+    finish(cases).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn triggers_and_alterations_block_no_row_for_mariadb() {
+    routine_cases(Engine::Mariadb).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn triggers_and_alterations_block_no_row_for_postgres() {
+    routine_cases(Engine::Postgres).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice versions"]
+async fn triggers_and_alterations_block_no_row_for_mysql() {
+    routine_cases(Engine::Mysql).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice databases"]
 async fn rows_reach_mariadb_and_postgres_exactly_or_become_dead_letters() {
@@ -155,14 +198,14 @@ async fn each_change_takes_effect_once_under_kills_and_a_frozen_runner() {
     finish(JoinSet::from_iter([Engine::Mariadb, Engine::Postgres].map(|engine| faults::run(engine, 1)))).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice versions"]
+async fn rows_reach_mysql_exactly_or_become_dead_letters() {
+    cases(Engine::Mysql).await;
+}
+
 mod long {
     use super::*;
-
-    #[tokio::test(flavor = "multi_thread")]
-    #[ignore = "long"]
-    async fn rows_reach_mysql_exactly_or_become_dead_letters() {
-        cases(Engine::Mysql).await;
-    }
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "long"]

@@ -47,6 +47,11 @@ YEAR | 0 | 0000
 YEAR | 30 | !
 FLOAT4 | 3.4028235e38 | 3.40282e38
 FLOAT4 | "NaN" | !
+DOUBLE(10,2) | 1.14 | 1.14
+DOUBLE(10,2) | 4.5600000000000005 | 4.56
+DOUBLE(10,2) | 1.145 | !
+FLOAT(10,2) | 1.14 | 1.14
+FLOAT(10,2) | 1.145 | !
 CHAR(3) | "a " | a
 VARCHAR(3) CHARSET latin1 | "é" | é
 VARCHAR(3) CHARSET latin1 | "😀" | !
@@ -67,6 +72,7 @@ TIMESTAMP(1) NULL | "0000-00-00 00:00:00" | 0000-00-00 00:00:00.0
 TIMESTAMP(1) NULL | "2030-01-31T12:00:00" | !"#;
 const MYSQL: &str = r#"
 JSON | {"b":1e2,"a":"x"} | {"a": "x", "b": 100.0}
+JSON | [124.93809999999999] | [124.9381]
 JSON | [0.12345678901234567890123] | !"#;
 const POSTGRES: &str = r#"
 BOOLEAN | true | t
@@ -139,6 +145,30 @@ pub async fn names_and_keys_may_contain_sql(shop: Arc<Shop>) {
     // No key maps to an empty text.
     shop.server.sql(&format!("INSERT INTO {table} VALUES (1, '', 'x')")).await;
     assert_eq!(shop.verify("odd"), [0, 1, 0]);
+}
+
+pub async fn binary_keys_have_the_spelling_of_sources(shop: Arc<Shop>) {
+    let bytes = shop.either("VARBINARY(3)", "BYTEA");
+    let cases = [
+        ("pairs", bytes, ["YWJj/Y/9i", "Y_9i/Y/9i", "/w==/YWJj", "____/////"], ["Y/9i/YWJj", "YWJj/Y_9i", "_w==/YWJj"]),
+        ("numbered", "INT", ["YWJj/1", "Y/9i/1", "/w==/1", "/////1"], ["Y_9i/1", "Y/9i/01", "Y/9/1"]),
+    ];
+    for (table, second, good, bad) in cases {
+        shop.server.sql(&format!("CREATE TABLE {table} (a {bytes}, b {second}, PRIMARY KEY (a, b))")).await;
+        for key in good.iter().chain(&bad) {
+            shop.put(table, key, "{}").await;
+        }
+        shop.put(table, good[1], r#"{"a": "Y/9i"}"#).await;
+        shop.site.create(&definition(table, &format!("table = 'shop.{table}', key = '{{a}}/{{b}}'"))).ok();
+        shop.assert_letters(table, &bad.map(|key| (key, "key column"))).await;
+
+        for key in bad.iter().chain([&good[1]]) {
+            shop.table(table).delete(*key).await.expect("deleted");
+        }
+        shop.assert_letters(table, &[]).await;
+        assert_eq!(shop.server.value(&format!("SELECT count(*) FROM {table}")).await, "3");
+        assert_eq!(shop.verify(table), [0; 3]);
+    }
 }
 
 pub async fn two_keys_never_share_a_row(shop: Arc<Shop>) {
