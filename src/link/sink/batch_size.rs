@@ -4,7 +4,7 @@
 //! the wait for the next, so a receiver with a fixed limit gets few requests that exceed it.
 
 /// Maximum size of a request, unless it has only one record.
-const BYTES_MAX: usize = 1 << 20;
+pub const BYTES_MAX: usize = 1 << 20;
 /// The first and the greatest number of accepted requests before a trial.
 const TRIAL_AFTER_FIRST: u32 = 8;
 const TRIAL_AFTER_MAX: u32 = 1_024;
@@ -32,11 +32,6 @@ impl Default for BatchSize {
 }
 
 impl BatchSize {
-    /// The present size, in bytes.
-    pub fn bytes(&self) -> usize {
-        self.bytes
-    }
-
     /// The size of the next request.
     pub fn allow(&mut self) -> Allowance {
         if self.accepted < self.trial_after {
@@ -52,6 +47,9 @@ impl BatchSize {
         let proven = bytes.min(allowance.bytes);
         if proven > self.bytes {
             *self = BatchSize { bytes: proven, ..BatchSize::default() };
+        } else if allowance.is_trial {
+            // The request had too few records for a trial, so the next one takes its place.
+            self.accepted = self.trial_after;
         } else if is_full {
             self.accepted += 1;
         }

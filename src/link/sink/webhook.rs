@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use tokio::sync::RwLock;
 use trivet_base::runtime::{Instant, sleep, sleep_until};
 
-use super::batch_size::BatchSize;
+use super::batch_size::{BYTES_MAX, BatchSize};
 use super::interface::{Context, Failure, Refused, Sent, Sink};
 use super::receiver::{Answer, Receiver, Setback};
 use super::transport;
@@ -176,8 +176,7 @@ impl Sink for WebhookSink {
 
     fn send<'a>(&'a mut self, records: &'a [Record], _: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
         Box::pin(async move {
-            let bytes_max = self.size.lock().bytes();
-            let lanes = lanes(records, self.records_max, bytes_max);
+            let lanes = lanes(records, self.records_max);
             let lanes = try_join_all(lanes.into_iter().map(|lane| self.send_lane(records, lane))).await?;
             let mut refused: Vec<Refused> = lanes.into_iter().flatten().collect();
             refused.sort_unstable_by_key(|row| row.index);
@@ -186,10 +185,10 @@ impl Sink for WebhookSink {
     }
 }
 
-/// The indexes of the records of each lane.
-fn lanes(records: &[Record], records_max: usize, bytes_max: usize) -> Vec<Vec<usize>> {
+/// The indexes of the records of each lane. A smaller [`BatchSize`] adds no lanes, because the receiver may be overloaded.
+fn lanes(records: &[Record], records_max: usize) -> Vec<Vec<usize>> {
     let bytes: usize = records.iter().map(Record::bytes).sum();
-    let batches = records.len().div_ceil(records_max).max(bytes.div_ceil(bytes_max));
+    let batches = records.len().div_ceil(records_max).max(bytes.div_ceil(BYTES_MAX));
     // Lanes fill unevenly. With a spare one, they rarely need a second request.
     let count = if batches > 1 { LANES_MAX.min(batches + 1) } else { 1 };
     let mut lanes = vec![Vec::new(); count];

@@ -105,7 +105,7 @@ async fn batches_shrink_to_what_the_receiver_accepts_and_grow_again() {
         assert!(failed.len() <= 8, "the sink remembers the size: {failed:?}");
 
         *limit.lock() = 400;
-        assert!(sizes(100).await.iter().any(|size| *size > 150), "{status}");
+        assert!(sizes(25).await.iter().any(|size| *size > 150), "{status}");
     }
 }
 
