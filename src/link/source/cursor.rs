@@ -8,6 +8,8 @@
 //! | MySQL, MariaDB | the origin in a GTID | the number in a GTID |
 //! | PostgreSQL | the cluster | the position of the commit |
 //! | Kafka | a partition | an offset |
+//!
+//! A stream whose name begins with `@` has no transactions. A source uses its end to remember a value that only grows.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -89,10 +91,23 @@ impl Cursor {
         common
     }
 
+    /// The rows that another cursor lacks.
+    pub fn difference(&self, other: &Cursor) -> Cursor {
+        let mut rest = Cursor::default();
+        for (stream, mut start, end) in self.intervals() {
+            for removed in other.of(stream) {
+                rest.insert(stream, start, end.min(removed.0));
+                start = start.max(removed.1);
+            }
+            rest.insert(stream, start, end);
+        }
+        rest
+    }
+
     /// The cursor with the rest of each transaction in which it ends.
     pub fn rounded_up(&self) -> Cursor {
         let mut whole = self.clone();
-        for (stream, start, end) in self.intervals().filter(|(_, _, end)| end.1 > 0) {
+        for (stream, start, end) in self.intervals().filter(|(stream, _, end)| end.1 > 0 && !stream.starts_with('@')) {
             whole.insert(stream, start, Point(end.0.saturating_add(1), 0));
         }
         whole
@@ -136,6 +151,7 @@ mod tests {
         for (a, b) in (0..128).flat_map(|a| (0..128).map(move |b| (a, b))) {
             assert_eq!(cursor(a).union(&cursor(b)), cursor(a | b));
             assert_eq!(cursor(a).intersection(&cursor(b)), cursor(a & b));
+            assert_eq!(cursor(a).difference(&cursor(b)), cursor(a & !b));
             assert_eq!(cursor(a).includes(&cursor(b)), a & b == b);
         }
         assert_eq!(serde_json::to_string(&cursor(0b11111)).unwrap(), r#"{"0":[[[0,0],[5,0]]]}"#);
@@ -146,5 +162,8 @@ mod tests {
         let until = |transaction, rows| Span::until(&"log".into(), Point(transaction, rows));
         let cursor = Cursor::from_iter([until(7, 2)]);
         assert_eq!([until(7, 2), until(7, 3), until(8, 0)].map(|span| cursor.contains(&span)), [true, false, false]);
+        assert_ne!(cursor.rounded_up(), cursor);
+        let whole = Cursor::from_iter([until(7, 0), Span::until(&"@file".into(), Point(7, 2))]);
+        assert_eq!(whole.rounded_up(), whole);
     }
 }

@@ -227,6 +227,13 @@ impl SourceKey {
 }
 
 impl SourceRow {
+    /// Makes the runner look the row up in its database, because the log has a wrong value or one that the source cannot
+    /// convert. The document must have the primary key.
+    pub fn to_be_looked_up(self) -> SourceRow {
+        // No stored document has a field with an empty name.
+        SourceRow { kept: vec![String::new()], ..self }
+    }
+
     /// The size of its key and its document.
     pub fn bytes(&self) -> usize {
         self.key.as_bytes().len() + self.value.as_ref().map_or_else(String::len, Bytes::len)
