@@ -11,11 +11,12 @@ use mysql_async::prelude::Queryable;
 use parking_lot::Mutex;
 use trivet_base::types::SourceTable;
 
+use super::charset::Charsets;
 use super::connect::{failure, is_denied, quoted, within};
 use super::gtid::Flavor;
 use super::server::Server;
-use super::session::{QUERY_TIMEOUT, answer, repeated, row, texts};
-use super::table::Table;
+use super::session::{QUERY_TIMEOUT, answer, repeated, row, rows, texts};
+use super::table::{Table, is_missing, quoted_table};
 use crate::context::Failure;
 use crate::source::Scope;
 
@@ -45,12 +46,6 @@ impl Names {
     pub fn find(&self, schema: &str, name: &str) -> &[usize] {
         self.indexes.get(&(self.folded(schema), self.folded(name))).map_or(&[], Vec::as_slice)
     }
-
-    /// The tables of a database.
-    pub fn within(&self, schema: &str) -> BTreeSet<usize> {
-        let schema = self.folded(schema);
-        self.indexes.iter().filter(|(name, _)| name.0 == schema).flat_map(|(_, indexes)| indexes).copied().collect()
-    }
 }
 
 /// The linked tables of one server.
@@ -61,6 +56,8 @@ pub struct Catalog {
     pub names: Names,
     /// The quoted account of the user.
     pub account: String,
+    /// The character sets of the server.
+    pub charsets: Charsets,
     flavor: Flavor,
     conn: tokio::sync::Mutex<Conn>,
     /// For each table, the checksum at its last read. `None` requests another read.
@@ -74,7 +71,15 @@ impl Catalog {
         let mut conn = server.session().await?;
         let [account, lower_case] = row(&mut conn, "SELECT CURRENT_USER(), @@lower_case_table_names").await?;
         let (user, host) = account.rsplit_once('@').unwrap_or((&account, "%"));
+
+        let shares_collations = server.flavor == Flavor::Mariadb && server.version >= (10, 10);
+        let table = if shares_collations { "COLLATION_CHARACTER_SET_APPLICABILITY" } else { "COLLATIONS" };
+        let collations =
+            rows(&mut conn, &format!("SELECT ID, CHARACTER_SET_NAME FROM information_schema.{table}")).await?;
+        let charset_names = collations.into_iter().filter_map(|[id, name]| Some((id.parse().ok()?, name))).collect();
+
         Ok(Catalog {
+            charsets: Charsets { version: server.release.clone(), names: charset_names },
             names: Names::new(&scope.tables, lower_case != "0"),
             account: format!("{}@{}", quoted(user), quoted(host)),
             flavor: server.flavor,
@@ -112,11 +117,42 @@ impl Catalog {
         if problems.is_empty() { Ok(()) } else { Err(Failure::stop(Vec::from_iter(problems).join("\n"))) }
     }
 
+    /// The result of `SHOW CREATE TABLE` for any table. It is empty if the table is missing, and `None` if the user may
+    /// not read it.
+    pub async fn create_statement(&self, name: &SourceTable) -> Result<Option<String>, Failure> {
+        let mut conn = self.conn.lock().await;
+        match within(QUERY_TIMEOUT, conn.query_first(format!("SHOW CREATE TABLE {}", quoted_table(name)))).await? {
+            Ok(found) => {
+                let [_, statement] = found.as_ref().map(texts).unwrap_or_default();
+                Ok(Some(statement))
+            }
+            Err(error) if is_missing(&error) => Ok(Some(String::new())),
+            Err(error) if is_denied(&error) => Ok(None),
+            Err(error) => Err(failure(error)),
+        }
+    }
+
+    /// About how many rows a table has. Zero if the server does not know.
+    pub async fn estimate_rows(&self, index: usize) -> Result<u64, Failure> {
+        let name = &self.scope.tables[index];
+        let query = "SELECT TABLE_ROWS FROM information_schema.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?";
+        let found = answer(self.conn.lock().await.exec_first(query, (&name.schema, &name.name))).await?;
+        let [count] = found.as_ref().map(texts).unwrap_or_default();
+        Ok(count.parse().unwrap_or(0))
+    }
+
+    /// Replaces the warnings about one subject of this server.
+    pub fn warn(&self, subject: &str, warnings: Vec<String>) {
+        let connection = &self.scope.connection;
+        let warnings = warnings.iter().map(|text| format!("connection '{connection}': {text}")).collect();
+        self.scope.context.notes.set(&format!("connection {connection} {subject}"), warnings);
+    }
+
     /// Reads one definition, and returns its problems.
     async fn load(&self, conn: &mut Conn, index: usize) -> Result<Vec<String>, Failure> {
         let name = &self.scope.tables[index];
         answer(conn.query_drop("BEGIN")).await?;
-        let loaded = within(QUERY_TIMEOUT, Table::load(conn, self.flavor, &self.scope, name)).await?;
+        let loaded = within(QUERY_TIMEOUT, Table::load(conn, self.flavor, &self.charsets, &self.scope, index)).await?;
         answer(conn.query_drop("COMMIT")).await?;
         // Without the right, the server does not reveal whether the table exists, or which columns the log will have.
         if loaded.as_ref().is_err_and(is_denied) {
@@ -127,7 +163,7 @@ impl Catalog {
             )]);
         }
         let table = loaded.map_err(failure)?;
-        let problems = table.as_ref().map_or(Vec::new(), |table| table.problems(&self.scope, name));
+        let problems = table.as_ref().map_or(Vec::new(), |table| table.problems(name));
         if problems.is_empty() {
             self.tables.lock()[index] = table.map(Arc::new);
         }

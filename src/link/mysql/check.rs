@@ -24,6 +24,7 @@ const REQUIRED: [(&str, &str); 4] = [
 ];
 /// MySQL changes `gtid_mode` only by one step at a time.
 const GTID_MODES: [&str; 4] = ["OFF", "OFF_PERMISSIVE", "ON_PERMISSIVE", "ON"];
+const HOSTED: &str = "on a hosted server, set these values in its parameter group or its flags instead";
 const CONFIGURE: &str = "add this line under [mysqld] in its configuration, and restart it";
 
 /// Stops the link with all problems of the server and its tables.
@@ -59,25 +60,39 @@ fn settings(flavor: Flavor, variables: &BTreeMap<String, String>) -> Vec<String>
     if may_replicate && value(updates) != "ON" {
         problems.push(format!("the server does not log the changes that it replicates: {CONFIGURE}\n{updates} = ON"));
     }
-    let (set, keep) = match flavor {
-        Flavor::Mysql => ("SET PERSIST", ""),
-        Flavor::Mariadb => ("SET GLOBAL", " add it to the server's configuration,"),
-    };
+    let set = flavor.set_statement();
+    let keep = if flavor == Flavor::Mariadb { " add it to the server's configuration," } else { "" };
     let wrong = REQUIRED.iter().filter(|(name, required)| value(name) != *required);
     let lines = wrong.map(|(name, required)| format!("{set} {name} = '{required}';")).collect::<Vec<_>>().join("\n");
     if !lines.is_empty() {
-        problems
-            .push(format!("the binary log lacks complete rows: run this,{keep} and reconnect the writers\n{lines}"));
+        problems.push(format!(
+            "the binary log lacks complete rows: run this,{keep} and reconnect the writers; {HOSTED}\n{lines}"
+        ));
     }
     if flavor == Flavor::Mysql && value("gtid_mode") != "ON" {
-        let mut text = "GTIDs are off: run each statement on the server and all its replicas before the next one\n\
-                        SET PERSIST enforce_gtid_consistency = ON;"
-            .to_owned();
-        let steps = GTID_MODES.iter().skip_while(|mode| **mode != value("gtid_mode")).skip(1);
-        text.extend(steps.map(|mode| format!("\nSET PERSIST gtid_mode = {mode};")));
-        problems.push(text);
+        problems.push(gtid_steps(value("gtid_mode")));
     }
     problems
+}
+
+/// The steps that turn GTIDs on without failing a write of the application.
+fn gtid_steps(mode: &str) -> String {
+    let mut lines = vec![
+        format!("GTIDs are off: run each statement on the server and all its replicas before the next one; {HOSTED}"),
+        "SET PERSIST enforce_gtid_consistency = WARN;".into(),
+        "-- let the application run, and correct each statement that the error log warns of, because it would fail"
+            .into(),
+        "SET PERSIST enforce_gtid_consistency = ON;".into(),
+    ];
+    for next in GTID_MODES.iter().skip_while(|other| **other != mode).skip(1) {
+        if *next == "ON" {
+            let wait = "-- wait until the status Ongoing_anonymous_transaction_count is 0 on each server, and then until \
+                        the replicas have caught up";
+            lines.push(wait.into());
+        }
+        lines.push(format!("SET PERSIST gtid_mode = {next};"));
+    }
+    lines.join("\n")
 }
 
 fn filters(catalog: &Catalog, [_, _, only, ignored]: [String; 4]) -> BTreeSet<String> {

@@ -12,10 +12,10 @@ use super::catalog::Catalog;
 use super::connect::{code, failure, quoted, within};
 use super::keys::{self, Condition};
 use super::session::{QUERY_TIMEOUT, unexpected};
-use super::table::Table;
-use super::value::INVALID;
+use super::table::{Column, Table};
+use super::value::{INVALID, Kind};
 use crate::context::Failure;
-use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Shape, SourceRow};
+use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Found, Shape, SourceRow};
 
 /// The rows of the first chunk, while their size is unknown.
 const FIRST_ROWS: usize = 16;
@@ -28,24 +28,25 @@ const UNKNOWN_COLUMN: u16 = 1054;
 pub struct Copier {
     catalog: Arc<Catalog>,
     conn: tokio::sync::Mutex<Conn>,
-    /// The rows that will probably fit into the next chunk. The server sends all requested rows in any case.
-    limit: AtomicUsize,
+    /// For each part of the link, the rows that will probably fit into its next chunk. The server sends all requested rows.
+    limits: Vec<AtomicUsize>,
 }
 
 impl Copier {
     /// Reads the tables of this catalog.
     pub fn new(catalog: Arc<Catalog>, conn: Conn) -> Copier {
-        Copier { catalog, conn: conn.into(), limit: FIRST_ROWS.into() }
+        let limits = catalog.scope.parts.iter().map(|_| FIRST_ROWS.into()).collect();
+        Copier { catalog, conn: conn.into(), limits }
     }
 
     /// Reads a chunk. It begins at the start of the table if the order of the keys has changed.
     pub async fn read(&self, index: usize, after: Option<&str>) -> Result<Chunk, Failure> {
-        let limit = self.limit.load(Relaxed);
+        let limit = self.limit(index).load(Relaxed);
         let condition = |table: &Table| {
             let after = after.and_then(|position| keys::after(table, position));
             let (condition, mut parameters) = after.unwrap_or(("TRUE".into(), Vec::new()));
             parameters.push(limit.into());
-            Some((format!("{condition} ORDER BY {} LIMIT ?", keys::order(table)), parameters))
+            vec![(format!("{condition} ORDER BY {} LIMIT ?", keys::order(table)), parameters)]
         };
         let (mut rows, mut bytes, mut next) = (Vec::new(), 0, None);
         self.select(index, condition, |table, shape, values| {
@@ -58,52 +59,72 @@ impl Copier {
         })
         .await?;
         if let Some(fitting) = (CHUNK_BYTES_MAX * rows.len()).checked_div(bytes) {
-            self.limit.store(fitting.clamp(1, CHUNK_ROWS_MAX), Relaxed);
+            self.limit(index).store(fitting.clamp(1, CHUNK_ROWS_MAX), Relaxed);
         }
         Ok(Chunk { rows, next: next.map(|position| position.ok_or_else(unexpected)).transpose()? })
     }
 
-    /// Reads the rows that have exactly these primary keys.
-    pub async fn look_up(&self, index: usize, keys: &[Vec<String>]) -> Result<Vec<SourceRow>, Failure> {
-        let keys: Vec<Vec<String>> =
-            keys.iter().map(|key| key.iter().map(|json| keys::unquoted(json)).collect()).collect();
-        let (mut rows, mut wanted) = (Vec::new(), keys.iter().collect::<HashSet<_>>());
-        let width = keys.first().map_or(1, |key| key.len().max(1));
-        for part in keys.chunks(LOOKUP_VALUES_MAX.div_ceil(width)) {
-            let take = |table: &Table, shape: &Shape, values: &[Value]| {
-                if keys::key_of(table, values).is_some_and(|key| wanted.remove(&key)) {
-                    rows.push(convert(table, shape, values));
-                }
-            };
-            self.select(index, |table| keys::among(table, part), take).await?;
-        }
-        Ok(rows)
+    fn limit(&self, index: usize) -> &AtomicUsize {
+        &self.limits[self.catalog.scope.part_of(index)]
     }
 
-    /// Runs a query, and repeats it once if DDL has removed one of its columns.
+    /// Reads the rows that have exactly these primary keys.
+    pub async fn look_up(&self, index: usize, keys: &[Vec<String>]) -> Result<Found, Failure> {
+        let keys: Vec<Vec<String>> =
+            keys.iter().map(|key| key.iter().map(|json| keys::unquoted(json)).collect()).collect();
+
+        let mut uncertain: Vec<usize> = Vec::new();
+        let conditions = |table: &Table| {
+            let all: Vec<_> = keys.iter().map(|key| keys::spellings(table, key)).collect();
+            uncertain = (0..all.len()).filter(|&key| !all[key].is_complete).collect();
+            let known: Vec<Vec<Value>> = all.into_iter().flat_map(|spellings| spellings.list).collect();
+            let parts = known.chunks(LOOKUP_VALUES_MAX.div_ceil(table.primary.len().max(1)));
+            parts.map(|part| keys::among(table, part)).collect()
+        };
+
+        let mut rows = Vec::new();
+        let mut wanted: HashSet<_> = keys.iter().collect();
+        let take = |table: &Table, shape: &Shape, values: &[Value]| {
+            if keys::key_of(table, values).is_some_and(|key| wanted.remove(&key)) {
+                rows.push(convert(table, shape, values));
+            }
+        };
+        self.select(index, conditions, take).await?;
+        let unknown = uncertain.into_iter().filter(|&key| wanted.contains(&keys[key])).collect();
+        Ok(Found { rows, unknown })
+    }
+
+    /// Runs a query for each condition, and repeats them once if DDL has removed one of their columns.
     async fn select(
         &self,
         index: usize,
-        condition: impl Fn(&Table) -> Option<Condition>,
+        mut conditions: impl FnMut(&Table) -> Vec<Condition>,
         mut take: impl FnMut(&Table, &Shape, &[Value]),
     ) -> Result<(), Failure> {
         let (scope, mut conn, mut may_repeat) = (&self.catalog.scope, self.conn.lock().await, true);
         loop {
             let missing = || Failure::restart(format!("the table {} is missing: restore it", scope.tables[index]));
             let table = self.catalog.table(index).ok_or_else(missing)?;
-            let shape = Shape::new(scope, index, table.names())?;
-            let Some((condition, parameters)) = condition(&table) else { return Ok(()) };
-            let query =
-                format!("SELECT {} FROM {} FORCE INDEX (PRIMARY) WHERE {condition}", columns(&table), table.quoted);
-            let run = async {
-                let mut result = conn.exec_iter(query, parameters).await?;
-                while let Some(row) = result.next().await? {
-                    let values: Vec<Value> = row.unwrap_raw().into_iter().map(|it| it.unwrap_or(Value::NULL)).collect();
-                    take(&table, &shape, &values);
+            let shape = table.shape(scope, index)?;
+            let start = format!("SELECT {} FROM {} FORCE INDEX (PRIMARY)", columns(&table), table.quoted);
+
+            let mut outcome = Ok(());
+            for (condition, parameters) in conditions(&table) {
+                let run = async {
+                    let mut result = conn.exec_iter(format!("{start} WHERE {condition}"), parameters).await?;
+                    while let Some(row) = result.next().await? {
+                        let values: Vec<_> = row.unwrap_raw().into_iter().map(|it| it.unwrap_or(Value::NULL)).collect();
+                        take(&table, &shape, &values);
+                    }
+                    result.drop_result().await
+                };
+                outcome = within(QUERY_TIMEOUT, run).await?;
+                if outcome.is_err() {
+                    break;
                 }
-                result.drop_result().await
-            };
-            match within(QUERY_TIMEOUT, run).await? {
+            }
+
+            match outcome {
                 Err(error) if may_repeat && code(&error) == Some(UNKNOWN_COLUMN) => may_repeat = false,
                 outcome => return outcome.map_err(failure),
             }
@@ -114,11 +135,23 @@ impl Copier {
 }
 
 fn columns(table: &Table) -> String {
-    let columns =
-        table.columns.iter().map(|column| if column.is_needed { quoted(&column.name) } else { "NULL".into() });
-    columns.chain(keys::label_numbers(table)).collect::<Vec<_>>().join(",")
+    let expression = |column: &Column| match column.kind {
+        _ if !column.is_needed => "NULL".into(),
+        Kind::Other => format!("CONVERT({} USING utf8mb4)", quoted(&column.name)),
+        _ => quoted(&column.name),
+    };
+    table.columns.iter().map(expression).chain(keys::label_numbers(table)).collect::<Vec<_>>().join(",")
 }
 
 fn convert(table: &Table, shape: &Shape, values: &[Value]) -> SourceRow {
-    shape.row(&mut |index, out| table.columns[index].kind.write(values.get(index).ok_or(INVALID)?, out))
+    shape.row(&mut |index, out| {
+        let column = &table.columns[index];
+        let value = values.get(index).ok_or(INVALID)?;
+        // With replacement characters, two rows could share a key.
+        if column.is_key {
+            return column.kind.write(value, out);
+        }
+        column.kind.write_or_replace(value, out);
+        Ok(())
+    })
 }

@@ -5,7 +5,7 @@
 //! | MySQL | `UUID` or `UUID:TAG` | itself, because a set can have gaps that fill later |
 //! | MariaDB | `DOMAIN-SERVER` | all numbers up to its own, because the servers of a domain share one sequence |
 //!
-//! Streams that begin with `@` describe the files of one server's log, and have no transactions.
+//! Streams that begin with `@` describe the files and the history of the log, and have no transactions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -28,6 +28,11 @@ impl Flavor {
     pub fn span(self, stream: Arc<str>, number: u64) -> Option<Span> {
         let start = Point(if self == Flavor::Mysql { number } else { 0 }, 0);
         Some(Span { stream, start, end: Point(number.checked_add(1)?, 0) })
+    }
+
+    /// The start of the statement that changes a setting. Only MySQL keeps the value after a restart.
+    pub fn set_statement(self) -> &'static str {
+        if self == Flavor::Mysql { "SET PERSIST" } else { "SET GLOBAL" }
     }
 
     /// Parses a list of GTIDs as the server prints it.
@@ -72,8 +77,14 @@ fn transactions(cursor: &Cursor) -> impl Iterator<Item = Interval<'_>> {
     cursor.intervals().filter(|(stream, ..)| !stream.starts_with('@'))
 }
 
+/// The part of a cursor in the streams that pass a test.
+pub fn only(cursor: &Cursor, is_kept: impl Fn(&str) -> bool) -> Cursor {
+    let kept = cursor.intervals().filter(|(stream, ..)| is_kept(stream));
+    kept.map(|(stream, start, end)| Span { stream: stream.into(), start, end }).collect()
+}
+
 /// The domain and the server of a stream of MariaDB.
-fn origin(stream: &str) -> Option<(u32, u32)> {
+pub fn origin(stream: &str) -> Option<(u32, u32)> {
     let (domain, server) = stream.split_once('-')?;
     Some((domain.parse().ok()?, server.parse().ok()?))
 }

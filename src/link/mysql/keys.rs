@@ -8,6 +8,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use mysql_async::Value;
 
+use super::charset::Spellings;
 use super::connect::quoted;
 use super::session::repeated;
 use super::table::{Column, Table};
@@ -80,17 +81,33 @@ pub fn after(table: &Table, position: &str) -> Option<Condition> {
     Some((cases.join(" OR "), parameters))
 }
 
-/// Selects the rows with these keys, and those that a collation or a cast makes equal. `None` if no key fits the types.
-pub fn among(table: &Table, keys: &[Vec<String>]) -> Option<Condition> {
-    let value = |(column, text): (&Column, &String)| match column.kind {
-        Kind::Text(set) | Kind::JsonText(set) | Kind::Enum(set, _) | Kind::Set(set) => {
-            Some(hex(&set.encode(text)?).into())
-        }
-        Kind::Bytes => Some(hex(&STANDARD.decode(text).ok()?).into()),
-        kind => parameter(kind, text),
-    };
-    let complete = keys.iter().filter(|key| key.len() == table.primary.len());
-    let keys: Vec<Vec<Value>> = complete.filter_map(|key| table.key_columns().zip(key).map(value).collect()).collect();
+/// The parameters of the rows that can have this key. A key that does not fit the types has none.
+pub fn spellings(table: &Table, key: &[String]) -> Spellings<Value> {
+    if key.len() != table.primary.len() {
+        return Spellings::NONE;
+    }
+
+    let mut parts: Vec<Vec<Vec<Value>>> = Vec::new();
+    let mut has_all_texts = true;
+    for (column, text) in table.key_columns().zip(key) {
+        let values: Vec<Value> = match (column.kind, column.kind.charset()) {
+            (_, Some(charset)) => {
+                let Spellings { list, is_complete } = charset.spellings(text);
+                has_all_texts &= is_complete;
+                list.iter().map(|bytes| hex(bytes).into()).collect()
+            }
+            (Kind::Bytes, _) => STANDARD.decode(text).iter().map(|bytes| hex(bytes).into()).collect(),
+            (kind, _) => parameter(kind, text).into_iter().collect(),
+        };
+        parts.push(values.into_iter().map(|value| vec![value]).collect());
+    }
+
+    let joined = Spellings::join(parts);
+    Spellings { is_complete: joined.is_complete && has_all_texts, ..joined }
+}
+
+/// Selects the rows with these [`spellings`], and those that a collation or a cast makes equal.
+pub fn among(table: &Table, keys: &[Vec<Value>]) -> Condition {
     let parts: Vec<_> = table.key_columns().map(|it| (quoted(&it.name), placeholder(it.kind, &it.collation))).collect();
     let condition = match &parts[..] {
         [(name, place)] => format!("{name} IN ({})", repeated(place, keys.len(), ",")),
@@ -99,7 +116,7 @@ pub fn among(table: &Table, keys: &[Vec<String>]) -> Option<Condition> {
             repeated(&equal.join(" AND "), keys.len(), " OR ")
         }
     };
-    (!keys.is_empty()).then(|| (condition, keys.concat()))
+    (condition, keys.concat())
 }
 
 /// The content of a JSON string, or the JSON of anything else.
@@ -107,7 +124,7 @@ pub fn unquoted(json: &str) -> String {
     if json.starts_with('"') { serde_json::from_str(json).unwrap_or_default() } else { json.to_owned() }
 }
 
-/// The primary key of a row, as [`among`] takes it.
+/// The primary key of a row, as [`spellings`] takes it.
 pub fn key_of(table: &Table, row: &[Value]) -> Option<Vec<String>> {
     table.primary.iter().map(|&(index, _)| text_of(table.columns[index].kind, row.get(index)?)).collect()
 }

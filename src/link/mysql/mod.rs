@@ -6,10 +6,11 @@
 //! | file | job |
 //! |---|---|
 //! | `connect`, `session` | open connections, bound their calls, and describe their errors |
-//! | `check` | the settings and rights that a link needs |
+//! | `check`, `warnings` | the settings and rights that a link needs, and those that put it at risk |
 //! | `gtid`, `server` | GTIDs as cursors; the end of the log, and the part that reads can see |
 //! | `tokens`, `table`, `catalog` | the present definitions of the linked tables |
-//! | `charset`, `value` | the one conversion of values to JSON |
+//! | `foreign_keys` | which changes of other tables reach the linked ones |
+//! | `charset`, `mapping`, `value` | the one conversion of values to JSON |
 //! | `keys`, `copy` | read rows by their primary key |
 //! | `binlog` | reads changes |
 //! | `source` | offers these parts to the runner |
@@ -20,14 +21,17 @@ mod charset;
 mod check;
 mod connect;
 mod copy;
+mod foreign_keys;
 mod gtid;
 mod keys;
+mod mapping;
 mod server;
 mod session;
 mod source;
 mod table;
 mod tokens;
 mod value;
+mod warnings;
 
 pub use self::connect::{connect, failure, quoted};
 pub use self::source::source;

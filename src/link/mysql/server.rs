@@ -7,12 +7,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use mysql_async::Conn;
+use mysql_async::{Conn, Value};
 use parking_lot::Mutex;
 use trivet_base::runtime::sleep;
 
 use super::connect::within;
-use super::gtid::{Flavor, file_number};
+use super::gtid::{Flavor, file_number, origin};
 use super::session::{self, QUERY_TIMEOUT, row, rows, unexpected};
 use crate::connections::Database;
 use crate::context::Failure;
@@ -29,9 +29,21 @@ pub struct Server {
     pub flavor: Flavor,
     /// Its major and minor version.
     pub version: (u16, u16),
+    /// Its whole version, as it prints it.
+    pub release: String,
+    /// Its `server_id`.
+    pub id: u64,
     identity: String,
     conn: tokio::sync::Mutex<Conn>,
     last: Mutex<Status>,
+    adjustment: Mutex<Adjustment>,
+}
+
+/// How the cursors of a link differ from the server's GTIDs.
+#[derive(Default)]
+struct Adjustment {
+    omitted: Cursor,
+    added: Cursor,
 }
 
 #[derive(Clone, Default)]
@@ -45,17 +57,28 @@ impl Server {
     /// Connects. Stops the link if the server is too old.
     pub async fn open(database: &Database) -> Result<Server, Failure> {
         let mut conn = session::open(database).await?;
-        let [name] = row(&mut conn, "SELECT @@version").await?;
+        let [release, id] = row(&mut conn, "SELECT @@version, @@global.server_id").await?;
+        let id = id.parse().map_err(|_| unexpected())?;
         let (flavor, oldest) =
-            if name.contains("MariaDB") { (Flavor::Mariadb, (10, 5)) } else { (Flavor::Mysql, (8, 0)) };
-        let mut numbers = name.split('.').map(|number| number.parse().unwrap_or(0));
-        let version @ (major, minor) = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
+            if release.contains("MariaDB") { (Flavor::Mariadb, (10, 5)) } else { (Flavor::Mysql, (8, 0)) };
+        let [major, minor, _] = version_numbers(&release);
+        let version = (major, minor);
         if version < oldest {
             let text = format!("the server has version {major}.{minor}: upgrade it to MySQL 8.0 or MariaDB 10.5");
             return Err(Failure::stop(text));
         }
         let [identity] = row(&mut conn, identity_query(flavor)).await?;
-        Ok(Server { database: database.clone(), flavor, version, identity, conn: conn.into(), last: Mutex::default() })
+        Ok(Server {
+            database: database.clone(),
+            flavor,
+            version,
+            release,
+            id,
+            identity,
+            conn: conn.into(),
+            last: Mutex::default(),
+            adjustment: Mutex::default(),
+        })
     }
 
     /// Opens a further connection to the same server.
@@ -85,35 +108,85 @@ impl Server {
         (self.flavor == Flavor::Mysql).then(|| format!("@{}", self.identity).into())
     }
 
-    /// The cursor at which a new link begins.
-    pub async fn begin(&self) -> Result<Cursor, Failure> {
-        let status = self.status().await?;
-        Ok(status.end.intersection(&status.history))
+    /// Whether the transactions of a stream were first committed on this server.
+    pub fn is_own(&self, stream: &str) -> bool {
+        match self.flavor {
+            Flavor::Mysql => stream.starts_with(&self.identity),
+            Flavor::Mariadb => origin(stream).is_some_and(|(_, server)| u64::from(server) == self.id),
+        }
+    }
+
+    /// Runs a short query without parameters.
+    pub async fn rows<const N: usize>(&self, query: &str) -> Result<Vec<[String; N]>, Failure> {
+        rows(&mut *self.conn.lock().await, query).await
     }
 
     /// The end of the log.
     pub async fn end(&self) -> Result<Cursor, Failure> {
-        Ok(self.status().await?.end)
+        Ok(self.adjusted(&self.status().await?.end))
     }
 
     /// The end that the server has reported last.
     pub fn last_end(&self) -> Cursor {
-        self.last.lock().end.clone()
+        self.adjusted(&self.last.lock().end)
     }
 
-    /// Whether the server has each transaction of which `applied` has a part.
-    pub async fn has(&self, applied: &Cursor) -> Result<bool, Failure> {
-        let parse = |text: &str| self.flavor.parse(text).ok_or_else(unexpected);
+    /// Makes all later ends omit one part, and include another one.
+    pub fn adjust_ends(&self, omitted: Cursor, added: Cursor) {
+        *self.adjustment.lock() = Adjustment { omitted, added };
+    }
+
+    fn adjusted(&self, end: &Cursor) -> Cursor {
+        let adjustment = self.adjustment.lock();
+        end.difference(&adjustment.omitted).union(&adjustment.added)
+    }
+
+    /// The transactions up to the end of the log.
+    pub async fn logged(&self) -> Result<Cursor, Failure> {
+        Ok(self.status().await?.history)
+    }
+
+    /// The same with those that the server has only replicated, or is still committing.
+    pub async fn history(&self) -> Result<Cursor, Failure> {
         if self.flavor == Flavor::Mariadb {
-            let [replicated] = row(&mut *self.conn.lock().await, "SELECT @@global.gtid_slave_pos").await?;
-            return Ok(self.flavor.has(&self.status().await?.history.union(&parse(&replicated)?), applied));
+            let replicated = self.gtids("SELECT @@global.gtid_slave_pos").await?;
+            return Ok(self.logged().await?.union(&replicated));
         }
         // A logged transaction that still waits for its commit is listed as `UUID:NUMBER#THREAD`.
         let [owned] = row(&mut *self.conn.lock().await, "SELECT @@global.gtid_owned").await?;
         let mut parts = owned.split('#');
         let mut owned = parts.next().unwrap_or_default().to_owned();
         owned.extend(parts.map(|part| part.trim_start_matches(|c: char| c.is_ascii_digit())));
-        Ok(self.flavor.has(&self.status().await?.history.union(&parse(&owned).unwrap_or_default()), applied))
+        Ok(self.logged().await?.union(&self.flavor.parse(&owned).unwrap_or_default()))
+    }
+
+    /// The transactions that MySQL has, but no longer in its log.
+    pub async fn purged(&self) -> Result<Cursor, Failure> {
+        self.gtids("SELECT @@global.gtid_purged").await
+    }
+
+    /// The numbers and the names of the files of the log, in their order.
+    pub async fn files(&self) -> Result<Vec<(u64, String)>, Failure> {
+        let numbered = |[name]: [String; 1]| Ok((file_number(&name).ok_or_else(unexpected)?.into(), name));
+        self.rows("SHOW BINARY LOGS").await?.into_iter().map(numbered).collect()
+    }
+
+    /// The transactions before a file. `None` if the file does not list them.
+    pub async fn logged_before(&self, file: &str) -> Result<Option<Cursor>, Failure> {
+        let events: Vec<[String; 6]> =
+            self.rows(&format!("SHOW BINLOG EVENTS IN {} LIMIT 3", Value::from(file).as_sql(false))).await?;
+        let list = events.iter().find(|[_, _, kind, _, _, _]| kind == "Gtid_list" || kind == "Previous_gtids");
+        Ok(list.and_then(|[.., text]| self.flavor.parse(text.trim_matches(['[', ']']))))
+    }
+
+    /// MariaDB's last GTID of each domain before a file.
+    pub async fn position_before(&self, file: &str) -> Result<Cursor, Failure> {
+        self.gtids(&format!("SELECT BINLOG_GTID_POS({}, 4)", Value::from(file).as_sql(false))).await
+    }
+
+    async fn gtids(&self, query: &str) -> Result<Cursor, Failure> {
+        let [text] = row(&mut *self.conn.lock().await, query).await?;
+        self.flavor.parse(&text).ok_or_else(unexpected)
     }
 
     /// Waits until new reads see each transaction of which `applied` has a part.
@@ -158,13 +231,20 @@ impl Server {
             if logs_all != "1" {
                 return Err(Failure::restart("the server has become a replica: run `trivet link check`".into()));
             }
-            let end = parse(&end)?;
-            Status { history: parse(&history)?.union(&end), end }
+            // With the last GTID of each server, no mark flows while the link lacks one that precedes its position.
+            let end = parse(&history)?.union(&parse(&end)?);
+            Status { history: end.clone(), end }
         };
         let former = std::mem::replace(&mut *self.last.lock(), status.clone());
         let text = "the server's GTIDs have gone back: check whether its binary log was reset";
         if status.history.includes(&former.history) { Ok(status) } else { Err(Failure::restart(text.into())) }
     }
+}
+
+/// The first three numbers of a version, such as `8.0.25-log`.
+pub fn version_numbers(release: &str) -> [u16; 3] {
+    let mut numbers = release.split(|c: char| !c.is_ascii_digit()).map(|number| number.parse().unwrap_or(0));
+    std::array::from_fn(|_| numbers.next().unwrap_or(0))
 }
 
 /// A query whose one value differs between servers.

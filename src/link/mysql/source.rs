@@ -1,20 +1,29 @@
 //! Offers one server to the runner.
 
 use std::sync::Arc;
+use std::time::Duration;
 
-use super::binlog;
+use parking_lot::Mutex;
+use trivet_base::runtime::Instant;
+
 use super::catalog::Catalog;
 use super::check::check;
 use super::copy::Copier;
+use super::foreign_keys::ForeignKeys;
 use super::server::Server;
+use super::{binlog, warnings};
 use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::{Call, Chunk, Cursor, Found, Log, Schema, Scope, Source, Tables};
+
+/// How often a running link renews its warnings.
+const WARNINGS_EVERY: Duration = Duration::from_secs(10);
 
 struct Mysql {
     server: Arc<Server>,
     catalog: Arc<Catalog>,
     copier: Copier,
+    warnings_due: Mutex<Instant>,
 }
 
 /// Connects to a server, and checks its settings, the user's rights and the tables.
@@ -23,12 +32,18 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     let catalog = Arc::new(Catalog::open(&server, scope).await?);
     let mut conn = server.session().await?;
     check(&server, &catalog, &mut conn).await?;
-    Ok(Box::new(Mysql { server, copier: Copier::new(catalog.clone(), conn), catalog }))
+    if catalog.scope.context.is_check() {
+        // A running link gets these warnings when it opens the log.
+        ForeignKeys::default().refresh(&catalog, &Default::default()).await?;
+    }
+
+    let warnings_due = catalog.scope.context.clock.now().into();
+    Ok(Box::new(Mysql { server, copier: Copier::new(catalog.clone(), conn), catalog, warnings_due }))
 }
 
 impl Source for Mysql {
     fn begin(&self) -> Call<'_, Cursor> {
-        Box::pin(self.server.begin())
+        Box::pin(binlog::begin(&self.server, &self.catalog.scope))
     }
 
     fn follow<'a>(&'a self, from: &'a Cursor, applied: &'a Cursor) -> Call<'a, Box<dyn Log>> {
@@ -48,6 +63,11 @@ impl Tables for Mysql {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         Box::pin(async {
             self.catalog.refresh().await?;
+            let now = self.catalog.scope.context.clock.now();
+            if now >= *self.warnings_due.lock() {
+                *self.warnings_due.lock() = now + WARNINGS_EVERY;
+                warnings::refresh(&self.server, &self.catalog).await?;
+            }
             Ok((0..self.catalog.scope.tables.len()).map(|index| Some(self.catalog.table(index)?.schema())).collect())
         })
     }
@@ -61,6 +81,19 @@ impl Tables for Mysql {
     }
 
     fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found> {
-        Box::pin(async move { self.copier.look_up(table, keys).await.map(Found::from) })
+        Box::pin(self.copier.look_up(table, keys))
+    }
+
+    fn estimate_rows(&self, table: usize) -> Call<'_, u64> {
+        Box::pin(self.catalog.estimate_rows(table))
+    }
+
+    fn is_gone(&self, table: usize) -> Call<'_, bool> {
+        // Without the right to read a table, the refresh fails.
+        Box::pin(async move {
+            self.catalog.invalidate(table);
+            self.catalog.refresh().await?;
+            Ok(self.catalog.table(table).is_none())
+        })
     }
 }

@@ -4,13 +4,14 @@ use mysql_async::Conn;
 use mysql_async::prelude::Queryable;
 use trivet_base::types::{SourceTable, Template};
 
-use super::charset::Charset;
+use super::charset::{Charset, Charsets};
 use super::connect::{code, quoted};
 use super::gtid::Flavor;
 use super::session::texts;
 use super::tokens::{Token, tokens};
 use super::value::Kind;
-use crate::source::{Schema, Scope};
+use crate::context::Failure;
+use crate::source::{Schema, Scope, Shape};
 
 const KIND_QUERY: &str =
     "SELECT TABLE_TYPE, ENGINE FROM information_schema.TABLES WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?";
@@ -28,6 +29,10 @@ pub struct Column {
     pub kind: Kind,
     /// Whether documents, keys or the order of the copy need it.
     pub is_needed: bool,
+    /// Whether the key in Trivet has it.
+    pub is_key: bool,
+    /// Whether the server computes it at each read.
+    pub is_virtual: bool,
 }
 
 /// The definition of a table.
@@ -41,7 +46,6 @@ pub struct Table {
     pub primary: Vec<(usize, bool)>,
     kind: String,
     engine: String,
-    has_cascades: bool,
 }
 
 impl Table {
@@ -49,12 +53,14 @@ impl Table {
     pub async fn load(
         conn: &mut Conn,
         flavor: Flavor,
+        charsets: &Charsets,
         scope: &Scope,
-        name: &SourceTable,
+        index: usize,
     ) -> mysql_async::Result<Option<Table>> {
-        let quoted = format!("{}.{}", quoted(&name.schema), quoted(&name.name));
+        let name = &scope.tables[index];
+        let quoted = quoted_table(name);
         match conn.query_drop(format!("SELECT * FROM {quoted} LIMIT 0")).await {
-            Err(error) if matches!(code(&error), Some(1049 | 1146)) => return Ok(None),
+            Err(error) if is_missing(&error) => return Ok(None),
             other => other?,
         }
         let found = conn.exec_first(KIND_QUERY, (&name.schema, &name.name)).await?;
@@ -67,22 +73,27 @@ impl Table {
         let found = conn.query_first(format!("SHOW CREATE TABLE {quoted}")).await?;
         let [_, definition] = found.as_ref().map(texts).unwrap_or_default();
         let definition: Vec<Token> = tokens(&definition, 0).collect();
-        let words: Vec<&str> = definition.iter().map(Token::word).collect();
-        table.has_cascades = words.windows(3).any(|it| matches!(it, ["on", "delete" | "update", "cascade" | "set"]));
-        let link = &scope.context.link;
-        let key = Template::parse(link.to.key.as_deref().unwrap_or_default()).ok();
-        for [name, declared, collation] in
-            conn.query(format!("SHOW FULL COLUMNS FROM {quoted}")).await?.iter().map(texts)
-        {
-            let kind = match kind_of(&declared, &collation).unwrap_or(Kind::Other) {
+
+        let key = key_fields(scope, index);
+        let columns = conn.query(format!("SHOW FULL COLUMNS FROM {quoted}")).await?;
+        let columns: Vec<[String; 7]> = columns.iter().map(texts).collect();
+        for [name, declared, collation, _, _, _, extra] in columns {
+            let is_key = key.contains(&name);
+            let is_needed = is_key || !scope.definition(index).excludes(&name);
+            let charset =
+                if is_needed && !collation.is_empty() { Some(charsets.load(conn, &collation).await?) } else { None };
+            let kind = match kind_of(&declared, charset).unwrap_or(Kind::Other) {
                 Kind::Text(charset) if flavor == Flavor::Mariadb && is_json(&definition, &name) => {
                     Kind::JsonText(charset)
                 }
+                // A look-up needs the stored value.
+                Kind::Rounded(_) if is_key => Kind::Double,
                 other => other,
             };
-            let is_needed = !link.excludes(&name) || key.iter().flat_map(Template::fields).any(|field| field == name);
-            table.columns.push(Column { name, declared, collation, kind, is_needed });
+            let is_virtual = extra.contains("VIRTUAL");
+            table.columns.push(Column { name, declared, collation, kind, is_needed, is_key, is_virtual });
         }
+
         for [_, _, key, _, name, order] in conn.query(format!("SHOW KEYS FROM {quoted}")).await?.iter().map(texts) {
             if let Some(index) = table.columns.iter().position(|column| key == "PRIMARY" && column.name == name) {
                 table.columns[index].is_needed = true;
@@ -93,7 +104,7 @@ impl Table {
     }
 
     /// Why the table cannot be linked.
-    pub fn problems(&self, scope: &Scope, name: &SourceTable) -> Vec<String> {
+    pub fn problems(&self, name: &SourceTable) -> Vec<String> {
         let alter = |change: &str| format!("run\nALTER TABLE {} {change};", self.quoted);
         match self.kind.as_str() {
             "BASE TABLE" => {}
@@ -111,21 +122,13 @@ impl Table {
         if self.primary.is_empty() {
             problems.push(format!("{name} has no primary key: add one"));
         }
-        if self.has_cascades && scope.context.link.from.cascades.is_none() {
-            problems.push(format!(
-                "a foreign key of {name} cascades, and the binary log omits such changes: remove its action, or set \
-                 `cascades = \"sweep\"` in `from` to accept that only sweeps find them"
-            ));
-        }
         if self.columns.iter().any(|column| column.declared.ends_with("/* mariadb-5.3 */")) {
             problems.push(format!("{name} stores times in an old format: {}", alter("FORCE")));
         }
-        for column in self.columns.iter().filter(|column| column.is_needed && column.kind == Kind::Other) {
-            let declared = format!("{} {}", column.declared, column.collation);
+        for column in self.columns.iter().filter(|column| column.is_key && column.kind == Kind::Other) {
             problems.push(format!(
-                "links cannot read the column '{}' ({}) of {name}: add it to `to.exclude`, and keep it out of the key",
-                column.name,
-                declared.trim_end()
+                "a key cannot contain the column '{}' ({}) of {name}: change its type, or remove it from the key",
+                column.name, column.declared
             ));
         }
         problems
@@ -137,8 +140,13 @@ impl Table {
     }
 
     /// The names of all columns.
-    pub fn names(&self) -> Vec<String> {
+    fn names(&self) -> Vec<String> {
         self.columns.iter().map(|column| column.name.clone()).collect()
+    }
+
+    /// The shape of its rows.
+    pub fn shape(&self, scope: &Scope, index: usize) -> Result<Shape, Failure> {
+        shape_of(scope, index, self.columns.iter().map(|column| (column.name.clone(), column.kind)).collect())
     }
 
     /// The definition for the runner.
@@ -157,9 +165,37 @@ impl Table {
 impl Column {
     /// A text that changes with the JSON and the order of the column's values.
     pub fn fingerprint(&self) -> String {
-        let json = if matches!(self.kind, Kind::JsonText(_)) { " json" } else { "" };
-        format!("{} {} {}{json};", self.name, self.declared, self.collation)
+        let form = match self.kind {
+            Kind::JsonText(_) => " json",
+            Kind::Rounded(_) => " rounded",
+            _ => "",
+        };
+        let mapping = if self.kind.charset().is_some_and(Charset::differs_from_standard) { " mapped" } else { "" };
+        format!("{} {} {}{form}{mapping};", self.name, self.declared, self.collation)
     }
+}
+
+/// The name of a table with its database, for SQL.
+pub fn quoted_table(name: &SourceTable) -> String {
+    format!("{}.{}", quoted(&name.schema), quoted(&name.name))
+}
+
+/// Whether an error says that a table or its database does not exist.
+pub fn is_missing(error: &mysql_async::Error) -> bool {
+    matches!(code(error), Some(1049 | 1146))
+}
+
+/// The fields in the key of a linked table.
+pub fn key_fields(scope: &Scope, index: usize) -> Vec<String> {
+    let key = Template::parse(scope.definition(index).to.key.as_deref().unwrap_or_default());
+    key.iter().flat_map(Template::fields).map(String::from).collect()
+}
+
+/// The shape of the rows of a linked table that have these columns.
+pub fn shape_of(scope: &Scope, index: usize, columns: Vec<(String, Kind)>) -> Result<Shape, Failure> {
+    let (names, kinds): (Vec<String>, Vec<Kind>) = columns.into_iter().unzip();
+    let binary = (0..kinds.len()).filter(|&column| kinds[column] == Kind::Bytes);
+    Ok(Shape::new(scope, index, names)?.with_binary_columns(binary))
 }
 
 fn is_json(definition: &[Token], column: &str) -> bool {
@@ -167,14 +203,14 @@ fn is_json(definition: &[Token], column: &str) -> bool {
     definition.windows(constraint.len()).any(|part| part == constraint)
 }
 
-fn kind_of(declared: &str, collation: &str) -> Option<Kind> {
+fn kind_of(declared: &str, charset: Option<Charset>) -> Option<Kind> {
     let parts: Vec<Token> = tokens(declared, 0).collect();
     let number = |at: usize| parts.get(at).and_then(|part| part.word().parse().ok()).unwrap_or(0);
     Some(match parts.first()?.word() {
-        _ if parts.iter().any(|part| part.word() == "compressed") => return None,
         "tinyint" | "smallint" | "mediumint" | "int" | "bigint" => Kind::Integer,
         "year" if number(2) != 2 => Kind::Integer,
         "float" => Kind::Float,
+        "double" if parts.get(1) == Some(&Token::Sign('(')) => Kind::Rounded(number(4)),
         "double" => Kind::Double,
         "decimal" => Kind::Decimal(number(2), number(4)),
         "bit" => Kind::Bit,
@@ -182,10 +218,14 @@ fn kind_of(declared: &str, collation: &str) -> Option<Kind> {
         "datetime" => Kind::Datetime(number(2)),
         "timestamp" => Kind::Timestamp(number(2)),
         "time" => Kind::Time(number(2)),
-        "char" | "varchar" | "tinytext" | "text" | "mediumtext" | "longtext" => Kind::Text(Charset::of(collation)?),
-        "enum" => Kind::Enum(Charset::of(collation)?, parts.iter().filter(|part| **part == Token::Sign('\'')).count()),
-        "set" => Kind::Set(Charset::of(collation)?),
+        "char" | "varchar" | "tinytext" | "text" | "mediumtext" | "longtext" => Kind::Text(charset?),
+        "enum" => Kind::Enum(charset?, parts.iter().filter(|part| **part == Token::Sign('\'')).count()),
+        "set" => Kind::Set(charset?),
         "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" => Kind::Bytes,
+        "geometry" | "point" | "linestring" | "polygon" | "multipoint" | "multilinestring" | "multipolygon" => {
+            Kind::Bytes
+        }
+        "geometrycollection" | "geomcollection" | "vector" => Kind::Bytes,
         "json" => Kind::Json,
         "uuid" => Kind::Uuid,
         "inet4" | "inet6" => Kind::Inet,

@@ -6,10 +6,10 @@ use std::iter::from_fn;
 const ANSI_QUOTES: u64 = 1 << 2;
 const NO_BACKSLASH_ESCAPES: u64 = 1 << 20;
 
-/// A part of a statement. Names are in lower case.
+/// A part of a statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Token {
-    /// A keyword, a number, or a name without quotes.
+    /// A keyword, a number, or a name without quotes, in lower case.
     Word(String),
     /// A name in quotes.
     Quoted(String),
@@ -55,7 +55,7 @@ pub fn tokens(mut rest: &str, mode: u64) -> impl Iterator<Item = Token> {
             } else {
                 rest = &rest[1..];
                 if first == '`' || (first == '"' && mode & ANSI_QUOTES != 0) {
-                    let name = until_quote(&mut rest, first, false)?.to_lowercase();
+                    let name = until_quote(&mut rest, first, false)?;
                     return Some(Token::Quoted(name.replace(&format!("{first}{first}"), &first.to_string())));
                 }
                 if first == '\'' || first == '"' {

@@ -23,6 +23,8 @@ pub enum Kind {
     Float,
     /// DOUBLE.
     Double,
+    /// DOUBLE with a number of decimals. The server stores 4.56 as a neighbour, and rounds it again for `SELECT`.
+    Rounded(u8),
     /// DECIMAL, with its precision and its scale.
     Decimal(u8, u8),
     /// BIT.
@@ -41,7 +43,7 @@ pub enum Kind {
     Enum(Charset, usize),
     /// SET.
     Set(Charset),
-    /// BINARY, VARBINARY and BLOB.
+    /// BINARY, VARBINARY, BLOB, geometry and VECTOR.
     Bytes,
     /// MySQL's JSON.
     Json,
@@ -51,7 +53,7 @@ pub enum Kind {
     Uuid,
     /// MariaDB's INET4 and INET6.
     Inet,
-    /// A type or a character set that a link must exclude.
+    /// Any other type. The server converts its values to text.
     Other,
 }
 
@@ -61,6 +63,29 @@ impl Kind {
         self.try_write(value, out).ok_or_else(|| INVALID.to_owned())
     }
 
+    /// The same for a column outside the key. An invalid text gets replacement characters, and any other value is null.
+    pub fn write_or_replace(self, value: &Value, out: &mut Vec<u8>) {
+        let start = out.len();
+        if self.try_write(value, out).is_some() {
+            return;
+        }
+
+        out.truncate(start);
+        match (self.charset(), value) {
+            (Some(charset), Value::Bytes(bytes)) => write_text(&charset.decode_or_replace(bytes).0, out),
+            (None, Value::Bytes(bytes)) => write_text(&String::from_utf8_lossy(bytes), out),
+            _ => out.extend_from_slice(b"null"),
+        }
+    }
+
+    /// The character set, if the values are texts.
+    pub fn charset(self) -> Option<Charset> {
+        match self {
+            Kind::Text(set) | Kind::JsonText(set) | Kind::Enum(set, _) | Kind::Set(set) => Some(set),
+            _ => None,
+        }
+    }
+
     fn try_write(self, value: &Value, out: &mut Vec<u8>) -> Option<()> {
         match (self, value) {
             (_, Value::NULL) => out.extend_from_slice(b"null"),
@@ -68,6 +93,9 @@ impl Kind {
             (Kind::Integer, Value::UInt(number)) => serde_json::to_writer(out, number).ok()?,
             (Kind::Float, Value::Float(number)) => write_float(*number, out)?,
             (Kind::Double, Value::Double(number)) => write_float(*number, out)?,
+            (Kind::Rounded(decimals), Value::Double(number)) => {
+                write_float(format!("{number:.*}", usize::from(decimals)).parse::<f64>().ok()?, out)?
+            }
             (_, Value::Bytes(bytes)) => self.write_bytes(bytes, out)?,
             (Kind::Date, Value::Date(year, month, day, ..)) => write!(out, "\"{year:04}-{month:02}-{day:02}\"").ok()?,
             (Kind::Datetime(decimals) | Kind::Timestamp(decimals), &Value::Date(year, month, day, h, m, s, micros)) => {
@@ -100,10 +128,13 @@ impl Kind {
             Kind::Json => write_compact(text()?, out),
             Kind::JsonText(charset) => {
                 let text = charset.decode(bytes)?;
-                serde_json::from_str::<IgnoredAny>(&text).ok()?;
-                write_compact(&text, out);
+                // `ADD COLUMN` gives the existing rows an empty text, and a session can turn the constraint off.
+                match serde_json::from_str::<IgnoredAny>(&text) {
+                    Ok(_) => write_compact(&text, out),
+                    Err(_) => write_text(&text, out),
+                }
             }
-            Kind::Uuid => write_text(text()?, out),
+            Kind::Uuid | Kind::Other => write_text(text()?, out),
             Kind::Inet => write!(out, "\"{}\"", text()?.parse::<IpAddr>().ok()?).ok()?,
             _ => return None,
         }

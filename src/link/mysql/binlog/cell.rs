@@ -23,9 +23,12 @@ pub enum Storage {
     Counted(usize),
     /// BINARY of this length: after a count, and without the zeros at its end.
     Padded(usize),
+    /// MariaDB's COMPRESSED: after a count that has this many bytes, and with a header.
+    Compressed(usize),
 }
 
 /// The format of the values of a column.
+#[derive(Clone)]
 pub struct Cell {
     /// Their type.
     pub kind: Kind,
@@ -41,7 +44,7 @@ impl Cell {
         match self.storage {
             Storage::Fixed(bytes) | Storage::Signed(bytes) => row.take(bytes),
             Storage::Year => row.take(1),
-            Storage::Counted(bytes) => row.counted(bytes),
+            Storage::Counted(bytes) | Storage::Compressed(bytes) => row.counted(bytes),
             Storage::Padded(_) => row.counted(1),
         }
     }
@@ -53,9 +56,10 @@ impl Cell {
             (_, Storage::Signed(size)) => Value::Int(Input(bytes).signed(size)?),
             (_, Storage::Year) => Value::UInt(little().map(|year| if year == 0 { 0 } else { 1900 + year })?),
             (_, Storage::Padded(length)) => self.padded(bytes, length)?,
+            (_, Storage::Compressed(_)) => Input(bytes).inflate_column()?.into(),
             (Kind::Integer, _) => Value::UInt(little()?),
             (Kind::Float, _) => Value::Float(f32::from_bits(little()? as u32)),
-            (Kind::Double, _) => Value::Double(f64::from_bits(little()?)),
+            (Kind::Double | Kind::Rounded(_), _) => Value::Double(f64::from_bits(little()?)),
             (Kind::Decimal(precision, scale), _) => packed::decimal(bytes, precision, scale)?.into(),
             (Kind::Date, _) => packed::date(little()?),
             (Kind::Datetime(decimals), _) => {
@@ -78,7 +82,7 @@ impl Cell {
                 // The server prints no comma after an empty first label.
                 let labels: Vec<&[u8]> =
                     labels.map(|(label, _)| &label[..]).skip_while(|label| label.is_empty()).collect();
-                labels.join(&charset.encode(",")?[..]).into()
+                labels.join(&charset.spellings(",").list.first()?[..]).into()
             }
             (Kind::Json, _) => json::text(bytes)?.into(),
             _ => bytes.into(),

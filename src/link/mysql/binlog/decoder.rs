@@ -1,19 +1,28 @@
 //! Turns the events of the server into the events of a source.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
+
+use trivet_base::types::SourceTable;
 
 use super::fault::Fault;
 use super::frames::{FORMAT, Header, PAYLOAD};
+use super::images::Form;
 use super::input::Input;
-use super::rows::{Form, Layout};
+use super::parents::Parent;
+use super::rows::Layout;
 use super::statement::{COMPRESSED_QUERY, LOAD_QUERY, QUERY, Statement};
-use super::table_map::{self, Charsets};
+use super::table_map::{self, Columns};
+use super::targets::{Effect, Targets};
+use super::trail::Trail;
 use super::transactions::Transactions;
 use crate::mysql::catalog::Names;
-use crate::mysql::gtid::{Flavor, file_number, mariadb_position, uuid};
+use crate::mysql::charset::Charsets;
+use crate::mysql::foreign_keys::{ForeignKeys, Reach, TableName, table_name};
+use crate::mysql::gtid::{Flavor, file_number, uuid};
+use crate::mysql::server::version_numbers;
 use crate::mysql::table::Table;
-use crate::source::{Cursor, Event, EventKind, Point, Scope, Span};
+use crate::source::{Point, Scope};
 
 /// The event that the server sends while it has no other.
 pub const HEARTBEAT: u8 = 27;
@@ -26,14 +35,18 @@ const ANONYMOUS_GTID: u8 = 34;
 const XA_PREPARE: u8 = 38;
 const TAGGED_GTID: u8 = 42;
 const MARIADB_GTID: u8 = 162;
-/// A shutdown, the inputs and texts of statements, lists of former GTIDs, group replication, checkpoints and encryption.
-const WITHOUT_EFFECT: [u8; 17] = [3, 5, 9, 11, 13, 14, 17, 28, 29, 35, 36, 37, 41, 160, 161, 163, 164];
+const MARIADB_GTID_LIST: u8 = 163;
+/// A shutdown, the inputs and texts of statements, MySQL's former GTIDs, group replication, checkpoints and encryption.
+const WITHOUT_EFFECT: [u8; 16] = [3, 5, 9, 11, 13, 14, 17, 28, 29, 35, 36, 37, 41, 160, 161, 164];
 /// The flags of MariaDB's GTID.
 const STANDALONE: u8 = 1;
 const PREPARED_XA: u8 = 64;
-
-/// The stream whose end identifies the newest file that the link has read: its time, then its server and its number.
-const FILE_STREAM: &str = "@file";
+/// The flag of rows that were written with `foreign_key_checks = 0`, which also turns the actions off.
+const NO_FOREIGN_KEY_CHECKS: u64 = 2;
+/// The first release of MySQL that is known to log a sign for YEAR.
+const YEAR_SIGNS_SINCE: [u16; 3] = [8, 0, 25];
+/// Maximum number of cached parent tables.
+const PARENTS_MAX: usize = 4_096;
 
 /// Gives the present definition of a table.
 pub type Definitions<'a> = &'a dyn Fn(usize) -> Option<Arc<Table>>;
@@ -45,45 +58,66 @@ struct Cached {
     layout: Layout,
 }
 
+/// The roles of a table in the open transaction.
+struct Mapped {
+    linked: Option<usize>,
+    parent: Option<Arc<Parent>>,
+}
+
+/// The definitions that statements have changed. The next event needs the new ones.
+#[derive(Default, PartialEq, Eq)]
+pub struct Outdated {
+    /// The linked tables.
+    pub tables: BTreeSet<usize>,
+    /// The tables whose foreign keys have changed.
+    pub keys: BTreeSet<SourceTable>,
+}
+
 /// The state of one pass over the log.
 pub struct Decoder {
     /// Has the decoded events.
     pub transactions: Transactions,
     /// The file and the offset up to which all transactions are decoded.
     pub offset: Point,
+    /// The foreign keys. They may be newer than the events. Then their statement follows, and doubts their children.
+    pub foreign_keys: ForeignKeys,
+    /// What the caller must read again.
+    pub outdated: Outdated,
     scope: Scope,
     flavor: Flavor,
     charsets: Charsets,
     names: Names,
     names_in_any_case: Names,
-    /// The transactions that the server must not send again.
-    passed: Cursor,
-    /// The end of [`FILE_STREAM`] before this pass.
-    known_file: Option<Point>,
-    /// The table ids of the open transaction, each with its linked table.
-    ids: HashMap<u64, Option<usize>>,
+    trail: Trail,
+    /// The id of the server that has written the present file.
+    writer: u64,
+    years_have_signs: bool,
+    /// The tables of the open transaction, by their ids.
+    ids: HashMap<u64, Mapped>,
     layouts: HashMap<usize, Cached>,
+    /// The parent tables, each with its table map.
+    parents: HashMap<TableName, (Vec<u8>, Arc<Parent>)>,
 }
 
 impl Decoder {
-    /// Decodes the log after `from`.
-    pub fn new(scope: Scope, flavor: Flavor, charsets: Charsets, names: Names, from: &Cursor) -> Decoder {
-        let passed = match flavor {
-            Flavor::Mysql => from.clone(),
-            Flavor::Mariadb => mariadb_position(from).and_then(|text| flavor.parse(&text)).unwrap_or_default(),
-        };
+    /// Decodes the log that continues a trail.
+    pub fn new(scope: Scope, flavor: Flavor, charsets: Charsets, names: Names, trail: Trail) -> Decoder {
         Decoder {
             transactions: Transactions::new(scope.tables.len()),
             offset: Point::default(),
+            foreign_keys: ForeignKeys::default(),
+            outdated: Outdated::default(),
             names_in_any_case: Names::new(&scope.tables, true),
-            known_file: from.end(FILE_STREAM),
+            writer: 0,
+            years_have_signs: true,
             ids: HashMap::new(),
             layouts: HashMap::new(),
+            parents: HashMap::new(),
             scope,
             flavor,
             charsets,
             names,
-            passed,
+            trail,
         }
     }
 
@@ -96,11 +130,15 @@ impl Decoder {
                 self.offset = Point(number.ok_or(Fault::Damaged)?.into(), 0);
                 return Ok(());
             }
-            FORMAT => self.open_file(header)?,
+            FORMAT => self.open_file(header, body)?,
+            MARIADB_GTID_LIST => self.transactions.ready.extend(self.trail.pass_list(input).ok_or(Fault::Damaged)?),
             GTID | TAGGED_GTID | MARIADB_GTID => self.begin(header, input)?,
             QUERY | LOAD_QUERY | COMPRESSED_QUERY => {
-                let statement = Statement::parse(header.kind, input, &self.charsets, &self.names_in_any_case);
-                self.apply(statement.ok_or(Fault::Damaged)?)?;
+                let statement = Statement::parse(header.kind, input, &self.charsets).ok_or(Fault::Damaged)?;
+                if let Statement::Other(targets) = &statement {
+                    self.change_tables(targets)?;
+                }
+                self.apply(statement)?;
             }
             XID => self.apply(Statement::Commit)?,
             XA_PREPARE => {
@@ -112,7 +150,7 @@ impl Decoder {
             INCIDENT => return Err(Fault::Incident),
             HEARTBEAT | PAYLOAD => {}
             kind => match Form::of(kind) {
-                Some(form) => self.change_rows(form, input)?,
+                Some(form) => self.change_rows(header, form, input)?,
                 None if header.is_ignorable || WITHOUT_EFFECT.contains(&kind) => {}
                 None => return Err(Fault::Unknown(kind)),
             },
@@ -123,27 +161,22 @@ impl Decoder {
         Ok(())
     }
 
-    /// After a reset of its log, a server uses the same GTIDs again. The times of its files reveal that.
-    fn open_file(&mut self, header: Header) -> Result<(), Fault> {
+    fn open_file(&mut self, header: Header, body: &[u8]) -> Result<(), Fault> {
         self.transactions.abandon()?;
-        let file = Point(header.seconds, (header.server << 32) | self.offset.0);
-        if let Some(known) = self.known_file.take().filter(|known| known.1 >> 32 == header.server)
-            && ((file.1 == known.1 && file.0 != known.0) || (file.1 < known.1 && file.0 > known.0))
-        {
-            return Err(Fault::Diverged);
-        }
-        self.transactions
-            .ready
-            .push_back(Event { span: Span::until(&FILE_STREAM.into(), file), kind: EventKind::Passed });
+        self.transactions.ready.extend(self.trail.open_file(header, self.offset.0)?);
+
+        let release = String::from_utf8_lossy(body.get(2..).unwrap_or_default());
+        self.years_have_signs = self.flavor == Flavor::Mariadb || version_numbers(&release) >= YEAR_SIGNS_SINCE;
+        self.writer = header.server;
+        self.layouts.clear();
+        self.parents.clear();
         Ok(())
     }
 
     fn begin(&mut self, header: Header, input: Input<'_>) -> Result<(), Fault> {
         let (stream, number, flags) = gtid(header, input).ok_or(Fault::Damaged)?;
         let span = self.flavor.span(stream.into(), number).ok_or(Fault::Damaged)?;
-        if self.passed.contains(&span) {
-            return Err(Fault::NoGtid);
-        }
+        self.trail.check(&span)?;
         self.ids.clear();
         self.transactions.begin(span)?;
         match (flags & PREPARED_XA, flags & STANDALONE) {
@@ -155,31 +188,104 @@ impl Decoder {
 
     fn apply(&mut self, statement: Statement) -> Result<(), Fault> {
         if let Some(span) = self.transactions.statement(statement)? {
-            self.passed.add(&span);
+            self.trail.pass(&span);
+        }
+        Ok(())
+    }
+
+    /// Notes the effects of a statement that the log has without its rows.
+    fn change_tables(&mut self, targets: &Targets) -> Result<(), Fault> {
+        let keys = &self.foreign_keys;
+        let has_keys = |name: &TableName| targets.effect_on(name).has(Effect::KEYS);
+        let changes_keys = !targets.databases.is_empty() || targets.tables.keys().any(has_keys);
+        let rekeyed = if changes_keys { keys.named(has_keys) } else { Vec::new() };
+        let mut names: BTreeSet<TableName> = rekeyed.iter().map(|it| table_name(&it.schema, &it.name)).collect();
+        names.extend(targets.tables.keys().cloned());
+        self.outdated.keys.extend(rekeyed);
+        self.outdated.keys.extend(keys.unreadable().filter(|_| targets.is_grant).cloned());
+
+        for name in &names {
+            let effect = targets.effect_on(name);
+            let linked = self.names_in_any_case.find(&name.0, &name.1);
+            if effect.has(Effect::ROWS) {
+                self.transactions.alter(linked)?;
+            }
+            if effect.has(Effect::COLUMNS) {
+                self.outdated.tables.extend(linked);
+            }
+
+            let cascades = self.transactions.cascades()?;
+            if effect.has(Effect::CASCADES) {
+                cascades.add_tables(keys.descendants(name).iter().chain(&keys.hidden.on_delete));
+            }
+            // A key that the link has never seen may have acted before this statement.
+            if effect.has(Effect::KEYS) {
+                cascades.add_tables(keys.descendants(name).iter().chain(linked));
+                self.outdated.keys.extend(keys.children(name).cloned());
+            }
+        }
+
+        if self.outdated != Outdated::default() {
+            self.parents.clear();
         }
         Ok(())
     }
 
     fn map_table(&mut self, mut input: Input<'_>, definitions: Definitions<'_>) -> Result<(), Fault> {
         let (id, schema, name) = table_map::table(&mut input).ok_or(Fault::Damaged)?;
-        let table = self.names.find(schema, name).first().copied();
-        self.ids.insert(id, table);
-        let Some(table) = table else { return Ok(()) };
+        let linked = self.names.find(schema, name).first().copied();
+        let parent =
+            if self.foreign_keys.is_empty() { None } else { self.parent(table_name(schema, name), input, definitions) };
+        self.ids.insert(id, Mapped { linked, parent });
+
+        let Some(table) = linked else { return Ok(()) };
         let present = definitions(table);
         let address = |table: &Option<Arc<Table>>| table.as_ref().map(Arc::as_ptr);
         if self.layouts.get(&table).is_none_or(|it| it.map != input.0 || address(&it.present) != address(&present)) {
-            let columns = table_map::columns(input, self.flavor, &self.charsets).ok_or(Fault::Damaged)?;
-            let layout = Layout::new(&self.scope, table, columns, present.as_deref())?;
+            let columns = self.columns(input).ok_or(Fault::Damaged)?;
+            let layout = Layout::new(&self.scope, table, &columns, present.as_deref())?;
             self.layouts.insert(table, Cached { map: input.0.to_vec(), present, layout });
         }
         Ok(())
     }
 
-    fn change_rows(&mut self, form: Form, mut input: Input<'_>) -> Result<(), Fault> {
-        let (id, _flags) = input.little(6).zip(input.take(2)).ok_or(Fault::Damaged)?;
-        let Some(table) = self.ids.get(&id).ok_or(Fault::Damaged)? else { return Ok(()) };
-        let changes = self.layouts.get(table).ok_or(Fault::Damaged)?.layout.changes(form, input)?;
-        changes.into_iter().try_for_each(|change| self.transactions.change(change))
+    fn columns(&self, map: Input<'_>) -> Option<Columns> {
+        table_map::columns(map, self.flavor, self.years_have_signs, &self.charsets)
+    }
+
+    /// A table as a parent, if its changes can reach a linked table.
+    fn parent(&mut self, name: TableName, map: Input<'_>, definitions: Definitions<'_>) -> Option<Arc<Parent>> {
+        let relations = self.foreign_keys.to(&name);
+        let hidden = &self.foreign_keys.hidden;
+        if relations.is_empty() && *hidden == Reach::default() {
+            return None;
+        }
+        if let Some((_, parent)) = self.parents.get(&name).filter(|(known, _)| known == map.0) {
+            return Some(parent.clone());
+        }
+
+        let parent = Arc::new(Parent::new(self.columns(map).unwrap_or_default(), relations, hidden, definitions));
+        if self.parents.len() == PARENTS_MAX {
+            self.parents.clear();
+        }
+        self.parents.insert(name, (map.0.to_vec(), parent.clone()));
+        Some(parent)
+    }
+
+    fn change_rows(&mut self, header: Header, form: Form, mut input: Input<'_>) -> Result<(), Fault> {
+        let (id, flags) = input.little(6).zip(input.little(2)).ok_or(Fault::Damaged)?;
+        let Mapped { linked, parent } = self.ids.get(&id).ok_or(Fault::Damaged)?;
+        if let Some(parent) = parent.as_ref().filter(|_| flags & NO_FOREIGN_KEY_CHECKS == 0) {
+            parent.add_effects(form, input, self.transactions.cascades()?);
+        }
+
+        let Some(table) = linked else { return Ok(()) };
+        let layout = &self.layouts.get(table).ok_or(Fault::Damaged)?.layout;
+        let is_replicated = header.server != self.writer;
+        if is_replicated && layout.has_virtual_key {
+            self.transactions.cascades()?.add_tables([table]);
+        }
+        layout.changes(form, input, is_replicated)?.into_iter().try_for_each(|change| self.transactions.change(change))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use flate2::bufread::ZlibDecoder;
+use flate2::bufread::{DeflateDecoder, ZlibDecoder};
 
 use crate::mysql::value::big_endian;
 
@@ -74,11 +74,29 @@ impl<'a> Input<'a> {
         self.byte().map(|_| text)
     }
 
-    /// Expands the rest, which MariaDB has compressed.
+    /// Expands the rest of an event, which MariaDB has compressed.
     pub fn inflate(mut self) -> Option<Vec<u8>> {
         let header = self.byte().filter(|header| (0x81..=0x84).contains(header))?;
-        let (length, mut out) = (self.big(usize::from(header & 7))?, Vec::new());
-        ZlibDecoder::new(self.0).take(length + 1).read_to_end(&mut out).ok()?;
-        (out.len() as u64 == length).then_some(out)
+        let length = self.big(usize::from(header & 7))?;
+        read_exactly(ZlibDecoder::new(self.0), length)
     }
+
+    /// Expands the value of a COMPRESSED column. Its header can also mean no compression, or no zlib wrapper.
+    pub fn inflate_column(mut self) -> Option<Vec<u8>> {
+        match self.0 {
+            [] => Some(Vec::new()),
+            [0, plain @ ..] => Some(plain.to_vec()),
+            [0x89..=0x8c, ..] => {
+                let length = self.byte().and_then(|header| self.big(usize::from(header & 7)))?;
+                read_exactly(DeflateDecoder::new(self.0), length)
+            }
+            _ => self.inflate(),
+        }
+    }
+}
+
+fn read_exactly(decoder: impl Read, length: u64) -> Option<Vec<u8>> {
+    let mut out = Vec::new();
+    decoder.take(length + 1).read_to_end(&mut out).ok()?;
+    (out.len() as u64 == length).then_some(out)
 }

@@ -8,18 +8,17 @@ use std::time::Duration;
 use bytes::BufMut;
 use trivet_base::runtime::{Instant, random_u64, yield_now};
 
-use super::decoder::{Decoder, HEARTBEAT};
+use super::decoder::{Decoder, HEARTBEAT, Outdated};
 use super::fault::Fault;
 use super::frames::Frames;
-use super::table_map::Charsets;
+use super::history::{self, Start};
 use super::wire::Wire;
 use crate::context::Failure;
 use crate::mysql::catalog::Catalog;
-use crate::mysql::charset::Charset;
 use crate::mysql::connect::{CONNECT_TIMEOUT, code, failure, is_denied, within};
 use crate::mysql::gtid::{Flavor, mariadb_position, mysql_set};
 use crate::mysql::server::{Server, identity_query};
-use crate::mysql::session::{QUERY_TIMEOUT, answer, rows};
+use crate::mysql::session::{QUERY_TIMEOUT, answer};
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Cursor, Event, EventKind, Log, Point, Span};
 
 /// A heartbeat each second, no checksum before the first file, MariaDB's own events, and an hour for a slow runner.
@@ -54,8 +53,6 @@ struct Binlog {
     silence_max: Duration,
     /// While only heartbeats arrive: since when, at which offset, and the end that the server had reported then.
     idle: Option<(Instant, Point, Cursor)>,
-    /// Whether a statement may have changed definitions that the next rows need.
-    needs_refresh: bool,
     /// Follows the events before it.
     failure: Option<Failure>,
 }
@@ -70,7 +67,7 @@ pub async fn may_read(server: &Server) -> Result<bool, Failure> {
     }
 }
 
-/// Opens the log after `from`, if the server has all of `applied`.
+/// Opens the log after `from`, when the server has all of `applied`.
 pub async fn follow(
     server: Arc<Server>,
     catalog: Arc<Catalog>,
@@ -78,30 +75,31 @@ pub async fn follow(
     applied: &Cursor,
 ) -> Result<Box<dyn Log>, Failure> {
     let diverged = || Fault::Diverged.failure(&catalog.scope);
-    if !server.has(applied).await? {
-        return Err(diverged());
-    }
+    let Start { position, events, trail } = history::resume(&server, &catalog.scope, from, applied).await?;
+
     // DDL between the last refresh and a new cursor does not appear in the log.
     catalog.refresh().await?;
-    let decoder =
-        Decoder::new(catalog.scope.clone(), server.flavor, charsets(&server).await?, catalog.names.clone(), from);
+    let mut decoder =
+        Decoder::new(catalog.scope.clone(), server.flavor, catalog.charsets.clone(), catalog.names.clone(), trail);
+    decoder.foreign_keys.refresh(&catalog, &Default::default()).await?;
+
     let mut wire = connect(&server).await?;
     let request = match server.flavor {
-        Flavor::Mysql => dump_after(&mysql_set(from).ok_or_else(diverged)?),
+        Flavor::Mysql => dump_after(&mysql_set(&position).ok_or_else(diverged)?),
         Flavor::Mariadb => {
-            let position = mariadb_position(from).ok_or_else(diverged)?;
+            let position = mariadb_position(&position).ok_or_else(diverged)?;
             answer(wire.query(&format!("SET @slave_connect_state = '{position}', @slave_gtid_strict_mode = 1")))
                 .await?;
             dump_file("")
         }
     };
     answer(wire.command(&request)).await?;
-    let (frames, is_accepted, idle, needs_refresh, failure) = Default::default();
+    let (frames, is_accepted, idle, failure) = Default::default();
     let (read, silence_max) = (from.clone(), SEARCH_MAX);
-    let mut log =
-        Binlog { server, catalog, wire, frames, decoder, read, is_accepted, silence_max, idle, needs_refresh, failure };
+    let mut log = Binlog { server, catalog, wire, frames, decoder, read, is_accepted, silence_max, idle, failure };
     log.wait().await?;
     log.is_accepted = true;
+    events.into_iter().rev().for_each(|event| log.decoder.transactions.ready.push_front(event));
     Ok(Box::new(log))
 }
 
@@ -115,14 +113,6 @@ async fn connect(server: &Server) -> Result<Wire, Failure> {
     server.recognize(&answer(wire.query(identity_query(server.flavor))).await?)?;
     answer(wire.query(SETTINGS)).await?;
     Ok(wire)
-}
-
-async fn charsets(server: &Server) -> Result<Charsets, Failure> {
-    let shares_collations = server.flavor == Flavor::Mariadb && server.version >= (10, 10);
-    let table = if shares_collations { "COLLATION_CHARACTER_SET_APPLICABILITY" } else { "COLLATIONS" };
-    let query = format!("SELECT ID, CHARACTER_SET_NAME FROM information_schema.{table}");
-    let collations = rows(&mut server.session().await?, &query).await?;
-    Ok(collations.iter().filter_map(|[id, name]| id.parse().ok().zip(Charset::of(name))).collect())
 }
 
 /// The server ends the connection of a replica when another one has its id. Operators choose small ids.
@@ -178,10 +168,11 @@ impl Binlog {
             if let Some(failure) = &self.failure {
                 return Err(failure.clone());
             }
-            if std::mem::take(&mut self.needs_refresh) {
-                self.catalog.refresh().await?;
-            }
             let needs_bytes = self.decode_received().map_err(|failure| self.failure = Some(failure)) == Ok(true);
+            // The runner must not resolve the doubts of a statement before the link knows the new foreign keys.
+            if let Err(failure) = self.refresh().await {
+                self.failure.get_or_insert(failure);
+            }
             let offset = self.server.offsets().map(|stream| Span::until(&stream, self.decoder.offset));
             let offset = offset.filter(|span| span.end.1 > 0 && !self.read.contains(span));
             self.decoder.transactions.ready.extend(offset.map(|span| Event { span, kind: EventKind::Passed }));
@@ -194,11 +185,24 @@ impl Binlog {
         Ok(())
     }
 
+    /// Reads the definitions that statements have changed.
+    async fn refresh(&mut self) -> Result<(), Failure> {
+        let Outdated { tables, keys } = std::mem::take(&mut self.decoder.outdated);
+        if !tables.is_empty() {
+            tables.iter().for_each(|table| self.catalog.invalidate(*table));
+            self.catalog.refresh().await?;
+        }
+        if !keys.is_empty() {
+            self.decoder.foreign_keys.refresh(&self.catalog, &keys).await?;
+        }
+        Ok(())
+    }
+
     /// Decodes some of the received bytes. Returns whether it needs more.
     fn decode_received(&mut self) -> Result<bool, Failure> {
         let (catalog, mut bytes) = (self.catalog.clone(), 0);
         let stop = |fault: Fault| fault.failure(&catalog.scope);
-        while bytes < TURN_BYTES_MAX && !self.needs_refresh {
+        while bytes < TURN_BYTES_MAX && self.decoder.outdated == Outdated::default() {
             let Some((header, body)) = self.frames.pop().map_err(stop)? else {
                 match self.wire.log_bytes() {
                     Ok(Some(received)) => self.frames.push(&received),
@@ -221,10 +225,6 @@ impl Binlog {
                 self.check_progress()?;
             } else {
                 self.idle = None;
-            }
-            if let Some(Event { kind: EventKind::Altered(tables), .. }) = self.decoder.transactions.ready.back() {
-                tables.iter().for_each(|table| catalog.invalidate(*table));
-                self.needs_refresh = true;
             }
         }
         Ok(false)

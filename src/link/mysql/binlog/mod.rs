@@ -2,27 +2,37 @@
 //!
 //! ```text
 //!  wire --bytes--> frames --events--> decoder --rows--> transactions --committed rows--> log
-//!                                     statement, rows, table_map, cell, json
+//!                                     statement, targets   what a statement changes
+//!                                     table_map, images, cell, json, rows   the rows of linked tables
+//!                                     parents, cascades   what foreign keys change
+//!                                     trail   whether the log continues the applied history
 //! ```
 //!
-//! Only `wire` and `log` wait for the server. The other files are pure, and read all input through `input`, which
+//! `history` decides where the log begins. Only it, `wire` and `log` wait for the server. The other files are pure, and read all input through `input`, which
 //! checks each length. The client library has its own reader of the log, but that expands a compressed transaction in
 //! one piece, misreads some values, and panics at others.
 
+mod cascades;
 mod cell;
 mod decoder;
 mod fault;
 mod frames;
+mod history;
+mod images;
 mod input;
 mod json;
 mod log;
 mod packed;
+mod parents;
 mod rows;
 mod statement;
 mod table_map;
+mod targets;
 #[cfg(test)]
 mod tests;
+mod trail;
 mod transactions;
 mod wire;
 
+pub use self::history::begin;
 pub use self::log::{follow, may_read};

@@ -1,133 +1,100 @@
-//! Converts the events that insert, update and delete rows.
+//! Converts the logged rows of a linked table.
 
 use mysql_async::Value;
 
-use super::cell::{Cell, Storage};
+use super::cell::Cell;
 use super::fault::Fault;
+use super::images::{Form, Image, Unreadable, for_each_row};
 use super::input::Input;
-use crate::mysql::table::Table;
+use super::table_map::Columns;
+use crate::mysql::table::{Table, key_fields, shape_of};
 use crate::mysql::value::{INVALID, Kind};
-use crate::source::{EventKind, Scope, Shape};
+use crate::source::{EventKind, Scope, Shape, SourceRow};
 
 /// The beginnings of the names of the columns that the servers add for long unique keys and for indexes on expressions.
 const HIDDEN: [&str; 2] = ["DB_ROW_HASH_", "!hidden!"];
-/// MySQL's update that has only the differences of JSON values.
-const PARTIAL_UPDATE: u8 = 39;
-
-/// The form of an event with rows.
-#[derive(Clone, Copy)]
-pub struct Form {
-    has_old: bool,
-    has_new: bool,
-    has_extra_header: bool,
-    is_compressed: bool,
-    is_partial: bool,
-}
-
-impl Form {
-    /// The form of a type of event, if it has rows. The types come in threes: insertion, update and deletion.
-    pub fn of(kind: u8) -> Option<Form> {
-        let (operation, has_extra_header, is_compressed) = match kind {
-            23..=25 => (kind - 23, false, false),
-            30..=32 => (kind - 30, true, false),
-            166..=168 => (kind - 166, false, true),
-            169..=171 => (kind - 169, true, true),
-            PARTIAL_UPDATE => (1, true, false),
-            _ => return None,
-        };
-        let is_partial = kind == PARTIAL_UPDATE;
-        Some(Form { has_old: operation > 0, has_new: operation < 2, has_extra_header, is_compressed, is_partial })
-    }
-}
 
 /// The logged columns of a linked table.
 pub struct Layout {
     table: usize,
     cells: Vec<Cell>,
-    /// The cell of each column of the shape.
-    visible: Vec<usize>,
+    /// For each column of the shape, its cell and whether the key needs it.
+    visible: Vec<(usize, bool)>,
     shape: Shape,
+    has_virtual_fields: bool,
+    /// Whether the key needs a virtual column.
+    pub has_virtual_key: bool,
 }
 
 impl Layout {
-    /// Combines the logged columns with the present definition, because MariaDB logs JSON as text, and UUID and INET as
-    /// BINARY. If the definition is newer than the rows, its statement follows in the log and starts a sweep.
-    pub fn new(
-        scope: &Scope,
-        table: usize,
-        columns: Vec<(String, Cell)>,
-        present: Option<&Table>,
-    ) -> Result<Layout, Fault> {
-        if columns.is_empty() {
+    /// Combines the logged columns with the present definition. If the definition is newer than the rows, its statement
+    /// follows in the log and starts a sweep.
+    pub fn new(scope: &Scope, table: usize, logged: &Columns, present: Option<&Table>) -> Result<Layout, Fault> {
+        if logged.names.is_empty() {
             return Err(Fault::NoNames(table));
         }
-        let (mut cells, mut visible, mut names) = (Vec::new(), Vec::new(), Vec::new());
-        for (name, mut cell) in columns {
-            let declared = present.and_then(|table| table.columns.iter().find(|column| column.name == name));
-            cell.kind = match (declared.map(|column| column.kind), cell.kind, cell.storage) {
-                (Some(Kind::JsonText(_)), Kind::Text(charset), _) => Kind::JsonText(charset),
-                (Some(Kind::Uuid), _, Storage::Padded(16)) => Kind::Uuid,
-                (Some(Kind::Inet), _, Storage::Padded(4 | 16)) => Kind::Inet,
-                (_, logged, _) => logged,
-            };
-            if declared.is_some() || !HIDDEN.iter().any(|start| name.starts_with(start)) {
-                visible.push(cells.len());
-                names.push(name);
+
+        let declared = || present.iter().flat_map(|table| &table.columns);
+        let key = key_fields(scope, table);
+        let (mut cells, mut visible, mut columns) = (Vec::new(), Vec::new(), Vec::new());
+        for (index, name) in logged.names.iter().enumerate() {
+            let column = declared().find(|column| column.name == *name);
+            let cell = column.map_or_else(|| logged.cells[index].clone(), |column| logged.cell_as(index, column));
+            if column.is_some() || !HIDDEN.iter().any(|start| name.starts_with(start)) {
+                visible.push((index, key.contains(name)));
+                columns.push((name.clone(), cell.kind));
             }
             cells.push(cell);
         }
-        Ok(Layout { table, cells, visible, shape: Shape::new(scope, table, names).map_err(Fault::Definition)? })
-    }
 
-    /// The changes in the part of an event after its table id and its flags.
-    pub fn changes(&self, form: Form, mut input: Input<'_>) -> Result<Vec<EventKind>, Fault> {
-        if form.is_partial || !self.has_all_columns(form, &mut input).ok_or(Fault::Damaged)? {
-            return Err(Fault::PartialRow(self.table));
-        }
-        let changes = match form.is_compressed {
-            true => input.inflate().and_then(|rows| self.convert(form, Input(&rows))),
-            false => self.convert(form, input),
-        };
-        changes.ok_or(Fault::Damaged)
-    }
-
-    fn has_all_columns(&self, form: Form, input: &mut Input<'_>) -> Option<bool> {
-        if form.has_extra_header {
-            let length = input.little(2)?;
-            input.take(length.checked_sub(2)?)?;
-        }
-        let count = self.cells.len();
-        input.number().filter(|logged| *logged == count as u64)?;
-        let bitmaps = input.take(count.div_ceil(8) * (usize::from(form.has_old) + usize::from(form.has_new)))?;
-        Some(bitmaps.chunks(count.div_ceil(8)).all(|present| (0..count).all(|index| bit(present, index))))
-    }
-
-    fn convert(&self, form: Form, mut input: Input<'_>) -> Option<Vec<EventKind>> {
-        let mut changes = Vec::new();
-        while !input.0.is_empty() {
-            let old = if form.has_old { Some(self.shape.key(&mut self.image(&mut input)?)) } else { None };
-            let new = if form.has_new { Some(self.shape.row(&mut self.image(&mut input)?)) } else { None };
-            changes.push(EventKind::Changed { table: self.table, old, new });
-        }
-        Some(changes)
-    }
-
-    /// Takes one row, and returns a function that writes the JSON of its columns.
-    fn image<'a, 'b>(
-        &'a self,
-        input: &mut Input<'b>,
-    ) -> Option<impl Fn(usize, &mut Vec<u8>) -> Result<(), String> + use<'a, 'b>> {
-        let (nulls, mut values) = (input.take(self.cells.len().div_ceil(8))?, Vec::with_capacity(self.cells.len()));
-        for (index, cell) in self.cells.iter().enumerate() {
-            values.push((cell, if bit(nulls, index) { None } else { Some(cell.take(input)?) }));
-        }
-        Some(move |column: usize, out: &mut Vec<u8>| {
-            let (cell, bytes) = values[self.visible[column]];
-            cell.kind.write(&bytes.map_or(Some(Value::NULL), |bytes| cell.decode(bytes)).ok_or(INVALID)?, out)
+        Ok(Layout {
+            table,
+            cells,
+            visible,
+            shape: shape_of(scope, table, columns).map_err(Fault::Definition)?,
+            has_virtual_fields: declared().any(|column| column.is_virtual && column.is_needed),
+            has_virtual_key: declared().any(|column| column.is_virtual && column.is_key),
         })
     }
-}
 
-fn bit(bitmap: &[u8], index: usize) -> bool {
-    bitmap[index / 8] & (1 << (index % 8)) != 0
+    /// The changes in the part of an event after its table id and its flags. `is_replicated` says that they come from
+    /// another server.
+    pub fn changes(&self, form: Form, input: Input<'_>, is_replicated: bool) -> Result<Vec<EventKind>, Fault> {
+        let mut changes = Vec::new();
+        let read = for_each_row(&self.cells, form, input, |old, new| {
+            let old = old.map(|old| self.shape.key(&mut |column, out| self.write(old, column, out).map(drop)));
+            let new = new.map(|new| self.row(new, is_replicated));
+            changes.push(EventKind::Changed { table: self.table, old, new });
+        });
+        match read {
+            Ok(()) => Ok(changes),
+            Err(Unreadable::Partial) => Err(Fault::PartialRow(self.table)),
+            Err(Unreadable::Damaged) => Err(Fault::Damaged),
+        }
+    }
+
+    fn row(&self, image: &Image<'_>, is_replicated: bool) -> SourceRow {
+        // If the primary logs partial rows, a replica logs wrong values for virtual columns.
+        let mut is_complete = !(is_replicated && self.has_virtual_fields);
+        let row = self.shape.row(&mut |column, out| self.write(image, column, out).map(|it| is_complete &= it));
+        if is_complete { row } else { row.to_be_looked_up() }
+    }
+
+    /// Appends the JSON of a column. Returns false for a placeholder, if only the server can convert the value.
+    fn write(&self, image: &Image<'_>, column: usize, out: &mut Vec<u8>) -> Result<bool, String> {
+        let (index, is_key) = self.visible[column];
+        let cell = &self.cells[index];
+        let value = match image[index] {
+            None => Some(Value::NULL),
+            Some(_) if cell.kind == Kind::Other => None,
+            Some(bytes) => cell.decode(bytes),
+        };
+
+        match &value {
+            _ if is_key => cell.kind.write(value.as_ref().ok_or(INVALID)?, out)?,
+            Some(value) => cell.kind.write_or_replace(value, out),
+            None => out.extend_from_slice(b"null"),
+        }
+        Ok(value.is_some())
+    }
 }

@@ -1,13 +1,8 @@
 //! Classifies the statements in the log.
-//!
-//! No grammar covers all versions of both servers. So any name in a statement counts if it could be a linked table: a
-//! needless sweep costs only time.
-
-use std::collections::BTreeSet;
 
 use super::input::Input;
-use super::table_map::Charsets;
-use crate::mysql::catalog::Names;
+use super::targets::Targets;
+use crate::mysql::charset::Charsets;
 use crate::mysql::tokens::{Token, tokens};
 
 /// The event for a statement.
@@ -40,32 +35,32 @@ pub enum Statement {
     XaCommit(String),
     /// `XA ROLLBACK` of a prepared transaction.
     XaRollback(String),
-    /// Any other statement, with the linked tables that it may change.
-    Other(BTreeSet<usize>),
+    /// Any other statement, with the tables that it may change.
+    Other(Targets),
 }
 
 impl Statement {
-    /// Parses an event. `names` must ignore case.
-    pub fn parse(kind: u8, mut input: Input<'_>, charsets: &Charsets, names: &Names) -> Option<Statement> {
+    /// Parses an event.
+    pub fn parse(kind: u8, mut input: Input<'_>, charsets: &Charsets) -> Option<Statement> {
         let (_thread_and_time, schema_bytes, _error) = (input.take(8)?, input.byte()?, input.take(2)?);
         let (settings_bytes, _file) = (input.little(2)?, input.take(if kind == LOAD_QUERY { 13 } else { 0 })?);
         let (mode, collation) = settings(Input(input.take(settings_bytes)?))?;
         let (schema, _zero) = (String::from_utf8_lossy(input.take(schema_bytes)?), input.byte()?);
         let expanded = if kind == COMPRESSED_QUERY { Some(input.inflate()?) } else { None };
         let bytes = expanded.as_deref().unwrap_or(input.0);
-        let as_utf8 = Statement::classify(&String::from_utf8_lossy(bytes), mode, &schema, names);
+        let as_utf8 = Statement::classify(&String::from_utf8_lossy(bytes), mode, &schema);
         // The server logs a statement in the client's character set, but writes its own statements in UTF-8.
-        let decoded = charsets.get(&collation).and_then(|it| it.decode(bytes)).filter(|text| text.as_bytes() != bytes);
-        Some(match (as_utf8, decoded.map(|text| Statement::classify(&text, mode, &schema, names))) {
-            (Statement::Other(first), Some(Statement::Other(second))) => Statement::Other(&first | &second),
+        let decoded = charsets.get(collation).and_then(|it| it.decode(bytes)).filter(|text| text.as_bytes() != bytes);
+        Some(match (as_utf8, decoded.map(|text| Statement::classify(&text, mode, &schema))) {
+            (Statement::Other(first), Some(Statement::Other(second))) => Statement::Other(first.union(second)),
             (statement, _) => statement,
         })
     }
 
     /// Classifies a text that ran with this `sql_mode` and this default database.
-    pub fn classify(text: &str, mode: u64, schema: &str, names: &Names) -> Statement {
+    pub fn classify(text: &str, mode: u64, schema: &str) -> Statement {
         let start: Vec<Token> = tokens(text, mode).take(5).collect();
-        let name = |at: usize| start.get(at).and_then(Token::name).unwrap_or_default().to_owned();
+        let name = |at: usize| start.get(at).and_then(Token::name).unwrap_or_default().to_lowercase();
         // The server writes an id in one form, without spaces.
         let id = || text.split(' ').nth(2).unwrap_or_default().to_owned();
         match start.iter().map(Token::word).collect::<Vec<_>>()[..] {
@@ -78,29 +73,9 @@ impl Statement {
             ["xa", "end", ..] => Statement::XaEnd(id()),
             ["xa", "commit", ..] => Statement::XaCommit(id()),
             ["xa", "rollback", ..] => Statement::XaRollback(id()),
-            ["grant" | "revoke" | "flush" | "optimize", ..] | ["analyze", "table", ..] => {
-                Statement::Other(BTreeSet::new())
-            }
-            ["drop", "database" | "schema", "if", ..] | ["create", "or", "replace", "database" | "schema", ..] => {
-                Statement::Other(names.within(&name(4)))
-            }
-            ["drop", "database" | "schema", ..] => Statement::Other(names.within(&name(2))),
-            _ => Statement::Other(named_tables(tokens(text, mode), schema, names)),
+            _ => Statement::Other(Targets::of(tokens(text, mode), schema)),
         }
     }
-}
-
-fn named_tables(tokens: impl Iterator<Item = Token>, default: &str, names: &Names) -> BTreeSet<usize> {
-    let (mut tables, mut before, mut last) = (BTreeSet::new(), Token::Sign(' '), Token::Sign(' '));
-    for token in tokens {
-        if let Some(name) = token.name() {
-            // `TABLE .name` means the default database.
-            let schema = before.name().filter(|_| last == Token::Sign('.') && before.word() != "table");
-            tables.extend(names.find(schema.unwrap_or(default), name));
-        }
-        (before, last) = (last, token);
-    }
-    tables
 }
 
 /// The session's `sql_mode` and the collation of its client. Only flags, a catalog and increments can precede them.

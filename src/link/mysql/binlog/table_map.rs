@@ -3,17 +3,15 @@
 //! It has a type for each column, then parameters such as lengths, and then optional lists. Each list has entries only
 //! for certain types, so one wrong assumption shifts all later columns.
 
-use std::collections::HashMap;
+use std::iter::from_fn;
 
 use super::cell::{Cell, Storage};
 use super::input::Input;
 use super::packed::decimal_bytes;
-use crate::mysql::charset::Charset;
+use crate::mysql::charset::Charsets;
 use crate::mysql::gtid::Flavor;
+use crate::mysql::table::Column;
 use crate::mysql::value::Kind;
-
-/// The readable character sets, by the ids of their collations.
-pub type Charsets = HashMap<u64, Charset>;
 
 const BINARY_COLLATION: u64 = 63;
 
@@ -43,6 +41,39 @@ const BLOB: u8 = 252;
 const STRING: u8 = 254;
 const GEOMETRY: u8 = 255;
 
+/// The columns of a table.
+#[derive(Default)]
+pub struct Columns {
+    /// Their names. Both lists are empty if the event does not name the columns.
+    pub names: Vec<String>,
+    /// Their formats.
+    pub cells: Vec<Cell>,
+    /// The indexes of those in the primary key.
+    pub primary: Vec<usize>,
+    /// Whether a YEAR may have shifted the signs of the later numbers.
+    has_uncertain_signs: bool,
+}
+
+impl Columns {
+    /// The format of a column, with what only a definition knows: MariaDB logs JSON as text, and UUID and INET as BINARY.
+    pub fn cell_as(&self, index: usize, declared: &Column) -> Cell {
+        let mut cell = self.cells[index].clone();
+        cell.kind = match (declared.kind, cell.kind, cell.storage) {
+            (Kind::JsonText(_), Kind::Text(charset), _) => Kind::JsonText(charset),
+            (Kind::Uuid, _, Storage::Padded(16)) | (Kind::Inet, _, Storage::Padded(4 | 16)) => declared.kind,
+            (Kind::Rounded(_), Kind::Double, _) | (Kind::Other, ..) => declared.kind,
+            (_, logged, _) => logged,
+        };
+        if let (Kind::Integer, Storage::Fixed(bytes) | Storage::Signed(bytes)) = (cell.kind, cell.storage)
+            && self.has_uncertain_signs
+        {
+            cell.storage =
+                if declared.declared.contains("unsigned") { Storage::Fixed(bytes) } else { Storage::Signed(bytes) };
+        }
+        cell
+    }
+}
+
 /// The collations of some columns: either one for each, or a default with pairs of an index and an exception.
 #[derive(Default)]
 struct Collations<'a> {
@@ -69,6 +100,7 @@ struct Lists<'a> {
     parameters: Input<'a>,
     unsigned: &'a [u8],
     numbers: usize,
+    years_have_signs: bool,
     names: Input<'a>,
     of_texts: Collations<'a>,
     of_labels: Collations<'a>,
@@ -83,10 +115,11 @@ pub fn table<'a>(input: &mut Input<'a>) -> Option<(u64, &'a str, &'a str)> {
     Some((id, name()?, name()?))
 }
 
-/// The columns in the rest of the event. The list is empty if the event does not name them.
-pub fn columns(mut input: Input<'_>, flavor: Flavor, charsets: &Charsets) -> Option<Vec<(String, Cell)>> {
+/// The columns in the rest of the event. `years_have_signs` says that the list of signs certainly has an entry for YEAR.
+pub fn columns(mut input: Input<'_>, flavor: Flavor, years_have_signs: bool, charsets: &Charsets) -> Option<Columns> {
     let types = input.string()?;
-    let mut lists = Lists { parameters: Input(input.string()?), ..Lists::default() };
+    let mut lists = Lists { parameters: Input(input.string()?), years_have_signs, ..Lists::default() };
+    let mut columns = Columns { has_uncertain_signs: !years_have_signs && types.contains(&YEAR), ..Columns::default() };
     let _nullable = input.take(types.len().div_ceil(8))?;
     while let Some(field) = input.byte() {
         let mut list = Input(input.string()?);
@@ -97,17 +130,23 @@ pub fn columns(mut input: Input<'_>, flavor: Flavor, charsets: &Charsets) -> Opt
             4 => lists.names = list,
             5 => lists.sets = list,
             6 => lists.enums = list,
+            8 => columns.primary = from_fn(|| list.number()).map(|index| index as usize).collect(),
+            // Each index precedes the length of a prefix.
+            9 => columns.primary = from_fn(|| list.number()).step_by(2).map(|index| index as usize).collect(),
             10 => lists.of_labels = Collations { default: list.number(), list, index: 0 },
             11 => lists.of_labels.list = list,
             _ => {}
         }
     }
     if lists.names.0.is_empty() {
-        return Some(Vec::new());
+        return Some(Columns::default());
     }
-    let column =
-        |code: &u8| Some((str::from_utf8(lists.names.string()?).ok()?.into(), lists.cell(*code, flavor, charsets)?));
-    types.iter().map(column).collect()
+
+    for code in types {
+        columns.names.push(str::from_utf8(lists.names.string()?).ok()?.into());
+        columns.cells.push(lists.cell(*code, flavor, charsets)?);
+    }
+    Some(columns)
 }
 
 impl Lists<'_> {
@@ -117,10 +156,12 @@ impl Lists<'_> {
             VARCHAR | COMPRESSED_VARCHAR | STRING | DECIMAL | BIT => [self.parameters.byte()?, self.parameters.byte()?],
             _ => [self.parameters.byte()?, 0],
         };
-        let is_number = matches!(code, TINY..=DOUBLE | LONGLONG | INT24 | YEAR | DECIMAL);
+        let is_number =
+            matches!(code, TINY..=DOUBLE | LONGLONG | INT24 | DECIMAL) || (code == YEAR && self.years_have_signs);
         let integer = if is_number && self.is_unsigned()? { Storage::Fixed } else { Storage::Signed };
         let time = |bytes| Storage::Fixed(bytes + usize::from(first.div_ceil(2)));
-        let (blob, varchar) = (Storage::Counted(first.into()), Storage::Counted(if second == 0 { 1 } else { 2 }));
+        let blob = Storage::Counted(first.into());
+        let varchar_bytes = if second == 0 { 1 } else { 2 };
         let (kind, storage) = match code {
             TINY => (Kind::Integer, integer(1)),
             SHORT => (Kind::Integer, integer(2)),
@@ -138,16 +179,17 @@ impl Lists<'_> {
             DATETIME => (Kind::Datetime(first), time(5)),
             JSON => (Kind::Json, blob),
             BLOB => (self.text(charsets)?, blob),
-            VARCHAR => (self.text(charsets)?, varchar),
+            VARCHAR => (self.text(charsets)?, Storage::Counted(varchar_bytes)),
             STRING if first == ENUM || first == SET => return self.labelled(first, second, charsets),
             STRING => match self.text(charsets)? {
                 Kind::Bytes => (Kind::Bytes, Storage::Padded(second.into())),
                 // A length above 255 changes bits of the first parameter.
                 kind => (kind, Storage::Counted(if first == STRING { 1 } else { 2 })),
             },
-            GEOMETRY if flavor == Flavor::Mysql => (Kind::Other, blob),
-            GEOMETRY | VECTOR | COMPRESSED_BLOB => self.of_texts.take().map(|_| (Kind::Other, blob))?,
-            COMPRESSED_VARCHAR => self.of_texts.take().map(|_| (Kind::Other, varchar))?,
+            GEOMETRY if flavor == Flavor::Mysql => (Kind::Bytes, blob),
+            GEOMETRY | VECTOR => self.of_texts.take().map(|_| (Kind::Bytes, blob))?,
+            COMPRESSED_BLOB => (self.text(charsets)?, Storage::Compressed(first.into())),
+            COMPRESSED_VARCHAR => (self.text(charsets)?, Storage::Compressed(varchar_bytes)),
             _ => return None,
         };
         Some(Cell { kind, storage, labels: Vec::new() })
@@ -162,16 +204,16 @@ impl Lists<'_> {
     fn text(&mut self, charsets: &Charsets) -> Option<Kind> {
         Some(match self.of_texts.take()? {
             BINARY_COLLATION => Kind::Bytes,
-            collation => charsets.get(&collation).copied().map_or(Kind::Other, Kind::Text),
+            collation => charsets.get(collation).map_or(Kind::Other, Kind::Text),
         })
     }
 
     fn labelled(&mut self, code: u8, bytes: u8, charsets: &Charsets) -> Option<Cell> {
         let list = if code == ENUM { &mut self.enums } else { &mut self.sets };
         let labels = (0..list.number()?).map(|_| list.string().map(Vec::from)).collect::<Option<Vec<_>>>()?;
-        let kind = match charsets.get(&self.of_labels.take()?) {
-            Some(charset) if code == ENUM => Kind::Enum(*charset, labels.len()),
-            Some(charset) => Kind::Set(*charset),
+        let kind = match charsets.get(self.of_labels.take()?) {
+            Some(charset) if code == ENUM => Kind::Enum(charset, labels.len()),
+            Some(charset) => Kind::Set(charset),
             None => Kind::Other,
         };
         Some(Cell { kind, storage: Storage::Fixed(bytes.into()), labels })

@@ -1,6 +1,5 @@
 //! Tests of the pure parts. The tests with real servers check the values of all types.
 
-use std::collections::BTreeSet;
 use std::io::Write;
 
 use trivet_base::runtime::Clock;
@@ -11,13 +10,16 @@ use super::decoder::Decoder;
 use super::fault::Fault;
 use super::frames::Frames;
 use super::statement::Statement;
+use super::targets::{Effect, Targets};
+use super::trail::Trail;
 use super::transactions::{HELD_BYTES_MAX, Transactions};
 use crate::context::Context;
 use crate::mysql::catalog::Names;
-use crate::mysql::charset::Charset;
+use crate::mysql::charset::{Charset, Charsets};
+use crate::mysql::foreign_keys::table_name;
 use crate::mysql::gtid::Flavor;
 use crate::mysql::value::Kind;
-use crate::source::{Cursor, Event, EventKind, Scope, SourceKey};
+use crate::source::{Cursor, Event, EventKind, Point, Reference, Scope, SourceKey};
 
 fn scope() -> Scope {
     let link =
@@ -73,9 +75,10 @@ fn log(sums: bool) -> Vec<u8> {
 }
 
 fn documents(scope: &Scope, log: &[u8], piece_bytes: usize) -> Result<Vec<String>, Fault> {
-    let (charsets, names) = ([(8, Charset::of("latin1").unwrap())].into(), Names::new(&scope.tables, false));
+    let (charsets, names) =
+        (Charsets { names: [(8, "latin1".into())].into(), ..Charsets::default() }, Names::new(&scope.tables, false));
     let (mut decoder, mut frames) =
-        (Decoder::new(scope.clone(), Flavor::Mysql, charsets, names, &Cursor::default()), Frames::default());
+        (Decoder::new(scope.clone(), Flavor::Mysql, charsets, names, Trail::default()), Frames::default());
     for piece in log.chunks(piece_bytes) {
         frames.push(piece);
         while let Some((header, body)) = frames.pop()? {
@@ -117,7 +120,7 @@ fn changed_bytes_give_no_panic_and_checksums_no_wrong_row() {
 #[test]
 fn random_cells_give_valid_json_or_none() {
     use Kind::*;
-    let (state, set) = (&mut 1, Charset::of("utf8").unwrap());
+    let (state, set) = (&mut 1, Charset::Standard(encoding_rs::UTF_8));
     for _ in 0..10_000 {
         let bytes: Vec<u8> =
             (0..random(state, 14)).map(|_| (random(state, 256) >> (4 * random(state, 3))) as u8).collect();
@@ -152,29 +155,104 @@ fn a_compressed_transaction_gives_events_before_its_end_arrives() {
     assert!(counts[0] > 100 && counts[0] + counts[1] == 1_001, "{counts:?}");
 }
 
+fn targets(text: &str, mode: u64, schema: &str) -> Targets {
+    let Statement::Other(targets) = Statement::classify(text, mode, schema) else { panic!("{text}") };
+    targets
+}
+
 #[test]
 fn statements_name_their_tables() {
-    let names = Names::new(&scope().tables, true);
     for (text, mode, schema, expected) in [
-        ("TRUNCATE T", 0, "shop", &[0][..]),
-        ("TRUNCATE t", 0, "other", &[]),
-        ("TRUNCATE other.t", 0, "shop", &[]),
-        ("TRUNCATE TABLE .t", 0, "shop", &[0]),
-        ("/* it's */ TRUNCATE `shop` /**/ . -- t\n `u` # t", 0, "", &[1]),
-        ("/*!40000 TRUNCATE shop*/./*M!100100t*/", 0, "", &[0]),
-        ("RENAME TABLE t TO _t_old, _u_new TO u", 0, "shop", &[0, 1]),
-        ("ALTER TABLE x EXCHANGE PARTITION p WITH TABLE shop.t", 0, "", &[0]),
-        (r#"ALTER TABLE `t``u` COMMENT 'é\' t ''u', COMMENT "t""#, 0, "shop", &[]),
-        (r#"ALTER TABLE "t" COMMENT '\', RENAME u"#, 0x10_0004, "shop", &[0, 1]),
-        ("DROP SCHEMA /*!32312 IF EXISTS*/ `shop`", 0, "", &[0, 1]),
-        ("CREATE OR REPLACE DATABASE shop", 0, "", &[0, 1]),
-        ("DROP DATABASE t", 0, "shop", &[]),
-        ("ANALYZE TABLE t", 0, "shop", &[]),
-        ("ANALYZE DELETE FROM t", 0, "shop", &[0]),
+        ("TRUNCATE T", 0, "shop", "t"),
+        ("TRUNCATE t", 0, "other", ""),
+        ("TRUNCATE other.t", 0, "shop", ""),
+        ("TRUNCATE TABLE .t", 0, "shop", "t"),
+        ("/* it's */ TRUNCATE `shop` /**/ . -- t\n `U` # t", 0, "", "u"),
+        ("/*!40000 TRUNCATE shop*/./*M!100100t*/", 0, "", "t"),
+        ("RENAME TABLE t TO _t_old, _u_new TO u", 0, "shop", "tu"),
+        ("ALTER TABLE x EXCHANGE PARTITION p WITH TABLE shop.t", 0, "", "t"),
+        (r#"ALTER TABLE `t``u` COMMENT 'é\' t ''u', COMMENT "t""#, 0, "shop", ""),
+        (r#"ALTER TABLE "t" COMMENT '\', RENAME u"#, 0x10_0004, "shop", "tu"),
+        ("ALTER TABLE x ADD t INT, ADD FOREIGN KEY (t) REFERENCES u (id)", 0, "shop", ""),
+        ("DROP SCHEMA /*!32312 IF EXISTS*/ `shop`", 0, "", "tu"),
+        ("CREATE OR REPLACE DATABASE shop", 0, "", "tu"),
+        ("CREATE DATABASE IF NOT EXISTS shop", 0, "", ""),
+        ("DROP DATABASE t", 0, "shop", ""),
+        ("DROP TABLE IF EXISTS `t`,u", 0, "shop", "tu"),
+        ("CREATE OR REPLACE TABLE shop.t (u INT)", 0, "shop", "t"),
+        ("CREATE DEFINER=`a`@`%` TRIGGER x AFTER INSERT ON t FOR EACH ROW DELETE FROM u", 0, "shop", ""),
+        ("ANALYZE TABLE t", 0, "shop", ""),
+        ("ANALYZE DELETE FROM t", 0, "shop", "t"),
+        ("REPLACE INTO percona.checksums SELECT COUNT(*) FROM t", 0, "shop", ""),
+        ("INSERT IGNORE shop.t SELECT * FROM u", 0, "shop", "t"),
+        ("UPDATE x SET t = (SELECT 1 FROM u)", 0, "shop", ""),
+        ("UPDATE x JOIN y ON x.set = CAST(1 AS CHAR CHARACTER SET utf8), t SET v = 1", 0, "shop", "t"),
+        ("DELETE t FROM (SELECT 1 FROM x WHERE 1) y, t WHERE id IN (SELECT id FROM u)", 0, "shop", "t"),
     ] {
-        let classify = |text| Statement::classify(text, mode, schema, &names);
-        assert_eq!(classify(text), Statement::Other(BTreeSet::from_iter(expected.iter().copied())), "{text}");
-        assert!(text.char_indices().all(|(at, _)| matches!(classify(&text[..at]), Statement::Other(_))));
+        let found = targets(text, mode, schema);
+        let is_changed = |name: &&str| found.effect_on(&table_name("shop", name)).has(Effect::ROWS);
+        assert_eq!(["t", "u"].into_iter().filter(is_changed).collect::<String>(), expected, "{text}");
+        text.char_indices().for_each(|(at, _)| drop(targets(&text[..at], mode, schema)));
+    }
+}
+
+#[test]
+fn only_some_statements_change_rows_or_foreign_keys() {
+    for (text, expected) in [
+        ("CREATE UNIQUE INDEX i ON t (v)", ""),
+        ("CREATE TABLE IF NOT EXISTS t (id INT PRIMARY KEY)", ""),
+        ("ALTER TABLE t ADD INDEX (a, b), DROP KEY k, ALGORITHM = INPLACE, LOCK = NONE", ""),
+        ("ALTER TABLE t ENGINE = InnoDB, COMMENT 'x', ALTER COLUMN v SET DEFAULT 1", ""),
+        (
+            "ALTER TABLE t REORGANIZE PARTITION p INTO (PARTITION a VALUES LESS THAN (9), PARTITION b VALUES LESS THAN (10))",
+            "",
+        ),
+        ("ALTER TABLE t ADD CONSTRAINT c FOREIGN KEY (p) REFERENCES u (id)", ""),
+        ("ALTER TABLE t ADD FOREIGN KEY (p) REFERENCES u (id) ON DELETE SET NULL", "keys"),
+        ("ALTER TABLE t DROP FOREIGN KEY c", "keys"),
+        ("ALTER IGNORE TABLE t ADD UNIQUE (v)", "rows"),
+        ("ALTER TABLE t ADD INDEX (v), DROP w", "rows"),
+        ("ALTER TABLE t DROP PARTITION p", "rows"),
+        ("ALTER TABLE t ADD CHECK (json_valid(v))", "rows"),
+        ("ALTER TABLE t COMMENT 'x' ENGINE = BLACKHOLE", "rows keys"),
+        ("ALTER TABLE t RENAME COLUMN a TO b", "rows keys"),
+        ("INSERT INTO t VALUES (1)", "rows"),
+        ("INSERT INTO t VALUES (1) ON DUPLICATE KEY UPDATE id = 2", "rows cascades"),
+        ("SET STATEMENT max_statement_time = 1 FOR DELETE FROM t", "rows cascades keys"),
+    ] {
+        let effect = targets(text, 0, "shop").effect_on(&table_name("shop", "t"));
+        let parts = [(Effect::ROWS, "rows"), (Effect::CASCADES, "cascades"), (Effect::KEYS, "keys")];
+        let found: Vec<&str> = parts.iter().filter(|(part, _)| effect.has(*part)).map(|(_, name)| *name).collect();
+        assert_eq!(found.join(" "), expected, "{text}");
+    }
+}
+
+#[test]
+fn early_mysql_logs_no_sign_for_a_year() {
+    // YEAR, INT UNSIGNED and INT, with the signs of two columns or of three.
+    for (signs, years_have_signs) in [(0x80, false), (0xc0, true)] {
+        let map = [&b"\x03\x0d\x03\x03\0\0\x01\x01"[..], &[signs], b"\x04\x06\x01y\x01u\x01s"].concat();
+        let columns =
+            super::table_map::columns(super::input::Input(&map), Flavor::Mysql, years_have_signs, &Charsets::default());
+        let storages: Vec<Storage> = columns.unwrap().cells.iter().map(|cell| cell.storage).collect();
+        assert!(storages == [Storage::Year, Storage::Fixed(4), Storage::Signed(4)]);
+    }
+}
+
+#[test]
+fn cascades_follow_a_part_of_their_transaction_and_keep_the_numbers_of_its_rows() {
+    let mut log = Transactions::new(2);
+    let parent = Reference { columns: ["p".to_owned()].into(), values: vec!["1".into()], is_exact: true };
+    for (number, rows, expected) in [(1, 0, &[1][..]), (2, 2, &[1, 2, 2])] {
+        begin(&mut log, number, Statement::Begin);
+        log.cascades().unwrap().add_children(0, parent.clone());
+        (0..rows).for_each(|_| log.change(row("k")).unwrap());
+        log.statement(Statement::Commit).unwrap();
+
+        assert_eq!(log.ready.pop_back().unwrap().span.end, Point(number + 1, 0));
+        let Event { span, kind } = log.ready.pop_back().unwrap();
+        assert!(span.start == span.end && kind == EventKind::Cascaded { table: 0, parent: Some(parent.clone()) });
+        assert!(log.ready.drain(..).map(|event| event.span.end).eq(expected.iter().map(|row| Point(number, *row))));
     }
 }
 

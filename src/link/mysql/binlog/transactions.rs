@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
+use super::cascades::Cascades;
 use super::fault::Fault;
 use super::statement::Statement;
 use crate::source::{Event, EventKind, Point, Span};
@@ -23,6 +24,7 @@ struct Held {
     rows: VecDeque<Event>,
     bytes: usize,
     altered: BTreeSet<usize>,
+    cascades: Cascades,
 }
 
 struct Open {
@@ -94,6 +96,17 @@ impl Transactions {
         Ok(())
     }
 
+    /// Notes that a statement of the open transaction has changed these tables.
+    pub fn alter(&mut self, tables: &[usize]) -> Result<(), Fault> {
+        self.open.as_mut().ok_or(Fault::NoGtid)?.held.altered.extend(tables);
+        Ok(())
+    }
+
+    /// The cascades of the open transaction. A rollback keeps them, because they only make the runner look rows up.
+    pub fn cascades(&mut self) -> Result<&mut Cascades, Fault> {
+        Ok(&mut self.open.as_mut().ok_or(Fault::NoGtid)?.held.cascades)
+    }
+
     /// Applies a statement. Returns the span of the transaction if that ends it.
     pub fn statement(&mut self, statement: Statement) -> Result<Option<Span>, Fault> {
         let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
@@ -105,8 +118,7 @@ impl Transactions {
         };
         open.is_single = false;
         match statement {
-            Statement::Begin | Statement::Commit => {}
-            Statement::Other(tables) => open.held.altered.extend(tables),
+            Statement::Begin | Statement::Commit | Statement::Other(_) => {}
             Statement::Savepoint(name) => {
                 if open.savepoints.len() == NAMES_MAX {
                     open.savepoints.clear();
@@ -124,27 +136,37 @@ impl Transactions {
             Statement::XaPrepare => {
                 let (id, mut held) = (open.xa.take().ok_or(Fault::Damaged)?, std::mem::take(&mut open.held));
                 self.take_prepared(&id);
-                if self.prepared_bytes + held.bytes > HELD_BYTES_MAX {
+                if self.prepared_bytes + held.size() > HELD_BYTES_MAX {
                     held.replace_by_sweeps();
                 }
                 if self.prepared.len() < NAMES_MAX {
-                    self.prepared_bytes += held.bytes;
+                    self.prepared_bytes += held.size();
                     self.prepared.insert(id, held);
                 }
             }
             Statement::XaRollback(id) => _ = self.take_prepared(&id),
             Statement::XaCommit(id) => self.commit_prepared(&id)?,
         }
-        let Some(Open { span, held, .. }) = self.open.take_if(|_| ends) else { return Ok(None) };
+        let Some(Open { span, held, rows, .. }) = self.open.take_if(|_| ends) else { return Ok(None) };
+        self.ready.extend(held.rows);
+
+        let cascades = held.cascades.into_events(&held.altered);
+        if !cascades.is_empty() {
+            // The runner looks children up as soon as its cursor is visible. So that must have a part of this transaction.
+            let begun = rows_until(&span, rows.max(1));
+            let empty = Span { end: begun.start, ..begun.clone() };
+            self.ready.push_back(Event { span: begun, kind: EventKind::Passed });
+            self.ready.extend(cascades.into_iter().map(|kind| Event { span: empty.clone(), kind }));
+        }
+
         let kind =
             if held.altered.is_empty() { EventKind::Passed } else { EventKind::Altered(Vec::from_iter(held.altered)) };
-        self.ready.extend(held.rows);
         self.ready.push_back(Event { span: span.clone(), kind });
         Ok(Some(span))
     }
 
     fn take_prepared(&mut self, id: &str) -> Option<Held> {
-        self.prepared.remove(id).inspect(|held| self.prepared_bytes -= held.bytes)
+        self.prepared.remove(id).inspect(|held| self.prepared_bytes -= held.size())
     }
 
     fn commit_prepared(&mut self, id: &str) -> Result<(), Fault> {
@@ -152,6 +174,7 @@ impl Transactions {
             self.take_prepared(id).unwrap_or_else(|| Held { altered: (0..self.tables).collect(), ..Held::default() });
         let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
         open.held.altered.extend(held.altered);
+        open.held.cascades = held.cascades;
         held.rows.into_iter().for_each(|row| open.hold(row.kind));
         Ok(())
     }
@@ -163,9 +186,7 @@ impl Open {
         if matches!(&kind, EventKind::Changed { table, .. } if self.xa.is_some() && self.held.altered.contains(table)) {
             return;
         }
-        let number = self.span.end.0 - 1;
-        let span = Span { stream: self.span.stream.clone(), start: Point(number, 0), end: Point(number, self.rows) };
-        let row = Event { span, kind };
+        let row = Event { span: rows_until(&self.span, self.rows), kind };
         self.held.bytes += memory(&row);
         self.held.rows.push_back(row);
     }
@@ -179,7 +200,12 @@ impl Open {
 }
 
 impl Held {
+    fn size(&self) -> usize {
+        self.bytes + self.cascades.bytes
+    }
+
     fn replace_by_sweeps(&mut self) {
+        self.cascades.forget_parents();
         for row in std::mem::take(&mut self.rows) {
             if let EventKind::Changed { table, .. } = row.kind {
                 self.altered.insert(table);
@@ -187,6 +213,12 @@ impl Held {
         }
         self.bytes = 0;
     }
+}
+
+/// The first rows of a transaction.
+fn rows_until(transaction: &Span, rows: u64) -> Span {
+    let number = transaction.end.0 - 1;
+    Span { stream: transaction.stream.clone(), start: Point(number, 0), end: Point(number, rows) }
 }
 
 fn memory(row: &Event) -> usize {

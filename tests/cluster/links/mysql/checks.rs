@@ -12,6 +12,18 @@ const TABLES: &str = "CREATE TABLE t (id INT PRIMARY KEY, v TEXT) ENGINE = MyISA
     REVOKE REPLICATION SLAVE ON *.* FROM trivet; REVOKE SELECT ON shop.* FROM trivet; GRANT SELECT (id) ON shop.t TO trivet;
     ALTER USER trivet REQUIRE SSL";
 
+/// The application's writes on all tables.
+const WRITES: &str =
+    "BEGIN; INSERT INTO parent (id) VALUES (1), (2); INSERT INTO child VALUES (1, 1); UPDATE child SET p = 2;
+    INSERT INTO t VALUES (3, 'c'); UPDATE t SET v = 'd' WHERE id = 3; DELETE FROM t WHERE id = 3;
+    INSERT INTO keyless VALUES (1); UPDATE keyless SET id = 2; INSERT INTO places VALUES (1, POINT(1, 2), 'x');
+    UPDATE places SET old = 'y'; INSERT INTO ignored.t VALUES (1); COMMIT;
+    DELETE FROM parent; DELETE FROM child; DELETE FROM keyless; DELETE FROM places; DELETE FROM ignored.t";
+
+fn statements(said: &str) -> String {
+    said.lines().filter(|line| line.ends_with(';')).collect()
+}
+
 /// Runs a check that must fail with all these words, and returns the statements that it prints.
 #[track_caller]
 fn refuses(fixture: &Fixture, tables: &str, words: &[&str]) -> String {
@@ -19,7 +31,7 @@ fn refuses(fixture: &Fixture, tables: &str, words: &[&str]) -> String {
     let said = finished.said();
     assert!(finished.code != 0 && words.iter().all(|word| said.contains(word)), "{words:?}: {said}");
     assert!(!said.contains(&fixture.server.password()) && !said.contains("localhost"), "{said}");
-    said.lines().filter(|line| line.ends_with(';')).collect()
+    statements(&said)
 }
 
 pub async fn run(engine: Engine) {
@@ -28,6 +40,7 @@ pub async fn run(engine: Engine) {
         "binlog_row_image=NOBLOB",
         "binlog_row_metadata=MINIMAL",
         "binlog_ignore_db=ignored",
+        "binlog_expire_logs_seconds=600",
     ];
     // The link must not depend on these defaults.
     settings.extend(["sql_mode=ANSI,PAD_CHAR_TO_FULL_LENGTH", "transaction_isolation=READ-UNCOMMITTED"]);
@@ -40,14 +53,20 @@ pub async fn run(engine: Engine) {
     let Some(fixture) = Fixture::start(engine, &["t"], &settings, true).await else { return };
     let Fixture { site, server } = &fixture;
     server.sql(TABLES).await;
-    server
-        .sql(&refuses(&fixture, "shop.t", &["binlog_format", "binlog_row_image", "GRANT REPLICATION", "GRANT SELECT"]))
-        .await;
+    let words = ["binlog_format", "binlog_row_image", "parameter group", "GRANT REPLICATION", "GRANT SELECT"];
+    refuses(&fixture, "shop.t", &[fixture.choose("reconnect", "Ongoing_anonymous_transaction_count")]);
+    server.sql(&refuses(&fixture, "shop.t", &words)).await;
     server.sql("REVOKE REPLICATION CLIENT ON *.* FROM trivet").await;
     server.sql(&refuses(&fixture, "shop.t", &["shop.t uses MyISAM", "GRANT REPLICATION"])).await;
 
-    let words = ["shop.child cascades", "shop.keyless has no primary key", "shop.seen is a view", "'place'", "'old'"];
-    refuses(&fixture, "shop.{child,keyless,seen,places}", &words);
+    let said = site.check(&definition("t", "shop.{t,child,places}", "{id}")).said();
+    assert!(said.contains("for only 600 s") && said.contains("sync_binlog") && said.contains("works"), "{said}");
+    server.sql(&statements(&said)).await;
+    let said = site.check(&definition("t", "shop.{t,child,places}", "{id}")).said();
+    assert!(said.contains("works") && !said.contains("note"), "{said}");
+    server.sql(WRITES).await;
+
+    refuses(&fixture, "shop.{keyless,seen}", &["shop.keyless has no primary key", "shop.seen is a view"]);
     refuses(&fixture, "ignored.t", &["omits the database ignored"]);
     site.check(&definition("t", fixture.choose("SHOP.Parent", "shop.parent"), "{id}")).ok();
     site.check(&(definition("t", "shop.child", "{id}") + "from.cascades = 'sweep'")).ok();
@@ -58,6 +77,7 @@ pub async fn run(engine: Engine) {
         server.sql(tables).await;
         server.sql(&refuses(&fixture, "shop.{past,old}", &["system versioning", "old format"])).await;
         site.check(&definition("t", "shop.old", "{id}")).ok();
+        server.sql("INSERT INTO old VALUES (1, NOW()); UPDATE old SET id = 2; DELETE FROM old").await;
     }
 
     let connection = server.connection("db", &["t"]);
@@ -80,5 +100,5 @@ pub async fn run(engine: Engine) {
     open.sql("ROLLBACK").await;
     fixture.follows("UPDATE t SET v = 'over TLS' WHERE id = 1").await;
     server.sql("DROP DATABASE shop").await;
-    fixture.stops("shop.t").await;
+    fixture.waits("missing").await;
 }

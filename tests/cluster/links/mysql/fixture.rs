@@ -20,6 +20,33 @@ pub fn definition(link: &str, tables: &str, key: &str) -> String {
     )
 }
 
+impl Server {
+    /// Makes this server a replica.
+    pub async fn replicate(&self, primary: &Server) {
+        let (port, password) = (primary.port, primary.password());
+        let login = format!(
+            "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {port}, SOURCE_USER = 'trivet', SOURCE_PASSWORD = '{password}'"
+        );
+        let change = match self.engine {
+            Engine::Mysql => {
+                format!("CHANGE REPLICATION SOURCE TO {login}, SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1")
+            }
+            _ => format!("CHANGE MASTER TO {}, MASTER_USE_GTID = slave_pos", login.replace("SOURCE", "MASTER")),
+        };
+        self.sql(&format!("{change}; START REPLICA")).await;
+    }
+
+    /// Waits until this replica has all transactions of its primary.
+    pub async fn catch_up(&self, primary: &Server) {
+        let (end, wait) = match self.engine {
+            Engine::Mysql => ("gtid_executed", "WAIT_FOR_EXECUTED_GTID_SET"),
+            _ => ("gtid_binlog_pos", "MASTER_GTID_WAIT"),
+        };
+        let end = primary.value(&format!("SELECT @@global.{end}")).await;
+        assert_eq!(self.value(&format!("SELECT {wait}('{end}', {})", HEALTHY_WITHIN.as_secs())).await, "0");
+    }
+}
+
 impl Fixture {
     pub async fn start(engine: Engine, links: &[&str], settings: &[&str], tls: bool) -> Option<Fixture> {
         let options =
@@ -43,6 +70,34 @@ impl Fixture {
         let tables = "SET sql_log_bin = 0; CREATE TABLE t (id INT PRIMARY KEY, v TEXT, hidden LONGBLOB);
             INSERT INTO t (id, v) VALUES (1, 'a'); CREATE TABLE plain (n INT) ENGINE = MyISAM";
         server.sql(tables).await;
+    }
+
+    /// Starts a further server with the same tables.
+    pub async fn spare(&self) -> Server {
+        let options = Options { settings: vec!["log_slave_updates=ON".into()], ..Options::default() };
+        let spare = Server::start_with(self.server.engine, options).await.expect("the engine is installed");
+        Fixture::create_tables(&spare).await;
+        spare
+    }
+
+    /// Points the connection to another server, and returns the former one.
+    pub async fn switch_to(&mut self, server: Server) -> Server {
+        let former = std::mem::replace(&mut self.server, server);
+        let marker = format!("port{}", self.server.port);
+        self.site.write("connections.toml", &["db", &marker].map(|name| self.server.connection(name, &["t"])).concat());
+        self.site.offers("first", &marker).await;
+        former
+    }
+
+    /// Purges the whole log.
+    pub async fn purge(&self) {
+        self.server.sql("FLUSH BINARY LOGS").await;
+        eventually("the server purges its log", || async {
+            let files = self.server.query("FLUSH LOCAL ENGINE LOGS; SHOW BINARY LOGS").await;
+            self.server.sql(&format!("PURGE BINARY LOGS TO '{}'", files[files.len() - 1][0])).await;
+            if files.len() == 1 { Ok(()) } else { Err(files) }
+        })
+        .await;
     }
 
     pub fn is_mysql(&self) -> bool {
@@ -87,6 +142,11 @@ impl Fixture {
     /// Waits until the link `t` has stopped with these words.
     pub async fn stops(&self, words: &str) {
         self.site.described("t", words, |it| it["state"] == "stopped" && it["error"].to_string().contains(words)).await;
+    }
+
+    /// Waits until the link `t` shows these words, although it has not stopped.
+    pub async fn waits(&self, words: &str) {
+        self.site.described("t", words, |it| it["state"] != "stopped" && it["error"].to_string().contains(words)).await;
     }
 
     pub async fn stops_until_sweep(&self, words: &str) {

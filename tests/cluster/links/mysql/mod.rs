@@ -1,11 +1,14 @@
 //! The types, the checks and the traps of MariaDB as a source. The module `long` adds slow cases and MySQL.
 
+mod cascades;
 mod checks;
 mod fixture;
+mod histories;
 mod keys;
 mod positions;
 mod statements;
 mod types;
+mod values;
 
 use self::fixture::Fixture;
 use super::servers::Engine;
@@ -16,9 +19,17 @@ async fn rows(engine: Engine) {
     keys::chunks_and_lookups_find_each_row_once(&fixture).await;
 }
 
+async fn strange_values(engine: Engine) {
+    let Some(fixture) = Fixture::start(engine, &["texts", "odd"], &[], false).await else { return };
+    values::a_strange_value_keeps_its_row(&fixture).await;
+    values::texts_and_keys_have_the_characters_of_select(&fixture).await;
+}
+
 async fn traps(engine: Engine) {
     let Some(fixture) = Fixture::linked(engine).await else { return };
     statements::only_committed_rows_arrive(&fixture).await;
+    statements::harmless_statements_start_no_sweep(&fixture).await;
+    statements::a_missing_table_only_delays_the_link(&fixture).await;
     statements::statements_start_sweeps(&fixture).await;
     statements::incomplete_rows_stop_the_link(&fixture).await;
     positions::unusual_gtids_resume(&fixture).await;
@@ -43,8 +54,69 @@ async fn the_check_names_each_problem_and_its_correction() {
     checks::run(Engine::Mariadb).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn strange_values_and_old_character_sets_keep_their_rows() {
+    strange_values(Engine::Mariadb).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn cascades_reach_all_linked_descendants() {
+    cascades::run(Engine::Mariadb).await;
+}
+
 mod long {
     use super::*;
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn strange_values_and_old_character_sets_of_mysql_keep_their_rows() {
+        strange_values(Engine::Mysql).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn cascades_of_mysql_reach_all_linked_descendants() {
+        cascades::run(Engine::Mysql).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn a_link_misses_no_write_of_a_switchover_and_resumes_after_local_ones() {
+        histories::switchover().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn a_link_notices_gtids_that_are_used_again_after_a_loss_of_power() {
+        histories::loss_of_power().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn hundreds_of_former_servers_fit_into_a_position() {
+        histories::many_former_servers().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn virtual_columns_of_a_replica_have_the_values_of_select() {
+        histories::virtual_columns_of_a_replica(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn virtual_columns_of_a_replica_of_mysql_have_the_values_of_select() {
+        histories::virtual_columns_of_a_replica(Engine::Mysql).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn monthly_tables_need_no_operator() {
+        let Some(fixture) = Fixture::start(Engine::Mariadb, &["months"], &[], false).await else { return };
+        statements::monthly_tables_come_and_go(&fixture).await;
+    }
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "long"]

@@ -5,7 +5,7 @@ use tokio::net::{TcpListener, TcpStream};
 use super::fixture::{Fixture, definition};
 use super::statements::{REMOVE_UNLOGGED, UNLOGGED};
 use crate::harness::eventually;
-use crate::links::servers::{Engine, Options, Server};
+use crate::links::servers::{Engine, Server};
 
 pub async fn unusual_gtids_resume(fixture: &Fixture) {
     let mariadb = [
@@ -34,13 +34,8 @@ pub async fn unusual_gtids_resume(fixture: &Fixture) {
 pub async fn a_lost_log_stops_the_link(fixture: &Fixture) {
     let (server, reset) = (&fixture.server, fixture.choose("RESET MASTER", "RESET BINARY LOGS AND GTIDS"));
     fixture.pause().await;
-    server.sql("UPDATE t SET v = 'purged'; FLUSH BINARY LOGS").await;
-    eventually("the server purges its log", || async {
-        let files = server.query("FLUSH ENGINE LOGS; SHOW BINARY LOGS").await;
-        server.sql(&format!("PURGE BINARY LOGS TO '{}'", files[files.len() - 1][0])).await;
-        if files.len() == 1 { Ok(()) } else { Err(files) }
-    })
-    .await;
+    server.sql("UPDATE t SET v = 'purged'").await;
+    fixture.purge().await;
     fixture.refuses_to_resume("has purged").await;
 
     server.sql(&format!("{reset}; UPDATE t SET v = 'reset'")).await;
@@ -86,34 +81,18 @@ async fn a_load_balancer_is_refused(fixture: &Fixture, other: &Server) {
 
 pub async fn failover(engine: Engine) {
     let Some(mut fixture) = Fixture::linked(engine).await else { return };
-    let options = Options { settings: vec!["log_slave_updates=ON".into()], ..Options::default() };
-    let replica = Server::start_with(engine, options).await.expect("the engine is installed");
-    Fixture::create_tables(&replica).await;
+    let replica = fixture.spare().await;
     replica.sql(UNLOGGED).await;
     fixture.follows("INSERT INTO t (id, v) VALUES (2, 'primary')").await;
     a_load_balancer_is_refused(&fixture, &replica).await;
-    let mut primary = std::mem::replace(&mut fixture.server, replica);
-    fixture.site.write("connections.toml", &fixture.server.connection("db", &["t"]));
-    fixture.stops("lacks transactions").await;
+    let mut primary = fixture.switch_to(replica).await;
+    fixture.waits("lacks transactions").await;
 
     primary.sql("UPDATE t SET v = 'late' WHERE id = 1").await;
-    let (port, password) = (primary.port, primary.password());
-    let login = format!(
-        "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {port}, SOURCE_USER = 'trivet', SOURCE_PASSWORD = '{password}'"
-    );
-    let change = fixture.choose(
-        format!("CHANGE MASTER TO {}, MASTER_USE_GTID = slave_pos", login.replace("SOURCE", "MASTER")),
-        format!("CHANGE REPLICATION SOURCE TO {login}, SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1"),
-    );
-    fixture.server.sql(&format!("{change}; START REPLICA")).await;
-    eventually("the replica catches up", || async {
-        let value = fixture.server.value("SELECT v FROM t WHERE id = 1").await;
-        if value == "late" { Ok(()) } else { Err(value) }
-    })
-    .await;
+    fixture.server.replicate(&primary).await;
+    fixture.server.catch_up(&primary).await;
     fixture.server.sql("STOP REPLICA; RESET REPLICA ALL").await;
     primary.kill();
-    fixture.resume();
     fixture.follows("INSERT INTO t (id, v) VALUES (3, 'promoted')").await;
     fixture.server.sql("FLUSH ENGINE LOGS").await;
     fixture.server.restart().await;

@@ -1,6 +1,6 @@
 //! Transactions and statements that a reader of rows alone would get wrong.
 
-use super::fixture::Fixture;
+use super::fixture::{Fixture, definition};
 
 /// A sweep would copy this row, so its absence shows that the log alone gave the result.
 pub const UNLOGGED: &str = "SET sql_log_bin = 0; INSERT INTO t (id) VALUES (-1)";
@@ -36,6 +36,36 @@ pub async fn only_committed_rows_arrive(fixture: &Fixture) {
     fixture.pause().await;
     fixture.resume();
     fixture.follows("XA COMMIT 'x6'").await;
+}
+
+pub async fn harmless_statements_start_no_sweep(fixture: &Fixture) {
+    fixture.server.sql(UNLOGGED).await;
+    let statements = "CREATE INDEX by_v ON t (v(5)); ALTER TABLE t DROP INDEX by_v, ADD INDEX (v(3)), COMMENT 'new';
+        CREATE TABLE counts (t INT); CREATE TABLE twin LIKE t; CREATE VIEW latest AS SELECT * FROM t;
+        CREATE TRIGGER watch BEFORE INSERT ON t FOR EACH ROW SET @seen = 1; DROP TRIGGER watch; DROP VIEW latest;
+        CREATE TABLE IF NOT EXISTS t (id INT PRIMARY KEY); ALTER TABLE t ENGINE = InnoDB;
+        SET binlog_format = STATEMENT; REPLACE INTO counts SELECT COUNT(*) FROM t";
+    fixture.follows(statements).await;
+    fixture.server.sql(REMOVE_UNLOGGED).await;
+}
+
+pub async fn a_missing_table_only_delays_the_link(fixture: &Fixture) {
+    fixture.server.sql("RENAME TABLE t TO away").await;
+    fixture.waits("shop.t is missing").await;
+    fixture.follows("UPDATE away SET v = 'away'; RENAME TABLE away TO t").await;
+}
+
+pub async fn monthly_tables_come_and_go(fixture: &Fixture) {
+    let Fixture { site, server } = fixture;
+    server.sql("CREATE TABLE m01 (id INT PRIMARY KEY); INSERT INTO m01 VALUES (1)").await;
+    site.create(&definition("months", "shop.m{01..12}", "{id}")).ok();
+    for (statements, expected) in
+        [("CREATE TABLE m02 LIKE m01; INSERT INTO m02 VALUES (2)", &["1", "2"][..]), ("DROP TABLE m01", &["2"])]
+    {
+        server.sql(statements).await;
+        site.wait("months").ok();
+        assert_eq!(Vec::from_iter(fixture.documents("months").await.into_keys()), expected);
+    }
 }
 
 pub async fn statements_start_sweeps(fixture: &Fixture) {

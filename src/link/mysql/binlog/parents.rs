@@ -1,0 +1,158 @@
+//! Reads the rows of a table that linked tables depend on, and finds what its foreign keys may have changed.
+//!
+//! The table need not be linked or readable. If its rows cannot be decoded, all rows of its descendants count as changed.
+
+use std::sync::Arc;
+
+use super::cascades::Cascades;
+use super::cell::Cell;
+use super::decoder::Definitions;
+use super::images::{Form, Image, for_each_row};
+use super::input::Input;
+use super::table_map::Columns;
+use crate::mysql::foreign_keys::{Reach, Relation};
+use crate::mysql::value::Kind;
+use crate::source::Reference;
+
+/// The logged columns of a parent table, with the keys that refer to it.
+pub struct Parent {
+    cells: Vec<Cell>,
+    keys: Vec<Key>,
+}
+
+struct Key {
+    /// The referenced cells. `None` if the log lacks their names.
+    referenced: Option<Vec<usize>>,
+    children: Vec<Children>,
+    reach: Reach,
+}
+
+/// A linked table whose rows refer to the parent.
+struct Children {
+    table: usize,
+    columns: Arc<[String]>,
+    /// The referenced cells, with the types of these columns.
+    cells: Vec<Cell>,
+}
+
+impl Parent {
+    /// `hidden` has the effects of unknown keys, which are taken to refer to the primary key.
+    pub fn new(logged: Columns, relations: &[Relation], hidden: &Reach, definitions: Definitions<'_>) -> Parent {
+        let mut keys = Vec::new();
+        for relation in relations {
+            let find = |name: &String| logged.names.iter().position(|logged| logged.to_lowercase() == *name);
+            let referenced = relation.key.referenced.iter().map(find).collect();
+            let mut key = Key { referenced, children: Vec::new(), reach: relation.reach.clone() };
+            for &table in &relation.children {
+                let found =
+                    key.referenced.as_ref().and_then(|it| Children::new(table, relation, &logged, it, definitions));
+                match found {
+                    Some(children) => key.children.push(children),
+                    None => _ = key.reach.on_delete.insert(table),
+                }
+            }
+            keys.push(key);
+        }
+
+        let primary = Some(logged.primary).filter(|primary| !primary.is_empty());
+        keys.push(Key { referenced: primary, children: Vec::new(), reach: hidden.clone() });
+        Parent { cells: logged.cells, keys }
+    }
+
+    /// Adds the effects of the part of an event after its table id and its flags.
+    pub fn add_effects(&self, form: Form, input: Input<'_>, cascades: &mut Cascades) {
+        match (form.has_old, form.has_new) {
+            (true, false) => self.add_deletions(form, input, cascades),
+            (true, true) => self.add_updates(form, input, cascades),
+            (false, _) => {}
+        }
+    }
+
+    fn add_deletions(&self, form: Form, input: Input<'_>, cascades: &mut Cascades) {
+        self.keys.iter().for_each(|key| cascades.add_tables(&key.reach.on_delete));
+        let all = || self.keys.iter().flat_map(|key| key.children.iter().map(move |children| (key, children)));
+        if all().next().is_none() {
+            return;
+        }
+
+        let read = for_each_row(&self.cells, form, input, |old, _| {
+            for (key, children) in all() {
+                // No row refers to a NULL.
+                let Some(values) = old.and_then(|old| key.values(old)) else { continue };
+                match children.reference(&values) {
+                    Some(parent) => cascades.add_children(children.table, parent),
+                    None => cascades.add_tables([&children.table]),
+                }
+            }
+        });
+        if read.is_err() {
+            cascades.add_tables(all().map(|(_, children)| &children.table));
+        }
+    }
+
+    fn add_updates(&self, form: Form, input: Input<'_>, cascades: &mut Cascades) {
+        let mut unchanged: Vec<&Key> = self.keys.iter().filter(|key| !key.reach.on_update.is_empty()).collect();
+        if unchanged.is_empty() {
+            return;
+        }
+
+        let read = for_each_row(&self.cells, form, input, |old, new| {
+            let Some((old, new)) = old.zip(new) else { return };
+            for key in unchanged.extract_if(.., |key| key.may_differ(old, new)) {
+                cascades.add_tables(&key.reach.on_update);
+            }
+        });
+        if read.is_err() {
+            unchanged.iter().for_each(|key| cascades.add_tables(&key.reach.on_update));
+        }
+    }
+}
+
+impl Key {
+    fn values<'a>(&self, row: &Image<'a>) -> Option<Vec<&'a [u8]>> {
+        self.referenced.as_ref()?.iter().map(|&cell| row[cell]).collect()
+    }
+
+    fn may_differ(&self, old: &Image<'_>, new: &Image<'_>) -> bool {
+        self.referenced.as_ref().is_none_or(|cells| cells.iter().any(|&cell| old.get(cell) != new.get(cell)))
+    }
+}
+
+impl Children {
+    /// `None` if the JSON of the parent's values says nothing about that of the children.
+    fn new(
+        table: usize,
+        relation: &Relation,
+        logged: &Columns,
+        referenced: &[usize],
+        definitions: Definitions<'_>,
+    ) -> Option<Children> {
+        let definition = definitions(table)?;
+        let mut columns = Vec::new();
+        let mut cells = Vec::new();
+        for (name, &index) in relation.key.columns.iter().zip(referenced) {
+            let column = definition.columns.iter().find(|column| column.name.to_lowercase() == name.to_lowercase())?;
+            let cell = logged.cell_as(index, column);
+            let is_comparable = match cell.kind {
+                // The server compares labels by their numbers, and has two zeros of a float.
+                Kind::Enum(..) | Kind::Set(_) | Kind::Float | Kind::Double | Kind::Rounded(_) | Kind::Other => false,
+                Kind::Text(_) => matches!(column.kind, Kind::Text(_)),
+                kind => kind == column.kind,
+            };
+            columns.push(column.name.clone());
+            cells.push(is_comparable.then_some(cell)?);
+        }
+        Some(Children { table, columns: columns.into(), cells })
+    }
+
+    fn reference(&self, values: &[&[u8]]) -> Option<Reference> {
+        let json = |(cell, bytes): (&Cell, &&[u8])| {
+            let mut out = Vec::new();
+            cell.kind.write(&cell.decode(bytes)?, &mut out).ok()?;
+            String::from_utf8(out).ok()
+        };
+        let values = self.cells.iter().zip(values).map(json).collect::<Option<_>>()?;
+        let is_exact = !self.cells.iter().any(|cell| matches!(cell.kind, Kind::Text(_)));
+        Some(Reference { columns: self.columns.clone(), values, is_exact })
+    }
+}

@@ -1,0 +1,305 @@
+//! The foreign keys through which a change of some table reaches a linked one.
+//!
+//! The log has the change of the parent row, and omits what `CASCADE` and `SET NULL` do to its descendants. This file
+//! reads the keys of the linked tables and of all their ancestors, and computes which linked tables each key can change.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use trivet_base::types::SourceTable;
+
+use super::catalog::{Catalog, Names};
+use super::connect::quoted;
+use super::tokens::{Token, tokens};
+use crate::context::Failure;
+
+/// Maximum number of ancestors besides the linked tables. Further ones count as unreadable.
+const ANCESTORS_MAX: usize = 16_384;
+
+/// The database and the name of a table, in lower case. Tables that differ only in case count as one.
+pub type TableName = (String, String);
+
+/// The name under which this module knows a table.
+pub fn table_name(schema: &str, name: &str) -> TableName {
+    (schema.to_lowercase(), name.to_lowercase())
+}
+
+fn name_of(table: &SourceTable) -> TableName {
+    table_name(&table.schema, &table.name)
+}
+
+/// A foreign key that changes its children.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ForeignKey {
+    child: SourceTable,
+    /// Its columns in the child.
+    pub columns: Vec<String>,
+    parent: SourceTable,
+    /// Its columns in the parent, in lower case.
+    pub referenced: Vec<String>,
+    on_delete: Option<Action>,
+    on_update: Option<Action>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Action {
+    Cascade,
+    Set,
+}
+
+/// What happens to a row.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Change<'a> {
+    Deleted,
+    Updated(&'a [String]),
+    UpdatedAnywhere,
+}
+
+/// The linked tables in which a change of a parent row may change any row.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Reach {
+    /// After a deletion.
+    pub on_delete: BTreeSet<usize>,
+    /// After a change of the referenced columns.
+    pub on_update: BTreeSet<usize>,
+}
+
+/// A foreign key with its effects on the linked tables.
+pub struct Relation {
+    /// The key.
+    pub key: ForeignKey,
+    /// The linked tables in which a deletion changes only the rows that refer to the parent row.
+    pub children: Vec<usize>,
+    /// Its other effects.
+    pub reach: Reach,
+}
+
+/// The foreign keys of the linked tables and of their ancestors.
+#[derive(Default)]
+pub struct ForeignKeys {
+    /// The keys of each table. `None` if the user may not read them.
+    tables: BTreeMap<SourceTable, Option<Vec<ForeignKey>>>,
+    by_parent: HashMap<TableName, Vec<Relation>>,
+    /// The effects of a change in any table, because it may be the parent of an unreadable one.
+    pub hidden: Reach,
+}
+
+impl ForeignKeys {
+    /// Reads the keys of these tables again, and those of all tables that are not known yet.
+    pub async fn refresh(&mut self, catalog: &Catalog, changed: &BTreeSet<SourceTable>) -> Result<(), Failure> {
+        let linked = &catalog.scope.tables;
+        let mut former = std::mem::take(&mut self.tables);
+        former.retain(|table, _| !changed.contains(table));
+
+        let mut waiting = linked.to_vec();
+        while let Some(table) = waiting.pop() {
+            if self.tables.contains_key(&table) {
+                continue;
+            }
+            let keys = match former.remove(&table) {
+                Some(keys) => keys,
+                None if self.tables.len() >= linked.len() + ANCESTORS_MAX => None,
+                None => catalog.create_statement(&table).await?.map(|text| parse(&table, &text)),
+            };
+            waiting.extend(keys.iter().flatten().map(|key| key.parent.clone()));
+            self.tables.insert(table, keys);
+        }
+
+        self.compute_effects(&Names::new(linked, true));
+        catalog.warn("foreign keys", self.unreadable().map(|table| warning(catalog, table)).collect());
+        Ok(())
+    }
+
+    /// Whether no linked table has a key that changes it.
+    pub fn is_empty(&self) -> bool {
+        self.by_parent.is_empty()
+    }
+
+    /// The keys that refer to a table.
+    pub fn to(&self, parent: &TableName) -> &[Relation] {
+        self.by_parent.get(parent).map_or(&[], Vec::as_slice)
+    }
+
+    /// The linked tables that a change of any rows of a table can reach.
+    pub fn descendants(&self, parent: &TableName) -> BTreeSet<usize> {
+        let tables =
+            |it: &'_ Relation| [&it.reach.on_delete | &it.reach.on_update, it.children.iter().copied().collect()];
+        self.to(parent).iter().flat_map(tables).flatten().collect()
+    }
+
+    /// The known tables whose names pass a test.
+    pub fn named(&self, is_named: impl Fn(&TableName) -> bool) -> Vec<SourceTable> {
+        self.tables.keys().filter(|table| is_named(&name_of(table))).cloned().collect()
+    }
+
+    /// The tables that refer to a table. Their keys follow it when it is renamed.
+    pub fn children(&self, parent: &TableName) -> impl Iterator<Item = &SourceTable> {
+        self.to(parent).iter().map(|relation| &relation.key.child)
+    }
+
+    /// The ancestors whose keys the user may not read.
+    pub fn unreadable(&self) -> impl Iterator<Item = &SourceTable> {
+        self.tables.iter().filter(|(_, keys)| keys.is_none()).map(|(table, _)| table)
+    }
+
+    fn compute_effects(&mut self, linked: &Names) {
+        let mut graph = Graph { keys: HashMap::new(), linked };
+        for key in self.tables.values().flatten().flatten() {
+            graph.keys.entry(name_of(&key.parent)).or_default().push(key);
+        }
+
+        let relations = |keys: &[&ForeignKey]| keys.iter().map(|key| graph.relation(key)).collect();
+        let by_parent = graph.keys.iter().map(|(parent, keys)| (parent.clone(), relations(keys))).collect();
+
+        let mut hidden = Reach::default();
+        for table in self.unreadable() {
+            hidden.on_update.extend(graph.reached(table, Change::UpdatedAnywhere));
+            hidden.on_delete.extend(graph.reached(table, Change::Deleted));
+        }
+        hidden.on_delete.extend(&hidden.on_update);
+        self.by_parent = by_parent;
+        self.hidden = hidden;
+    }
+}
+
+fn warning(catalog: &Catalog, table: &SourceTable) -> String {
+    format!(
+        "the user may not read the foreign keys of {table}, so each deletion on the server makes the link compare the \
+         linked descendants of that table: run\nGRANT SELECT ON {}.{} TO {};",
+        quoted(&table.schema),
+        quoted(&table.name),
+        catalog.account
+    )
+}
+
+struct Graph<'a> {
+    keys: HashMap<TableName, Vec<&'a ForeignKey>>,
+    linked: &'a Names,
+}
+
+impl<'a> Graph<'a> {
+    fn relation(&self, key: &'a ForeignKey) -> Relation {
+        let linked = self.linked.find(&key.child.schema, &key.child.name);
+        let mut reach = Reach::default();
+        if let Some(change) = key.effect_of(Change::UpdatedAnywhere) {
+            reach.on_update = self.reached(&key.child, change);
+            reach.on_update.extend(linked);
+        }
+
+        let mut children = Vec::new();
+        if let Some(change) = key.effect_of(Change::Deleted) {
+            reach.on_delete = self.reached(&key.child, change);
+            children.extend(linked.iter().filter(|table| !reach.on_delete.contains(table)));
+        }
+        Relation { key: key.clone(), children, reach }
+    }
+
+    /// The linked tables that a change of a row reaches through one key or more.
+    fn reached(&self, table: &SourceTable, change: Change<'a>) -> BTreeSet<usize> {
+        let mut reached = BTreeSet::new();
+        let mut seen = BTreeSet::new();
+        let mut waiting = vec![(name_of(table), change)];
+        while let Some((parent, change)) = waiting.pop() {
+            for &key in self.keys.get(&parent).into_iter().flatten() {
+                let Some(effect) = key.effect_of(change) else { continue };
+                reached.extend(self.linked.find(&key.child.schema, &key.child.name));
+                if seen.insert((&key.child, effect)) {
+                    waiting.push((name_of(&key.child), effect));
+                }
+            }
+        }
+        reached
+    }
+}
+
+impl ForeignKey {
+    /// What a change of the parent row does to its children.
+    fn effect_of(&self, change: Change<'_>) -> Option<Change<'_>> {
+        let updated = Change::Updated(&self.columns);
+        match change {
+            Change::Deleted => self.on_delete.map(|it| if it == Action::Cascade { Change::Deleted } else { updated }),
+            Change::Updated(columns) if !columns.iter().any(|it| self.referenced.contains(&it.to_lowercase())) => None,
+            Change::Updated(_) | Change::UpdatedAnywhere => self.on_update.map(|_| updated),
+        }
+    }
+}
+
+/// The keys with an action in the result of `SHOW CREATE TABLE`.
+fn parse(child: &SourceTable, statement: &str) -> Vec<ForeignKey> {
+    let all: Vec<Token> = tokens(statement, 0).collect();
+    let starts = (0..all.len()).filter(|&at| all[at].word() == "foreign");
+    starts.filter_map(|at| parse_key(child, &all[at..])).collect()
+}
+
+fn parse_key(child: &SourceTable, key: &[Token]) -> Option<ForeignKey> {
+    let names = |part: &[Token]| -> Vec<String> {
+        let quoted = part.iter().filter(|token| matches!(token, Token::Quoted(_)));
+        quoted.filter_map(Token::name).map(String::from).collect()
+    };
+    let mut parts = key.splitn(5, |token| matches!(token, Token::Sign('(' | ')'))).skip(1);
+    let columns = names(parts.next()?);
+    let parent = match &names(parts.next()?)[..] {
+        [name] => SourceTable { schema: child.schema.clone(), name: name.clone() },
+        [schema, name] => SourceTable { schema: schema.clone(), name: name.clone() },
+        _ => return None,
+    };
+    let referenced = names(parts.next()?).iter().map(|name| name.to_lowercase()).collect();
+
+    let words: Vec<&str> = parts.next()?.iter().map(Token::word).take_while(|word| !word.is_empty()).collect();
+    let action = |event: &str| {
+        words.windows(2).find_map(|pair| match pair[1] {
+            "cascade" if pair[0] == event => Some(Action::Cascade),
+            "set" if pair[0] == event => Some(Action::Set),
+            _ => None,
+        })
+    };
+    let key = ForeignKey {
+        child: child.clone(),
+        columns,
+        parent,
+        referenced,
+        on_delete: action("delete"),
+        on_update: action("update"),
+    };
+    key.on_delete.or(key.on_update).map(|_| key)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_key_reaches_only_the_tables_that_its_actions_can_change() {
+        let table = |name: &str| SourceTable { schema: "s".into(), name: name.into() };
+        let key = |column: &str, parent: &str, actions: &str| {
+            format!("CONSTRAINT `k` FOREIGN KEY (`{column}`) REFERENCES {parent} {actions},")
+        };
+        let mut keys = ForeignKeys::default();
+        for (name, statement) in [
+            (
+                "orders",
+                key("user", "`s`.`Users` (`ID`)", "ON DELETE CASCADE") + &key("a", "`b` (`c`)", "ON DELETE NO ACTION"),
+            ),
+            ("items", key("order", "`orders` (`id`)", "ON DELETE SET NULL ON UPDATE CASCADE")),
+            ("notes", key("item", "`items` (`id`)", "ON DELETE CASCADE ON UPDATE CASCADE")),
+            (
+                "tree",
+                key("up", "`tree` (`id`)", "ON DELETE CASCADE") + "`at` timestamp ON UPDATE now() COMMENT 'foreign'",
+            ),
+        ] {
+            keys.tables.insert(table(name), Some(parse(&table(name), &statement)));
+        }
+        keys.tables.insert(table("Users"), None);
+        keys.compute_effects(&Names::new(&["orders", "items", "notes", "tree"].map(table), true));
+
+        let effects = |parent: &str| {
+            let [Relation { children, reach, .. }] = keys.to(&table_name("s", parent)) else { panic!("{parent}") };
+            format!("{children:?} {:?} {:?}", reach.on_delete, reach.on_update)
+        };
+        assert_eq!(
+            ["users", "orders", "items", "tree"].map(effects),
+            ["[0] {1} {}", "[1] {} {1}", "[2] {} {2}", "[] {3} {}"]
+        );
+        assert!(keys.to(&table_name("s", "b")).is_empty());
+        assert_eq!(keys.hidden, Reach { on_delete: [0, 1].into(), on_update: [].into() });
+    }
+}
