@@ -21,11 +21,12 @@ pub fn definition(link: &str, tables: &str, key: &str) -> String {
 }
 
 impl Server {
-    /// Makes this server a replica.
+    /// Makes this server a replica. It does not log in as the link does.
     pub async fn replicate(&self, primary: &Server) {
+        primary.sql("SET sql_log_bin = 0; GRANT REPLICATION SLAVE ON *.* TO writer").await;
         let (port, password) = (primary.port, primary.password());
         let login = format!(
-            "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {port}, SOURCE_USER = 'trivet', SOURCE_PASSWORD = '{password}'"
+            "SOURCE_HOST = '127.0.0.1', SOURCE_PORT = {port}, SOURCE_USER = 'writer', SOURCE_PASSWORD = '{password}'"
         );
         let change = match self.engine {
             Engine::Mysql => {
@@ -53,7 +54,8 @@ impl Fixture {
             Options { settings: settings.iter().map(ToString::to_string).collect(), tls, ..Options::default() };
         let (server, cluster) = tokio::join!(Server::start_with(engine, options), Cluster::of(1));
         let server = server?;
-        futures::future::join_all(links.iter().map(|link| cluster.create_hash_table(link, 2))).await;
+        let shards = if links.len() > 2 { 1 } else { 2 };
+        futures::future::join_all(links.iter().map(|link| cluster.create_hash_table(link, shards))).await;
         Some(Fixture { site: Site::with(cluster, &server.connection("db", links)).await, server })
     }
 
