@@ -24,6 +24,7 @@ pub mod file_store;
 #[cfg(feature = "kafka")]
 mod kafka;
 mod letters;
+mod listing;
 pub mod mirror;
 mod mysql;
 mod position;
@@ -40,5 +41,6 @@ mod systems;
 pub use connections::Connections;
 pub use context::{Context, Failure, LastError, Notes};
 pub use letters::{DeadLetter, dead_letters};
+pub use listing::define_schema;
 pub use runner::Runner;
 pub use systems::check;

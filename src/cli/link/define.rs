@@ -22,12 +22,19 @@ const FILE_BYTES_MAX: usize = 256 << 10;
 
 /// Tests the other systems of links from this machine. It needs no cluster, and copies no row.
 ///
-/// For a database, it checks settings, rights and tables, and prints the statements that correct them.
+/// For a database, it checks settings, rights and tables, and prints the statements that correct them. With
+/// --schema, it prints a file for `trivet apply` instead, which links all tables of a schema by their own keys.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Example:\n  trivet link check shop.toml --connections /etc/trivet/connections.toml")]
+#[command(
+    after_help = "Examples:\n  trivet link check shop.toml --connections /etc/trivet/connections.toml\n  trivet link check --schema db0/shop --connections /etc/trivet/connections.toml > shop.toml"
+)]
 pub struct Check {
     /// File with the links; '-' reads the standard input
-    file: PathBuf,
+    #[arg(required_unless_present = "schema")]
+    file: Option<PathBuf>,
+    /// Print the tables and the link for this schema of a database
+    #[arg(long, value_name = "CONNECTION/SCHEMA", conflicts_with = "file")]
+    schema: Option<String>,
     /// File with the connections
     #[arg(long, value_name = "FILE")]
     connections: PathBuf,
@@ -57,12 +64,39 @@ pub struct Alter {
 }
 
 /// The content of a file with definitions.
-#[derive(Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Serialize)]
 pub struct Definitions {
     /// The links, by name.
-    #[serde(default)]
     pub links: BTreeMap<String, Link>,
+}
+
+/// The links of a file that may also name their tables, as `link check --schema` prints it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WithTables {
+    #[serde(default)]
+    links: BTreeMap<String, Link>,
+    #[serde(default, rename = "tables")]
+    _tables: BTreeMap<String, BareTable>,
+}
+
+/// A section `[tables.NAME]` without fields. The commands for links would ignore any field.
+#[derive(Deserialize)]
+#[serde(try_from = "toml::Table")]
+struct BareTable;
+
+impl TryFrom<toml::Table> for BareTable {
+    type Error = &'static str;
+
+    fn try_from(fields: toml::Table) -> Result<BareTable, &'static str> {
+        fields.is_empty().then_some(BareTable).ok_or("this command changes no table: use `trivet apply` for this file")
+    }
+}
+
+impl From<WithTables> for Definitions {
+    fn from(WithTables { links, .. }: WithTables) -> Definitions {
+        Definitions { links }
+    }
 }
 
 /// The links of a file that may also have the other sections of `trivet apply`.
@@ -80,7 +114,10 @@ impl From<AmongOthers> for Definitions {
 
 /// Runs `link check`.
 pub async fn check(args: Check, global: &Global) -> Ended {
-    let (links, connections) = (read::<AmongOthers>(&args.file)?, Connections::read(&args.connections)?);
+    let Some(file) = &args.file else {
+        return print_schema(&args.schema.unwrap_or_default(), &args.connections, global).await;
+    };
+    let (links, connections) = (read::<AmongOthers>(file)?, Connections::read(&args.connections)?);
     let (mut rows, mut exit) = (Vec::new(), Exit::Ok);
     for (name, link) in &links {
         let checked = trivet_link::check(&connections, name, link).await;
@@ -104,9 +141,24 @@ pub async fn check(args: Check, global: &Global) -> Ended {
     Ok(exit)
 }
 
+/// Runs `link check --schema`.
+async fn print_schema(place: &str, connections: &Path, global: &Global) -> Ended {
+    let parts = place.split_once('/').filter(|(_, schema)| !schema.is_empty());
+    let (connection, schema) =
+        parts.ok_or_else(|| Stop::usage("write --schema as CONNECTION/SCHEMA, such as db0/shop or pg/public"))?;
+
+    let file = trivet_link::define_schema(&Connections::read(connections)?, connection, schema).await?;
+    if global.json() {
+        say!("{}", json!({"file": file}));
+    } else {
+        say_text!("{file}");
+    }
+    Ok(Exit::Ok)
+}
+
 /// Runs `link create`.
 pub async fn create(args: Create, global: &Global) -> Ended {
-    let links = read::<Definitions>(&args.file)?;
+    let links = read::<WithTables>(&args.file)?;
     let admin = global.connect().await?.admin();
     if links.len() > 1 {
         rehearse(&links, CreateLinkRequest::of, &admin).await?;
@@ -127,7 +179,7 @@ pub async fn create(args: Create, global: &Global) -> Ended {
 
 /// Runs `link alter`.
 pub async fn alter(args: Alter, global: &Global) -> Ended {
-    let links = read::<Definitions>(&args.file)?;
+    let links = read::<WithTables>(&args.file)?;
     let admin = global.connect().await?.admin();
     if links.len() > 1 {
         rehearse(&links, CreateLinkRequest::altering, &admin).await?;
@@ -208,7 +260,7 @@ mod tests {
     use super::*;
 
     fn parse(text: &str) -> Result<BTreeMap<String, Link>, String> {
-        super::parse::<Definitions>(text)
+        super::parse::<WithTables>(text)
     }
 
     const START: &str = "[links.out]\nfrom = { table = 'orders' }\n";
@@ -236,6 +288,7 @@ mod tests {
             ("to = { connection = 'https://a:hunter2@b' }", "connections file"),
             ("to = {}\n[links.in]\nfrom.connection = 'hunter2'", "line 5: `from` takes a list"),
             ("to.exclude = 'hunter2'", "line 3: expected a list"),
+            ("[tables.orders]\nkey = 'hunter2'", "line 3: this command changes no table"),
             ("", "`to.connection` is missing"),
         ] {
             let error = parse(&format!("{START}{line}")).unwrap_err();

@@ -101,6 +101,17 @@ impl Connections {
         &self.clusters
     }
 
+    /// The system behind a connection, whatever tables it permits. `None` for a cluster.
+    ///
+    /// Errors: `INVALID_REQUEST`.
+    pub(crate) fn target(&self, name: &str) -> Result<Option<&Target>> {
+        Link::check_connection_name(name)?;
+        if !self.systems.contains_key(name) && !self.clusters.contains_key(name) {
+            return Err(Error::invalid(format!("there is no connection '{name}': add it to the connections file")));
+        }
+        Ok(self.systems.get(name).map(|connection| &connection.target))
+    }
+
     /// The connections of a link by name, if the link may use them.
     ///
     /// Errors: `INVALID_REQUEST`.

@@ -14,6 +14,7 @@
 //! | `keys`, `copy` | read rows by their primary key |
 //! | `binlog` | reads changes |
 //! | `source` | offers these parts to the runner |
+//! | `listing` | lists the tables of a database, for a printed definition |
 
 mod binlog;
 mod catalog;
@@ -24,6 +25,7 @@ mod copy;
 mod foreign_keys;
 mod gtid;
 mod keys;
+mod listing;
 mod mapping;
 mod server;
 mod session;
@@ -34,4 +36,5 @@ mod value;
 mod warnings;
 
 pub use self::connect::{connect, failure, quoted};
+pub use self::listing::list_tables;
 pub use self::source::source;

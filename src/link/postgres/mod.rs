@@ -16,6 +16,7 @@
 //! | `shared` | the state that the source and its log share |
 //! | `visibility`, `rows` | read the tables for sweeps |
 //! | `server` | combines these parts into a source |
+//! | `listing` | lists the tables of a schema, for a printed definition |
 //!
 //! Invariants
 //! - The slot advances only to positions that the runner has confirmed.
@@ -31,6 +32,7 @@ mod description;
 mod errors;
 mod fingerprint;
 mod identity;
+mod listing;
 mod pgoutput;
 mod problems;
 mod rows;
@@ -49,5 +51,6 @@ mod visibility;
 
 pub use self::connection::{connect, quoted};
 pub use self::errors::failure;
+pub use self::listing::list_tables;
 pub use self::server::source;
 pub use self::slot::{remove, retained};

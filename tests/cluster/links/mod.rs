@@ -11,6 +11,7 @@ mod files;
 mod kafka;
 mod letters;
 mod lifecycle;
+mod listing;
 mod long;
 mod mysql;
 mod postgres;
