@@ -147,7 +147,8 @@ async fn print_schema(place: &str, connections: &Path, global: &Global) -> Ended
     let (connection, schema) =
         parts.ok_or_else(|| Stop::usage("write --schema as CONNECTION/SCHEMA, such as db0/shop or pg/public"))?;
 
-    let file = trivet_link::define_schema(&Connections::read(connections)?, connection, schema).await?;
+    let file = trivet_link::define_schema(&Connections::read(connections)?, connection, schema).await;
+    let file = file.map_err(|error| Stop::error(error.message))?;
     if global.json() {
         say!("{}", json!({"file": file}));
     } else {
