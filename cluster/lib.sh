@@ -81,6 +81,7 @@ test_prerequisites() {
   done
   install_mariadb || say "note: MariaDB is missing"
   install_postgres || say "note: PostgreSQL is missing"
+  install_pgbouncer || say "note: PgBouncer is missing"
 }
 
 # unpack_packages PROGRAM PACKAGE…: unpacks Debian's packages in the cache, because installing them would start a server.

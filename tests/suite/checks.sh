@@ -18,6 +18,11 @@ needs_binary() {
   build_shipped --bin trivet && export TRIVET_BINARY=$CARGO_TARGET_DIR/release/trivet
 }
 
+needs_database_versions() {
+  test_prerequisites
+  install_database_versions || say "MySQL 8.4 or PostgreSQL 14 or 18 is missing: install micromamba, and this check installs them"
+}
+
 needs_tools() { test_prerequisites && tests/cluster/environments; }
 
 # marked_tests MARK THREADS [ARGUMENT…]: runs the tests with #[ignore = "MARK"]. The arguments select cargo's targets.
@@ -90,6 +95,7 @@ check_cluster_further() { needs_binary && marked_tests "slice cluster" "$CLUSTER
 check_cluster_mirror() { needs_binary && marked_tests "slice mirror" "$CLUSTERS"; }
 check_cluster_timing() { needs_binary && test_prerequisites && marked_tests "slice timing" 1; }
 check_cluster_databases() { needs_binary && test_prerequisites && marked_tests "slice databases" "$CLUSTERS"; }
+check_cluster_versions() { needs_binary && needs_database_versions && marked_tests "slice versions" $((CLUSTERS / 2)); }
 check_cluster_tools() { needs_binary && needs_tools && marked_tests "slice tools" $((CLUSTERS / 2)); }
 check_cluster_scale() { needs_binary && marked_tests "slice scale" 1; }
 check_cluster_kafka() {
@@ -97,7 +103,7 @@ check_cluster_kafka() {
     marked_tests "slice kafka" "$CLUSTERS" --features kafka --test cluster
 }
 check_cluster_long() {
-  install_mysql || say "MySQL is missing: install micromamba, and this check installs MySQL with it"
+  needs_database_versions
   needs_binary && needs_kafka && needs_tools && marked_tests "long" 1 --features kafka --tests
 }
 
@@ -136,6 +142,12 @@ check_clients() {
   done
   TRIVET_PYTHON=$INSTALLED/python/bin/python TRIVET_TYPESCRIPT_DRIVER=$INSTALLED/typescript/driver.mjs tests/clients/run || failed=1
   return $failed
+}
+
+check_administrator() {
+  local seeds=0..3
+  [ "$LONG" = no ] || seeds=0..20
+  needs_binary && needs_database_versions && tests/administrator/run --seeds $seeds --jobs 3
 }
 
 check_operator() {
