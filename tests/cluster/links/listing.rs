@@ -51,6 +51,7 @@ async fn links_all_tables(engine: Engine) {
     site.check(&file).ok();
     site.write("shop.toml", &file);
     site.run("apply shop.toml").ok();
+    site.run("apply shop.toml --check").ok();
     site.fails("link create shop.toml", 0, "link db-shop exists already");
     site.fails("link alter shop.toml", 0, "has this definition already");
     site.wait("db-shop").ok();

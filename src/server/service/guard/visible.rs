@@ -93,7 +93,11 @@ impl Visible {
             v1::ObjectKind::Table | v1::ObjectKind::View => self.table(&object.name),
             v1::ObjectKind::Link => {
                 let link: serde_json::Value = serde_json::from_str(&object.definition).unwrap_or_default();
-                link["from"]["table"].as_str().or(link["to"]["table"].as_str()).is_some_and(|table| self.table(table))
+                let only_table = link["from"]["table"].as_str().or(link["to"]["table"].as_str());
+                match link["tables"].as_object() {
+                    Some(tables) => tables.keys().all(|table| self.table(table)),
+                    None => only_table.is_some_and(|table| self.table(table)),
+                }
             }
             kind => self.all_objects(kind),
         }
