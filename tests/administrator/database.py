@@ -25,8 +25,6 @@ class Database(ABC):
         self.server = cleanup.enter_context(self.new_server(settings))
         # The time of `time.monotonic` from which on the rows have not changed.
         self.changed_at = time.monotonic()
-        # The time from which on the source age must cover all DDL.
-        self.ddl_counts_at = 0.0
 
     def new_server(self, settings: Sequence[str]) -> databases.Server:
         """A server that has not started yet."""

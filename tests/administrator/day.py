@@ -48,8 +48,6 @@ class Day:
         # What has happened, for the report of a fault.
         self.transcript: list[str] = []
         self.comparisons = 0
-        # The reads that had a fresh source age, but lacked the effects of recent DDL on PostgreSQL.
-        self.reads_before_ddl = 0
 
     def note(self, text: str) -> None:
         """Adds a detail to the present step."""
@@ -158,11 +156,7 @@ class Day:
             time.sleep(READ_PAUSE_SECONDS)
 
     def _read_fresh(self, table: Table, rows: list[oracle.Row]) -> bool:
-        changed_at, ddl_counts_at = self.database.changed_at, self.database.ddl_counts_at
-        output = self._scan_since(table, changed_at)
-        if output is not None and ddl_counts_at > changed_at and self._differences(table, rows, output):
-            self.reads_before_ddl += 1
-            output = self._scan_since(table, ddl_counts_at)
+        output = self._scan_since(table, self.database.changed_at)
         if output is not None:
             self._compare(table, rows, output, "a read with a fresh source age has wrong rows")
         return output is not None

@@ -5,7 +5,6 @@ model in the same transaction. A new partition gets nothing.
 """
 
 import base64
-import re
 import shutil
 import signal
 import time
@@ -22,9 +21,6 @@ from database import Database
 from fault import wait_until
 from oracle import ABSENT, OneOf, Row, parse
 
-# The log has no DDL. The manual gives the link this long to notice it, and only `link wait` covers it earlier.
-DDL_NOTICE_SECONDS = 10
-DDL = re.compile(r"\b(ALTER|CREATE|DROP) ")
 VERSION_WITH_COLUMN_LISTS = 15
 VERSION_WITH_FAILOVER_SLOTS = 17
 VERSION_WITH_VIRTUAL_COLUMNS = 18
@@ -57,11 +53,6 @@ class Postgres(Database):
         self.run(
             REVOKE, "ALTER ROLE trivet SET log_statement = 'all'", "CREATE TYPE status AS ENUM ('new', 'paid', 'sent')"
         )
-
-    def run(self, *statements: str) -> None:
-        super().run(*statements)
-        if any(map(DDL.search, statements)):
-            self.ddl_counts_at = self.changed_at + DDL_NOTICE_SECONDS
 
     def add_hazards(self, random: Random) -> None:
         """Sometimes adds objects with which a careless advice makes the application's updates fail."""

@@ -25,6 +25,8 @@ const MARK_EVERY: Duration = Duration::from_millis(200);
 const WAITING_MAX: usize = 64;
 /// The pause after reading the schemas is this many times as long as the read, up to the maximum.
 const DESCRIBE_PAUSE_FACTOR: u32 = 50;
+/// The same factor if the logs omit changes of schemas. Each mark then needs a read of the schemas.
+const UNLOGGED_PAUSE_FACTOR: u32 = 5;
 const DESCRIBE_PAUSE_MAX: Duration = Duration::from_secs(10);
 
 /// Marks that wait for the ends of the logs.
@@ -57,6 +59,8 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
     let clock = &link.context.clock;
     let mut tables: Vec<TableMarks> = link.feeders.iter().map(|_| TableMarks::default()).collect();
     let mut describe_at = clock.now();
+    let are_schemas_logged = link.servers.log_schema_changes();
+    let pause_factor = if are_schemas_logged { DESCRIBE_PAUSE_FACTOR } else { UNLOGGED_PAUSE_FACTOR };
     loop {
         let next = clock.now() + MARK_EVERY;
         let calls = link.feeders.iter().zip(&mut tables).map(|(feeder, marks)| send(link, feeder, &mut marks.waiting));
@@ -69,8 +73,11 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
         if before >= describe_at {
             link.refresh_schemas().await?;
             link.feeders[0].saver.progress.lock().note_exclusions(link.servers.parts());
-            describe_at = clock.now() + DESCRIBE_PAUSE_MAX.min((clock.now() - before) * DESCRIBE_PAUSE_FACTOR);
+            describe_at = clock.now() + DESCRIBE_PAUSE_MAX.min((clock.now() - before) * pause_factor);
             tables.iter_mut().zip(&sent).for_each(|(marks, sent)| marks.described = sent.newest);
+        } else if !are_schemas_logged {
+            sleep_until(next).await;
+            continue;
         }
 
         for (TableMarks { waiting, described }, Sent { versions, .. }) in tables.iter_mut().zip(sent) {

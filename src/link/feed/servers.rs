@@ -66,6 +66,11 @@ impl Servers {
         !self.scopes[0].tables.is_empty()
     }
 
+    /// Whether the logs show all changes of schemas.
+    pub fn log_schema_changes(&self) -> bool {
+        self.sources.iter().filter_map(|source| source.tables()).all(Tables::logs_schema_changes)
+    }
+
     fn tables(&self, server: usize) -> &dyn Tables {
         self.sources[server].tables().expect("only links from databases name tables")
     }

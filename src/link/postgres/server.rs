@@ -219,6 +219,10 @@ impl Tables for Server {
         Box::pin(async move { Ok(described.get(table).and_then(Option::as_ref).map_or(0, |it| it.rows_estimate)) })
     }
 
+    fn logs_schema_changes(&self) -> bool {
+        false
+    }
+
     /// Every user can read the catalog.
     fn is_gone(&self, table: usize) -> Call<'_, bool> {
         Box::pin(async move { Ok(self.catalog(table..table + 1).await?.tables.iter().all(Option::is_none)) })

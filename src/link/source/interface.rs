@@ -68,6 +68,11 @@ pub trait Tables: Send + Sync {
     /// A key that does not fit the types of the columns matches no row.
     fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found>;
 
+    /// Whether the log has an event for each change of a schema. Otherwise only [`Tables::describe`] shows it.
+    fn logs_schema_changes(&self) -> bool {
+        true
+    }
+
     /// About how many rows a table has, from the statistics of the server. Zero if it has none.
     fn estimate_rows(&self, _table: usize) -> Call<'_, u64> {
         Box::pin(async { Ok(0) })
