@@ -19,7 +19,9 @@ const UNKNOWN: &str = "\0";
 
 /// The deleted parents of one table, by the columns of the foreign key and by whether its values are exact.
 #[derive(Clone, Default)]
-pub struct References(BTreeMap<(Arc<[String]>, bool), BTreeSet<Vec<String>>>);
+pub struct References(BTreeMap<ForeignKey, BTreeSet<Vec<String>>>);
+
+type ForeignKey = (Arc<[String]>, bool);
 
 impl References {
     /// Adds a parent. Returns false if any row may refer to it.

@@ -17,7 +17,9 @@ use crate::views::edition_of;
 
 /// The key formats of the views that have been read, each with the definition and the edition that it was taken from.
 #[derive(Default)]
-pub(super) struct KeyFormats(RwLock<HashMap<TableId, (String, Edition, Arc<KeyFormat>)>>);
+pub(super) struct KeyFormats(RwLock<HashMap<TableId, KnownFormat>>);
+
+type KnownFormat = (String, Edition, Arc<KeyFormat>);
 
 impl Router {
     /// Reads the next page of a scan, whose bounds may be a lookup.

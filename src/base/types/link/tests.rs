@@ -171,9 +171,9 @@ fn a_pattern_expands_to_all_combinations_of_its_groups() {
     for wrong in "|t|.t|a.b.c|s.\n|s.{|s.t}|s.t{}|s.{a}|s.{3..1}|s.{+1..2}|s.{a,{b,c}}|s.{1,11}{1,11}".split('|') {
         assert!(with(0, "from.tables", wrong).check("l").unwrap_err().message.contains("`from.tables`"), "{wrong}");
     }
-    assert_eq!(SourceTable::expand("s{0..63}.t{0..63}", 2).unwrap().len(), 4_096);
+    assert_eq!(SourceTable::expand_all(["s{0..63}.t{0..63}"].into_iter(), 2).unwrap().len(), 4_096);
     for large in ["s{0..63}.t{0..64}", "s.t{0..18446744073709551615}", &"{a,b}".repeat(100)] {
-        assert!(SourceTable::expand(large, 2).unwrap_err().message.contains("8192"), "{large}");
+        assert!(SourceTable::expand_all([large].into_iter(), 2).unwrap_err().message.contains("8192"), "{large}");
     }
 }
 

@@ -87,9 +87,8 @@ async fn the_log_follows_swapped_schemas_and_attached_partitions(version: Option
 
     let swap = "ALTER SCHEMA shop RENAME TO x; ALTER SCHEMA other RENAME TO shop; ALTER SCHEMA x RENAME TO other";
     for (round, is_paused) in [(1, false), (2, true)] {
-        let write = format!(
-            "UPDATE shop.t_0 SET v = v + 1; UPDATE shop.t_1 SET v = v + 1; INSERT INTO other.t_0 VALUES (txid_current(), 0)"
-        );
+        let write = "UPDATE shop.t_0 SET v = v + 1; UPDATE shop.t_1 SET v = v + 1; \
+                     INSERT INTO other.t_0 VALUES (txid_current(), 0)";
         let attach = format!(
             "CREATE TABLE p{round} (LIKE t_1); INSERT INTO p{round} VALUES ({round}, 0);
              ALTER TABLE t_1 ATTACH PARTITION p{round} FOR VALUES IN ({round})"
