@@ -97,13 +97,13 @@ async fn the_log_follows_swapped_schemas_and_attached_partitions(version: Option
             if is_paused {
                 it.pause().await;
             }
-            it.server.sql(&write).await;
+            it.server.sql(write).await;
             it.server.sql(ddl).await;
             if is_paused {
                 it.site.run("link resume t").ok();
             }
             it.site.wait("t").ok();
-            it.server.sql(&write).await;
+            it.server.sql(write).await;
             it.assert_equal("t", &["t_0", "t_1"]).await;
         }
     }
