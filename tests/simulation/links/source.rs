@@ -23,6 +23,8 @@ use crate::run::Report;
 /// The number of names of each part of the link. The tables of the second part echo those of the first.
 const NAMES: usize = 3;
 const COLUMNS: [&str; 4] = ["region", "id", "user", "w"];
+/// The log omits values only in this many first writes. The look-ups would make the end of a run long.
+const OMITTING_WRITES_MAX: u64 = 300;
 /// Pause between two checks of a condition.
 const POLL: Duration = Duration::from_millis(10);
 /// Of a thousand events, this many end a message of the log.
@@ -141,7 +143,9 @@ impl Session {
             }
             Change::Row(old, new) => {
                 let table = first + old.or(new).expect("a change has a row").place.table;
-                let is_unchanged = |new: &Order| old.is_some_and(|old| (old.user, old.defect) == (new.user, None));
+                let is_unchanged = |new: &Order| {
+                    new.w <= OMITTING_WRITES_MAX && old.is_some_and(|old| (old.user, old.defect) == (new.user, None))
+                };
                 let logged =
                     |new: Order| match self.model.plan.omits_values && is_unchanged(&new) && new.defect.is_none() {
                         true => {
