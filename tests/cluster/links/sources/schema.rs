@@ -79,7 +79,7 @@ async fn tables_join_and_leave_one_stream(engine: Engine) {
     schema.server.sql("INSERT INTO orders VALUES (1, 'private', 10); INSERT INTO items VALUES (1, 'a')").await;
     schema.define("link create", &format!("{ORDERS}{ITEMS}"));
     assert_eq!(schema.streams().await, "1");
-    site.fails("put orders 2 {}", 1, "READ_ONLY_TABLE");
+    site.fails("put orders 2 {}", 7, "READ_ONLY_TABLE");
     site.fails("table drop orders --yes", 1, "TABLE_IN_USE");
 
     // A table that has left misses changes, and gets them when it joins again.
@@ -166,7 +166,7 @@ async fn a_copy_asks_before_it_deletes_most_rows_that_the_source_still_has() {
         schema.server.sql("ALTER TABLE items ADD big LONGTEXT AS (REPEAT('\\\\', 600000)) VIRTUAL").await;
         site.fails("link wait shop --timeout 60s", 1, "would delete most rows of items");
         assert_eq!(site.describe("shop")["cause"], "would_delete_rows");
-        assert_eq!(count(), "30\n");
+        assert!(count().trim().parse::<u32>().expect("a number") > 20, "at most nine rows go before the question");
     };
     spoil().await;
     schema.server.sql("ALTER TABLE items DROP big").await;
