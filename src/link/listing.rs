@@ -5,25 +5,13 @@ use trivet_base::types::{Error, Result, SourceTable, check_table_name};
 
 use crate::connections::{Connections, Target};
 use crate::context::Failure;
-use crate::source::{ALSO_FIELD, FROM_FIELD};
+use crate::source::{ALSO_FIELD, FROM_FIELD, LISTED_TABLES_MAX, ListedTable};
 use crate::{mysql, postgres};
 
-/// The most tables of a listed schema. One connection permits no more.
-pub const LISTED_TABLES_MAX: usize = 1_000;
 /// The most entries of `tables` in one link.
 const LINK_TABLES_MAX: usize = 64;
 /// The length of a link's name without its number, in bytes.
 const LINK_NAME_BYTES_MAX: usize = 60;
-
-/// A base table of a database.
-pub struct ListedTable {
-    /// Its name within the schema.
-    pub name: String,
-    /// The columns of its primary key. Empty if it has none.
-    pub primary: Vec<String>,
-    /// The column that refers to a parent row, if the log omits the deletions that the parent causes.
-    pub parent_column: Option<String>,
-}
 
 /// Reads the tables of a schema, and returns the file. It changes nothing in the database.
 ///

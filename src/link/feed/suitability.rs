@@ -26,14 +26,14 @@ pub fn check_key(scope: &Scope, table: usize, schema: &Schema) -> Result<(), Fai
         "`to.key` must contain the primary key of {name}: give the link a key such as \"{{{}}}\"",
         schema.primary.join("}/{")
     );
-    Err(Failure::stop(scope.context.link.in_own_terms(definition, &text)))
+    Err(Failure::stop(scope.context.link.about_part(definition, &text)))
 }
 
 /// Refuses the names of a new part that match nothing, because they are probably misspelled. A range such as `{01..12}`
 /// may name tables that do not exist yet.
 pub fn check_new(sources: &PartSources, schemas: &Schemas) -> Result<(), Failure> {
     let link = &sources.part().link;
-    let stop = |text: String| Failure::stop(sources.servers.context().link.in_own_terms(link, &text));
+    let stop = |text: String| Failure::stop(sources.servers.context().link.about_part(link, &text));
     let advice = "correct `from.tables`, which takes groups such as {0..63} but no wildcards, or grant the user the right to read";
 
     let absent = absent_names(sources, schemas);
@@ -91,8 +91,8 @@ pub fn warn(sources: &PartSources, schemas: &Schemas) {
     }
 
     let context = sources.servers.context();
-    let in_own_terms = |text: &String| context.link.in_own_terms(&part.link, text);
-    context.notes.set(&format!("table {}", part.link.table()), warnings.iter().map(in_own_terms).collect());
+    let about_part = |text: &String| context.link.about_part(&part.link, text);
+    context.notes.set(&format!("table {}", part.link.table()), warnings.iter().map(about_part).collect());
 }
 
 /// The names that no server has.

@@ -8,7 +8,7 @@ use super::session::{self, QUERY_TIMEOUT, answer, row, texts};
 use super::tokens::{Token, tokens};
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::listing::{LISTED_TABLES_MAX, ListedTable};
+use crate::source::{LISTED_TABLES_MAX, ListedTable};
 
 /// The types whose equal values always have the same JSON.
 const EXACT_TYPES: [&str; 7] = ["tinyint", "smallint", "mediumint", "int", "bigint", "binary", "varbinary"];

@@ -3,7 +3,7 @@
 use super::session::Session;
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::listing::{LISTED_TABLES_MAX, ListedTable};
+use crate::source::{LISTED_TABLES_MAX, ListedTable};
 
 /// Every user may read these catalogs.
 const QUERY: &str = "SELECT to_json(ARRAY(

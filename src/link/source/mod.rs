@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `interface` | what the runner needs from a source |
 //! | `scope` | the tables that one source serves, and their definitions |
+//! | `listed` | a table as a database lists it |
 //! | `cursor` | the part of a log that has been read, in one form for all kinds of logs |
 //! | `shape` | builds the key and the document of a row from its columns |
 //! | `exclusions` | keeps an excluded column out after a rename |
@@ -11,11 +12,13 @@
 mod cursor;
 mod exclusions;
 mod interface;
+mod listed;
 mod scope;
 mod shape;
 
 pub use self::cursor::{Cursor, Point, Span};
 pub use self::exclusions::Exclusions;
 pub use self::interface::*;
+pub use self::listed::{LISTED_TABLES_MAX, ListedTable};
 pub use self::scope::{LinkPart, Scope};
 pub use self::shape::{ALSO_FIELD, FROM_FIELD, Shape, write_base64, write_text};

@@ -41,7 +41,7 @@ impl Shape {
     pub fn new(scope: &Scope, table: usize, columns: Vec<String>) -> Result<Shape, Failure> {
         let link = scope.definition(table);
         let name = &scope.tables[table];
-        let stop = |text: String| Failure::stop(scope.context.link.in_own_terms(link, &text));
+        let stop = |text: String| Failure::stop(scope.context.link.about_part(link, &text));
 
         let template = Template::parse(link.to.key.as_deref().unwrap_or_default()).map_err(stop)?;
         let find = |field: &str| {

@@ -13,7 +13,6 @@ use trivet_projection::{Definition, KeyFormat};
 
 use super::entry_point::Router;
 use super::routing::Context;
-use crate::views::edition_of;
 
 /// The key formats of the views that have been read, each with the definition and the edition that it was taken from.
 #[derive(Default)]
@@ -47,7 +46,7 @@ impl Router {
             return Err(Error::invalid(format!("{name} is a table, not a view: scan it, or create a view of it")));
         };
         let directory = self.member.directory();
-        let edition = edition_of(view, &directory);
+        let edition = view.edition.min(directory.edition());
         if let Some((definition, known, format)) = self.key_formats.0.read().get(&id)
             && *definition == view.definition
             && *known == edition

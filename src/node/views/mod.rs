@@ -51,7 +51,6 @@ mod workers;
 
 pub use bad_documents::{BadDocument, Stops, StopsAsk};
 pub use census::{CensusAsk, Censuses, SourceCensus};
-pub(crate) use projector::edition_of;
 pub use projector::on_view_thread;
 pub use scrub::ScrubOptions;
 pub use shards::{VIEW_COMMAND, ViewShards, WatermarksAnswer, WatermarksAsk};

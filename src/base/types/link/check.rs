@@ -102,21 +102,14 @@ impl Link {
         }
         for part in self.parts() {
             check_table_name(part.table())?;
-            part.check_fields(name).map_err(|error| Error::invalid(self.in_own_terms(&part, &error.message)))?;
+            part.check_fields(name).map_err(|error| Error::invalid(self.about_part(&part, &error.message)))?;
         }
         self.source_tables().map(drop).map_err(|error| about("tables", &error.message))
     }
 
-    /// Gives the fields in a message about one of the [parts](Link::parts) the names that they have in this definition.
-    pub fn in_own_terms(&self, part: &Link, message: &str) -> String {
-        if self.tables.is_empty() {
-            return message.to_owned();
-        }
-        let own = |field: &str| format!("`tables.{}.{field}`", part.table());
-        message
-            .replace("`from.tables`", &own("from"))
-            .replace("`to.key`", &own("key"))
-            .replace("`to.exclude`", &own("exclude"))
+    /// Says which of the [parts](Link::parts) a message is about, if the link has `tables`.
+    pub fn about_part(&self, part: &Link, message: &str) -> String {
+        if self.tables.is_empty() { message.to_owned() } else { format!("`tables.{}`: {message}", part.table()) }
     }
 
     /// Checks the name of a connection. The error does not repeat it, because it may be a URL with a password.
