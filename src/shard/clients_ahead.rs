@@ -6,27 +6,11 @@
 
 use trivet_base::catalog::SeenRequests;
 use trivet_base::runtime::{Instant, spawn_blocking};
-use trivet_base::types::{Epoch, RequestId, Result, Timestamp};
+use trivet_base::types::{RequestId, Result, Timestamp};
 
 use super::handle::Shard;
 use super::outcomes::{self, CARRIED_EARLY_MS};
 use super::redating;
-
-/// The requests that were dated ahead of the shard's time when a replica applied them. Only memory has this summary.
-#[derive(Debug, Default)]
-pub struct ClientsAhead {
-    seen: SeenRequests,
-    /// The term as the leader, and the epoch, for which `seen` also covers the requests that the replica has not applied
-    /// itself. These come with a start, a snapshot, a split or a merge.
-    complete_for: Option<(u64, Epoch)>,
-}
-
-impl ClientsAhead {
-    /// Adds a request for which [`is_ahead`] holds.
-    pub fn insert(&mut self, request: &RequestId) {
-        self.seen.insert_client(request);
-    }
-}
 
 /// Whether a request is dated ahead of this time of the shard. Such a request always has an outcome record.
 pub fn is_ahead(request: &RequestId, time: Timestamp) -> bool {

@@ -178,7 +178,7 @@ impl Ledger {
         }
         self.state.issued_max_ms = self.state.issued_max_ms.max(request.issued_ms);
         if clients_ahead::is_ahead(&request, self.state.last_timestamp) {
-            self.shared.clients_ahead.lock().insert(&request);
+            self.shared.clients_ahead.lock().seen.insert_client(&request);
         }
 
         // Insert the record before the batch is stored, because the same batch may contain a repeat.

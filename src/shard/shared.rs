@@ -8,10 +8,9 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 use trivet_base::catalog::SeenRequests;
 use trivet_base::runtime::Instant;
-use trivet_base::types::Timestamp;
+use trivet_base::types::{Epoch, Timestamp};
 use trivet_storage::Reader;
 
-use super::clients_ahead::ClientsAhead;
 use super::replaced::Replaced;
 use super::state::State;
 use super::tail::Tail;
@@ -29,6 +28,16 @@ pub struct ChecksumMark {
     pub state: State,
     /// When the mark was set. Old marks are dropped, because they keep compaction from trimming.
     pub noted: Instant,
+}
+
+/// The requests that were dated ahead of the shard's time when a replica applied them. Only memory has this summary.
+#[derive(Debug, Default)]
+pub struct ClientsAhead {
+    /// The requests, by client.
+    pub seen: SeenRequests,
+    /// The term as the leader, and the epoch, for which `seen` also covers the requests that the replica has not applied
+    /// itself. These come with a start, a snapshot, a split or a merge.
+    pub complete_for: Option<(u64, Epoch)>,
 }
 
 /// State that a replica shares with its readers. The state machine updates it.

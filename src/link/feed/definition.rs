@@ -2,24 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
 use trivet_base::types::{Link, LinkSource, SourceTable};
 
-use super::position::{CopyCause, Plan, TableSet};
+use super::position::{CopyCause, FedDefinition, Plan, TableSet};
 use super::schemas::{checksums, continue_checksum, known_schemas};
 use super::servers::{PartSources, Schemas};
 use crate::progress::to_json;
-
-/// The definition with which a table has been fed.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FedDefinition {
-    /// Its `from.tables`, which gives the tables their numbers.
-    tables: String,
-    /// A checksum of the key and the excluded columns.
-    mapping: u32,
-    /// A checksum of the source tables of the whole link. A log numbers only their rows.
-    stream: u32,
-}
 
 impl FedDefinition {
     /// The present definition of a part.

@@ -5,7 +5,6 @@
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Timestamp, hex_bytes};
 
-use super::definition::FedDefinition;
 use crate::source::Cursor;
 
 /// The position of one range.
@@ -72,6 +71,17 @@ pub struct Plan {
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
+}
+
+/// The definition with which a table has been fed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FedDefinition {
+    /// Its `from.tables`, which gives the tables their numbers.
+    pub tables: String,
+    /// A checksum of the key and the excluded columns.
+    pub mapping: u32,
+    /// A checksum of the source tables of the whole link. A log numbers only their rows.
+    pub stream: u32,
 }
 
 /// Why a link reads all rows of a table.

@@ -9,10 +9,10 @@ use futures::future::try_join_all;
 use trivet_base::types::{FEED_BYTES_MAX, LinkRequests, ScanBounds};
 use trivet_client::{Client, Table};
 
-use super::definition::{self, FedDefinition};
+use super::definition;
 use super::feeder::StartedLink;
 use super::origins::has_origin;
-use super::position::{CopyCause, Plan, Position};
+use super::position::{CopyCause, FedDefinition, Plan, Position};
 use super::ranges::Ranges;
 use super::servers::{PartSources, Schemas, Servers};
 use super::suitability;

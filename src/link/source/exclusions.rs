@@ -66,10 +66,10 @@ impl Exclusions {
 
             // A new column has taken the former name. In MySQL, `ADD COLUMN … AFTER` can give the same order.
             let has_its_place = place == index && now > index;
-            let is_told_apart = appends_columns || now > index + 1 || name.contains(former.as_str());
+            let is_distinct = appends_columns || now > index + 1 || name.contains(former.as_str());
             let follows_others =
                 columns.get(index + 1..now).is_some_and(|it| it.iter().any(|it| self.known.contains(it)));
-            let is_renamed = has_its_place && is_told_apart && (appends_columns || now == index + 1 || follows_others);
+            let is_renamed = has_its_place && is_distinct && (appends_columns || now == index + 1 || follows_others);
             is_renamed.then_some(entry)
         })
     }
