@@ -144,7 +144,7 @@ impl Writer<'_> {
             return true;
         }
 
-        // After a restart, the range of a former key may be ahead of this event.
+        // A changed key needs a look-up: after a restart, the document under its former key may be newer than this event.
         let is_same_key = old.is_none();
         let is_current = is_same_key && self.position.plan.is_complete() && !self.doubts.cover(table, key);
         let earlier = self.value(stored, key).filter(|value| self.origins.holders(Some(value)).first() == Some(&table));

@@ -36,7 +36,7 @@ struct Waiting {
     ends: Arc<[Cursor]>,
     /// The version of the feeds before the last read of the schemas. `link wait` also covers changes of columns.
     described: Timestamp,
-    /// Once the ends are applied: the number of doubts until then.
+    /// The number of doubts that must be resolved before this mark holds. `None` until the ends are applied.
     doubts: Option<u64>,
 }
 

@@ -39,7 +39,7 @@ pub fn continue_checksum(schemas: &[Option<Schema>], stored: u32) -> bool {
     [None].into_iter().chain(indexes.map(Some)).any(|earlier| checksum(schemas, earlier) == stored)
 }
 
-/// The same for one table and its former schema.
+/// Whether one table has come from its former schema without a need for a copy.
 fn continues(present: Option<&Schema>, former: Option<&Schema>) -> bool {
     let (Some(present), Some(former)) = (present, former) else { return present == former };
     let is_known = present.fingerprint == former.fingerprint || present.earlier.contains(&former.fingerprint);
