@@ -107,7 +107,8 @@ impl TopicSink {
     /// Sends rows once. Returns the indexes of the refused ones, with the reasons.
     async fn deliver(&self, rows: Rows) -> Result<BTreeMap<usize, &'static str>, Failure> {
         let producer = self.producer.as_ref().expect("the runner resumes before it sends");
-        let (topic, partitions) = (&producer.topic, producer.partitions);
+        let topic = &producer.topic;
+        let partitions = producer.partitions;
         let (writer, mut pending) = (Writer { token: self.context.token, link: self.context.id }, rows.len());
         let produce = move |client: &Client| {
             rows.iter().for_each(|(index, row)| client.produce(*index, row, writer, partitions));

@@ -57,7 +57,8 @@ impl Topic {
 
     /// Reads the secrets, and creates a client for the topic of a link.
     pub async fn open(kafka: &Kafka, context: &Context, role: Role) -> Result<Topic, Failure> {
-        let (kafka, name) = (kafka.clone(), context.link.topic().unwrap_or_default().to_owned());
+        let kafka = kafka.clone();
+        let name = context.link.topic().unwrap_or_default().to_owned();
         let secrets = kafka.files.load().await.map_err(Failure::restart)?;
         let client = blocking(move || Client::new(&kafka, &secrets, &name, role)).await?;
         Ok(Topic(Arc::new(client.map_err(Failure::restart)?)))

@@ -110,7 +110,9 @@ fn describes_server(state: &str) -> bool {
 impl From<mysql_async::Error> for Fault {
     fn from(error: mysql_async::Error) -> Fault {
         let mysql_async::Error::Server(server) = &error else { return Fault::Failed(mysql::failure(error)) };
-        let (code, state, hint) = (server.code, server.state.as_str(), server.message.as_str());
+        let code = server.code;
+        let state = server.state.as_str();
+        let hint = server.message.as_str();
         let is_listed = code < MYSQL_ERROR_FIRST || MYSQL_SERVER_ERRORS.iter().any(|codes| codes.contains(&code));
 
         Fault::Rejected(match (code, state.get(..2)) {
@@ -140,7 +142,8 @@ impl From<mysql_async::Error> for Fault {
 impl From<tokio_postgres::Error> for Fault {
     fn from(error: tokio_postgres::Error) -> Fault {
         let Some(server) = error.as_db_error() else { return Fault::Failed(postgres::failure(error)) };
-        let (state, place) = (server.code().code(), server.where_().unwrap_or_default());
+        let state = server.code().code();
+        let place = server.where_().unwrap_or_default();
         let is_raised = server.routine() == Some("exec_stmt_raise");
 
         Fault::Rejected(match state {

@@ -59,7 +59,9 @@ impl Target {
     /// Runs a step for all rows except the bad ones.
     pub async fn isolate(&mut self, step: Step, items: &[Item]) -> Result<Results, Failure> {
         let mut parts: Vec<Part<'_>> = items.chunks(ATTEMPT_ROWS_MAX).rev().map(Vec::from_iter).map(Part::of).collect();
-        let (mut results, mut suspects, mut has_taken_rows) = (Results::default(), Vec::new(), false);
+        let mut results = Results::default();
+        let mut suspects = Vec::new();
+        let mut has_taken_rows = false;
         while let Some(Part { mut items, is_last_chance }) = parts.pop() {
             self.session.run("SAVEPOINT attempt").await?;
             let count = items.len();

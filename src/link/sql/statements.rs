@@ -54,7 +54,8 @@ impl Target {
 
     /// Writes the row at one end of the table again. In an empty table, the statement runs without a row.
     pub async fn rewrite(&mut self, end: End) -> Result<(), Fault> {
-        let (dialect, mapping) = (self.session.dialect(), &self.mapping);
+        let dialect = self.session.dialect();
+        let mapping = &self.mapping;
         let name = |column: &Column| format!("t.{}", dialect.quoted(&column.name));
         let direction = if matches!(end, End::First) { "ASC" } else { "DESC" };
         let order = joined(mapping.key_columns(), ", ", |column| format!("{} {direction}", name(column)));

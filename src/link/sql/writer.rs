@@ -119,7 +119,8 @@ impl Open {
         if schema::describe(session, table).await? != *schema {
             return Err(Failure::restart(format!("{table} was altered, so the link reads its columns again")));
         }
-        (*has_refused, self.described_at) = (false, now);
+        *has_refused = false;
+        self.described_at = now;
         Ok(())
     }
 }
@@ -154,7 +155,8 @@ impl Sink for Writer {
 
     fn send<'a>(&'a mut self, records: &'a [Record], after: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
         at(self.connection(), async move {
-            let (now, open) = (self.context.clock.now(), self.open());
+            let now = self.context.clock.now();
+            let open = self.open();
             if records.is_empty() {
                 open.fence.confirm(&mut open.target.session).await?;
                 return Ok(Sent::Delivered(Vec::new()));
@@ -184,7 +186,8 @@ impl TableSink for Writer {
 
     fn compare<'a>(&'a mut self, rows: &'a [Row]) -> BoxFuture<'a, Result<Vec<(Bytes, Difference)>, Failure>> {
         at(self.connection(), async move {
-            let (now, open) = (self.context.clock.now(), self.open());
+            let now = self.context.clock.now();
+            let open = self.open();
             open.fence.begin(&mut open.target.session).await?;
             let differences = open.target.compare(rows).await?;
             open.confirm_schema(now).await?;
@@ -208,7 +211,8 @@ impl TableSink for Writer {
 
     fn remove<'a>(&'a mut self, keys: &'a [TargetKey]) -> BoxFuture<'a, Result<Vec<Refused>, Failure>> {
         at(self.connection(), async move {
-            let (now, open) = (self.context.clock.now(), self.open());
+            let now = self.context.clock.now();
+            let open = self.open();
             let keys: Vec<_> = keys.iter().map(|key| open.target.mapping.stored_key(&key.columns)).collect();
 
             open.fence.begin(&mut open.target.session).await?;

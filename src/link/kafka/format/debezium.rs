@@ -91,7 +91,8 @@ impl Decoder {
                 place(message)
             )));
         }
-        if let (RecordKey::Fields(fields), true) = (key, self.is_check)
+        if self.is_check
+            && let RecordKey::Fields(fields) = key
             && let Some(field) = self.mapping.fields_outside(fields.0).next()
         {
             self.warnings.add(Warning::FieldOutsideKey(field));

@@ -52,7 +52,8 @@ impl Client {
         // SAFETY: each tag precedes arguments of its types. librdkafka copies all bytes, and owns the headers of a
         // queued record.
         unsafe {
-            let (key, none) = (row.key.as_ptr().cast(), null_mut());
+            let key = row.key.as_ptr().cast();
+            let none = null_mut();
             let partition =
                 rd_kafka_msg_partitioner_murmur2(handles.topic.0, key, row.key.len(), partitions, none, none);
             let headers = Owned(rd_kafka_headers_new(5), rd_kafka_headers_destroy);

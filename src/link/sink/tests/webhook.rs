@@ -92,7 +92,8 @@ async fn batches_shrink_to_what_the_receiver_accepts_and_grow_again() {
             move |request: &Request| Reply::Status(if versions(request).len() > *shared.lock() { status } else { 200 });
         let server = serve(None, reply).await;
         let setup = setup(&server, "");
-        let (mut sink, records) = (setup.resumed(0).await, rows(1_000..1_400, 1));
+        let mut sink = setup.resumed(0).await;
+        let records = rows(1_000..1_400, 1);
         let mut sizes = async |calls: usize| {
             for _ in 0..calls {
                 assert_eq!(soon(sink.send(&records, &at(400))).await, DELIVERED);

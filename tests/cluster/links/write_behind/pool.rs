@@ -21,7 +21,8 @@ impl Pool {
     async fn start(server: &Server) -> Option<Pool> {
         let cache =
             std::env::var("XDG_CACHE_HOME").or_else(|_| std::env::var("HOME").map(|home| home + "/.cache")).ok()?;
-        let (directory, port) = (tempfile::tempdir().expect("a directory"), free_port());
+        let directory = tempfile::tempdir().expect("a directory");
+        let port = free_port();
         let settings = format!(
             "[databases]\nshop = host=127.0.0.1 port={}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n\
              unix_socket_dir =\nauth_type = scram-sha-256\nauth_file = users\n",
