@@ -53,6 +53,10 @@ pub struct Manifest {
     /// Whether the cluster was a mirror. The version is then that of a cut.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub of_mirror: bool,
+    /// For a mirror: since when it has this role, in milliseconds since 1970. That also tells the role of earlier
+    /// backups, which version 0.4.0 has not recorded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mirror_since_ms: Option<u64>,
     /// For a former mirror: the version from which its history is its own, as text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub history_from: Option<String>,

@@ -36,6 +36,8 @@ pub struct BackupMoment {
     pub version: Timestamp,
     /// For a mirror: the primary's time of that state, in milliseconds since 1970.
     pub primary_ms: Option<u64>,
+    /// For a mirror: since when it has this role, in milliseconds since 1970.
+    pub mirror_since_ms: Option<u64>,
     /// For a former mirror: the version from which its history is its own.
     pub history_from: Option<Timestamp>,
     /// For a mirror: whether a table had another name at the cut. A round renames tables before it stores its cut.
@@ -119,6 +121,7 @@ impl<'a> Origin<'a> {
                 reported_time_ms(&report)?
             };
             moment.primary_ms = Some(primary_ms);
+            moment.mirror_since_ms = Some(report.row.since_ms);
             moment.notes.extend(lag_note(&report, primary_ms));
         } else {
             moment.history_from = schema.as_ref().and_then(own_history_from);

@@ -373,7 +373,8 @@ impl Taker<'_> {
 
         // The check of the chains can take minutes, so the tables may be others by now.
         *selection = self.select().await?;
-        let BackupMoment { version, primary_ms, history_from, incomplete, .. } = self.settle(selection).await?;
+        let BackupMoment { version, primary_ms, mirror_since_ms, history_from, incomplete, .. } =
+            self.settle(selection).await?;
 
         let (mut entries, mut parts) = (Vec::new(), Vec::new());
         for (at, details) in selection.tables.iter().enumerate() {
@@ -396,6 +397,7 @@ impl Taker<'_> {
             version: version.to_string(),
             time: time::show_time_ms(primary_ms.unwrap_or(time_ms)),
             of_mirror: primary_ms.is_some(),
+            mirror_since_ms,
             history_from: history_from.map(|version| version.to_string()),
             incomplete,
             sequence: backups.next_sequence(),

@@ -11,7 +11,7 @@ use super::state::{Known, Source, State, time_of};
 use super::{Restore, RestoreRequest};
 use crate::error::{BackupError, Cause, Result};
 use crate::extras::{self, RULES, Rules};
-use crate::manifest::{Backup, Settings};
+use crate::manifest::{Backup, Backups, Settings};
 use crate::time;
 
 /// The only release that has mirrors, but does not name them in its manifests.
@@ -72,14 +72,26 @@ fn check_own_history(state: &State<'_>, source: &Source<'_>) -> Result<()> {
 }
 
 /// Does for the backups of version 0.4.0 what their manifests cannot: they do not record the role of their cluster.
-/// Only that cluster itself can know that it was a mirror, and only if it has taken over since. Otherwise returns a note.
-pub async fn check_unrecorded_role(job: &Restore<'_>, state: &State<'_>, moment: Timestamp) -> Result<Option<String>> {
+/// Fails if a later backup or the cluster itself knows that it was a mirror. Otherwise returns a note.
+pub async fn check_unrecorded_role(
+    job: &Restore<'_>,
+    backups: &Backups,
+    state: &State<'_>,
+    moment: Timestamp,
+) -> Result<Option<String>> {
     let Some(next) = state.next.filter(|next| next.manifest.trivet == RELEASE_WITHOUT_ROLES) else { return Ok(None) };
     let listed = format!("use --as-of {} or --as-of {}", time_of(state.base), time_of(next));
 
+    let own_backups = backups.iter().filter(|backup| backup.manifest.cluster == next.manifest.cluster);
+    let mirror_since_ms =
+        own_backups.filter(|backup| backup.version > moment).filter_map(|backup| backup.manifest.mirror_since_ms).min();
+    let is_in_backups = mirror_since_ms.is_some_and(|since_ms| since_ms <= moment.millis());
+
     let is_origin = job.client.cluster().to_string() == next.manifest.cluster && job.client.level() >= Level::MIRROR;
     let schema = if is_origin { job.client.admin().mirror_schema(None).await.ok() } else { None };
-    if schema.is_some_and(|schema| schema.takeovers.lacking_state_at(moment).is_some()) {
+    let is_in_catalog = schema.is_some_and(|schema| schema.takeovers.lacking_state_at(moment).is_some());
+
+    if is_in_backups || is_in_catalog {
         let time = time::show_time_ms(state.time_ms);
         let text = format!("the backups lack the state at {time}, because their cluster was a mirror then: {listed}");
         return Err(BackupError::new(Cause::Refused, text));

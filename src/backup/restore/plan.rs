@@ -197,7 +197,7 @@ impl<'a> RestorePlan<'a> {
         }
         between::check_new_tables(job, state, request).await?;
         if let Some(moment) = request.as_of {
-            plan.notes.extend(between::check_unrecorded_role(job, state, moment).await?);
+            plan.notes.extend(between::check_unrecorded_role(job, backups, state, moment).await?);
         }
         plan.add_views(state, request, &existing)?;
         plan.check_free(request, &existing)?;

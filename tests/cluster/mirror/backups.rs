@@ -59,7 +59,8 @@ fn remove_roles(place: &Path) {
         let path = folder.expect("a folder").path().join("manifest.json");
         let Ok(content) = std::fs::read(&path) else { continue };
         let mut manifest: serde_json::Map<String, Value> = serde_json::from_slice(&content).expect("JSON");
-        manifest.retain(|field, _| !["of_mirror", "history_from", "checksum"].contains(&field.as_str()));
+        let removed = ["of_mirror", "mirror_since_ms", "history_from", "checksum"];
+        manifest.retain(|field, _| !removed.contains(&field.as_str()));
         manifest["trivet"] = "0.4.0".into();
 
         let json = serde_json::to_string_pretty(&manifest).expect("JSON");
@@ -93,6 +94,32 @@ async fn backups_of_version_0_4_restore_no_moment_of_a_mirror_silently() {
 
     // A later period as a mirror does not concern the cluster's own earlier moments.
     west.switch().await;
+    west.run(&restore("own", own)).ok();
+    assert_eq!(west.rows("own").await["k"], "own");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_later_backup_tells_that_those_of_version_0_4_come_from_a_mirror() {
+    let Pair { east, west } = &Pair::mirrored(1).await;
+    put_and_copy(east, west, "first").await;
+    east.run("backup place").ok();
+    let own = put(east, "own").await;
+    put(east, "last").await;
+    east.run("backup place").ok();
+    west.switch().await;
+    let copied = put_and_copy(west, east, "second").await;
+    put_and_copy(west, east, "third").await;
+    east.run("backup place").ok();
+
+    let place = east.cluster.root().join("place");
+    remove_roles(&place);
+    put_and_copy(west, east, "fourth").await;
+    east.run("backup place").ok();
+
+    let restore =
+        |name: &str, moment| format!("restore {} --table t={name} --shards 1 --as-of {moment}", place.display());
+    west.fails(&restore("torn", copied), 1, "was a mirror");
     west.run(&restore("own", own)).ok();
     assert_eq!(west.rows("own").await["k"], "own");
 }
