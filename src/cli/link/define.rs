@@ -157,42 +157,46 @@ async fn print_schema(place: &str, connections: &Path, global: &Global) -> Ended
     Ok(Exit::Ok)
 }
 
+/// What a command does with the definitions of a file.
+#[derive(Clone, Copy)]
+enum LinkChange {
+    Create,
+    Alter,
+}
+
 /// Runs `link create`.
 pub async fn create(args: Create, global: &Global) -> Ended {
-    let links = read::<WithTables>(&args.file)?;
-    let admin = global.connect().await?.admin();
-    if links.len() > 1 {
-        rehearse(&links, CreateLinkRequest::of, &admin).await?;
-    }
-
-    for (name, link) in &links {
-        match admin.create_link(name, link).await? {
-            created if global.json() => say!("{}", json!({"name": name, "created": created})),
-            true => say!("created link {name}"),
-            false => say!("link {name} exists already"),
-        }
-    }
-    for name in links.keys() {
-        super::steer::check_start(name, global).await?;
-    }
-    Ok(Exit::Ok)
+    define(&args.file, LinkChange::Create, global).await
 }
 
 /// Runs `link alter`.
 pub async fn alter(args: Alter, global: &Global) -> Ended {
-    let links = read::<WithTables>(&args.file)?;
+    define(&args.file, LinkChange::Alter, global).await
+}
+
+/// Sends the definitions of a file to the cluster, and fails if one of the links cannot start.
+async fn define(file: &Path, change: LinkChange, global: &Global) -> Ended {
+    let links = read::<WithTables>(file)?;
     let admin = global.connect().await?.admin();
     if links.len() > 1 {
-        rehearse(&links, CreateLinkRequest::altering, &admin).await?;
+        rehearse(&links, change, &admin).await?;
     }
 
     for (name, link) in &links {
-        match admin.alter_link(name, link).await? {
-            altered if global.json() => say!("{}", json!({"name": name, "altered": altered})),
-            true => say!("altered link {name}"),
-            false => say!("link {name} has this definition already"),
+        match change {
+            LinkChange::Create => match admin.create_link(name, link).await? {
+                created if global.json() => say!("{}", json!({"name": name, "created": created})),
+                true => say!("created link {name}"),
+                false => say!("link {name} exists already"),
+            },
+            LinkChange::Alter => match admin.alter_link(name, link).await? {
+                altered if global.json() => say!("{}", json!({"name": name, "altered": altered})),
+                true => say!("altered link {name}"),
+                false => say!("link {name} has this definition already"),
+            },
         }
     }
+
     for name in links.keys() {
         super::steer::check_start(name, global).await?;
     }
@@ -200,11 +204,7 @@ pub async fn alter(args: Alter, global: &Global) -> Ended {
 }
 
 /// Fails if the cluster would refuse the request for one of the links, so that the command changes none of them.
-async fn rehearse(
-    links: &BTreeMap<String, Link>,
-    request_for: fn(&str, &Link) -> CreateLinkRequest,
-    admin: &Admin,
-) -> Ended<()> {
+async fn rehearse(links: &BTreeMap<String, Link>, change: LinkChange, admin: &Admin) -> Ended<()> {
     let caller = admin.rights().await?;
     links.values().try_for_each(|link| rights::require_for_link(&caller, link))?;
 
@@ -215,7 +215,11 @@ async fn rehearse(
         if existing.iter().any(|old| old.name == *name && old.row.link == *link) {
             continue;
         }
-        let request = CreateLinkRequest { dry_run: Some(earlier.clone()), ..request_for(name, link) };
+        let mut request = match change {
+            LinkChange::Create => CreateLinkRequest::of(name, link),
+            LinkChange::Alter => CreateLinkRequest::altering(name, link),
+        };
+        request.dry_run = Some(earlier.clone());
         earlier.created.push(EarlierLink { name: name.clone(), definition: request.definition.clone() });
         admin.run_step(&Step { expected: Vec::new(), request: Some(Request::CreateLink(request)) }).await?;
     }
