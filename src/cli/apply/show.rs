@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
-use super::exact::ExactJson;
+use super::exact::{ExactJson, toml_key};
 use super::export::fields;
 use super::plan::{Action, Step};
 use crate::common::text::show;
@@ -76,8 +76,10 @@ pub fn text(step: &Step) -> String {
     let mut text = String::new();
     for Change { action, kind, name, before, after } in changes(step) {
         text += &format!("{action} {kind} {name}\n");
+        let before = shown_fields(&before);
+        let after = shown_fields(&after);
         for (sign, own, other) in [('-', &before, &after), ('+', &after, &before)] {
-            let differing = own.fields().iter().filter(|field| !other.fields().contains(field));
+            let differing = own.iter().filter(|field| !other.contains(field));
             text.extend(differing.map(|(field, value)| format!("  {sign} {field} = {}\n", value.to_toml())));
         }
     }
@@ -85,6 +87,20 @@ pub fn text(step: &Step) -> String {
         text += &format!("  {}: {}\n", if step.destroys { "loss" } else { "cost" }, step.costs.join("; "));
     }
     text
+}
+
+/// The fields that get a line each. A link's `tables` can have dozens of entries, so each entry counts as a field.
+fn shown_fields(object: &ExactJson) -> Vec<(String, &ExactJson)> {
+    let mut shown = Vec::new();
+    for (name, value) in object.fields() {
+        match value {
+            ExactJson::Object(entries) if name == "tables" => {
+                shown.extend(entries.iter().map(|(table, entry)| (format!("tables.{}", toml_key(table)), entry)));
+            }
+            _ => shown.push((name.clone(), value)),
+        }
+    }
+    shown
 }
 
 /// Describes a step for programs.

@@ -39,11 +39,12 @@ impl Schema {
         }
     }
 
-    /// Runs a command with the definition of the link, and waits for the link.
-    fn define(&self, command: &str, tables: &str) {
+    /// Runs a command with the definition of the link, and waits for the link. Returns the output of the command.
+    fn define(&self, command: &str, tables: &str) -> String {
         self.site.write("shop.toml", &format!("[links.shop]\nfrom.connections = ['db']\n{tables}"));
-        self.site.run(&format!("{command} shop.toml")).ok();
+        let printed = self.site.run(&format!("{command} shop.toml")).ok();
         self.site.wait("shop").ok();
+        printed
     }
 
     async fn change(&self, statements: &str) {
@@ -87,7 +88,8 @@ async fn tables_join_and_leave_one_stream(engine: Engine) {
     schema.define("link alter", ORDERS);
     schema.change("UPDATE orders SET total = 11; DELETE FROM items; INSERT INTO items VALUES (2, 'b')").await;
     assert_eq!((schema.fields("orders", "total"), schema.fields("items", "id")), ("11".into(), "1".into()));
-    schema.define("apply", &format!("{ORDERS}{ITEMS}"));
+    let plan = schema.define("apply", &format!("{ORDERS}{ITEMS}"));
+    assert!(plan.contains("+ tables.items = ") && !plan.contains("shop.orders"), "{plan}");
     assert_eq!(schema.fields("items", "id"), "2");
     assert_eq!(site.describe("shop")["id"], id);
     site.run("link verify shop --timeout 60s").ok();
