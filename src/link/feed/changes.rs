@@ -51,7 +51,8 @@ impl Writer<'_> {
         old.as_mut().map(|key| self.screen_key(key));
         new.iter_mut().for_each(|row| self.screen(row));
         old.take_if(|old| new.as_ref().is_some_and(|row| row.key == *old));
-        if self.origins.are_several() || new.as_ref().is_some_and(|row| !row.kept.is_empty()) {
+        let needs_stored = |row: &SourceRow| !row.kept.is_empty() || !row.doubtful_nulls.is_empty();
+        if self.origins.are_several() || new.as_ref().is_some_and(needs_stored) {
             keys.extend(old.iter().chain(new.iter().map(|row| &row.key)).filter_map(SourceKey::valid).cloned());
         }
     }
@@ -88,6 +89,7 @@ impl Writer<'_> {
                     self.add_change(table, key, Ok(None), stored)?;
                 }
                 if let Some(row) = new {
+                    self.report_lost_values(table, row, stored)?;
                     self.add_change(table, &row.key, row.value.as_ref().map(Some), stored)?;
                 }
             }
@@ -131,6 +133,22 @@ impl Writer<'_> {
         let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;
         if !is_of_another_table {
             self.push(key.clone(), edit);
+        }
+        Ok(())
+    }
+
+    /// Makes a dead letter for each stored value that a doubtful null replaces. The letter does not have the key of the
+    /// row, because the next change would remove it without bringing the value back.
+    fn report_lost_values(&mut self, table: usize, row: &SourceRow, stored: &Stored) -> Result<(), Failure> {
+        let Some(key) = row.key.valid().filter(|_| !row.doubtful_nulls.is_empty()) else { return Ok(()) };
+        let document = self.value(stored, key).cloned().unwrap_or_default();
+        let values: BTreeMap<String, &RawValue> = serde_json::from_slice(&document).unwrap_or_default();
+
+        for (field, value) in values.iter().filter(|(field, _)| row.doubtful_nulls.contains(field)) {
+            if let Some(reason) = self.sources.servers.sources[0].why_lost(value.get()) {
+                let name = SourceKey::Missing(format!("field {field} of {}", String::from_utf8_lossy(key)));
+                self.add_change(table, &name, Err(&reason), stored)?;
+            }
         }
         Ok(())
     }

@@ -27,6 +27,8 @@ pub struct StartedLink<'a> {
     pub sweep_turns: Semaphore,
     /// Keeps older schemas from replacing newer ones. Lock it before a writer.
     describing: Mutex<()>,
+    /// Held until changed exclusions are stored.
+    saving: Mutex<()>,
     recovered: Once,
 }
 
@@ -63,6 +65,7 @@ impl<'a> StartedLink<'a> {
             feeders: writers.into_iter().map(feeder).collect(),
             sweep_turns: Semaphore::new(SWEEPS_MAX),
             describing: Mutex::new(()),
+            saving: Mutex::new(()),
             recovered: Once::new(),
         }
     }
@@ -74,8 +77,19 @@ impl<'a> StartedLink<'a> {
 
     /// Applies the events of each table. Every event has the number of its server.
     pub async fn apply(&self, by_part: Vec<Vec<(usize, Event)>>) -> Result<(), Failure> {
+        // Only a statement shows some renames of columns, and no start reads it again once a range has passed it.
+        self.save_exclusions().await?;
+
         let calls: Vec<_> = self.feeders.iter().zip(by_part).map(|(feeder, events)| feeder.apply(events)).collect();
         try_join_all(calls).await.map(drop)
+    }
+
+    /// Stores what the link knows about its excluded columns, if that has changed.
+    pub async fn save_exclusions(&self) -> Result<(), Failure> {
+        let _only_one = self.saving.lock().await;
+        let saver = self.feeders[0].saver;
+        let has_changed = saver.progress.lock().note_exclusions(self.servers.parts());
+        if has_changed { saver.save().await } else { Ok(()) }
     }
 
     /// Reads the schemas, and plans a copy of each table that is new or has changed.

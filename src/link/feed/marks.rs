@@ -72,7 +72,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
         let before = clock.now();
         if before >= describe_at {
             link.refresh_schemas().await?;
-            link.feeders[0].saver.progress.lock().note_exclusions(link.servers.parts());
+            link.save_exclusions().await?;
             describe_at = clock.now() + DESCRIBE_PAUSE_MAX.min((clock.now() - before) * pause_factor);
             tables.iter_mut().zip(&sent).for_each(|(marks, sent)| marks.described = sent.newest);
         } else if !are_schemas_logged {

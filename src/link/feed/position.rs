@@ -5,15 +5,45 @@
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Timestamp, hex_bytes};
 
-use crate::source::Cursor;
+use crate::source::{COMMIT_STREAM, Cursor, Point, Span};
 
 /// The position of one range.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "StoredPosition", into = "StoredPosition")]
 pub struct Position {
     /// For each server, the part of its log that the range has.
     pub cursors: Vec<Cursor>,
     /// The plan at the last feed of the range.
     pub plan: Plan,
+}
+
+/// The stored form of a position. A runner of version 0.4 can continue at it.
+#[derive(Serialize, Deserialize)]
+struct StoredPosition {
+    cursors: Vec<Cursor>,
+    /// For each server, the end of its [`COMMIT_STREAM`]. Version 0.4 would take that stream for lost transactions.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    commits: Vec<Option<Point>>,
+    plan: Plan,
+}
+
+impl From<Position> for StoredPosition {
+    fn from(Position { mut cursors, plan }: Position) -> StoredPosition {
+        let mut commits: Vec<_> = cursors.iter_mut().map(|cursor| cursor.remove(COMMIT_STREAM)).collect();
+        if commits.iter().all(Option::is_none) {
+            commits.clear();
+        }
+        StoredPosition { cursors, commits, plan }
+    }
+}
+
+impl From<StoredPosition> for Position {
+    fn from(StoredPosition { mut cursors, commits, plan }: StoredPosition) -> Position {
+        for (cursor, commit) in cursors.iter_mut().zip(commits) {
+            cursor.add(&Span::until(&COMMIT_STREAM.into(), commit.unwrap_or_default()));
+        }
+        Position { cursors, plan }
+    }
 }
 
 /// The state of the whole table. Every feed contains it, so it is never older than the rows of any range.
@@ -102,7 +132,7 @@ pub enum CopyCause {
     NewTable,
     /// A source table is gone.
     DroppedTable,
-    /// The log has a statement without its rows.
+    /// The log has a statement without its rows, or has lost transactions.
     Statement,
     /// Doubts cover a whole table.
     Doubt,
@@ -123,7 +153,7 @@ impl CopyCause {
             CopyCause::Schema => "the schema of a source table has changed",
             CopyCause::NewTable => "a source table has appeared",
             CopyCause::DroppedTable => "a source table was dropped",
-            CopyCause::Statement => "the log lacks the rows of a statement, such as TRUNCATE or ALTER TABLE",
+            CopyCause::Statement => "the log lacks changes, as after TRUNCATE, ALTER TABLE or a crash",
             CopyCause::Doubt => "the log lacks rows or values, such as those that a foreign key has changed",
             CopyCause::Other => "the table may differ from its source",
         }
@@ -242,6 +272,17 @@ impl FromIterator<usize> for TableSet {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_last_commit_is_stored_outside_the_cursors() {
+        let cursor = |stream: &str| Cursor::from_iter([Span::until(&stream.into(), Point(9, 2))]);
+        let cursors = vec![cursor("log"), cursor("log").union(&cursor(COMMIT_STREAM))];
+        let position = Position { cursors, plan: Plan::default() };
+
+        let stored = serde_json::to_string(&position).unwrap();
+        assert!(!stored.contains(COMMIT_STREAM), "{stored}");
+        assert_eq!(serde_json::from_str::<Position>(&stored).unwrap(), position);
+    }
 
     #[test]
     fn a_stored_position_keeps_its_meaning() {

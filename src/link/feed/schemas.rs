@@ -1,4 +1,4 @@
-//! Follows the schemas of the source tables, and waits for tables that are missing.
+//! Follows the schemas of the source tables, and waits for tables that are missing or cannot be read.
 //!
 //! A table that was there and is missing keeps its rows, and the source age grows. A swap by two renames or the restore of
 //! a dump soon brings it back. Only one of several tables on a server counts as dropped, such as that of an old month.
@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::feeder::Feeder;
 use super::position::{CopyCause, Plan};
-use super::servers::Schemas;
+use super::servers::{Schemas, obstacles};
 use super::suitability;
 use super::writer::Writer;
 use crate::context::Failure;
@@ -85,6 +85,10 @@ impl Writer<'_> {
             }
         }
 
+        for (table, _) in obstacles(&self.schemas) {
+            plan.make_stale(table, CopyCause::Schema);
+        }
+
         let is_expected = |&table: &usize| self.schemas[table].is_some() || plan.present.contains(table);
         plan.present = (0..self.schemas.len()).filter(is_expected).collect();
         plan.schemas = checksums(&self.schemas, self.sources.names);
@@ -95,12 +99,16 @@ impl Writer<'_> {
     }
 
     /// The tables that were there and are missing now.
-    pub fn missing_tables(&self) -> Vec<usize> {
+    fn missing_tables(&self) -> Vec<usize> {
         self.position.plan.present.iter().filter(|&table| self.schemas[table].is_none()).collect()
     }
 
     /// Why the part makes no progress, if it waits for a table.
     pub fn obstacle(&self) -> Option<String> {
+        if let Some((_, obstacle)) = obstacles(&self.schemas).next() {
+            return Some(obstacle.to_owned());
+        }
+
         let name = self.origins.name(*self.missing_tables().first()?)?;
         let link = &self.context.name;
         Some(format!(

@@ -14,6 +14,11 @@ use crate::source::{CHUNK_ROWS_MAX, Call, Chunk, Cursor, LinkPart, Schema, Scope
 /// For one part, the schema of each table of each server, or `None` if the server lacks it.
 pub type Schemas = Vec<Option<Schema>>;
 
+/// The tables that the link cannot copy or follow now, each with the reason.
+pub fn obstacles(schemas: &Schemas) -> impl Iterator<Item = (usize, &str)> {
+    schemas.iter().enumerate().filter_map(|(table, schema)| Some((table, schema.as_ref()?.obstacle.as_deref()?)))
+}
+
 /// The sources, in the order of `from.connections`.
 pub struct Servers {
     /// What each source serves.
@@ -91,7 +96,7 @@ impl Servers {
         for (scope, schemas) in self.scopes.iter().zip(by_server) {
             assert_eq!(schemas.len(), scope.tables.len(), "a source describes each table of its scope");
             for (table, schema) in schemas.into_iter().enumerate() {
-                if let Some(schema) = &schema {
+                if let Some(schema) = schema.as_ref().filter(|schema| schema.obstacle.is_none()) {
                     check_key(scope, table, schema).map_err(|failure| failure.at(&scope.connection))?;
                 }
                 by_part[scope.part_of(table)].push(schema);

@@ -2,7 +2,7 @@
 
 use trivet_base::types::Template;
 
-use super::servers::{PartSources, Schemas};
+use super::servers::{PartSources, Schemas, obstacles};
 use crate::context::Failure;
 use crate::source::{Schema, Scope, Shape};
 
@@ -48,8 +48,12 @@ pub fn check_new(sources: &PartSources, schemas: &Schemas) -> Result<(), Failure
     }
 }
 
-/// Refuses a new link with a server that has no table of any part.
+/// Refuses a new link with a table that it cannot copy, or with a server that has no table of any part.
 pub fn check_servers<'a>(parts: impl Iterator<Item = (&'a PartSources, &'a Schemas)> + Clone) -> Result<(), Failure> {
+    if let Some((_, obstacle)) = parts.clone().flat_map(|(_, schemas)| obstacles(schemas)).next() {
+        return Err(Failure::stop(obstacle.to_owned()));
+    }
+
     let Some((first, _)) = parts.clone().next() else { return Ok(()) };
     for (server, scope) in first.servers.scopes.iter().enumerate() {
         let has_table = |(sources, schemas): (&PartSources, &Schemas)| {

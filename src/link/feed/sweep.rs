@@ -55,7 +55,7 @@ impl SweepKind {
 
 /// What a table needs next, besides an inquiry.
 enum Due {
-    MissingTable,
+    Obstacle,
     Sweep(SweepKind),
     Verification,
     Nothing,
@@ -76,7 +76,7 @@ pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Resul
 
         let began = clock.now();
         match due(feeder).await {
-            Due::MissingTable => {
+            Due::Obstacle => {
                 feeder.accept_dropped_tables().await?;
                 sleep(IDLE_EVERY).await;
             }
@@ -99,7 +99,7 @@ async fn due(feeder: &Feeder<'_>) -> Due {
 
     let idle = Duration::from_millis(writer.ranges.newest.millis().saturating_sub(plan.swept.millis()));
     match progress.table_needs_retry(feeder.sources.index) {
-        _ if !writer.missing_tables().is_empty() => Due::MissingTable,
+        _ if writer.obstacle().is_some() => Due::Obstacle,
         _ if !plan.is_complete() => Due::Sweep(SweepKind::Copy),
         Some(retries) => Due::Sweep(SweepKind::Requested(retries)),
         None if progress.table_needs_verification(feeder.sources.index) => Due::Verification,
@@ -124,7 +124,7 @@ async fn catch_up(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<Vec<u32
 
     // No later event has the columns that were gone before.
     let writer = feeder.writer.lock().await;
-    if writer.schemas == schemas && writer.missing_tables().is_empty() && *exclusions.lock() == known {
+    if writer.schemas == schemas && writer.obstacle().is_none() && *exclusions.lock() == known {
         exclusions.lock().keep_only(&schemas.iter().flatten().flat_map(|schema| &schema.columns).collect());
         suitability::warn(&feeder.sources, &schemas);
     }
@@ -142,7 +142,7 @@ async fn begin(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
 
     let writer = &mut *feeder.writer.lock().await;
     writer.flush_all().await?;
-    let is_ready = writer.position.plan.schemas == schemas && writer.missing_tables().is_empty();
+    let is_ready = writer.position.plan.schemas == schemas && writer.obstacle().is_none();
     let plan = &mut writer.position.plan;
     if !is_ready || (kind != SweepKind::Copy && !plan.is_complete()) {
         return Ok(());

@@ -154,6 +154,7 @@ impl Table {
         let primary = self.key_columns().map(|column| column.name.clone()).collect();
         let needed = self.columns.iter().filter(|column| column.is_needed);
         Schema {
+            obstacle: None,
             columns: self.names(),
             primary,
             fingerprint: needed.map(Column::fingerprint).collect(),

@@ -41,6 +41,7 @@ pub fn schema(linked: &LinkedTable, types: &Types) -> Schema {
     earlier.reverse();
 
     Schema {
+        obstacle: None,
         columns: table.columns.iter().map(|column| column.name.clone()).collect(),
         primary: table.primary.clone(),
         fingerprint: finish(hash),

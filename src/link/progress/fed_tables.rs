@@ -99,11 +99,13 @@ impl Progress {
         });
     }
 
-    /// Notes the tables of the link, and what it knows about their columns.
-    pub fn note_exclusions(&mut self, parts: &[LinkPart]) {
+    /// Notes the tables of the link, and what it knows about their columns. Returns whether that has changed.
+    pub fn note_exclusions(&mut self, parts: &[LinkPart]) -> bool {
         let tables = parts.iter().map(|part| (part.link.table().to_owned(), part.exclusions.lock().clone())).collect();
-        self.fed.is_unsaved |= self.fed.saved != tables;
+        let has_changed = self.fed.saved != tables;
+        self.fed.is_unsaved |= has_changed;
         self.fed.saved = tables;
+        has_changed
     }
 
     /// Notes the state of the table with this index after a feed.

@@ -16,6 +16,9 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+/// The stream whose end identifies the newest commit that a cursor of PostgreSQL has.
+pub const COMMIT_STREAM: &str = "@commit";
+
 /// A point in a stream: the number of a transaction, and how many of its rows precede the point.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Point(pub u64, pub u64);
@@ -116,6 +119,11 @@ impl Cursor {
     /// The point after the last row of a stream. `None` if the cursor has none of its rows.
     pub fn end(&self, stream: &str) -> Option<Point> {
         self.of(stream).last().map(|it| it.1)
+    }
+
+    /// Removes a stream, and returns its end.
+    pub fn remove(&mut self, stream: &str) -> Option<Point> {
+        self.0.remove(stream)?.last().map(|it| it.1)
     }
 
     /// All intervals in order, each with its stream, its start and its end.

@@ -42,6 +42,11 @@ pub trait Source: Send + Sync {
         None
     }
 
+    /// For a topic: the reason of a dead letter, if a doubtful null may stand for the stored value with this JSON.
+    fn why_lost(&self, _stored: &str) -> Option<String> {
+        None
+    }
+
     /// The tables of a database. `None` for a topic.
     fn tables(&self) -> Option<&dyn Tables>;
 }
@@ -113,6 +118,8 @@ pub struct Schema {
     /// Earlier fingerprints from which the table has come without a need for a copy. After a start, the tables of one
     /// part and server must all have had the fingerprints at the same index, or their present ones if they have fewer.
     pub earlier: Vec<String>,
+    /// Why the link cannot copy or follow the table now, with the next step. Its rows stay, and only its source age grows.
+    pub obstacle: Option<String>,
 }
 
 /// Consecutive rows of a table.
@@ -214,6 +221,8 @@ pub struct SourceRow {
     /// The fields of the document that keep their stored values, because the log lacks them. The document has
     /// a placeholder for each. If the table lacks the values, the runner looks the row of a database up.
     pub kept: Vec<String>,
+    /// For a topic: the fields whose null may stand for an unchanged value. See [`Source::why_lost`].
+    pub doubtful_nulls: Vec<String>,
 }
 
 impl SourceKey {

@@ -204,7 +204,8 @@ impl Tables for Session {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         let schema = move |table| {
             let (columns, primary) = (COLUMNS.map(String::from).into(), vec!["id".to_owned()]);
-            let schema = Schema { columns, primary, fingerprint: "constant".into(), earlier: Vec::new() };
+            let schema =
+                Schema { columns, primary, fingerprint: "constant".into(), earlier: Vec::new(), obstacle: None };
             PLACES.contains(&self.place(table)).then_some(schema)
         };
         Box::pin(self.query(move |_, _| (0..self.shapes.len()).map(schema).collect()))

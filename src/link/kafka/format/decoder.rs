@@ -135,7 +135,7 @@ impl Decoder {
         if let Some(field) = document.as_ref().ok().and_then(|(_, unconverted)| unconverted.first()) {
             self.warnings.add(Warning::Unconverted { field, message });
         }
-        SourceRow { key: SourceKey::Valid(built), value: document.map(|(bytes, _)| bytes), kept }
+        SourceRow { key: SourceKey::Valid(built), value: document.map(|(bytes, _)| bytes), kept, doubtful_nulls: Vec::new() }
     }
 
     /// Notes whether the key of a row differs from the one that a tombstone of its record would get.
@@ -179,7 +179,7 @@ pub(super) fn deletion(message: &Message<'_>, key: Result<Bytes, String>) -> Eve
 
 pub(super) fn letter(message: &Message<'_>, key: Option<Bytes>, why: String) -> SourceRow {
     let key = key.map_or_else(|| SourceKey::Missing(place(message)), SourceKey::Valid);
-    SourceRow { key, value: Err(why), kept: Vec::new() }
+    SourceRow { key, value: Err(why), kept: Vec::new(), doubtful_nulls: Vec::new() }
 }
 
 pub(super) fn place(message: &Message<'_>) -> String {
