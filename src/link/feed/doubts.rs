@@ -84,6 +84,14 @@ impl Doubts {
         true
     }
 
+    /// Forgets the single rows of tables whose copy begins. Their primary keys may have another form by now, so a look-up
+    /// would take the rows for deleted.
+    pub fn forget_rows(&mut self, copied: &TableSet) {
+        for list in [&mut self.waiting, Arc::make_mut(&mut self.running)] {
+            list.rows.retain(|(table, _), _| !copied.contains(*table));
+        }
+    }
+
     /// Whether the stored document of a key may lack an earlier change of the row.
     pub fn cover(&self, table: usize, key: &Bytes) -> bool {
         let covers = |list: &DoubtList| list.tables.contains(table) || list.rows.contains_key(&(table, key.clone()));

@@ -60,7 +60,8 @@ pub trait Log: Send {
 /// Reads the tables of a database. A row has the same bytes as in the log.
 pub trait Tables: Send + Sync {
     /// The schema of each table of the scope, or `None` if the server lacks it. Stops the link if a table cannot be
-    /// linked. The runner calls this before the other methods, and then regularly.
+    /// linked. The runner calls this before the other methods, and then regularly, also while it reads no log. Its plans
+    /// have each result before the next call.
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>>;
 
     /// Waits until new reads see each transaction of which `applied` has a part. A commit reaches the log first.
