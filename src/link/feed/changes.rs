@@ -31,6 +31,8 @@ impl Writer<'_> {
                     self.flush_all().await?;
                     return Err(failure);
                 }
+                // The row may have grown by its stored values, which must not stay in memory until the last event.
+                event.kind = EventKind::Passed;
                 done += 1;
             }
             rest = &mut rest[done..];

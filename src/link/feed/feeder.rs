@@ -6,6 +6,7 @@ use futures::future::try_join_all;
 use tokio::sync::{Mutex, Semaphore, watch};
 use trivet_client::Client;
 
+use super::budget::DocumentBudget;
 use super::servers::{PartSources, Servers};
 use super::writer::Writer;
 use crate::context::{Context, Failure};
@@ -25,6 +26,9 @@ pub struct StartedLink<'a> {
     pub feeders: Vec<Feeder<'a>>,
     /// The turns of the sweeps.
     pub sweep_turns: Semaphore,
+    /// The memory of the inquiries. They wait for the logs, so they cannot share the memory of the events.
+    pub inquiry_budget: DocumentBudget,
+    event_budget: DocumentBudget,
     /// Keeps older schemas from replacing newer ones. Lock it before a writer.
     describing: Mutex<()>,
     /// Held until changed exclusions are stored.
@@ -64,6 +68,8 @@ impl<'a> StartedLink<'a> {
             servers: writers[0].sources.servers.clone(),
             feeders: writers.into_iter().map(feeder).collect(),
             sweep_turns: Semaphore::new(SWEEPS_MAX),
+            inquiry_budget: DocumentBudget::default(),
+            event_budget: DocumentBudget::default(),
             describing: Mutex::new(()),
             saving: Mutex::new(()),
             recovered: Once::new(),
@@ -80,7 +86,8 @@ impl<'a> StartedLink<'a> {
         // Only a statement shows some renames of columns, and no start reads it again once a range has passed it.
         self.save_exclusions().await?;
 
-        let calls: Vec<_> = self.feeders.iter().zip(by_part).map(|(feeder, events)| feeder.apply(events)).collect();
+        let calls: Vec<_> =
+            self.feeders.iter().zip(by_part).map(|(feeder, events)| feeder.apply(events, &self.event_budget)).collect();
         try_join_all(calls).await.map(drop)
     }
 
@@ -106,8 +113,11 @@ impl<'a> StartedLink<'a> {
 }
 
 impl Feeder<'_> {
-    async fn apply(&self, events: Vec<(usize, Event)>) -> Result<(), Failure> {
+    async fn apply(&self, events: Vec<(usize, Event)>, budget: &DocumentBudget) -> Result<(), Failure> {
         let mut writer = self.writer.lock().await;
+        let rows = events.iter().filter(|(_, event)| event.bytes() > 0).count();
+        let _memory = budget.reserve(rows, writer.position.plan.largest).await;
+
         writer.apply(events).await?;
         self.applied.send_replace(writer.position.cursors.clone());
         Ok(())

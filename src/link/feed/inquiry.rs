@@ -11,6 +11,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{Row, ScanBounds, Template};
 use trivet_client::bulk::PageReader;
 
+use super::budget::{DocumentBudget, slice_rows};
 use super::compare::Probe;
 use super::feeder::{Feeder, StartedLink};
 use super::position::{Step, TableSet, Tally};
@@ -37,7 +38,7 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
         drop(writer);
         sleep(CURSOR_POLL).await;
     };
-    let mut inquiry = Inquiry { feeder, tally: Tally::default() };
+    let mut inquiry = Inquiry { feeder, budget: &link.inquiry_budget, tally: Tally::default() };
 
     let rows = doubts.rows.iter().filter(|((table, _), _)| !doubts.tables.contains(*table));
     let probe = |((table, key), document): (&(usize, Bytes), &Bytes)| Probe {
@@ -66,6 +67,7 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
 /// A running inquiry. Each step returns false if a table has become stale.
 struct Inquiry<'a, 'link> {
     feeder: &'a Feeder<'link>,
+    budget: &'a DocumentBudget,
     tally: Tally,
 }
 
@@ -76,9 +78,12 @@ impl<'a, 'link> Inquiry<'a, 'link> {
 
     async fn look_up(&mut self, mut probes: Vec<Probe>) -> Result<bool, Failure> {
         while !probes.is_empty() {
-            let rows_max = self.feeder.writer.lock().await.slice_rows();
+            let largest = self.feeder.writer.lock().await.position.plan.largest;
+            let slice = probes.split_off(probes.len().saturating_sub(slice_rows(largest)));
+            let _memory = self.budget.reserve(slice.len(), largest).await;
+
             let mut round = Round::begin(self.feeder).await?;
-            round.look_up(probes.split_off(probes.len().saturating_sub(rows_max))).await?;
+            round.look_up(slice).await?;
             if !self.write(round).await? {
                 return Ok(false);
             }

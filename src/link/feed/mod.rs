@@ -18,6 +18,7 @@
 //! | `definition` | adapts the plan to an altered link |
 //! | `recent` | remembers which rows the logs have changed |
 //! | `written` | knows which keys of a new table have no version yet |
+//! | `budget` | bounds the documents that all tables hold in memory |
 //! | `writer` | collects a batch, and saves its dead letters first |
 //! | `orphans` | looks up the rows that other tables have under a key |
 //! | `references`, `doubts` | remember the rows that may have changed without events |
@@ -39,6 +40,7 @@
 //! - The plan with the greatest sequence number names every table that needs a copy. No mark flows while it names one.
 //! - It also names every table with an unresolved doubt from an event that some range has passed.
 
+mod budget;
 mod changes;
 mod compare;
 mod definition;

@@ -8,6 +8,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{FEED_BYTES_MAX, FEED_ROWS_MAX, LinkCause, LinkCopy, OnBadRow, Versioned};
 use trivet_client::Table;
 
+use super::budget;
 use super::doubts::Doubts;
 use super::origins::{Edit, Origins};
 use super::position::{CopyCause, Counts, Position, Tally};
@@ -18,10 +19,8 @@ use super::written::Written;
 use crate::context::{Context, Failure};
 use crate::letters::{DeadLetter, LETTERS_MAX, letter_id};
 use crate::progress::{FeedReport, Saver};
-use crate::source::{CHUNK_ROWS_MAX, Cursor, SourceKey, SourceRow};
+use crate::source::{Cursor, SourceKey, SourceRow};
 
-/// Maximum size of the stored values that are read at once.
-const READ_BYTES_MAX: usize = 32 << 20;
 /// The dead letter of a key that is too long shows this many of its characters.
 const KEY_CHARS_SHOWN: usize = 100;
 
@@ -104,7 +103,7 @@ impl<'a> Writer<'a> {
 
     /// How many rows to handle at once, so that the stored values of their old and new keys need little memory.
     pub fn slice_rows(&self) -> usize {
-        (READ_BYTES_MAX / (2 * self.position.plan.largest.max(1))).clamp(1, CHUNK_ROWS_MAX)
+        budget::slice_rows(self.position.plan.largest)
     }
 
     /// Reads the values of these keys before the open batch.

@@ -13,6 +13,7 @@ mod letters;
 mod lifecycle;
 mod listing;
 mod long;
+mod memory;
 mod mysql;
 mod postgres;
 mod receiver;

@@ -192,6 +192,14 @@ impl Site {
         kill_process(Pid::from_child(&self.runners[runner]), signal).expect("the runner takes the signal");
     }
 
+    /// The most memory that a runner has had so far.
+    pub fn peak_bytes(&self, runner: &str) -> u64 {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.runners[runner].id())).expect("a status");
+        let kibibytes =
+            status.lines().find_map(|line| line.strip_prefix("VmHWM:")?.strip_suffix("kB")).expect("a peak");
+        kibibytes.trim().parse::<u64>().expect("a number") << 10
+    }
+
     /// Ends a runner that must still be running. After SIGTERM, its exit code must be 0.
     pub fn end_runner(&mut self, name: &str, signal: Signal) {
         let child = self.runners.get_mut(name).expect("a runner");
