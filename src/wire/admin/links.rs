@@ -170,6 +170,17 @@ impl TryFrom<v1::LinkStatus> for LinkStatus {
     }
 }
 
+/// The definition for clients of version 0.4, which list no link at all if one has an unknown field.
+fn without_later_fields(link: &Link) -> Link {
+    let mut first = link.parts().swap_remove(0);
+    first.to.batch_rows = None;
+    if !link.tables.is_empty() {
+        // A runner of that version would feed one table and discard the log of the others. It skips a link without a key.
+        first.to.key = None;
+    }
+    first
+}
+
 impl From<LinkReport> for v1::LinkInfo {
     fn from(report: LinkReport) -> v1::LinkInfo {
         v1::LinkInfo {
@@ -177,7 +188,8 @@ impl From<LinkReport> for v1::LinkInfo {
             lag_ms: u64::try_from(report.lag().as_millis()).unwrap_or(u64::MAX),
             name: report.name,
             id: report.row.id.0,
-            definition: json(&report.row.link),
+            definition: json(&without_later_fields(&report.row.link)),
+            full_definition: json(&report.row.link),
             kind: report.row.kind.map(v1::ConnectionKind::from).unwrap_or_default().into(),
             table_id: report.row.table.0,
             created_ms: report.row.created_ms,
@@ -197,9 +209,11 @@ impl TryFrom<v1::LinkInfo> for LinkReport {
         let (kind, name) = (info.kind().try_into().ok(), info.name);
         let too_new =
             |error| Error::invalid(format!("the link '{name}' cannot be read ({error}): upgrade this client"));
+        let definition = if info.full_definition.is_empty() { &info.definition } else { &info.full_definition };
+
         let row = LinkRow {
             id: LinkId(info.id),
-            link: serde_json::from_str(&info.definition).map_err(too_new)?,
+            link: serde_json::from_str(definition).map_err(too_new)?,
             kind,
             table: TableId(info.table_id),
             created_ms: info.created_ms,
@@ -260,6 +274,24 @@ mod tests {
         let info = v1::LinkInfo::from(report.clone());
         assert_eq!((info.state(), info.lag_ms), (v1::LinkState::Paused, 60_007));
         assert_eq!(LinkReport::try_from(info), Ok(report));
+    }
+
+    #[test]
+    fn clients_of_version_0_4_can_read_every_link_and_its_runners_skip_one_with_several_tables() {
+        let schema = r#"{"from": {"connections": ["db"]},
+            "tables": {"a": {"from": "s.a", "key": "{id}"}, "b": {"from": "s.b", "key": "{id}"}}}"#;
+        let batched = VALID.replace(r#""search""#, r#""search", "batch_rows": 5"#);
+        for (definition, may_run) in [(schema, false), (&batched, true), (VALID, true)] {
+            let status = Some(LinkStatus::default().into());
+            let of_old_node = v1::LinkInfo { definition: definition.into(), status, ..Default::default() };
+            let report = LinkReport::try_from(of_old_node).unwrap();
+            let info = v1::LinkInfo::from(report.clone());
+
+            let fields: serde_json::Value = serde_json::from_str(&info.definition).unwrap();
+            assert!(fields["tables"].is_null() && fields["to"]["batch_rows"].is_null(), "{fields}");
+            assert_eq!(parse(&info.definition).is_ok(), may_run, "{fields}");
+            assert_eq!(LinkReport::try_from(info), Ok(report));
+        }
     }
 
     #[test]
