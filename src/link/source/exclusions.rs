@@ -2,11 +2,16 @@
 //!
 //! A log shows only the names of columns, so a rename looks like one column that goes and another one that comes. The link
 //! remembers the names that it has seen. If an excluded one goes, it excludes all names that come with that change.
+//! The names cannot show a rename if another column takes the former name, or had the new one. So a source also reports
+//! the renames that it knows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 use trivet_base::types::Link;
+
+/// The most ids of excluded columns that a link remembers for one of its tables.
+const COLUMN_IDS_MAX: usize = 256;
 
 /// What a link knows about the columns of one of its tables. It is empty without `to.exclude`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,6 +21,9 @@ pub struct Exclusions {
     known: Vec<String>,
     /// The further excluded columns, each with the entry of `to.exclude` from which it may have been renamed.
     renamed: BTreeMap<String, String>,
+    /// The names of the excluded columns, if their database gives them ids.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    names_by_id: BTreeMap<String, String>,
 }
 
 impl Exclusions {
@@ -41,38 +49,68 @@ impl Exclusions {
         columns.iter().map(|name| self.entry_of(link, name).is_some()).collect()
     }
 
+    /// Notes that columns were renamed at once. Each pair has the former and the new name, in any case.
+    pub fn note_renames(&mut self, link: &Link, renames: &[(String, String)]) {
+        let exposed = renames.iter().filter(|(_, new)| self.entry_of(link, new).is_none());
+        let excluded: Vec<_> =
+            exposed.filter_map(|(former, new)| Some((new.clone(), self.entry_of(link, former)?))).collect();
+        self.renamed.extend(excluded);
+    }
+
+    /// Notes the columns of a table, each with an id that survives renames. Newer tables should have greater ids.
+    pub fn note_ids(&mut self, link: &Link, columns: Vec<(String, String)>) {
+        let rename = |(id, name): &(String, String)| Some((self.names_by_id.remove(id)?, name.clone()));
+        let renames: Vec<_> = columns.iter().filter_map(rename).collect();
+        self.note_renames(link, &renames);
+
+        let excluded: Vec<_> = columns.into_iter().filter(|(_, name)| self.entry_of(link, name).is_some()).collect();
+        self.names_by_id.extend(excluded);
+        while self.names_by_id.len() > COLUMN_IDS_MAX {
+            self.names_by_id.pop_first();
+        }
+    }
+
     /// Forgets the columns that no table has any more. The link must have read all changes that can have them.
     pub fn keep_only(&mut self, present: &BTreeSet<&String>) {
+        // A reported name stays until a table has had it.
+        let is_gone = |name: &str| is_among(name, &self.known) && !is_among(name, present.iter().copied());
+        self.renamed.retain(|name, _| !is_gone(name));
         self.known.retain(|name| present.contains(name));
-        self.renamed.retain(|name, _| present.contains(name));
     }
 
     /// The columns that are excluded because of a rename, each with its entry of `to.exclude`.
     pub fn renamed(&self) -> impl Iterator<Item = (&String, &String)> {
-        self.renamed.iter()
+        self.renamed.iter().filter(|(name, _)| is_among(name, &self.known))
     }
 
     /// The entry of `to.exclude` that covers a column.
     fn entry_of(&self, link: &Link, column: &str) -> Option<String> {
-        if link.excludes(column) { Some(column.to_owned()) } else { self.renamed.get(column).cloned() }
+        if link.excludes(column) {
+            return Some(column.to_owned());
+        }
+        self.renamed.iter().find(|(name, _)| is_among(column, [*name])).map(|(_, entry)| entry.clone())
     }
 
     /// The entry of `to.exclude` whose column may now have the new name at this index.
     fn original_of(&self, link: &Link, columns: &[String], index: usize, appends_columns: bool) -> Option<String> {
-        let name = &columns[index];
         self.known.iter().enumerate().find_map(|(place, former)| {
             let entry = self.entry_of(link, former)?;
             let Some(now) = columns.iter().position(|column| column == former) else { return Some(entry) };
 
             // A new column has taken the former name. In MySQL, `ADD COLUMN … AFTER` can give the same order.
             let has_its_place = place == index && now > index;
-            let is_distinct = appends_columns || now > index + 1 || name.contains(former.as_str());
             let follows_others =
                 columns.get(index + 1..now).is_some_and(|it| it.iter().any(|it| self.known.contains(it)));
-            let is_renamed = has_its_place && is_distinct && (appends_columns || now == index + 1 || follows_others);
+            let is_renamed = has_its_place && (appends_columns || follows_others);
             is_renamed.then_some(entry)
         })
     }
+}
+
+/// Compares in any case, as `to.exclude` does.
+fn is_among<'a>(name: &str, names: impl IntoIterator<Item = &'a String>) -> bool {
+    let name = name.to_lowercase();
+    names.into_iter().any(|other| other.to_lowercase() == name)
 }
 
 #[cfg(test)]
@@ -99,7 +137,7 @@ mod tests {
             ("id note card total", false, "id note total"),
             ("id note tax card total", false, "id note tax total"),
             ("id card sum", false, "id sum"),
-            ("id old_card card total", false, "id total"),
+            ("id card_holder card total", false, "id card_holder total"),
             ("id legacy total card", false, "id total"),
             ("id legacy card total", true, "id total"),
         ] {
@@ -110,6 +148,19 @@ mod tests {
                 assert_eq!(copied(&mut exclusions, &link, after, appends_columns), expected, "{after}");
             }
         }
+    }
+
+    #[test]
+    fn a_reported_rename_waits_for_its_column() {
+        let mut exclusions = Exclusions::default();
+        let link = link("'card'");
+        copied(&mut exclusions, &link, "id card", false);
+        exclusions.note_renames(&link, &[("CARD".into(), "legacy".into()), ("id".into(), "number".into())]);
+        exclusions.keep_only(&[&"id".to_owned(), &"card".to_owned()].into());
+        assert_eq!(exclusions.renamed().count(), 0);
+
+        assert_eq!(copied(&mut exclusions, &link, "number Legacy card", false), "number");
+        assert_eq!(exclusions.renamed().count(), 1);
     }
 
     #[test]
