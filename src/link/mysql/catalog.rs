@@ -13,6 +13,7 @@ use trivet_base::types::SourceTable;
 
 use super::charset::Charsets;
 use super::connect::{failure, is_denied, quoted, within};
+use super::filters::Filters;
 use super::gtid::Flavor;
 use super::server::Server;
 use super::session::{QUERY_TIMEOUT, answer, repeated, row, rows, texts};
@@ -58,6 +59,8 @@ pub struct Catalog {
     pub account: String,
     /// The character sets of the server.
     pub charsets: Charsets,
+    /// The filters of its log. The check reads them.
+    pub filters: Mutex<Filters>,
     flavor: Flavor,
     conn: tokio::sync::Mutex<Conn>,
     /// For each table, the checksum at its last read. `None` requests another read.
@@ -82,6 +85,7 @@ impl Catalog {
             charsets: Charsets { version: server.release.clone(), names: charset_names },
             names: Names::new(&scope.tables, lower_case != "0"),
             account: format!("{}@{}", quoted(user), quoted(host)),
+            filters: Mutex::default(),
             flavor: server.flavor,
             conn: conn.into(),
             checksums: vec![None; scope.tables.len()].into(),
@@ -162,8 +166,13 @@ impl Catalog {
                 name.schema
             )]);
         }
+
         let table = loaded.map_err(failure)?;
-        let problems = table.as_ref().map_or(Vec::new(), |table| table.problems(name));
+        let mut problems = table.as_ref().map_or(Vec::new(), |table| table.problems(name));
+        problems.extend(self.filters.lock().problem(&self.names, &name.schema).filter(|_| table.is_some()));
+        if self.scope.context.is_check() {
+            problems.extend(table.as_ref().and_then(|table| table.obstacle(name)));
+        }
         if problems.is_empty() {
             self.tables.lock()[index] = table.map(Arc::new);
         }

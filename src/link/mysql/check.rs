@@ -1,6 +1,6 @@
 //! Checks the settings and the rights that a link needs. Each problem ends with the lines that correct it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use mysql_async::Conn;
 use mysql_async::prelude::Queryable;
@@ -8,6 +8,7 @@ use mysql_async::prelude::Queryable;
 use super::binlog::may_read;
 use super::catalog::Catalog;
 use super::connect::{failure, is_denied, within};
+use super::filters::Filters;
 use super::gtid::Flavor;
 use super::server::Server;
 use super::session::{QUERY_TIMEOUT, rows, texts};
@@ -32,9 +33,8 @@ pub async fn check(server: &Server, catalog: &Catalog, conn: &mut Conn) -> Resul
     let variables = rows(conn, VARIABLES).await?.into_iter().map(|[name, value]| (name, value)).collect();
     let mut problems = settings(server.flavor, &variables);
     let mut has_rights = may_read(server).await?;
-    let tables = catalog.refresh().await;
     match within(QUERY_TIMEOUT, conn.query_first(server.log_query())).await? {
-        Ok(status) => problems.extend(status.iter().flat_map(|status| filters(catalog, texts(status)))),
+        Ok(status) => *catalog.filters.lock() = Filters::new(status.as_ref().map(texts).unwrap_or_default()),
         Err(error) if is_denied(&error) => has_rights = false,
         Err(error) => return Err(failure(error)),
     }
@@ -42,7 +42,9 @@ pub async fn check(server: &Server, catalog: &Catalog, conn: &mut Conn) -> Resul
         let grant = format!("GRANT REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO {};", catalog.account);
         problems.push(format!("the user may not read the binary log: run\n{grant}"));
     }
-    match tables {
+    catalog.warn("filters", Vec::from_iter(catalog.filters.lock().warning()));
+
+    match catalog.refresh().await {
         Err(failure) if failure.stops => problems.push(failure.text),
         other => other?,
     }
@@ -93,20 +95,4 @@ fn gtid_steps(mode: &str) -> String {
         lines.push(format!("SET PERSIST gtid_mode = {next};"));
     }
     lines.join("\n")
-}
-
-fn filters(catalog: &Catalog, [_, _, only, ignored]: [String; 4]) -> BTreeSet<String> {
-    let names = &catalog.names;
-    let lists = |list: &str, schema: &str| list.split(',').any(|name| names.folded(name) == names.folded(schema));
-    let present = catalog.scope.tables.iter().enumerate().filter(|(index, _)| catalog.table(*index).is_some());
-    present
-        .map(|(_, table)| &table.schema)
-        .filter(|schema| if only.is_empty() { lists(&ignored, schema) } else { !lists(&only, schema) })
-        .map(|schema| {
-            format!(
-                "the binary log omits the database {schema}: remove binlog_do_db and binlog_ignore_db from the server's \
-                 configuration, and restart it"
-            )
-        })
-        .collect()
 }

@@ -105,6 +105,9 @@ impl Copier {
         loop {
             let missing = || Failure::restart(format!("the table {} is missing: restore it", scope.tables[index]));
             let table = self.catalog.table(index).ok_or_else(missing)?;
+            if let Some(obstacle) = table.obstacle(&scope.tables[index]) {
+                return Err(Failure::restart(obstacle));
+            }
             let shape = table.shape(scope, index)?;
             let start = format!("SELECT {} FROM {} FORCE INDEX (PRIMARY)", columns(&table), table.quoted);
 

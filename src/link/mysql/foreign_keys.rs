@@ -106,6 +106,15 @@ impl ForeignKeys {
 
         self.compute_effects(&Names::new(linked, true));
         catalog.warn("foreign keys", self.unreadable().map(|table| warning(catalog, table)).collect());
+
+        for key in self.tables.values().flatten().flatten() {
+            if let Some(problem) = catalog.filters.lock().problem(&catalog.names, &key.parent.schema) {
+                return Err(Failure::stop(format!(
+                    "changes of {} cascade to {}, but {problem}",
+                    key.parent, key.child
+                )));
+            }
+        }
         Ok(())
     }
 

@@ -135,7 +135,8 @@ fn text_of(kind: Kind, value: &Value) -> Option<String> {
     str::from_utf8(&json).ok().map(unquoted)
 }
 
-fn hex(bytes: &[u8]) -> String {
+/// Bytes in hexadecimal, in lower case.
+pub fn hex(bytes: &[u8]) -> String {
     bytes
         .iter()
         .flat_map(|byte| [byte >> 4, byte & 15])

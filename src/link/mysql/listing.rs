@@ -78,7 +78,7 @@ fn cascading_keys(definition: &str) -> Vec<Vec<String>> {
         match phrase {
             ["foreign", "key", _] => {
                 let list = all[index + 2..].iter().take_while(|token| **token != Token::Sign(')'));
-                last_key = list.filter_map(Token::name).map(str::to_owned).collect();
+                last_key = list.filter_map(Token::name).map(str::to_lowercase).collect();
             }
             ["on", "delete", "cascade"] => cascading.push(last_key.clone()),
             _ => {}

@@ -6,8 +6,8 @@
 //! | file | job |
 //! |---|---|
 //! | `connect`, `session` | open connections, bound their calls, and describe their errors |
-//! | `check`, `warnings` | the settings and rights that a link needs, and those that put it at risk |
-//! | `gtid`, `server` | GTIDs as cursors; the end of the log, and the part that reads can see |
+//! | `check`, `filters`, `warnings` | the settings and rights that a link needs, and those that put it at risk |
+//! | `gtid`, `server`, `xa` | GTIDs as cursors; the end of the log, and the part that reads can see |
 //! | `tokens`, `table`, `catalog` | the present definitions of the linked tables |
 //! | `foreign_keys` | which changes of other tables reach the linked ones |
 //! | `charset`, `mapping`, `value` | the one conversion of values to JSON |
@@ -22,6 +22,7 @@ mod charset;
 mod check;
 mod connect;
 mod copy;
+mod filters;
 mod foreign_keys;
 mod gtid;
 mod keys;
@@ -34,6 +35,7 @@ mod table;
 mod tokens;
 mod value;
 mod warnings;
+mod xa;
 
 pub use self::connect::{connect, failure, quoted};
 pub use self::listing::list_tables;

@@ -14,6 +14,7 @@ use trivet_base::runtime::sleep;
 use super::connect::within;
 use super::gtid::{Flavor, file_number, origin};
 use super::session::{self, QUERY_TIMEOUT, row, rows, unexpected};
+use super::xa::{XaCommits, prepared_ids};
 use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::{Cursor, Point, Span};
@@ -33,6 +34,8 @@ pub struct Server {
     pub release: String,
     /// Its `server_id`.
     pub id: u64,
+    /// The XA commits that the link has read.
+    pub xa_commits: Arc<Mutex<XaCommits>>,
     identity: String,
     conn: tokio::sync::Mutex<Conn>,
     last: Mutex<Status>,
@@ -74,6 +77,7 @@ impl Server {
             version,
             release,
             id,
+            xa_commits: Arc::default(),
             identity,
             conn: conn.into(),
             last: Mutex::default(),
@@ -203,10 +207,23 @@ impl Server {
             while self.snapshot().await? < point(&file, &offset)? {
                 sleep(VISIBLE_PAUSE).await;
             }
-            Ok(())
+            self.wait_for_xa_commits().await
         };
         let text = "a logged transaction does not become visible: check the server's semi-synchronous replicas";
         within(QUERY_TIMEOUT, wait).await.map_err(|_| Failure::restart(text.into()))?
+    }
+
+    async fn wait_for_xa_commits(&self) -> Result<(), Failure> {
+        let count = self.xa_commits.lock().count();
+        let are_visible = || self.xa_commits.lock().are_visible(count);
+        while !are_visible() {
+            let prepared = prepared_ids(&mut *self.conn.lock().await).await?;
+            self.xa_commits.lock().confirm(count, &prepared);
+            if !are_visible() {
+                sleep(VISIBLE_PAUSE).await;
+            }
+        }
+        Ok(())
     }
 
     async fn snapshot(&self) -> Result<Point, Failure> {

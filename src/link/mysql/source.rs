@@ -68,7 +68,9 @@ impl Tables for Mysql {
                 *self.warnings_due.lock() = now + WARNINGS_EVERY;
                 warnings::refresh(&self.server, &self.catalog).await?;
             }
-            Ok((0..self.catalog.scope.tables.len()).map(|index| Some(self.catalog.table(index)?.schema())).collect())
+
+            let scope = &self.catalog.scope;
+            Ok((0..scope.tables.len()).map(|index| Some(self.catalog.table(index)?.schema(scope, index))).collect())
         })
     }
 
@@ -82,6 +84,10 @@ impl Tables for Mysql {
 
     fn look_up<'a>(&'a self, table: usize, keys: &'a [Vec<String>]) -> Call<'a, Found> {
         Box::pin(self.copier.look_up(table, keys))
+    }
+
+    fn logs_schema_changes(&self) -> bool {
+        self.catalog.filters.lock().are_empty()
     }
 
     fn estimate_rows(&self, table: usize) -> Call<'_, u64> {

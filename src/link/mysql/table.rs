@@ -119,9 +119,6 @@ impl Table {
         if self.engine != "InnoDB" {
             problems.push(format!("{name} uses {}, and links need InnoDB: {}", self.engine, alter("ENGINE = InnoDB")));
         }
-        if self.primary.is_empty() {
-            problems.push(format!("{name} has no primary key: add one"));
-        }
         if self.columns.iter().any(|column| column.declared.ends_with("/* mariadb-5.3 */")) {
             problems.push(format!("{name} stores times in an old format: {}", alter("FORCE")));
         }
@@ -132,6 +129,11 @@ impl Table {
             ));
         }
         problems
+    }
+
+    /// Why a running link waits for the table. Dumps and migrations can add the primary key in a later statement.
+    pub fn obstacle(&self, name: &SourceTable) -> Option<String> {
+        (self.kind == "BASE TABLE" && self.primary.is_empty()).then(|| format!("{name} has no primary key: add one"))
     }
 
     /// The columns of the primary key.
@@ -150,15 +152,16 @@ impl Table {
     }
 
     /// The definition for the runner.
-    pub fn schema(&self) -> Schema {
+    pub fn schema(&self, scope: &Scope, index: usize) -> Schema {
+        let obstacle = self.obstacle(&scope.tables[index]);
         let primary = self.key_columns().map(|column| column.name.clone()).collect();
         let needed = self.columns.iter().filter(|column| column.is_needed);
         Schema {
-            obstacle: None,
             columns: self.names(),
             primary,
             fingerprint: needed.map(Column::fingerprint).collect(),
             earlier: Vec::new(),
+            obstacle: obstacle.map(|text| format!("connection '{}': {text}", scope.connection)),
         }
     }
 }

@@ -9,7 +9,10 @@ use super::server::{Server, version_numbers};
 use crate::context::Failure;
 
 const VARIABLES: &str = "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('sync_binlog', 'binlog_expire_logs_seconds', \
-    'expire_logs_days', 'binlog_expire_logs_auto_purge', 'read_only', 'gtid_slave_pos', 'gtid_binlog_pos')";
+    'expire_logs_days', 'binlog_expire_logs_auto_purge', 'read_only', 'gtid_slave_pos', 'gtid_binlog_pos', \
+    'innodb_flush_log_at_trx_commit')";
+/// The settings with which each commit waits for the disk.
+const DURABLE: [(&str, &[&str]); 2] = [("sync_binlog", &["1"]), ("innodb_flush_log_at_trx_commit", &["1", "3"])];
 /// A shorter retention of the log gets a warning. The warning proposes the longer one.
 const RETENTION_MIN: Duration = Duration::from_secs(86_400);
 const RETENTION_PROPOSED: Duration = Duration::from_secs(7 * 86_400);
@@ -42,6 +45,11 @@ enum Replication {
     Stopped,
 }
 
+/// Whether a loss of power leaves each commit in both the log and the tables.
+pub async fn is_durable(server: &Server) -> Result<bool, Failure> {
+    Ok(durability(server, &Values::read(server, VARIABLES).await?).is_none())
+}
+
 /// Replaces the warnings about a server.
 pub async fn refresh(server: &Server, catalog: &Catalog) -> Result<(), Failure> {
     let variables = Values::read(server, VARIABLES).await?;
@@ -65,12 +73,8 @@ pub async fn refresh(server: &Server, catalog: &Catalog) -> Result<(), Failure> 
     }
 
     // This is MariaDB's default, so the status of a running link does not repeat it.
-    if variables.text("sync_binlog") != "1" && catalog.scope.context.is_check() {
-        warnings.push(format!(
-            "after a loss of power, the binary log can lack commits that the tables have, and only a repair finds them: \
-             if commits may wait for the disk, run\n{} sync_binlog = 1;",
-            server.flavor.set_statement()
-        ));
+    if catalog.scope.context.is_check() {
+        warnings.extend(durability(server, &variables));
     }
 
     if replication == Replication::Stopped {
@@ -86,6 +90,18 @@ pub async fn refresh(server: &Server, catalog: &Catalog) -> Result<(), Failure> 
     }
     catalog.warn("settings", warnings);
     Ok(())
+}
+
+fn durability(server: &Server, variables: &Values) -> Option<String> {
+    let weak = DURABLE.iter().filter(|(name, values)| !values.contains(&variables.text(name)));
+    let lines: Vec<String> = weak.map(|(name, _)| format!("{} {name} = 1;", server.flavor.set_statement())).collect();
+    (!lines.is_empty()).then(|| {
+        format!(
+            "after a loss of power, the binary log and the tables can differ, so the link copies all tables again after \
+             each crash: if commits may wait for the disk, run\n{}",
+            lines.join("\n")
+        )
+    })
 }
 
 async fn replication(server: &Server, variables: &Values) -> Result<Replication, Failure> {

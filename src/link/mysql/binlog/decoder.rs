@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use parking_lot::Mutex;
 use trivet_base::types::SourceTable;
 
 use super::fault::Fault;
@@ -22,6 +23,7 @@ use crate::mysql::foreign_keys::{ForeignKeys, Reach, TableName, table_name};
 use crate::mysql::gtid::{Flavor, file_number, uuid};
 use crate::mysql::server::version_numbers;
 use crate::mysql::table::Table;
+use crate::mysql::xa::XaCommits;
 use crate::source::{Point, Scope};
 
 /// The event that the server sends while it has no other.
@@ -45,6 +47,8 @@ const PREPARED_XA: u8 = 64;
 const NO_FOREIGN_KEY_CHECKS: u64 = 2;
 /// The first release of MySQL that is known to log a sign for YEAR.
 const YEAR_SIGNS_SINCE: [u16; 3] = [8, 0, 25];
+/// The ends of the names of tables that will replace another one.
+const TWIN_ENDINGS: [&str; 2] = ["_gho", "_new"];
 /// Maximum number of cached parent tables.
 const PARENTS_MAX: usize = 4_096;
 
@@ -83,6 +87,8 @@ pub struct Decoder {
     pub foreign_keys: ForeignKeys,
     /// What the caller must read again.
     pub outdated: Outdated,
+    /// Gets MariaDB's XA commits.
+    pub xa_commits: Arc<Mutex<XaCommits>>,
     scope: Scope,
     flavor: Flavor,
     charsets: Charsets,
@@ -107,6 +113,7 @@ impl Decoder {
             offset: Point::default(),
             foreign_keys: ForeignKeys::default(),
             outdated: Outdated::default(),
+            xa_commits: Arc::default(),
             names_in_any_case: Names::new(&scope.tables, true),
             writer: 0,
             years_have_signs: true,
@@ -135,8 +142,11 @@ impl Decoder {
             GTID | TAGGED_GTID | MARIADB_GTID => self.begin(header, input)?,
             QUERY | LOAD_QUERY | COMPRESSED_QUERY => {
                 let statement = Statement::parse(header.kind, input, &self.charsets).ok_or(Fault::Damaged)?;
-                if let Statement::Other(targets) = &statement {
-                    self.change_tables(targets)?;
+                match &statement {
+                    Statement::Other(targets) => self.change_tables(targets)?,
+                    Statement::XaCommit(id) if self.flavor == Flavor::Mariadb => self.xa_commits.lock().add(id),
+                    Statement::XaEnd(id) => self.xa_commits.lock().remove(id),
+                    _ => {}
                 }
                 self.apply(statement)?;
             }
@@ -195,6 +205,13 @@ impl Decoder {
 
     /// Notes the effects of a statement that the log has without its rows.
     fn change_tables(&mut self, targets: &Targets) -> Result<(), Fault> {
+        if targets.has_side_effects {
+            self.transactions.cascades()?.add_tables(&Vec::from_iter(0..self.scope.tables.len()));
+        }
+        if !targets.renames.is_empty() {
+            self.rename_columns(targets);
+        }
+
         let keys = &self.foreign_keys;
         let has_keys = |name: &TableName| targets.effect_on(name).has(Effect::KEYS);
         let changes_keys = !targets.databases.is_empty() || targets.tables.keys().any(has_keys);
@@ -229,6 +246,22 @@ impl Decoder {
             self.parents.clear();
         }
         Ok(())
+    }
+
+    /// Keeps renamed columns excluded. gh-ost and pt-online-schema-change alter a twin, and then swap it in.
+    fn rename_columns(&mut self, targets: &Targets) {
+        let mut parts = BTreeSet::new();
+        for (schema, name) in targets.tables.keys() {
+            let original = TWIN_ENDINGS.iter().find_map(|end| name.trim_start_matches('_').strip_suffix(end));
+            for name in original.into_iter().chain([name.as_str()]) {
+                parts.extend(self.names_in_any_case.find(schema, name).iter().map(|table| self.scope.part_of(*table)));
+            }
+        }
+
+        for part in parts.into_iter().map(|index| &self.scope.parts[index]) {
+            part.exclusions.lock().note_renames(&part.link, &targets.renames);
+        }
+        self.layouts.clear();
     }
 
     fn map_table(&mut self, mut input: Input<'_>, definitions: Definitions<'_>) -> Result<(), Fault> {
@@ -284,6 +317,9 @@ impl Decoder {
         let is_replicated = header.server != self.writer;
         if is_replicated && layout.has_virtual_key {
             self.transactions.cascades()?.add_tables([table]);
+        }
+        if !layout.fits_definition() {
+            self.transactions.alter(&[*table])?;
         }
         layout.changes(form, input, is_replicated)?.into_iter().try_for_each(|change| self.transactions.change(change))
     }

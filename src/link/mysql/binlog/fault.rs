@@ -24,15 +24,12 @@ pub enum Fault {
     Purged,
     /// The server has another history than the one that the link has applied.
     Diverged,
-    /// The definition of the link does not fit the logged columns.
-    Definition(Failure),
 }
 
 impl Fault {
     /// The cause and the next step.
     pub fn failure(self, scope: &Scope) -> Failure {
         let cause = match self {
-            Fault::Definition(failure) => return failure,
             Fault::Damaged => "the binary log has an event that links cannot read:".into(),
             Fault::Unknown(kind) => format!("the binary log has an event of the unknown type {kind}:"),
             Fault::Incident => "the server reports that its binary log lacks changes:".into(),

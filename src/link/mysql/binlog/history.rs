@@ -5,6 +5,7 @@
 //! | doubt | proof |
 //! |---|---|
 //! | The server has lost the end of a file, and used its GTIDs again. | A file that the link has not read begins before an applied transaction of that server. |
+//! | A crash may have removed commits from only the log or only the tables. | `crashes` finds a file without a clean end. |
 //! | MariaDB: the link has moved to a server that lacks local writes of the former one. | The server's last GTID of some origin is lower than the link's. |
 //! | MariaDB: the server has further transactions before the position. | `trail` finds them in the log. |
 //! | MySQL: the purged transactions that the cursor omits are other ones. | Their checksum differs. |
@@ -14,6 +15,7 @@ use std::time::Duration;
 
 use trivet_base::runtime::sleep;
 
+use super::crashes::may_have_lost_commits;
 use super::fault::Fault;
 use super::trail::{LAST_FILE, NEWEST_FILE, Trail, split_file_id};
 use crate::context::Failure;
@@ -69,6 +71,10 @@ pub async fn resume(server: &Server, scope: &Scope, from: &Cursor, applied: &Cur
     let lacking = only(applied, |stream| !stream.starts_with('@')).difference(&history);
 
     let mut is_doubted = has_lost || (has_moved && lacking != Cursor::default());
+    if let Some((_, number)) = last_file.filter(|_| !is_doubted) {
+        is_doubted = may_have_lost_commits(server, (!has_moved).then_some(number), applied).await?;
+    }
+
     let mut omitted = Cursor::default();
     let mut events = Vec::new();
     if let Some(Point(_, stored)) = from.end(OMITTED) {
@@ -83,7 +89,11 @@ pub async fn resume(server: &Server, scope: &Scope, from: &Cursor, applied: &Cur
     // After an interrupted start, only some shards have the last doubt.
     let doubts = Span::until(&DOUBTS.into(), Point(count(applied, DOUBTS) + u64::from(is_doubted), 0));
     if !from.contains(&doubts) {
-        tracing::warn!(link = scope.context.name, connection = scope.connection, "the server has another history");
+        tracing::warn!(
+            link = scope.context.name,
+            connection = scope.connection,
+            "the server has crashed or has another history"
+        );
         events.insert(0, Event { span: doubts.clone(), kind: EventKind::Altered((0..scope.tables.len()).collect()) });
     }
 

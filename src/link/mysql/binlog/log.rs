@@ -5,26 +5,22 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::BufMut;
-use trivet_base::runtime::{Instant, random_u64, yield_now};
+use trivet_base::runtime::{Instant, yield_now};
 
 use super::decoder::{Decoder, HEARTBEAT, Outdated};
 use super::fault::Fault;
 use super::frames::Frames;
 use super::history::{self, Start};
+use super::requests::{LOG_UNAVAILABLE, connect, dump_after, dump_file};
 use super::wire::Wire;
 use crate::context::Failure;
 use crate::mysql::catalog::Catalog;
-use crate::mysql::connect::{CONNECT_TIMEOUT, code, failure, is_denied, within};
+use crate::mysql::connect::{code, failure, within};
 use crate::mysql::gtid::{Flavor, mariadb_position, mysql_set};
-use crate::mysql::server::{Server, identity_query};
-use crate::mysql::session::{QUERY_TIMEOUT, answer};
+use crate::mysql::server::Server;
+use crate::mysql::session::answer;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Cursor, Event, EventKind, Log, Point, Span};
 
-/// A heartbeat each second, no checksum before the first file, MariaDB's own events, and an hour for a slow runner.
-const SETTINGS: &str = "SET @master_heartbeat_period = 1000000000, @source_heartbeat_period = 1000000000, \
-    @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4, \
-    net_write_timeout = 3600";
 /// The time without any byte after which the connection counts as lost.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// The same at the start, because MariaDB sends no heartbeats while it searches a file for the position.
@@ -33,12 +29,6 @@ const SEARCH_MAX: Duration = Duration::from_secs(300);
 const STALL_MAX: Duration = Duration::from_secs(10);
 /// Other tasks run after this many decoded bytes.
 const TURN_BYTES_MAX: usize = 1 << 20;
-const COM_BINLOG_DUMP: u8 = 0x12;
-const COM_BINLOG_DUMP_GTID: u8 = 0x1e;
-/// The offset of the first event of a file.
-const FIRST_OFFSET: u32 = 4;
-/// The error for a log that the server cannot send.
-const LOG_UNAVAILABLE: u16 = 1236;
 
 struct Binlog {
     server: Arc<Server>,
@@ -57,16 +47,6 @@ struct Binlog {
     failure: Option<Failure>,
 }
 
-/// Whether the user may read the log. Roles hide rights from queries, so this requests a file that does not exist.
-pub async fn may_read(server: &Server) -> Result<bool, Failure> {
-    let mut wire = connect(server).await?;
-    answer(wire.command(&dump_file("trivet-link-check"))).await?;
-    match within(QUERY_TIMEOUT, wire.receive()).await? {
-        Err(error) if code(&error).is_none() => Err(failure(error)),
-        outcome => Ok(!outcome.as_ref().is_err_and(is_denied)),
-    }
-}
-
 /// Opens the log after `from`, when the server has all of `applied`.
 pub async fn follow(
     server: Arc<Server>,
@@ -81,6 +61,7 @@ pub async fn follow(
     catalog.refresh().await?;
     let mut decoder =
         Decoder::new(catalog.scope.clone(), server.flavor, catalog.charsets.clone(), catalog.names.clone(), trail);
+    decoder.xa_commits = server.xa_commits.clone();
     decoder.foreign_keys.refresh(&catalog, &Default::default()).await?;
 
     let mut wire = connect(&server).await?;
@@ -101,43 +82,6 @@ pub async fn follow(
     log.is_accepted = true;
     events.into_iter().rev().for_each(|event| log.decoder.transactions.ready.push_front(event));
     Ok(Box::new(log))
-}
-
-async fn connect(server: &Server) -> Result<Wire, Failure> {
-    let database = &server.database;
-    let secrets = database.files.load().await.map_err(Failure::restart)?;
-    let tls =
-        if database.uses_tls { Some(database.connector(&secrets).await.map_err(Failure::restart)?) } else { None };
-    let password = secrets.password.unwrap_or_default();
-    let mut wire = within(CONNECT_TIMEOUT, Wire::open(database, &password, tls)).await?.map_err(failure)?;
-    server.recognize(&answer(wire.query(identity_query(server.flavor))).await?)?;
-    answer(wire.query(SETTINGS)).await?;
-    Ok(wire)
-}
-
-/// The server ends the connection of a replica when another one has its id. Operators choose small ids.
-fn replica_id() -> u32 {
-    random_u64() as u32 | (1 << 31)
-}
-
-fn dump_file(name: &str) -> Vec<u8> {
-    let mut out = vec![COM_BINLOG_DUMP];
-    out.put_u32_le(FIRST_OFFSET);
-    out.put_u16_le(0);
-    out.put_u32_le(replica_id());
-    out.put_slice(name.as_bytes());
-    out
-}
-
-fn dump_after(gtids: &[u8]) -> Vec<u8> {
-    let (mut out, flags, name_bytes) = (vec![COM_BINLOG_DUMP_GTID], 0, 0);
-    out.put_u16_le(flags);
-    out.put_u32_le(replica_id());
-    out.put_u32_le(name_bytes);
-    out.put_u64_le(FIRST_OFFSET.into());
-    out.put_u32_le(gtids.len() as u32);
-    out.put_slice(gtids);
-    out
 }
 
 impl Log for Binlog {
@@ -207,7 +151,7 @@ impl Binlog {
                 match self.wire.log_bytes() {
                     Ok(Some(received)) => self.frames.push(&received),
                     Ok(None) => return Ok(true),
-                    // A later error may pass, and the next start checks the position again.
+                    // A later error may pass: the next start skips the end of a file that a crash has torn.
                     Err(error) if code(&error) == Some(LOG_UNAVAILABLE) && !self.is_accepted => {
                         return Err(stop(Fault::Purged));
                     }
@@ -219,6 +163,7 @@ impl Binlog {
             let was_open = self.decoder.transactions.is_open();
             self.decoder.decode(header, &body, &|table| catalog.table(table)).map_err(stop)?;
             if header.kind == HEARTBEAT || (was_open && !self.decoder.transactions.is_open()) {
+                self.is_accepted = true;
                 self.silence_max = SILENCE_MAX;
             }
             if header.kind == HEARTBEAT {

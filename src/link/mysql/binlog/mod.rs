@@ -2,18 +2,20 @@
 //!
 //! ```text
 //!  wire --bytes--> frames --events--> decoder --rows--> transactions --committed rows--> log
-//!                                     statement, targets   what a statement changes
+//!                                     statement, targets, side_effects   what a statement changes
 //!                                     table_map, images, cell, json, rows   the rows of linked tables
 //!                                     parents, cascades   what foreign keys change
 //!                                     trail   whether the log continues the applied history
 //! ```
 //!
-//! `history` decides where the log begins. Only it, `wire` and `log` wait for the server. The other files are pure, and read all input through `input`, which
+//! `history` and `crashes` decide where the log begins, and whether it is complete. Only they, `requests`, `wire` and
+//! `log` wait for the server. The other files are pure, and read all input through `input`, which
 //! checks each length. The client library has its own reader of the log, but that expands a compressed transaction in
 //! one piece, misreads some values, and panics at others.
 
 mod cascades;
 mod cell;
+mod crashes;
 mod decoder;
 mod fault;
 mod frames;
@@ -24,7 +26,9 @@ mod json;
 mod log;
 mod packed;
 mod parents;
+mod requests;
 mod rows;
+mod side_effects;
 mod statement;
 mod table_map;
 mod targets;
@@ -35,4 +39,5 @@ mod transactions;
 mod wire;
 
 pub use self::history::begin;
-pub use self::log::{follow, may_read};
+pub use self::log::follow;
+pub use self::requests::may_read;

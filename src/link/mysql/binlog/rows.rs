@@ -20,7 +20,8 @@ pub struct Layout {
     cells: Vec<Cell>,
     /// For each column of the shape, its cell and whether the key needs it.
     visible: Vec<(usize, bool)>,
-    shape: Shape,
+    /// `None` if the definition of the link does not fit these columns.
+    shape: Option<Shape>,
     has_virtual_fields: bool,
     /// Whether the key needs a virtual column.
     pub has_virtual_key: bool,
@@ -47,14 +48,25 @@ impl Layout {
             cells.push(cell);
         }
 
+        // `to.exclude` may have only the name that a logged column has got later.
+        let has_former_name = columns.iter().any(|(name, _)| declared().all(|column| column.name != *name));
+        let may_reveal = has_former_name && declared().any(|it| !it.is_needed && !logged.names.contains(&it.name));
+        let shape = if may_reveal { None } else { shape_of(scope, table, columns).ok() };
+
         Ok(Layout {
             table,
             cells,
             visible,
-            shape: shape_of(scope, table, columns).map_err(Fault::Definition)?,
+            shape,
             has_virtual_fields: declared().any(|column| column.is_virtual && column.is_needed),
             has_virtual_key: declared().any(|column| column.is_virtual && column.is_key),
         })
+    }
+
+    /// False if the rows give no documents, as those from before a change of the key. The table then needs a copy, which
+    /// stops the link unless the present columns fit.
+    pub fn fits_definition(&self) -> bool {
+        self.shape.is_some()
     }
 
     /// The changes in the part of an event after its table id and its flags. `is_replicated` says that they come from
@@ -62,8 +74,10 @@ impl Layout {
     pub fn changes(&self, form: Form, input: Input<'_>, is_replicated: bool) -> Result<Vec<EventKind>, Fault> {
         let mut changes = Vec::new();
         let read = for_each_row(&self.cells, form, input, |old, new| {
-            let old = old.map(|old| self.shape.key(&mut |column, out| self.write(old, column, out).map(drop)));
-            let new = new.map(|new| self.row(new, is_replicated));
+            // The later rows of the transaction must keep their numbers.
+            let Some(shape) = &self.shape else { return changes.push(EventKind::Passed) };
+            let old = old.map(|old| shape.key(&mut |column, out| self.write(old, column, out).map(drop)));
+            let new = new.map(|new| self.row(shape, new, is_replicated));
             changes.push(EventKind::Changed { table: self.table, old, new });
         });
         match read {
@@ -73,10 +87,10 @@ impl Layout {
         }
     }
 
-    fn row(&self, image: &Image<'_>, is_replicated: bool) -> SourceRow {
+    fn row(&self, shape: &Shape, image: &Image<'_>, is_replicated: bool) -> SourceRow {
         // If the primary logs partial rows, a replica logs wrong values for virtual columns.
         let mut is_complete = !(is_replicated && self.has_virtual_fields);
-        let row = self.shape.row(&mut |column, out| self.write(image, column, out).map(|it| is_complete &= it));
+        let row = shape.row(&mut |column, out| self.write(image, column, out).map(|it| is_complete &= it));
         if is_complete { row } else { row.to_be_looked_up() }
     }
 

@@ -1,6 +1,7 @@
 //! Classifies the statements in the log.
 
 use super::input::Input;
+use super::side_effects::has_side_effects;
 use super::targets::Targets;
 use crate::mysql::charset::Charsets;
 use crate::mysql::tokens::{Token, tokens};
@@ -73,7 +74,10 @@ impl Statement {
             ["xa", "end", ..] => Statement::XaEnd(id()),
             ["xa", "commit", ..] => Statement::XaCommit(id()),
             ["xa", "rollback", ..] => Statement::XaRollback(id()),
-            _ => Statement::Other(Targets::of(tokens(text, mode), schema)),
+            _ => Statement::Other(Targets {
+                has_side_effects: has_side_effects(tokens(text, mode), schema),
+                ..Targets::of(tokens(text, mode), schema)
+            }),
         }
     }
 }

@@ -58,6 +58,10 @@ pub struct Targets {
     pub databases: BTreeSet<String>,
     /// Whether it grants rights.
     pub is_grant: bool,
+    /// Whether it may also change tables that it does not name.
+    pub has_side_effects: bool,
+    /// The columns that it renames, each with its former and its new name.
+    pub renames: Vec<(String, String)>,
 }
 
 impl Targets {
@@ -82,6 +86,11 @@ impl Targets {
             ["update", ..] => found.add_all(until(all, "set"), Effect::WRITE),
             ["delete", ..] => found.add_all(until(all, "where"), Effect::WRITE),
             ["create" | "alter" | "drop", ..] => found.add_definition(&all.collect::<Vec<_>>()),
+            ["set", "statement", ..] => {
+                let all: Vec<Token> = all.collect();
+                found.targets.renames = renames(&all);
+                found.add_all(all.into_iter(), Effect::ANY);
+            }
             ["rename", ..] => found.add_all(all, Effect::REPLACEMENT),
             _ => found.add_all(all, Effect::ANY),
         }
@@ -92,6 +101,8 @@ impl Targets {
     pub fn union(mut self, other: Targets) -> Targets {
         other.tables.into_iter().for_each(|(table, effect)| self.add(table, effect));
         self.databases.extend(other.databases);
+        self.has_side_effects |= other.has_side_effects;
+        self.renames.extend(other.renames);
         self
     }
 
@@ -183,6 +194,7 @@ impl Finder<'_> {
             }
         }
         self.add_first(name, effect);
+        self.targets.renames = renames(clauses);
     }
 }
 
@@ -222,6 +234,19 @@ fn effect_of_clause(clause: &[Token]) -> Option<Effect> {
         ["change", ..] | ["rename", "column", ..] | ["convert", "to", ..] => Effect::REPLACEMENT,
         _ => return None,
     })
+}
+
+/// The names in each `CHANGE` and `RENAME COLUMN`. All keywords here are reserved, so none is a name.
+fn renames(tokens: &[Token]) -> Vec<(String, String)> {
+    let rename_at = |at: usize| {
+        let rest = &tokens[at + 1..];
+        if !matches!([tokens[at].word(), rest.first()?.word()], ["change", _] | ["rename", "column"]) {
+            return None;
+        }
+        let mut names = rest.iter().filter(|token| !matches!(token.word(), "column" | "if" | "exists" | "to"));
+        Some((names.next()?.name()?.to_owned(), names.next()?.name()?.to_owned()))
+    };
+    (0..tokens.len()).filter_map(rename_at).collect()
 }
 
 /// Only a new foreign key with an action matters.

@@ -63,10 +63,16 @@ pub async fn run(engine: Engine) {
     assert!(said.contains("for only 600 s") && said.contains("sync_binlog") && said.contains("works"), "{said}");
     server.sql(&statements(&said)).await;
     let said = site.check(&definition("t", "shop.{t,child,places}", "{id}")).said();
-    assert!(said.contains("works") && !said.contains("note"), "{said}");
+    assert!(said.contains("works") && said.matches("note").count() == 1 && said.contains("omits TRUNCATE"), "{said}");
     server.sql(WRITES).await;
 
     refuses(&fixture, "shop.{keyless,seen}", &["shop.keyless has no primary key", "shop.seen is a view"]);
+    let mixed_case = "CREATE TABLE line (id INT PRIMARY KEY, parentId INT NOT NULL,
+        FOREIGN KEY (parentId) REFERENCES parent (id) ON DELETE CASCADE)";
+    server.sql(mixed_case).await;
+    let said = site.run("link check --schema db/shop --connections connections.toml").said();
+    assert!(said.contains("{{{parentId}}}/{id}"), "{said}");
+
     refuses(&fixture, "ignored.t", &["omits the database ignored"]);
     site.check(&definition("t", fixture.choose("SHOP.Parent", "shop.parent"), "{id}")).ok();
     site.check(&(definition("t", "shop.child", "{id}") + "from.cascades = 'sweep'")).ok();

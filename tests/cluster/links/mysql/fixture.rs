@@ -94,6 +94,10 @@ impl Fixture {
     /// Purges the whole log.
     pub async fn purge(&self) {
         self.server.sql("FLUSH BINARY LOGS").await;
+        self.purge_closed_files().await;
+    }
+
+    pub async fn purge_closed_files(&self) {
         eventually("the server purges its log", || async {
             let files = self.server.query("FLUSH LOCAL ENGINE LOGS; SHOW BINARY LOGS").await;
             self.server.sql(&format!("PURGE BINARY LOGS TO '{}'", files[files.len() - 1][0])).await;

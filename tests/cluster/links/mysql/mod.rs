@@ -5,6 +5,8 @@ mod checks;
 mod fixture;
 mod histories;
 mod keys;
+mod migrations;
+mod omissions;
 mod positions;
 mod statements;
 mod types;
@@ -158,5 +160,64 @@ mod long {
     #[ignore = "long"]
     async fn large_transactions_of_mysql_resume_in_their_middle() {
         positions::large_transactions(Engine::Mysql).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn a_link_waits_for_a_late_primary_key() {
+        migrations::late_primary_key(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn a_new_key_passes_the_rows_that_lack_its_column() {
+        migrations::new_key_with_unread_rows(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn unread_rows_reveal_no_column_under_its_former_name() {
+        migrations::new_exclusion_with_unread_rows(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn no_rename_reveals_an_excluded_column() {
+        migrations::renamed_secrets(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn statements_arrive_through_views_triggers_and_functions() {
+        omissions::indirect_statements(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn filters_of_the_log_get_a_warning_or_a_refusal() {
+        omissions::filters(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn a_crash_hides_no_unread_commit() {
+        omissions::crashes(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn migrations_of_mysql_need_no_sweep_and_reveal_no_column() {
+        migrations::late_primary_key(Engine::Mysql).await;
+        migrations::new_key_with_unread_rows(Engine::Mysql).await;
+        migrations::new_exclusion_with_unread_rows(Engine::Mysql).await;
+        migrations::renamed_secrets(Engine::Mysql).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "long"]
+    async fn omissions_in_the_log_of_mysql_are_noticed() {
+        omissions::indirect_statements(Engine::Mysql).await;
+        omissions::filters(Engine::Mysql).await;
+        omissions::crashes(Engine::Mysql).await;
     }
 }

@@ -95,6 +95,8 @@ pub async fn failover(engine: Engine) {
     primary.kill();
     fixture.follows("INSERT INTO t (id, v) VALUES (3, 'promoted')").await;
     fixture.server.sql("FLUSH ENGINE LOGS").await;
+    // The crash of a durable server starts no copy.
+    fixture.server.options.settings.extend(["sync_binlog=1".into(), "innodb_flush_log_at_trx_commit=1".into()]);
     fixture.server.restart().await;
     fixture.follows("DELETE FROM t WHERE id = 2").await;
     if fixture.is_mysql() {

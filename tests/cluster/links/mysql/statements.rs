@@ -36,6 +36,12 @@ pub async fn only_committed_rows_arrive(fixture: &Fixture) {
     fixture.pause().await;
     fixture.resume();
     fixture.follows("XA COMMIT 'x6'").await;
+
+    // A sweep waits for a commit, but not for a later transaction with the same id.
+    prepare(fixture, 7).await;
+    server.sql("XA COMMIT 'x7'; XA START 'x7'; DELETE FROM t WHERE id = 7; XA END 'x7'; XA PREPARE 'x7'").await;
+    fixture.site.run("link verify t").ok();
+    fixture.follows("XA COMMIT 'x7'").await;
 }
 
 pub async fn harmless_statements_start_no_sweep(fixture: &Fixture) {
