@@ -98,6 +98,7 @@ impl WebhookSink {
     /// and the reason of a refusal.
     async fn deliver(&self, records: &[Record], part: &[usize]) -> (usize, Result<(), String>) {
         let (mut pauses, mut step, mut probing) = (transport::pauses(), Step::First, None);
+        let mut last_count = 0;
         let is_down = || self.failures.load(Relaxed) >= FAILURES_MAX;
         loop {
             let quiet_until = *self.quiet_until.lock();
@@ -118,6 +119,11 @@ impl WebhookSink {
                 Step::Again => self.post(records, &part[..1]).await,
             };
             drop(shared);
+            // The search for a size that works must not wait longer at each step.
+            if (2..last_count).contains(&count) {
+                pauses.reset();
+            }
+            last_count = count;
             if matches!(answer, Answer::Accepted) {
                 self.failures.store(0, Relaxed);
                 probing = None;
@@ -154,8 +160,9 @@ impl WebhookSink {
         let answer = self.receiver.post(body).await;
         match answer {
             Answer::Accepted => self.size.lock().note_accepted(allowance, bytes, count < offered.len()),
-            Answer::TooLarge(_) | Answer::Failed(Setback { may_be_overload: true, .. }) if count > 1 => {
-                self.size.lock().note_failed(allowance, bytes);
+            Answer::TooLarge(_) if count > 1 => self.size.lock().note_too_large(allowance, bytes),
+            Answer::Failed(Setback { may_be_overload: true, .. }) if count > 1 => {
+                self.size.lock().note_failed(allowance, bytes, self.context.clock.now());
             }
             _ => {}
         }

@@ -103,11 +103,23 @@ async fn batches_shrink_to_what_the_receiver_accepts_and_grow_again() {
 
         let (accepted, failed): (Vec<usize>, Vec<usize>) = sizes(20).await.into_iter().partition(|size| *size <= 100);
         assert_eq!(accepted.iter().sum::<usize>(), 20 * 400);
-        assert!(failed.len() <= 8, "the sink remembers the size: {failed:?}");
+        assert!(failed.iter().filter(|size| **size < 400).count() <= 7, "the sink remembers the size: {failed:?}");
 
         *limit.lock() = 400;
         assert!(sizes(25).await.iter().any(|size| *size > 150), "{status}");
     }
+}
+
+#[tokio::test]
+async fn sporadic_failures_do_not_shrink_batches() {
+    let server = scripted([502, 200, 503, 503, 200].repeat(3)).await;
+    let setup = setup(&server, "");
+    let mut sink = setup.resumed(0).await;
+    for _ in 0..6 {
+        assert_eq!(soon(sink.send(&rows(0..100, 1), &at(100))).await, DELIVERED);
+    }
+    let sizes: Vec<usize> = server.requests.lock().iter().map(|request| versions(request).len()).collect();
+    assert_eq!(sizes, [100; 15]);
 }
 
 #[tokio::test]
