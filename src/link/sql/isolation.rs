@@ -96,13 +96,15 @@ impl Target {
         Ok(results)
     }
 
-    /// Whether the first or the last row of the table can be written again. Changes nothing.
+    /// Whether the first or the last row of the table can be written again without an unexplained error. Changes nothing.
     async fn takes_a_stored_row(&mut self) -> Result<bool, Failure> {
         for end in [End::First, End::Last] {
             self.session.run("SAVEPOINT attempt").await?;
             let is_taken = match self.rewrite(end).await {
                 Err(Fault::Denied(failure) | Fault::Failed(failure)) => return Err(failure),
-                rewritten => rewritten.is_ok(),
+                Err(Fault::Unexplained(..)) => false,
+                // A working table may reject every update.
+                Ok(()) | Err(Fault::Rejected(_)) => true,
             };
             self.session.run("ROLLBACK TO SAVEPOINT attempt").await?;
             self.session.run("RELEASE SAVEPOINT attempt").await?;

@@ -53,7 +53,8 @@ impl Kind {
         match self {
             _ if json == "null" => Ok(Value::Null),
             Kind::Json => Ok(Value::Text(json.to_owned())),
-            Kind::Array(element) => element.array(json, DIMENSIONS_MAX).map(Value::Text),
+            // Sources write some arrays as the server's text.
+            Kind::Array(element) if !json.starts_with('"') => element.array(json, DIMENSIONS_MAX).map(Value::Text),
             _ if json.starts_with('"') => {
                 self.parse(&serde_json::from_str::<String>(json).map_err(|_| "valid Unicode")?)
             }
@@ -107,17 +108,13 @@ impl Kind {
 
     /// The only spelling that a value may have in a key. A time has at least this many decimals.
     pub fn in_key<'a>(&self, value: &'a Value, decimals: usize) -> Cow<'a, str> {
-        let time = |text: &str| {
-            let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-            format!("{whole}.{fraction:0<decimals$}").trim_end_matches('.').replacen(' ', "T", 1)
-        };
         match (self, value) {
             (_, Value::Null) => "".into(),
             (_, Value::Integer(number)) => number.to_string().into(),
             (_, Value::Bytes(bytes)) => STANDARD.encode(bytes).into(),
             (Kind::Boolean, Value::Text(text)) => (text == "t").to_string().into(),
-            (Kind::Local, Value::Text(text)) => time(text).into(),
-            (Kind::Instant, Value::Text(text)) => (time(text) + "Z").into(),
+            (Kind::Local, Value::Text(text)) => time_in_key(text, decimals, "").into(),
+            (Kind::Instant, Value::Text(text)) => time_in_key(text, decimals, "Z").into(),
             (_, Value::Text(text)) => text.into(),
         }
     }
@@ -182,6 +179,19 @@ impl Kind {
 fn plain_time(text: &str) -> String {
     let text = if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text };
     text.replacen('T', " ", 1)
+}
+
+/// A plain time as sources spell it. An infinity and a date with a zero month or day have neither `T` nor a zone.
+fn time_in_key(text: &str, decimals: usize, zone: &str) -> String {
+    let (text, era) = text.strip_suffix(" BC").map_or((text, ""), |text| (text, " BC"));
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    let padded = format!("{whole}.{fraction:0<decimals$}");
+    let padded = padded.trim_end_matches('.');
+
+    match padded.split_once(' ') {
+        Some((date, time)) if !date.contains("-00") => format!("{date}T{time}{zone}{era}"),
+        _ => format!("{padded}{era}"),
+    }
 }
 
 fn stored_time(text: &str) -> String {

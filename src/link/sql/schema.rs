@@ -67,6 +67,19 @@ const POSTGRES_FOREIGN_KEYS: &str = "SELECT nspname, relname, conname FROM targe
     JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace
     WHERE contype = 'f' AND target.oid IN (conrelid, confrelid)";
 
+/// MySQL's types of geometry, which it takes and returns as bytes.
+const MYSQL_SHAPES: [&str; 9] = [
+    "geometry",
+    "point",
+    "linestring",
+    "polygon",
+    "multipoint",
+    "multilinestring",
+    "multipolygon",
+    "geometrycollection",
+    "geomcollection",
+];
+
 /// One column.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
@@ -279,6 +292,7 @@ fn conversion(dialect: Dialect, of_type: &str, detail: &str, column: &str) -> (K
         "char" | "bpchar" => Kind::Padded,
         "uuid" => Kind::Uuid,
         "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" | "bytea" => Kind::Bytes,
+        _ if is_mysql && (of_type == "vector" || MYSQL_SHAPES.contains(&of_type)) => Kind::Bytes,
         "json" | "jsonb" => Kind::Json,
         "timestamp" if is_mysql => Kind::Instant,
         "timestamptz" => Kind::Instant,

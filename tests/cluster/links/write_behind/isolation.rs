@@ -65,6 +65,25 @@ pub async fn only_an_error_that_depends_on_the_row_makes_a_dead_letter(shop: Arc
     }
 }
 
+pub async fn a_bad_row_blocks_no_table_that_rejects_updates(shop: Arc<Shop>) {
+    let mysql = "CREATE TRIGGER odd BEFORE INSERT ON ledger FOR EACH ROW IF NEW.n = 1 THEN CALL absent(); END IF;
+        CREATE TRIGGER sealed BEFORE UPDATE ON ledger FOR EACH ROW SIGNAL SQLSTATE '45000'";
+    let postgres = "CREATE FUNCTION sealed() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+            IF NEW.n = 1 THEN PERFORM absent(); END IF;
+            IF TG_OP = 'UPDATE' THEN RAISE 'sealed'; END IF;
+            RETURN NEW;
+        END $$;
+        CREATE TRIGGER sealed BEFORE INSERT OR UPDATE ON ledger FOR EACH ROW EXECUTE FUNCTION sealed()";
+    shop.server.sql("CREATE TABLE ledger (id INT PRIMARY KEY, n INT)").await;
+    shop.server.sql(shop.either(mysql, postgres)).await;
+
+    shop.put("ledger", "1", "{}").await;
+    shop.site.create(&plain("ledger")).ok();
+    shop.assert_letters("ledger", &[]).await;
+    shop.put("ledger", "2", r#"{"n": 1}"#).await;
+    shop.assert_letters("ledger", &[("2", "fails with this row")]).await;
+}
+
 pub async fn columns_that_the_database_fills_are_named(shop: Arc<Shop>) {
     let table = "CREATE TABLE filled (id INT PRIMARY KEY, serial INT GENERATED ALWAYS AS IDENTITY, edits INT);
         CREATE FUNCTION count_edit() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.edits = OLD.edits + 1; RETURN NEW; END';

@@ -6,6 +6,7 @@ mod isolation;
 mod ownership;
 mod pool;
 mod refusals;
+mod round_trip;
 mod values;
 
 use std::sync::Arc;
@@ -21,8 +22,8 @@ use crate::load::connect;
 /// Each table has one link, with the same name.
 const TABLES: [&str; 9] = ["types", "odd", "spelled", "letters", "owned", "restored", "checked", "kept", "large"];
 /// The same for [`routine_cases`].
-const ROUTINE_TABLES: [&str; 9] =
-    ["checked", "guarded", "widened", "filled", "pairs", "numbered", "batched", "altered", "occupied"];
+const ROUTINE_TABLES: [&str; 10] =
+    ["checked", "guarded", "widened", "filled", "pairs", "numbered", "batched", "altered", "occupied", "ledger"];
 
 struct Shop {
     site: Site,
@@ -158,6 +159,7 @@ async fn routine_cases(engine: Engine) {
     let mut cases = JoinSet::new();
     cases.spawn(values::binary_keys_have_the_spelling_of_sources(shop.clone()));
     cases.spawn(isolation::only_an_error_that_depends_on_the_row_makes_a_dead_letter(shop.clone()));
+    cases.spawn(isolation::a_bad_row_blocks_no_table_that_rejects_updates(shop.clone()));
     cases.spawn(alterations::a_widened_key_takes_puts_and_deletions(shop.clone()));
     cases.spawn(alterations::only_a_changed_exclude_sweeps(shop.clone()));
     cases.spawn(alterations::a_changed_exclude_removes_no_rows_of_others(shop.clone()));
