@@ -13,8 +13,9 @@ use std::sync::Arc;
 
 use trivet_base::types::LinkId;
 
-use super::format::{Decoder, Warning};
-use super::message::{Fetched, Message, Origin, Writer};
+use super::format::{Decoder, unapplied};
+use super::late::{Order, Writers};
+use super::message::{Fetched, Message, Writer};
 use crate::context::Failure;
 use crate::source::{Cursor, Event, EventKind, Point, Span};
 
@@ -22,6 +23,9 @@ const ID: &str = "id";
 const KEYS: &str = "keys";
 /// Checksums are short, because the size of a position is limited.
 const CHECKSUM_MAX: u32 = 99_999;
+const UNKNOWN_ORDER: &str = "a replaced runner of release 0.4.0 has written this record, so it may be outdated: if a \
+    program has copied it from another topic, upgrade the runners of the writing link and sweep that link; then dismiss \
+    the letter";
 
 /// The cursor before these offsets of the partitions.
 pub fn cursor(offsets: &[u64]) -> Cursor {
@@ -55,6 +59,7 @@ pub struct Progress {
     from: Cursor,
     applied: Cursor,
     partitions: Vec<Partition>,
+    writers: Writers,
 }
 
 struct Partition {
@@ -62,14 +67,13 @@ struct Partition {
     next: u64,
     /// Where the slowest and the fastest shard were at the start.
     known: [Point; 2],
-    newest: Writer,
 }
 
 impl Progress {
     /// Continues after `from`. Some shards already have `applied`.
     pub fn new(link: &str, mut decoder: Decoder, from: Cursor, applied: Cursor) -> Progress {
         decoder.keys_differ = from.end(KEYS).is_some();
-        Progress { link: link.to_owned(), decoder, from, applied, partitions: Vec::new() }
+        Progress { link: link.to_owned(), decoder, from, applied, partitions: Vec::new(), writers: Writers::default() }
     }
 
     /// Stops the link if its partitions, which have these ends, lack a record that it has applied.
@@ -88,7 +92,8 @@ impl Progress {
             return Err(gap(&self.link, &format!("records of partition {stream} expired before the link read them")));
         }
         let Point(token, link) = self.from.end(&format!("w{stream}")).unwrap_or_default();
-        self.partitions.push(Partition { stream, next, known, newest: Writer { token, link: LinkId(link) } });
+        self.partitions.push(Partition { stream, next, known });
+        self.writers.add_partition(Writer { token, link: LinkId(link) });
         self.decoder.partitions = self.partitions.len();
         // A truncated log can grow beyond the position again. Then it has another record before the position.
         Ok(if checksum != 0 && next > oldest { next - 1 } else { next })
@@ -120,27 +125,23 @@ impl Progress {
         if partition.known.iter().any(|known| known.0 == end.0 && known.1 != 0 && known.1 != end.1) {
             return Err(truncated(&self.link, message.partition));
         }
+
+        let order = self.writers.note(message);
         if message.offset < partition.next {
             self.decoder.recall(message);
             return Ok(());
         }
         partition.next = end.0;
-        match message.direct_writer() {
-            Some(writer) if partition.newest.replaces(writer) => {
-                if message.origin == Origin::Unknown {
-                    self.decoder.warnings.add(Warning::UnknownOrigin);
-                }
-                events.push(passed(&partition.stream, end));
-                return Ok(());
-            }
-            Some(writer) if writer > partition.newest => {
-                partition.newest = writer;
-                events.push(passed(&format!("w{}", partition.stream), Point(writer.token, writer.link.0)));
-            }
-            _ => {}
+        if let Order::First(writer) = order {
+            events.push(passed(&format!("w{}", partition.stream), Point(writer.token, writer.link.0)));
         }
+
         let keys_differed = self.decoder.keys_differ;
-        let kind = self.decoder.decode(message)?;
+        let kind = match order {
+            Order::InTime | Order::First(_) => self.decoder.decode(message)?,
+            Order::Late => EventKind::Passed,
+            Order::Unknown => unapplied(message, UNKNOWN_ORDER),
+        };
         if self.decoder.keys_differ != keys_differed {
             events.push(passed(KEYS, Point(1, 0)));
         }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use trivet_base::types::{LinkId, Timestamp};
 
-use super::message::{Message, Writer};
+use super::message::{Message, Origin, Writer};
 
 /// The memory that a key needs besides its bytes.
 const ENTRY_BYTES: usize = 64;
@@ -59,10 +59,12 @@ impl Search {
         let own = message.stamp.filter(|(writer, _)| writer.link == self.link);
         if let Some(writer) = own.and(message.direct_writer()) {
             let newest = self.newest.entry(message.partition).or_default();
-            if newest.replaces(writer) {
+            // A source may apply a late put that has no origin.
+            let is_old_put = message.value.is_some() && own.is_some_and(|(_, version)| version < self.sweep);
+            if newest.replaces(writer) && !(is_old_put && message.origin == Origin::Unknown) {
                 return;
             }
-            *newest = writer;
+            *newest = writer.max(*newest);
         }
         let Some(key) = message.key.filter(|key| self.shares.last().is_some_and(|it| it.has(key))) else { return };
         match own {

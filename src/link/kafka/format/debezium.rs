@@ -4,11 +4,10 @@
 //! FULL`, an update of PostgreSQL has no old row. That of a deletion then has the primary key, and *fillers* in all other
 //! columns: null, the default, or the zero of the type.
 
-use std::collections::BTreeSet;
-
+use bytes::Bytes;
 use serde_json::Value;
 
-use super::decoder::{Decoder, changed, deletion, letter, place};
+use super::decoder::{Decoder, changed, deletion, letter, place, unapplied};
 use super::envelope::Envelope;
 use super::mapping::{Fields, RecordKey};
 use super::object::{Object, text};
@@ -18,44 +17,21 @@ use crate::context::Failure;
 use crate::kafka::message::Message;
 use crate::source::{EventKind, SourceKey};
 
-/// Maximum number of deletions that wait for their tombstones. Debezium can be configured to send none.
-const DELETIONS_MAX: usize = 10_000;
-
-/// What the earlier events of this start have shown.
-#[derive(Clone, Default)]
-pub struct History {
-    /// The hashes of the keys whose last record is a deletion.
-    deletions: BTreeSet<u32>,
-    /// Whether the last update had its old row.
-    has_old_rows: bool,
-}
-
-impl History {
-    /// Notes a record. Returns whether the last one with its key was a deletion.
-    fn note(&mut self, message: &Message<'_>, is_deletion: bool) -> bool {
-        let hash = || crc32fast::hash(message.key.unwrap_or_default());
-        let follows_deletion = !self.deletions.is_empty() && self.deletions.remove(&hash());
-        if is_deletion {
-            if self.deletions.len() == DELETIONS_MAX {
-                self.deletions.pop_first();
-            }
-            self.deletions.insert(hash());
-        }
-        follows_deletion
-    }
-}
-
 impl Decoder {
     /// The effect of a tombstone.
     pub(super) fn tombstone(&mut self, message: &Message<'_>, key: &RecordKey<'_>) -> EventKind {
-        let follows_deletion = self.history.note(message, false);
+        let follows_deletion = self.history.note(key, false);
         match self.key_alone(key) {
             Ok(key) => changed(Some(key), None),
             // A compacted topic accepts no record without a key, so such a tombstone has lost no event.
             Err(_) if follows_deletion || matches!(key, RecordKey::Absent) => EventKind::Passed,
+            Err(_) if !self.history.remove_row(key) => {
+                self.warnings.add(Warning::UnreadRow);
+                EventKind::Passed
+            }
             Err(why) => {
                 let why = format!("only the tombstone of a deletion is left, so its row may remain: {why}");
-                deletion(message, Err(why))
+                unapplied(message, &why)
             }
         }
     }
@@ -69,7 +45,7 @@ impl Decoder {
         schema: &Schema,
     ) -> Result<EventKind, Failure> {
         let operation = event.get("op").and_then(text).unwrap_or_default();
-        self.history.note(message, operation == "d");
+        self.history.note(key, operation == "d");
         match operation.as_str() {
             "c" | "r" | "u" | "d" => {}
             "m" => return Ok(EventKind::Passed),
@@ -100,37 +76,73 @@ impl Decoder {
 
         let before = event.get("before").and_then(Object::parse);
         let before = before.as_ref().map(|before| Fields(before, schema.encoding.field("before")));
-        let old = before.map_or_else(|| self.key_alone(key), |before| self.mapping.key_of_row(key, before));
-        let old = old.map_err(|why| format!("the old key is unknown, as without REPLICA IDENTITY FULL: {why}"));
         if operation == "d" {
-            let Ok(old) = old else { return Ok(deletion(message, old)) };
-            self.compare_keys(key, &old);
-            if self.key_alone(key).is_ok() || !before.is_some_and(|row| self.may_have_filler(key, row, event, schema)) {
-                return Ok(changed(Some(old), None));
-            }
-            let why = "the deletion names no stored row, so its row may remain: PostgreSQL needs REPLICA IDENTITY FULL \
-                       for the fields of `to.key` that the record's key lacks";
-            let if_absent = letter(message, None, why.into());
-            return Ok(EventKind::ProbablyDeleted { key: SourceKey::Valid(old), if_absent });
+            return Ok(self.deleted(message, key, before, event, schema));
         }
 
         let Some((json, after)) = event.get("after").and_then(|json| Some((json, Object::parse(json)?))) else {
             return Ok(self.bad(message, key, "the field `after` is not an object"));
         };
-        let mut new = self.row(message, key, json, Fields(&after, schema.encoding.field("after")));
+        let after = Fields(&after, schema.encoding.field("after"));
+        let mut new = self.row(message, key, json, after);
+        // A plain key can stop naming its row later.
+        if self.mapping.link.to.key.is_some() && (matches!(key, RecordKey::Plain(_)) || self.key_alone(key).is_err()) {
+            self.history.add_row(key);
+        }
         if operation != "u" {
+            // An update of the primary key is a deletion and an insertion at the same position.
+            let deleted_at = self.history.partial_deletion.take().filter(|_| !self.history.has_old_rows);
+            if deleted_at.is_some() && deleted_at == log_position(event) {
+                new.doubtful_nulls = self.doubtful_nulls(after, schema, true);
+            }
             return Ok(changed(None, Some(new)));
         }
 
+        let old = self.old_key(key, before);
         self.history.has_old_rows = before.is_some();
         if before.is_none() {
-            self.warn_of_null(&after, schema);
+            new.doubtful_nulls = self.doubtful_nulls(after, schema, false);
             // The row may remain under its old key. A row whose old image has no valid key was never stored.
             if let Err(why) = &old {
                 new.value = Err(why.clone());
             }
         }
         Ok(changed(old.ok(), Some(new)))
+    }
+
+    /// The effect of the event `d`.
+    fn deleted(
+        &mut self,
+        message: &Message<'_>,
+        key: &RecordKey<'_>,
+        before: Option<Fields<'_>>,
+        event: &Object<'_>,
+        schema: &Schema,
+    ) -> EventKind {
+        let partial = before.filter(|row| !is_whole(*row, event, schema));
+        let may_be_stored = self.history.remove_row(key);
+        self.history.partial_deletion = partial.and_then(|_| log_position(event));
+
+        let old = self.old_key(key, before);
+        let Ok(old) = old else { return deletion(message, old) };
+        self.compare_keys(key, &old);
+        if self.key_alone(key).is_ok() || !partial.is_some_and(|row| self.may_have_filler(key, row, event, schema)) {
+            return changed(Some(old), None);
+        }
+        if !may_be_stored {
+            self.warnings.add(Warning::UnreadRow);
+            return changed(Some(old), None);
+        }
+        let why = "the deletion names no stored row, so its row may remain: PostgreSQL needs REPLICA IDENTITY FULL \
+                   for the fields of `to.key` that the record's key lacks";
+        let if_absent = letter(message, None, why.into());
+        EventKind::ProbablyDeleted { key: SourceKey::Valid(old), if_absent }
+    }
+
+    /// The key of a row before its update or deletion.
+    fn old_key(&self, key: &RecordKey<'_>, before: Option<Fields<'_>>) -> Result<Bytes, String> {
+        let old = before.map_or_else(|| self.key_alone(key), |before| self.mapping.key_of_row(key, before));
+        old.map_err(|why| format!("the old key is unknown, as without REPLICA IDENTITY FULL: {why}"))
     }
 
     /// Whether `to.key` may have taken a filler from the old row of a deletion.
@@ -151,16 +163,9 @@ impl Decoder {
 
         self.mapping.fields_outside(in_key).any(|name| {
             let value = row.0.get(name).and_then(|json| serde_json::from_str::<Value>(json).ok());
-            value.as_ref() == schema.defaults.get(name)
+            value.as_ref() == schema.columns.get(name).and_then(|column| column.default.as_ref())
                 || self.mapping.key_field(row, name).is_ok_and(|it| is_zero(&it))
         })
-    }
-
-    fn warn_of_null(&mut self, row: &Object<'_>, schema: &Schema) {
-        let is_doubtful = |name: &&String| row.get(name) == Some("null") && !self.mapping.link.excludes(name);
-        if let Some(field) = schema.arrays_without_placeholder.iter().find(is_doubtful) {
-            self.warnings.add(Warning::DoubtfulNull(field));
-        }
     }
 
     /// The effect of `TRUNCATE`. The event has no order with the records of other partitions, and a topic with another name
@@ -176,12 +181,25 @@ impl Decoder {
             _ => "the topic has several partitions",
         };
         Err(Failure::stop(format!(
-            "the source table was truncated at {}, and {obstacle}: remove the topic's records up to that event with \
-             kafka-delete-records, drop the link, truncate the table {}, and create the link again",
+            "the source table was truncated at {}, and {obstacle}: let Debezium take a snapshot into a new or emptied \
+             topic, drop the link, truncate the table {}, and create the link from that topic",
             place(message),
             self.mapping.link.to.table
         )))
     }
+}
+
+/// Whether the old row of a deletion certainly has no filler. A replica identity other than `FULL` has no nullable column.
+fn is_whole(row: Fields<'_>, event: &Object<'_>, schema: &Schema) -> bool {
+    let is_real = |(name, json): &(String, &str)| {
+        let column = schema.columns.get(name).filter(|column| column.is_nullable && *json != "null");
+        column.is_some_and(|column| column.default.is_none() || column.default != serde_json::from_str(json).ok())
+    };
+    row.0.0.iter().any(is_real) || matches!(source_field(event, "connector").as_deref(), Some("mysql" | "mariadb"))
+}
+
+fn log_position(event: &Object<'_>) -> Option<u64> {
+    Object::parse(event.get("source")?)?.get("lsn")?.parse().ok()
 }
 
 fn source_field(event: &Object<'_>, name: &str) -> Option<String> {

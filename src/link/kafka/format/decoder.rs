@@ -8,8 +8,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use trivet_base::types::TopicFormat;
 
-use super::debezium::History;
 use super::envelope::{Envelope, without_excluded};
+use super::history::History;
 use super::mapping::{Fields, Mapping, RecordKey, key_text};
 use super::object::{Object, text};
 use super::schema::{Encoding, LastSchema, Schema};
@@ -98,6 +98,11 @@ impl Decoder {
         Ok(changed(None, Some(self.plain_row(message, &key, value.json, Fields(object, value.encoding())))))
     }
 
+    /// Says that the decoder will get all records of the topic.
+    pub fn begin_at_oldest(&mut self) {
+        self.history = History::complete();
+    }
+
     /// Reads the last record that an earlier start has applied, because the next one may depend on it.
     pub fn recall(&mut self, message: &Message<'_>) {
         let keys_differ = self.keys_differ;
@@ -135,7 +140,8 @@ impl Decoder {
         if let Some(field) = document.as_ref().ok().and_then(|(_, unconverted)| unconverted.first()) {
             self.warnings.add(Warning::Unconverted { field, message });
         }
-        SourceRow { key: SourceKey::Valid(built), value: document.map(|(bytes, _)| bytes), kept, doubtful_nulls: Vec::new() }
+        let value = document.map(|(bytes, _)| bytes);
+        SourceRow { key: SourceKey::Valid(built), value, kept, doubtful_nulls: Vec::new() }
     }
 
     /// Notes whether the key of a row differs from the one that a tombstone of its record would get.
@@ -173,8 +179,13 @@ pub(super) fn changed(old: Option<Bytes>, new: Option<SourceRow>) -> EventKind {
     EventKind::Changed { table: 0, old: old.map(SourceKey::Valid), new }
 }
 
+/// A dead letter that names a record, and changes no row.
+pub fn unapplied(message: &Message<'_>, why: &str) -> EventKind {
+    changed(None, Some(letter(message, None, why.into())))
+}
+
 pub(super) fn deletion(message: &Message<'_>, key: Result<Bytes, String>) -> EventKind {
-    key.map_or_else(|why| changed(None, Some(letter(message, None, why))), |key| changed(Some(key), None))
+    key.map_or_else(|why| unapplied(message, &why), |key| changed(Some(key), None))
 }
 
 pub(super) fn letter(message: &Message<'_>, key: Option<Bytes>, why: String) -> SourceRow {

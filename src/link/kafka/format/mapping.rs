@@ -89,7 +89,8 @@ impl Mapping {
         text.map(Cow::Owned).ok_or_else(|| format!("the field '{name}' of `to.key` is neither a text nor a number"))
     }
 
-    fn encoding<'a>(&'a self, fields: Fields<'a>, name: &str) -> &'a Encoding {
+    /// The declared encoding of a field, or else that of its schema.
+    pub fn encoding<'a>(&'a self, fields: Fields<'a>, name: &str) -> &'a Encoding {
         self.declared.get(name).unwrap_or_else(|| fields.1.field(name))
     }
 

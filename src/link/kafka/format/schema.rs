@@ -1,10 +1,14 @@
 //! The encodings of fields, from a schema of Kafka Connect or from `from.types`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde_json::Value;
 
+/// PostgreSQL never moves a number with fewer digits out of its row, because a pointer to it is no smaller.
+pub const NUMBER_DIGITS_MIN: usize = 36;
+/// The same for a string of bits.
+const BITS_MIN: usize = 128;
 /// The names that `from.types` accepts.
 pub const TYPE_NAMES: &str =
     "decimal(SCALE), decimal, date, time(3|6|9), timestamp(3|6|9), instant, json, bits or plain, with [] for an array";
@@ -106,10 +110,18 @@ impl Encoding {
 pub struct Schema {
     /// Its encoding.
     pub encoding: Encoding,
-    /// For an event of Debezium: the defaults of the columns.
-    pub defaults: BTreeMap<String, Value>,
-    /// For an event of Debezium: the arrays whose types have no placeholder for an unchanged large value.
-    pub arrays_without_placeholder: BTreeSet<String>,
+    /// For an event of Debezium: the columns of its table.
+    pub columns: BTreeMap<String, Column>,
+}
+
+/// A column in an event of Debezium.
+pub struct Column {
+    /// Its default.
+    pub default: Option<Value>,
+    /// Whether it may be NULL.
+    pub is_nullable: bool,
+    /// What stands for an unchanged large value.
+    pub placeholder: Placeholder,
 }
 
 impl Schema {
@@ -118,17 +130,16 @@ impl Schema {
             return Schema { encoding: Encoding::Invalid, ..Schema::default() };
         };
 
-        let mut schema = Schema { encoding: Encoding::of_schema(&value), ..Schema::default() };
-        for column in fields_of(&value).filter(|it| it["field"] == "after").flat_map(fields_of) {
-            let name = column["field"].as_str().unwrap_or_default();
-            if let Some(default) = column.get("default") {
-                schema.defaults.insert(name.to_owned(), default.clone());
-            }
-            if column["type"] == "array" && !has_placeholder(&column["items"]) {
-                schema.arrays_without_placeholder.insert(name.to_owned());
-            }
-        }
-        schema
+        let column = |schema: &Value| {
+            let column = Column {
+                default: schema.get("default").cloned(),
+                is_nullable: schema["optional"] == true,
+                placeholder: Placeholder::of_schema(schema),
+            };
+            (schema["field"].as_str().unwrap_or_default().to_owned(), column)
+        };
+        let columns = fields_of(&value).filter(|it| it["field"] == "after").flat_map(fields_of).map(column).collect();
+        Schema { encoding: Encoding::of_schema(&value), columns }
     }
 }
 
@@ -136,10 +147,50 @@ fn fields_of(schema: &Value) -> impl Iterator<Item = &Value> {
     schema["fields"].as_array().into_iter().flatten()
 }
 
-/// Whether Debezium has a placeholder for an array of these items.
-fn has_placeholder(items: &Value) -> bool {
-    matches!(items["type"].as_str(), Some("string" | "int32" | "int64"))
-        && matches!(Encoding::of_schema(items), Encoding::Plain | Encoding::Json | Encoding::Date)
+/// Whether Debezium has a placeholder for the unchanged large values of a type.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Placeholder {
+    /// It has one, or the type has no large values.
+    Reliable,
+    /// The event does not show the exact type. For example, `text[]` has a placeholder, and `inet[]` has none.
+    Unknown,
+    /// It sends null.
+    Missing,
+}
+
+impl Placeholder {
+    /// For a field of an event without a schema.
+    pub fn of_declared(encoding: &Encoding) -> Placeholder {
+        match encoding {
+            Encoding::Plain | Encoding::Decimal(_) | Encoding::AnyDecimal | Encoding::Bits => Placeholder::Unknown,
+            Encoding::Array(item) => match **item {
+                Encoding::Plain => Placeholder::Unknown,
+                Encoding::Json | Encoding::Date => Placeholder::Reliable,
+                _ => Placeholder::Missing,
+            },
+            _ => Placeholder::Reliable,
+        }
+    }
+
+    fn of_schema(column: &Value) -> Placeholder {
+        let is_below = |parameter: &str, limit: usize| {
+            column["parameters"][parameter].as_str().is_some_and(|text| text.parse().is_ok_and(|it: usize| it < limit))
+        };
+        let items = &column["items"];
+        match Encoding::of_schema(column) {
+            Encoding::Decimal(_) if is_below("connect.decimal.precision", NUMBER_DIGITS_MIN) => Placeholder::Reliable,
+            Encoding::Bits if is_below("length", BITS_MIN) => Placeholder::Reliable,
+            Encoding::Decimal(_) | Encoding::AnyDecimal | Encoding::Bits => Placeholder::Missing,
+            Encoding::Array(item) => match (*item, items["type"].as_str(), items["name"].as_str()) {
+                (Encoding::Json | Encoding::Date, ..)
+                | (_, Some("int32" | "bytes"), None)
+                | (.., Some("io.debezium.data.Uuid")) => Placeholder::Reliable,
+                (_, Some("string" | "int64"), None) => Placeholder::Unknown,
+                _ => Placeholder::Missing,
+            },
+            _ => Placeholder::Reliable,
+        }
+    }
 }
 
 /// The last schema. Each record repeats it, and it is much larger than the row.

@@ -29,8 +29,8 @@ pub enum Warning<'a> {
     DoubtfulNull(&'a str),
     /// `to.key` has this field, and the keys of Debezium lack it.
     FieldOutsideKey(&'a str),
-    /// The link has ignored a record of a replaced runner that does not name its partition.
-    UnknownOrigin,
+    /// A deletion may not name its row, and the topic has not put that row.
+    UnreadRow,
 }
 
 impl Warning<'_> {
@@ -40,7 +40,7 @@ impl Warning<'_> {
             Warning::Unconverted { .. } => "type",
             Warning::DoubtfulNull(_) => "null",
             Warning::FieldOutsideKey(_) => "key",
-            Warning::UnknownOrigin => "origin",
+            Warning::UnreadRow => "unread",
         }
     }
 
@@ -60,7 +60,7 @@ impl Warning<'_> {
                 place(message)
             ),
             Warning::DoubtfulNull(field) => format!(
-                "an update has null in the field {:?}, which Debezium also sends for a large array that has not changed: \
+                "an update has null in the field {:?}, which Debezium also sends for a large value that has not changed: \
                  unless Debezium reselects columns, give the source table REPLICA IDENTITY FULL",
                 shortened(field)
             ),
@@ -68,8 +68,8 @@ impl Warning<'_> {
                 "the keys of the records lack the field {field:?} of `to.key`, so a deletion needs the whole old row: \
                  use REPLICA IDENTITY FULL on PostgreSQL and no compaction, or remove the field from `to.key`"
             ),
-            Warning::UnknownOrigin => "the link has ignored records that a replaced runner of release 0.4.0 has written: \
-                if a program copies them from another topic, upgrade the runners of the writing link, and sweep that link"
+            Warning::UnreadRow => "a deletion may lack a field of `to.key`, and the topic has no earlier record of its row: \
+                if the table is older than these records, that row may remain, so start with an empty table"
                 .into(),
         }
     }

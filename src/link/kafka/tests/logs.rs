@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use trivet_base::types::{LinkId, Timestamp};
 
-use super::{Decoder, EventKind, Failure, context, decoder, shown};
+use super::{EventKind, Failure, decoder, shown};
 use crate::kafka::message::{Fetched, Message, Origin, Writer};
 use crate::kafka::progress::{Progress, cursor};
 use crate::kafka::stale::Search;
@@ -13,7 +13,14 @@ use crate::source::{Cursor, Event};
 
 fn record(offset: u64, key: &'static str, value: Option<&'static str>, link: u64, token: u64) -> Message<'static> {
     let stamp = Some((Writer { token, link: LinkId(link) }, Timestamp(1)));
-    Message { offset, key: Some(key.as_bytes()), value: value.map(str::as_bytes), stamp, ..Message::default() }
+    Message {
+        offset,
+        key: Some(key.as_bytes()),
+        value: value.map(str::as_bytes),
+        stamp,
+        origin: Origin::Here,
+        ..Message::default()
+    }
 }
 
 /// Reads a partition that ends at offset 20.
@@ -52,24 +59,40 @@ fn a_runner_that_starts_after_any_event_of_a_compacted_log_reads_the_same_rest()
 
 #[test]
 fn only_a_record_in_its_own_partition_is_ignored_as_late() {
-    for (header, expected, has_warning) in [
-        (Some("t/0"), "passed", false),
-        (Some("t/1"), "-late", false),
-        (Some("t2/0"), "-late", false),
-        (None, "passed", true),
-    ] {
-        let context = context("t", "");
-        let mut progress = Progress::new("l", Decoder::new(&context).unwrap(), Cursor::default(), Cursor::default());
-        progress.add_partition(0).unwrap();
-
+    let none = Cursor::default();
+    for (header, expected) in
+        [(Some("t/0"), "passed"), (Some("t/1"), "-late"), (Some("t2/0"), "-late"), (None, "passed")]
+    {
         let origin = Origin::of(|_| header.map(str::as_bytes), c"t", 0);
-        let mut events = Vec::new();
-        for message in [record(0, "a", None, 1, 7), Message { origin, ..record(1, "late", None, 1, 5) }] {
-            progress.read(Fetched::Record(message), &mut events).unwrap();
-        }
-        assert_eq!(shown(&events.last().unwrap().kind), expected, "{header:?}");
-        assert_eq!(!context.notes.all().is_empty(), has_warning, "{header:?}");
+        let log = [record(0, "a", None, 1, 7), Message { origin, ..record(1, "late", None, 1, 5) }];
+        assert_eq!(shown(&read(&log, &none, &none).unwrap()[2].kind), expected, "{header:?}");
     }
+}
+
+#[test]
+fn a_record_without_an_origin_is_late_only_after_a_newer_one_of_its_key() {
+    let log = [(0, "a", 7), (1, "a", 5), (2, "b", 5), (3, "b", 7), (4, "b", 5)];
+    let log =
+        log.map(|(offset, key, token)| Message { origin: Origin::Unknown, ..record(offset, key, None, 1, token) });
+    let effects = |events: &[Event]| Vec::from_iter(events.iter().map(|event| format!("{:.21}", shown(&event.kind))));
+
+    let all = read(&log, &Cursor::default(), &Cursor::default()).unwrap();
+    assert_eq!(effects(&all[1..6]), ["-a", "passed", "-b", "-b", "passed"]);
+
+    let rest = read(&log, &after(&all[..3]), &after(&all[..3])).unwrap();
+    assert_eq!(effects(&rest[..3]), ["partition 0 offset 2!", "-b", "passed"]);
+}
+
+#[test]
+fn a_late_put_without_an_origin_can_be_stale() {
+    let mut search = Search::new(LinkId(1), Timestamp(9), 1 << 20);
+    let mut found = Vec::new();
+    while !search.is_done() {
+        search.note(&record(0, "a", None, 1, 7));
+        search.note(&Message { origin: Origin::Unknown, ..record(1, "late", Some("{}"), 1, 5) });
+        found.extend(search.end_pass());
+    }
+    assert_eq!(found, ["late"]);
 }
 
 #[test]
@@ -118,7 +141,13 @@ fn a_search_finds_the_same_stale_keys_with_any_memory() {
         while !search.is_done() {
             for (bit, (partition, link, token, version, is_put)) in steps.into_iter().enumerate() {
                 let stamp = Some((Writer { token, link: LinkId(link) }, Timestamp(version)));
-                let message = Message { partition, value: is_put.then_some(&[][..]), stamp, ..Message::default() };
+                let message = Message {
+                    partition,
+                    value: is_put.then_some(&[][..]),
+                    stamp,
+                    origin: Origin::Here,
+                    ..Message::default()
+                };
                 let keys = (0..=255_u8).filter(|key| (key >> bit) & 1 == 1);
                 keys.for_each(|key| search.note(&Message { key: Some(&[key]), ..message }));
             }

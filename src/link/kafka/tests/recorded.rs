@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use super::{Decoder, context, shown};
+use super::{Decoder, EventKind, context, shown};
 use crate::kafka::message::Message;
 
 const DEBEZIUM: &str = "from.format = 'debezium'\n";
@@ -101,12 +101,38 @@ fn unchanged_large_values_are_kept_or_reported() {
 
     let (partial, warnings) = read("manual.shop.large", DEBEZIUM);
     assert!(partial[1].ends_with(" keeps word,tree,bytes,words,ints,bigs,uuids,trees,days"), "{}", partial[1]);
-    assert!(warnings.contains(r#"null in the field "bools""#), "{warnings}");
+    assert!(warnings.contains(r#"null in the field "smalls""#), "{warnings}");
 
     let (reselected, warnings) = read("reselect.shop.large", DEBEZIUM);
     let uuids = format!("[{0:?},{0:?}]", "00112233-4455-6677-8899-aabbccddeeff");
     assert_eq!(reselected[1], updated.replace(&uuids, "null") + " keeps uuids");
     assert_eq!(warnings, "");
+}
+
+/// Decodes a record that has a key and a value.
+fn decode(decoder: &mut Decoder, record: &[String; 2]) -> EventKind {
+    let [key, value] = record.each_ref().map(|text| Some(text.as_bytes()));
+    decoder.decode(&Message { key, value, ..Message::default() }).unwrap()
+}
+
+#[test]
+fn each_null_for_an_unchanged_value_is_doubtful_also_under_a_new_key() {
+    let records = records("manual.shop.large");
+    let mut decoder = Decoder::new(&context("t", DEBEZIUM)).unwrap();
+    let doubtful = [1, 4, 2, 4].map(|line| match decode(&mut decoder, &records[line]) {
+        EventKind::Changed { new: Some(row), .. } => row.doubtful_nulls.join(" "),
+        _ => "deleted".into(),
+    });
+    let all = "smalls singles doubles prices exacts bools instants exact flags";
+    assert_eq!(doubtful, [all, "", "deleted", all]);
+}
+
+#[test]
+fn a_value_in_a_nullable_column_proves_that_a_zero_is_no_filler() {
+    let deletion =
+        records("manual.shop.orders_full").remove(4).map(|it| it.replace(r#""user_id":7"#, r#""user_id":0"#));
+    let mut decoder = Decoder::new(&context("t", &format!("{DEBEZIUM}to.key = '{{user_id}}/{{id}}'"))).unwrap();
+    assert_eq!(shown(&decode(&mut decoder, &deletion)), "-0/2");
 }
 
 #[test]
@@ -141,7 +167,7 @@ fn a_deletion_whose_key_may_have_a_filler_must_find_its_row() {
         ("bare.shop.orders", "shop", "-web/2? passed -web/3? passed"),
         ("manual.shop.orders_full", "user_id", "-7/2 passed -0/3? passed"),
         ("bare.shop.orders_full", "shop", "-app/2 passed -web/3 passed"),
-        ("mysql.shop.orders", "shop", "-app/2 passed -web/3? passed"),
+        ("mysql.shop.orders", "shop", "-app/2 passed -web/3 passed"),
     ] {
         let (effects, _) = read(topic, &format!("{DEBEZIUM}from.types.id = 'plain'\nto.key = '{{{field}}}/{{id}}'"));
         assert_eq!(keys(&effects[4..8]), expected, "{topic} {field}");

@@ -19,6 +19,9 @@ async fn recorded_events_of_debezium_feed_a_table() {
         ("emptied", a_truncation_deletes_the_earlier_rows_in_all_shards),
         ("missed", a_deletion_that_misses_its_row_is_a_dead_letter),
         ("whole", whole_old_rows_move_and_delete_keys),
+        ("unread", deletions_of_rows_that_the_topic_lacks_are_no_dead_letters),
+        ("nulls", a_null_in_place_of_a_large_value_is_a_dead_letter),
+        ("divided", the_advice_for_a_truncation_in_several_partitions_works),
     ])
     .await;
 }
@@ -72,4 +75,47 @@ fn whole_old_rows_move_and_delete_keys(case: &Case<'_>, mock: &Mock) {
     send(&mock.create(1), ORDERS_FULL, 0..8);
     case.follow(&format!("{LINK}to.key = '{{user_id}}/{{id}}'"));
     case.has(r#"8/1={"id":1,"user_id":8}"#);
+}
+
+fn deletions_of_rows_that_the_topic_lacks_are_no_dead_letters(case: &Case<'_>, mock: &Mock) {
+    // Compaction has left a tombstone of the row 2, and the insertion of the row 3 has expired.
+    let topic = mock.create(1);
+    send(&topic, ORDERS_FULL, 0..1);
+    send(&topic, ORDERS_FULL, 5..8);
+    case.follow(&format!("{LINK}to.key = '{{user_id}}/{{id}}'"));
+    case.has(r#"7/1={"id":1,"user_id":7}"#);
+
+    topic.send(&[(0, r#"{"id":1}"#, None)]);
+    case.settles(&["partition 0 offset 4"]);
+}
+
+fn a_null_in_place_of_a_large_value_is_a_dead_letter(case: &Case<'_>, mock: &Mock) {
+    let large = format!(r#"{{"op":"c","after":{{"exact":{},"list":{:?}}}}}"#, "1".repeat(60), [0.5; 300]);
+    let small = r#"{"op":"c","after":{"exact":1,"list":[0.5]}}"#;
+    let topic = mock.create(1);
+    topic.send(&[(0, "1", Some(&large)), (0, "2", Some(small)), (0, "3", Some(&large))]);
+    case.follow(LINK);
+    case.settles(&[]);
+
+    let nulls = r#"{"exact":null,"list":null}"#;
+    for (key, before) in [("1", "null"), ("1", "null"), ("2", "null"), ("3", "{}")] {
+        topic.send(&[(0, key, Some(&format!(r#"{{"op":"u","before":{before},"after":{nulls}}}"#)))]);
+    }
+    case.settles(&["field exact of 1", "field list of 1"]);
+    assert_eq!(case.table(), format!("1={nulls} 2={nulls} 3={nulls}"));
+}
+
+fn the_advice_for_a_truncation_in_several_partitions_works(case: &Case<'_>, mock: &Mock) {
+    let topic = mock.create(2);
+    send(&topic, ORDERS, 0..3);
+    case.follow(LINK);
+    send(&topic, ORDERS, 8..10);
+    case.reports("snapshot into a new or emptied topic", true);
+
+    mock.expire(5);
+    topic.send(&[(1, r#"{"id":4}"#, Some(r#"{"op":"r","after":{"id":4}}"#))]);
+    case.run("link drop @ --yes");
+    case.run("table truncate @ --yes");
+    case.follow(LINK);
+    case.has(r#"4={"id":4}"#);
 }

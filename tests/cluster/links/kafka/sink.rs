@@ -1,6 +1,7 @@
 //! The rules for a topic as a target.
 
 use rdkafka::Message;
+use rdkafka::message::{Header, OwnedHeaders};
 use rdkafka::types::RDKafkaApiKey::Produce;
 use rdkafka::types::RDKafkaRespErr::*;
 
@@ -133,4 +134,15 @@ fn a_source_applies_all_records_that_were_copied_with_their_headers(case: &Case<
     copy.run("table create @ --hash --shards 1");
     case.site.create(&source(case.name, copy.name).replace("'t'", "'merged'")).ok();
     copy.has("abc={} foobar={}");
+
+    // Runners of 0.4.0 write no origin.
+    for (key, token) in [("new", "7"), ("old", "5")] {
+        let mut headers = OwnedHeaders::new();
+        for name in ["trivet-version", "trivet-token"] {
+            headers = headers.insert(Header { key: name, value: Some(token) });
+        }
+        let headers = headers.insert(Header { key: "trivet-link", value: Some("1") });
+        merged.send_by(&merged.producer(&[]), &[(0, key, Some("{}"))], Some(&headers));
+    }
+    copy.has("abc={} foobar={} new={} old={}");
 }
