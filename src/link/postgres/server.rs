@@ -77,6 +77,7 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
         timelines: Timelines::load(&mut replication).await?,
         control: Mutex::new(control),
         described: Default::default(),
+        planned: Default::default(),
         renewals: Default::default(),
         visibility: Arc::default(),
         confirmed: Default::default(),
@@ -169,14 +170,17 @@ impl Source for Server {
 impl Tables for Server {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         Box::pin(async {
-            let Shared { scope, version, described, .. } = &*self.shared;
+            let Shared { scope, version, described, planned, .. } = &*self.shared;
+            let former = described.lock().clone();
+            planned.send_replace(former.clone());
+
             let catalog = self.checked_catalog(0..scope.tables.len()).await?;
             let warnings = checks::warnings(scope, &catalog, *version);
             scope.context.notes.set(&format!("connection {}", scope.connection), warnings);
 
             let tables = catalog.tables.iter().map(|table| Some(Description::new(table.as_ref()?, &catalog.types)));
             let present: Arc<[_]> = tables.collect();
-            let former = std::mem::replace(&mut *described.lock(), present.clone());
+            *described.lock() = present.clone();
 
             let fingerprint = |table: &Option<Description>| Some(table.as_ref()?.schema.fingerprint.clone());
             if former.iter().zip(present.iter()).any(|(former, present)| fingerprint(former) != fingerprint(present)) {

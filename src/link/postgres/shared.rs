@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, watch};
 
 use super::description::Description;
 use super::errors::Error;
@@ -17,6 +17,8 @@ use crate::source::Scope;
 
 /// Maximum number of renewals that wait for the log. Beyond that, the link starts again, which needs only one.
 const RENEWALS_MAX: usize = 256;
+/// The first request for descriptions finds a new partition, and the second shows that the runner has noted it.
+const REQUESTS_UNTIL_PLANNED: usize = 2;
 
 /// One server, as long as the link stays connected to it.
 pub struct Shared {
@@ -32,6 +34,8 @@ pub struct Shared {
     pub control: Mutex<Session>,
     /// The last description of each table, if it exists.
     pub described: parking_lot::Mutex<Arc<[Option<Description>]>>,
+    /// The descriptions that the runner has brought into its plan. It has done so when it requests the next ones.
+    pub planned: watch::Sender<Arc<[Option<Description>]>>,
     /// The positions at which the log needs a new session.
     pub renewals: parking_lot::Mutex<BTreeSet<u64>>,
     /// The transactions that sweeps wait for.
@@ -79,6 +83,28 @@ impl Shared {
 
         // An open transaction may have written to a table before the publication had it.
         self.add_writers(&mut control).await
+    }
+
+    /// Waits until the runner's fingerprint of a table covers a partition. Returns false if the partition is gone.
+    ///
+    /// The runner stores that fingerprint with the partition's rows. So any later runner notices if they are dropped.
+    pub async fn wait_until_planned(&self, table: usize, partition: u32) -> bool {
+        let has_partition = |tables: &[Option<Description>]| {
+            tables.get(table).and_then(Option::as_ref).is_some_and(|table| table.parts.contains(&partition))
+        };
+        let is_planned = || {
+            let described = self.described.lock().clone();
+            has_partition(&described) && has_partition(&self.planned.borrow())
+        };
+
+        let mut requests = self.planned.subscribe();
+        for _ in 0..REQUESTS_UNTIL_PLANNED {
+            if is_planned() {
+                break;
+            }
+            requests.changed().await.expect("the source owns the sender");
+        }
+        is_planned()
     }
 
     /// Opens a further session to this server.

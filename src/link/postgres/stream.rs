@@ -135,7 +135,8 @@ impl Stream {
         let (child, root) = (partition.to_string(), change.oid.to_string());
         let creator: Option<u32> = self.shared.control.lock().await.query(sql, &[&child, &root]).await?;
 
-        if creator.is_none_or(|creator| creator.wrapping_sub(xid) < SUBTRANSACTION_DISTANCE_MAX) {
+        let is_older = creator.is_some_and(|creator| creator.wrapping_sub(xid) >= SUBTRANSACTION_DISTANCE_MAX);
+        if !is_older || !self.shared.wait_until_planned(table, partition).await {
             self.decoder.doubt(change.oid, table);
         }
         Ok(())

@@ -1,6 +1,8 @@
 //! Statements that change documents, although the log has no rows for them.
 
-use super::{Fixture, definition, on_each_version};
+use std::time::Instant;
+
+use super::{Fixture, HEALTHY_WITHIN, definition, on_each_version};
 
 const PLAIN: &str = "CREATE TABLE @ (id int PRIMARY KEY, v text)";
 /// The second partition has another order of columns.
@@ -106,5 +108,27 @@ async fn the_log_follows_swapped_schemas_and_attached_partitions(version: Option
             it.server.sql(write).await;
             it.assert_equal("t", &["t_0", "t_1"]).await;
         }
+    }
+}
+
+on_each_version!(a_partition_that_is_dropped_at_once_leaves_no_rows);
+async fn a_partition_that_is_dropped_at_once_leaves_no_rows(version: Option<u32>) {
+    let Some(it) = Fixture::on(version, &["t"]).await else { return };
+    let mut session = it.server.session().await;
+    session.sql("CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id)").await;
+    it.site.create(&definition("t", "t")).ok();
+    it.assert_equal("t", &["t"]).await;
+
+    for id in 0..5 {
+        session.sql("CREATE TABLE brief PARTITION OF t DEFAULT").await;
+        session.sql(&format!("INSERT INTO t VALUES ({id})")).await;
+
+        // A pause would give the link time to read the catalog.
+        let inserted = Instant::now();
+        while it.documents("t").await.is_empty() {
+            assert!(inserted.elapsed() < HEALTHY_WITHIN, "the row arrives");
+        }
+        session.sql("DROP TABLE brief").await;
+        it.assert_equal("t", &["t"]).await;
     }
 }
