@@ -222,7 +222,7 @@ impl LinkedTable {
         let unlogged: Vec<_> = unlogged.map(|(place, it)| UnloggedColumn { place, name: it.name.clone() }).collect();
 
         let logged = table.logged_columns().map(|column| (column.name.clone(), types.kind(column.type_oid)));
-        let conversion = Conversion::new(scope, index, logged.collect(), &unlogged)?;
+        let conversion = Conversion::new(scope, index, logged.collect(), &unlogged, types.charset.clone())?;
         Ok(LinkedTable { table, conversion, unlogged })
     }
 

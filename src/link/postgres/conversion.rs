@@ -1,7 +1,9 @@
 //! Turns the values of a row into its key and its document, for the copy and for the log.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
+use super::charset::Charset;
 use super::pgoutput::Datum;
 use super::values::{self, Kind};
 use crate::context::Failure;
@@ -28,6 +30,7 @@ struct Field {
 /// The conversion for one list of columns.
 pub struct Conversion {
     shape: Shape,
+    charset: Arc<Charset>,
     fields: Vec<Field>,
     /// The columns that documents have.
     used: BTreeSet<String>,
@@ -43,6 +46,7 @@ impl Conversion {
         table: usize,
         columns: Vec<(String, Kind)>,
         unlogged: &[UnloggedColumn],
+        charset: Arc<Charset>,
     ) -> Result<Conversion, Failure> {
         let field = |(index, (name, kind))| Field { name, kind, value: Some(index), is_key: false };
         let mut fields: Vec<Field> = columns.into_iter().enumerate().map(field).collect();
@@ -59,7 +63,7 @@ impl Conversion {
 
         shape.key_columns().iter().for_each(|&index| fields[index].is_key = true);
         let used = shape.document_columns().map(|index| fields[index].name.clone()).collect();
-        Ok(Conversion { shape, fields, used })
+        Ok(Conversion { shape, charset, fields, used })
     }
 
     /// Whether documents have a column.
@@ -98,13 +102,15 @@ impl Conversion {
 
     fn write(&self, column: usize, datums: Datums<'_, '_>, out: &mut Vec<u8>) -> Result<(), String> {
         let field = &self.fields[column];
-        match field.value.and_then(datums).ok_or("the server sent no value")? {
-            // With replaced characters, two rows could share a key.
-            Datum::Value(Some(text)) if field.is_key && str::from_utf8(text).is_err() => {
-                Err("the text is not UTF-8: correct it in the database".into())
-            }
-            Datum::Value(value) => values::write(&field.kind, value, out),
-            Datum::Unchanged => values::write(&field.kind, None, out),
+        let text = match field.value.and_then(datums).ok_or("the server sent no value")? {
+            Datum::Value(value) => value.map(|text| self.charset.decode(text)),
+            Datum::Unchanged => None,
+        };
+
+        // With replaced characters, two rows could share a key.
+        if field.is_key && text.as_ref().is_some_and(|text| str::from_utf8(text).is_err()) {
+            return Err("the text has no form in UTF-8: correct it in the database".into());
         }
+        values::write(&field.kind, text.as_deref(), out)
     }
 }

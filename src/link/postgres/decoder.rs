@@ -113,7 +113,7 @@ impl Decoder {
 
             let kinds = columns.iter().map(|column| (column.name.clone(), types.kind(column.type_oid))).collect();
             let unlogged = description.map_or(&[][..], |description| &description.unlogged);
-            let conversion = Conversion::new(&self.scope, table, kinds, unlogged).ok();
+            let conversion = Conversion::new(&self.scope, table, kinds, unlogged, types.charset.clone()).ok();
             self.mappings.insert(*oid, Mapping { table, conversion });
         }
         by_name == by_oid

@@ -40,6 +40,11 @@ impl Error {
         Error::Broken("the server sent an unexpected answer: check that `url` names PostgreSQL itself".into())
     }
 
+    /// A request exceeds the limits of the protocol.
+    pub fn too_large() -> Error {
+        Error::Broken("a query is too large for the server".into())
+    }
+
     /// The server has not answered in time.
     pub fn silent() -> Error {
         Error::Broken("the server does not answer: check its load and the network".into())
@@ -78,8 +83,8 @@ impl From<Error> for Failure {
         Failure::restart(match code.as_str() {
             DENIED => return Failure::stop(format!("{message}: grant that right to the user of the connection")),
             code if UNTRANSLATABLE.contains(&code) => {
-                let text = "the server cannot convert a text between its encoding and UTF-8: see its log, correct the \
-                            row, and run `trivet link sweep`";
+                let text = "the server cannot convert a text between its encoding and UTF-8: grant the user USAGE on \
+                            the language plpgsql, and run `trivet link resume`";
                 return Failure::stop(text.into());
             }
             "28P01" => "the server refuses the password: correct the user in `url`, or `password_file`".into(),

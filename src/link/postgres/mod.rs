@@ -8,6 +8,7 @@
 //! | file | job |
 //! |---|---|
 //! | `connection`, `session`, `errors` | TLS, the login, queries, and their failures |
+//! | `charset` | converts the texts of databases that are not in UTF-8 |
 //! | `catalog`, `description`, `fingerprint` | describe the tables |
 //! | `settings`, `checks`, `identity`, `problems` | find what prevents a link, and safe statements that correct it |
 //! | `types`, `values`, `conversion` | convert the texts of a row to its key and its document |
@@ -24,6 +25,7 @@
 //!   shows in the log's announcement of a table.
 
 mod catalog;
+mod charset;
 mod checks;
 mod connection;
 mod conversion;

@@ -1,5 +1,6 @@
 //! Parses the messages of a replication stream, with version 1 of `pgoutput`: only committed transactions, each whole.
 
+use super::charset::Charset;
 use super::errors::Error;
 
 /// A column of a changed row.
@@ -66,8 +67,8 @@ pub enum Message<'a> {
 }
 
 impl Message<'_> {
-    /// Parses the body of a `CopyData`.
-    pub fn parse(data: &[u8]) -> Result<Message<'_>, Error> {
+    /// Parses the body of a `CopyData`. It converts names, but no values.
+    pub fn parse<'a>(data: &'a [u8], charset: &Charset) -> Result<Message<'a>, Error> {
         let mut input = Input(data);
         match input.u8()? {
             b'k' => return Ok(Message::Keepalive(input.u64()?)),
@@ -78,7 +79,7 @@ impl Message<'_> {
         Ok(match input.u8()? {
             b'B' => Message::Begin(input.u64()?, input.skip(8)?.u32()?),
             b'C' => Message::Commit(input.skip(9)?.u64()?),
-            b'R' => Message::Relation(input.relation()?),
+            b'R' => Message::Relation(input.relation(charset)?),
             tag @ (b'I' | b'U' | b'D') => Message::Change(input.change(tag)?),
             b'T' => {
                 let (count, _options) = (input.u32()?, input.u8()?);
@@ -123,9 +124,9 @@ impl<'a> Input<'a> {
         self.array().map(u64::from_be_bytes)
     }
 
-    fn name(&mut self) -> Result<String, Error> {
+    fn name(&mut self, charset: &Charset) -> Result<String, Error> {
         let name = self.take(self.0.iter().take_while(|byte| **byte != 0).count())?;
-        self.skip(1).map(|_| String::from_utf8_lossy(name).into_owned())
+        self.skip(1).map(|_| charset.decode_lossy(name))
     }
 
     fn value(&mut self) -> Result<Option<&'a [u8]>, Error> {
@@ -158,10 +159,10 @@ impl<'a> Input<'a> {
         }
     }
 
-    fn relation(&mut self) -> Result<Relation, Error> {
-        let (oid, schema, name, _identity) = (self.u32()?, self.name()?, self.name()?, self.u8()?);
+    fn relation(&mut self, charset: &Charset) -> Result<Relation, Error> {
+        let (oid, schema, name, _identity) = (self.u32()?, self.name(charset)?, self.name(charset)?, self.u8()?);
         let column = |input: &mut Self| {
-            let (flags, name, type_oid, _modifier) = (input.u8()?, input.name()?, input.u32()?, input.u32()?);
+            let (flags, name, type_oid, _modifier) = (input.u8()?, input.name(charset)?, input.u32()?, input.u32()?);
             Ok(RelationColumn { name, type_oid, is_identity: flags & 1 == 1 })
         };
         Ok(Relation { oid, schema, name, columns: self.list(column)? })

@@ -56,11 +56,12 @@ impl Reader {
         })
     }
 
-    /// Reads the next chunk. Its `next` has the names and types of the key, and the texts of the last row's key. The
-    /// reading begins again if the key has changed, because the order may have changed too.
+    /// Reads the next chunk. Its `next` has the names, types and encoding of the key, and the texts of the last row's
+    /// key. The reading begins again if the key has changed, because the order may have changed too.
     pub async fn read(&self, session: &mut Session, after: Option<&str>) -> Result<Chunk, Error> {
+        let key_form = self.typed_key() + &session.charset.name;
         let after = after.and_then(|after| serde_json::from_str::<(String, Vec<Vec<u8>>)>(after).ok());
-        let after = after.filter(|(key, _)| *key == self.typed_key()).map(|(_, texts)| texts).unwrap_or_default();
+        let after = after.filter(|(key, _)| *key == key_form).map(|(_, texts)| texts).unwrap_or_default();
         let condition = if after.is_empty() { String::new() } else { self.condition(">", "$") };
         let order = self.list(|_, column| format!("t.{}", column.name));
         let sql = format!("{} {condition} ORDER BY {order} LIMIT {CHUNK_ROWS_MAX}", self.select);
@@ -71,7 +72,7 @@ impl Reader {
             chunk.rows.extend(row);
             if chunk.rows.len() >= CHUNK_ROWS_MAX || bytes >= CHUNK_BYTES_MAX {
                 let last = Vec::from_iter(self.key.iter().map(|column| texts.get(column.index)));
-                chunk.next = Some(serde_json::json!([self.typed_key(), last]).to_string());
+                chunk.next = Some(serde_json::json!([key_form, last]).to_string());
             }
             chunk.next.is_none()
         };
@@ -94,8 +95,8 @@ impl Reader {
         self.find_operators(session).await?;
         while let Some(list) = lists.pop() {
             let elements = |at: usize| Vec::from_iter(list.iter().map(|(_, key)| key[at].as_str())).join(",");
-            let parameters: Vec<_> =
-                (0..self.key.len()).map(|at| format!("{{{}}}", elements(at)).into_bytes()).collect();
+            let array = |at: usize| session.charset.encode(&format!("{{{}}}", elements(at))).into_owned();
+            let parameters: Vec<_> = (0..self.key.len()).map(array).collect();
             let mut rows = Vec::new();
             let mut visit = |texts: &[Option<&[u8]>]| {
                 rows.extend(self.row(texts));

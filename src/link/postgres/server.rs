@@ -52,6 +52,9 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
         return Err(Failure::restart("the server is a standby: name the primary in `url`".into()));
     }
 
+    let charset = Arc::new(control.load_charset().await?);
+    control.use_charset(&charset).await?;
+
     let catalog = Catalog::load(&mut control, version, &scope, 0..scope.tables.len()).await?;
     let mut problems = Problems::default();
     settings.check(&mut problems);
@@ -66,14 +69,19 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     checks::check(&scope, &catalog, version, &mut problems);
     problems.finish().map_err(if retries { Failure::restart } else { Failure::stop })?;
 
-    let (mut replication, reading) = (replication?, Session::open(database, &name, false).await?);
+    let mut replication = replication?;
+    let mut reading = Session::open(database, &name, false).await?;
     if replication.started != control.started || reading.started != control.started {
         return Err(Error::other_server().into());
     }
+    replication.use_charset(&charset).await?;
+    reading.use_charset(&charset).await?;
+
     let shared = Shared {
         database: database.clone(),
         scope,
         version,
+        charset,
         timelines: Timelines::load(&mut replication).await?,
         control: Mutex::new(control),
         described: Default::default(),

@@ -1,8 +1,9 @@
 //! A session that sends and receives all values as text. It is unusable once one of its futures has been dropped.
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::{Bytes, BytesMut};
+use bytes::{BufMut, Bytes, BytesMut};
 use postgres_protocol::IsNull;
 use postgres_protocol::authentication::md5_hash;
 use postgres_protocol::authentication::sasl::{ChannelBinding, SCRAM_SHA_256, ScramSha256};
@@ -11,8 +12,9 @@ use serde::de::DeserializeOwned;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use trivet_base::runtime::timeout;
 
+use super::charset::Charset;
 use super::connection::{self, CONNECT_MAX, Socket};
-use super::errors::Error;
+use super::errors::{DENIED, Error, UNDEFINED};
 use super::pgoutput::Input;
 use crate::connections::Database;
 use crate::source::CHUNK_BYTES_MAX;
@@ -48,6 +50,8 @@ pub struct Session {
     pub started: String,
     /// The number of decimals of the type `money` in this database.
     pub money_scale: u8,
+    /// Converts statements and their results. The caller converts the values of [`Session::fetch`] and of the log.
+    pub charset: Arc<Charset>,
 }
 
 impl Session {
@@ -55,9 +59,16 @@ impl Session {
     pub async fn open(database: &Database, name: &str, replicates: bool) -> Result<Session, Error> {
         let open = async {
             let (socket, secrets) = connection::open(database).await?;
-            let (received, unsent, prepared, started, money_scale) = Default::default();
-            let mut session =
-                Session { socket, received, unsent, prepared, silence_max: SILENCE_MAX, started, money_scale };
+            let mut session = Session {
+                socket,
+                received: BytesMut::new(),
+                unsent: BytesMut::new(),
+                prepared: Vec::new(),
+                silence_max: SILENCE_MAX,
+                started: String::new(),
+                money_scale: 0,
+                charset: Arc::default(),
+            };
             let options = format!("{} {SOURCE_SETTINGS}", connection::login_options());
             let parameters = [
                 ("user", database.user.as_str()),
@@ -120,9 +131,32 @@ impl Session {
         Ok(())
     }
 
+    /// Reads the characters of the database's encoding. If the user may not use PL/pgSQL, the server keeps converting.
+    pub async fn load_charset(&mut self) -> Result<Charset, Error> {
+        let [name] = self.command("SELECT getdatabaseencoding()").await?;
+        if matches!(name.as_str(), "UTF8" | "SQL_ASCII") {
+            return Ok(Charset::default());
+        }
+
+        match self.command(include_str!("charset.sql")).await {
+            Ok([list]) => Ok(Charset::new(name, serde_json::from_str(&list).map_err(|_| Error::malformed())?)),
+            Err(error) if error.is(DENIED) || error.is(UNDEFINED) => Ok(Charset::default()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Takes the conversion of texts over from the server.
+    pub async fn use_charset(&mut self, charset: &Arc<Charset>) -> Result<(), Error> {
+        if !charset.name.is_empty() {
+            let [] = self.command("SET client_encoding = 'SQL_ASCII'").await?;
+        }
+        self.charset = charset.clone();
+        Ok(())
+    }
+
     /// Runs statements without parameters, and returns the first values of their results.
     pub async fn command<const N: usize>(&mut self, sql: &str) -> Result<[String; N], Error> {
-        frontend::query(sql, &mut self.unsent)?;
+        self.queue(b'Q', &format!("{sql}\0"))?;
         let mut values = self.values().await?;
         values.truncate(N);
         values.try_into().map_err(|_| Error::malformed())
@@ -132,12 +166,14 @@ impl Session {
     pub async fn query<T: DeserializeOwned>(&mut self, sql: &'static str, parameters: &[&str]) -> Result<T, Error> {
         let index = self.prepared.iter().position(|known| *known == sql).unwrap_or(self.prepared.len());
         if index == self.prepared.len() {
-            frontend::parse(&index.to_string(), sql, [], &mut self.unsent)?;
+            self.prepare(&index.to_string(), sql)?;
             frontend::sync(&mut self.unsent);
             self.values().await?;
             self.prepared.push(sql);
         }
-        self.bind(&index.to_string(), parameters)?;
+
+        let parameters: Vec<_> = parameters.iter().map(|text| self.charset.encode(text)).collect();
+        self.bind(&index.to_string(), &parameters)?;
         frontend::execute("", 0, &mut self.unsent)?;
         frontend::sync(&mut self.unsent);
         serde_json::from_str(self.values().await?.first().map_or("null", String::as_str))
@@ -146,7 +182,7 @@ impl Session {
 
     /// Reads the rows of a query in pages, so that the server sends few rows that `visit` does not want.
     pub async fn fetch(&mut self, sql: &str, parameters: &[Vec<u8>], visit: Visitor<'_>) -> Result<(), Error> {
-        frontend::parse("", sql, [], &mut self.unsent)?;
+        self.prepare("", sql)?;
         self.bind("", parameters)?;
         let (mut page_rows, mut wants_more, mut result) = (PAGE_ROWS_FIRST, true, Ok(()));
         'pages: while wants_more {
@@ -162,7 +198,7 @@ impl Session {
                     (b's', _) => break,
                     (b'C', _) => break 'pages,
                     (b'E', body) => {
-                        result = Err(refusal(&body));
+                        result = Err(refusal(&self.charset.decode(&body)));
                         break 'pages;
                     }
                     _ => {}
@@ -174,13 +210,28 @@ impl Session {
         result.and(self.values().await.map(drop))
     }
 
+    /// The last two bytes leave the types of the parameters to the server.
+    fn prepare(&mut self, statement: &str, sql: &str) -> Result<(), Error> {
+        self.queue(b'P', &format!("{statement}\0{sql}\0\0\0"))
+    }
+
+    /// Adds a message with SQL, which `frontend` can write only in UTF-8.
+    fn queue(&mut self, tag: u8, body: &str) -> Result<(), Error> {
+        let body = self.charset.encode(body);
+        let length = i32::try_from(size_of::<i32>() + body.len()).map_err(|_| Error::too_large())?;
+        self.unsent.put_u8(tag);
+        self.unsent.put_i32(length);
+        self.unsent.put_slice(&body);
+        Ok(())
+    }
+
     fn bind(&mut self, statement: &str, parameters: &[impl AsRef<[u8]>]) -> Result<(), Error> {
         let write = |value: &[u8], out: &mut BytesMut| {
             out.extend_from_slice(value);
             Ok(IsNull::No)
         };
         frontend::bind("", statement, [], parameters.iter().map(AsRef::as_ref), write, [], &mut self.unsent)
-            .map_err(|_| Error::Broken("a query is too large for the server".into()))
+            .map_err(|_| Error::too_large())
     }
 
     /// Collects all values except NULL, until the server is ready for a query or begins to send its log.
@@ -190,11 +241,11 @@ impl Session {
             match self.receive().await? {
                 (b'D', body) => {
                     let row = Input(&body).row()?.into_iter().flatten();
-                    values.extend(row.map(|value| String::from_utf8_lossy(value).into_owned()));
+                    values.extend(row.map(|value| self.charset.decode_lossy(value)));
                 }
                 (b'E', body) => {
                     while self.receive().await.is_ok_and(|(tag, _)| tag != b'Z') {}
-                    return Err(refusal(&body));
+                    return Err(refusal(&self.charset.decode(&body)));
                 }
                 (b'Z' | b'W', _) => return Ok(values),
                 _ => {}

@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicU64;
 
 use tokio::sync::{Mutex, watch};
 
+use super::charset::Charset;
 use super::description::Description;
 use super::errors::Error;
 use super::session::Session;
@@ -28,6 +29,8 @@ pub struct Shared {
     pub scope: Scope,
     /// Its major version.
     pub version: u32,
+    /// The conversion of its texts.
+    pub charset: Arc<Charset>,
     /// Its history.
     pub timelines: Timelines,
     /// The session for queries that wait for no lock.
@@ -109,10 +112,11 @@ impl Shared {
 
     /// Opens a further session to this server.
     pub async fn open(&self, replicates: bool) -> Result<Session, Error> {
-        let session = Session::open(&self.database, &slot::session_name(&self.scope), replicates).await?;
+        let mut session = Session::open(&self.database, &slot::session_name(&self.scope), replicates).await?;
         if session.started != self.control.lock().await.started {
             return Err(Error::other_server());
         }
+        session.use_charset(&self.charset).await?;
         Ok(session)
     }
 }

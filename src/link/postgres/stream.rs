@@ -81,7 +81,7 @@ impl Stream {
     }
 
     async fn decode(&mut self, data: &[u8], events: &mut Vec<Event>) -> Result<(), Failure> {
-        let message = Message::parse(data).map_err(|_| self.unreadable())?;
+        let message = Message::parse(data, &self.shared.charset).map_err(|_| self.unreadable())?;
         if let Some(position) = self.due_renewal(&message) {
             self.decoder.emit(Point(position, 0), EventKind::Passed, events);
             self.receiver = None;

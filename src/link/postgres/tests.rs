@@ -154,7 +154,7 @@ fn decode(scope: &Scope, log: &[Vec<u8>], from: Point) -> Result<Vec<Event>, Err
     let (mut decoder, mut events) = (Decoder::new(scope.clone(), promoted(), Arc::default(), from), Vec::new());
     let described = [Some(description(&[]))];
     for data in log {
-        match Message::parse(data)? {
+        match Message::parse(data, &Default::default())? {
             Message::Relation(relation) => _ = decoder.announce(&relation, &Types::default(), &described),
             message => decoder.decode(&message, &mut events)?,
         }

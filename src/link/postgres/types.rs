@@ -1,9 +1,11 @@
 //! Finds out how the values of a type become JSON.
 
 use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
 
 use serde::Deserialize;
 
+use super::charset::Charset;
 use super::errors::Error;
 use super::session::Session;
 use super::values::Kind;
@@ -55,13 +57,15 @@ struct Type {
 pub struct Types {
     by_oid: HashMap<u32, Type>,
     money_scale: u8,
+    /// The conversion of the texts of all types.
+    pub charset: Arc<Charset>,
 }
 
 impl Types {
     /// Reads the types with these ids, as far as they exist.
     pub async fn load(session: &mut Session, oids: &BTreeSet<u32>) -> Result<Types, Error> {
         let by_oid = session.query(QUERY, &[&serde_json::json!(oids).to_string()]).await?;
-        Ok(Types { by_oid, money_scale: session.money_scale })
+        Ok(Types { by_oid, money_scale: session.money_scale, charset: session.charset.clone() })
     }
 
     /// A type and the types inside it, without the domains.

@@ -2,6 +2,7 @@
 
 mod advice;
 mod checks;
+mod encodings;
 mod large;
 mod routine;
 mod schemas;
