@@ -27,8 +27,25 @@ struct Check<'a> {
 
 /// Checks the tables and the publication on a server with this major version.
 pub fn check(scope: &Scope, catalog: &Catalog, version: u32, problems: &mut Problems) {
+    check_tables(scope, catalog, &catalog.tables, version, problems);
+}
+
+/// Whether the table with this index passes the checks, whatever the other tables need.
+pub fn passes(scope: &Scope, catalog: &Catalog, index: usize, version: u32) -> bool {
+    let mut problems = Problems::default();
+    check_tables(scope, catalog, &catalog.tables[index..=index], version, &mut problems);
+    problems.is_empty()
+}
+
+fn check_tables(
+    scope: &Scope,
+    catalog: &Catalog,
+    tables: &[Option<LinkedTable>],
+    version: u32,
+    problems: &mut Problems,
+) {
     let mut check = Check { catalog, version, publication: quoted(publication(scope)), problems };
-    let tables: Vec<&LinkedTable> = catalog.tables.iter().flatten().filter(|table| check.accepts(table)).collect();
+    let tables: Vec<&LinkedTable> = tables.iter().flatten().filter(|table| check.accepts(table)).collect();
 
     tables.iter().for_each(|table| check.grant_rights(table));
     tables.iter().for_each(|table| check.publish_all_columns(table));

@@ -36,4 +36,11 @@ impl Description {
             rows_estimate: estimates.fold(0, u64::saturating_add),
         }
     }
+
+    /// Makes the runner wait for the table, and copy it afterwards, because the log may lack its changes meanwhile.
+    pub fn hold_up(&mut self, obstacle: String) {
+        self.schema.obstacle = Some(obstacle);
+        self.schema.fingerprint.clear();
+        self.schema.earlier.clear();
+    }
 }

@@ -34,3 +34,11 @@ impl Problems {
         if lines.is_empty() { Ok(()) } else { Err(lines.join("\n")) }
     }
 }
+
+/// Shortens the text of some problems to about this size. It cuts no statement.
+pub fn first_lines(text: &str, bytes_max: usize) -> String {
+    match text.match_indices('\n').find(|(end, _)| *end >= bytes_max) {
+        Some((end, _)) => format!("{}\n`trivet link check` prints the rest", &text[..end]),
+        None => text.to_owned(),
+    }
+}

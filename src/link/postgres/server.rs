@@ -8,11 +8,11 @@ use std::time::Duration;
 use tokio::sync::Mutex;
 use trivet_base::runtime::sleep;
 
-use super::catalog::Catalog;
+use super::catalog::{Catalog, LinkedTable};
 use super::checks;
 use super::description::Description;
 use super::errors::{DENIED, Error, explained, gap};
-use super::problems::Problems;
+use super::problems::{Problems, first_lines};
 use super::rows::Reader;
 use super::session::Session;
 use super::settings::{Settings, VERSION_MIN};
@@ -30,6 +30,8 @@ const INVISIBLE_PAUSE: Duration = Duration::from_millis(25);
 /// How long the link waits for a server that has all applied transactions, and the pause between two looks.
 const FAILOVER_MAX: Duration = Duration::from_secs(300);
 const FAILOVER_PAUSE: Duration = Duration::from_secs(1);
+/// The most bytes of causes and statements that a table shows. Thousands of tables can fail a check at once.
+const OBSTACLE_BYTES_MAX: usize = 2_048;
 
 struct Server {
     shared: Arc<Shared>,
@@ -64,10 +66,11 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
         problems.correct("the user may not read the log", format!("ALTER ROLE {} REPLICATION", catalog.user));
     }
 
-    // A migration or the restore of a dump passes through states that the checks refuse, so a link with a slot retries.
-    let retries = settings.has_slot && problems.is_empty();
-    checks::check(&scope, &catalog, version, &mut problems);
-    problems.finish().map_err(if retries { Failure::restart } else { Failure::stop })?;
+    // A migration or the restore of a dump passes through states that the checks refuse, so a link with a slot waits.
+    if !settings.has_slot || !problems.is_empty() {
+        checks::check(&scope, &catalog, version, &mut problems);
+    }
+    problems.finish().map_err(Failure::stop)?;
 
     let mut replication = replication?;
     let mut reading = Session::open(database, &name, false).await?;
@@ -100,17 +103,36 @@ impl Server {
         Catalog::load(&mut *control.lock().await, *version, scope, tables).await
     }
 
-    /// After a problem, the next start decides whether the link stops.
-    async fn checked_catalog(&self, tables: Range<usize>) -> Result<Catalog, Failure> {
-        let catalog = self.catalog(tables).await?;
+    fn check(&self, catalog: &Catalog) -> Result<(), Failure> {
         let mut problems = Problems::default();
-        checks::check(&self.shared.scope, &catalog, self.shared.version, &mut problems);
-        problems.finish().map(|()| catalog).map_err(Failure::restart)
+        checks::check(&self.shared.scope, catalog, self.shared.version, &mut problems);
+        problems.finish().map_err(Failure::restart)
+    }
+
+    /// Describes all tables. Each one that fails a check shows the statements for all, so one look is enough.
+    fn descriptions(&self, catalog: &Catalog) -> Result<Arc<[Option<Description>]>, Failure> {
+        let Shared { scope, version, .. } = &*self.shared;
+        let obstacle = match self.check(catalog) {
+            Err(failure) if catalog.publication.is_none() => return Err(failure),
+            checked => checked.err().map(|failure| failure.at(&scope.connection).text),
+        };
+
+        let describe = |(index, table): (usize, &Option<LinkedTable>)| {
+            let mut description = Description::new(table.as_ref()?, &catalog.types);
+            if let Some(text) = obstacle.as_ref().filter(|_| !checks::passes(scope, catalog, index, *version)) {
+                description.hold_up(first_lines(text, OBSTACLE_BYTES_MAX));
+            }
+            Some(description)
+        };
+        Ok(catalog.tables.iter().enumerate().map(describe).collect())
     }
 
     /// A reader for the present columns of a table, which may be newer than the last description.
     async fn reader(&self, index: usize) -> Result<Reader, Failure> {
-        let Catalog { mut tables, types, .. } = self.checked_catalog(index..index + 1).await?;
+        let catalog = self.catalog(index..index + 1).await?;
+        self.check(&catalog)?;
+
+        let Catalog { mut tables, types, .. } = catalog;
         let missing = || Failure::restart(format!("{} was dropped or renamed", self.shared.scope.tables[index]));
         Ok(Reader::new(tables.pop().flatten().ok_or_else(missing)?, &types)?)
     }
@@ -182,12 +204,11 @@ impl Tables for Server {
             let former = described.lock().clone();
             planned.send_replace(former.clone());
 
-            let catalog = self.checked_catalog(0..scope.tables.len()).await?;
+            let catalog = self.catalog(0..scope.tables.len()).await?;
             let warnings = checks::warnings(scope, &catalog, *version);
             scope.context.notes.set(&format!("connection {}", scope.connection), warnings);
 
-            let tables = catalog.tables.iter().map(|table| Some(Description::new(table.as_ref()?, &catalog.types)));
-            let present: Arc<[_]> = tables.collect();
+            let present = self.descriptions(&catalog)?;
             *described.lock() = present.clone();
 
             let fingerprint = |table: &Option<Description>| Some(table.as_ref()?.schema.fingerprint.clone());

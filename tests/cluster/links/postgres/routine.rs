@@ -1,6 +1,6 @@
 //! Routine work on the server needs no operator, and copies only the tables whose rows it may change.
 
-use super::{Fixture, definition, on_each_version};
+use super::{Fixture, definition, eventually, on_each_version};
 
 const TABLES: &str = "CREATE TABLE t_0 (id int PRIMARY KEY, v varchar(5), secret int);
     CREATE TABLE t_1 (id int PRIMARY KEY, v text DEFAULT 'a') PARTITION BY RANGE (id);
@@ -99,4 +99,45 @@ async fn a_table_joins_a_link_on_its_slot() {
     it.assert_equal("t", &["t_0"]).await;
     it.assert_has("u", &["t_1"]).await;
     assert_eq!(it.copies(), 2, "the first table keeps its position");
+}
+
+on_each_version!(a_table_that_fails_a_check_ages_only_itself);
+async fn a_table_that_fails_a_check_ages_only_itself(version: Option<u32>) {
+    let Some(it) = Fixture::on(version, &["t", "u"]).await else { return };
+    it.server.sql("CREATE TABLE t (id serial PRIMARY KEY); CREATE TABLE u_0 (id int PRIMARY KEY)").await;
+    it.server.sql("INSERT INTO u_0 VALUES (0)").await;
+    it.new_publication("FOR TABLE t, u_0").await;
+    let link = "[links.t]\nfrom.connections = ['db']\ntables.t = { from = 'shop.t', key = '{id}' }\n\
+                tables.u = { from = 'shop.u_{0..1}', key = '{_from}/{id}' }\n";
+    it.site.create(link).ok();
+    it.site.wait("t").ok();
+
+    let only_t_advances = async |words: &str| {
+        it.reports("t", words).await;
+        let id = it.server.value("INSERT INTO t DEFAULT VALUES RETURNING id").await;
+        eventually("only the table t is fresh", || async {
+            let fresh = it.site.run(&format!("get t {id} --max-source-age 2s"));
+            let aged = it.site.run("scan u --max-source-age 3s");
+            (fresh.code == 0 && aged.code != 0).then_some(()).ok_or((fresh, aged))
+        })
+        .await;
+        assert_eq!(it.documents("u").await.len(), 1);
+    };
+
+    it.server.sql("DROP TABLE u_0; CREATE TABLE u_0 (id int); INSERT INTO u_0 VALUES (1)").await;
+    only_t_advances("has no primary key").await;
+    it.pause().await;
+    it.server.sql("ALTER TABLE u_0 ADD PRIMARY KEY (id)").await;
+    it.site.run("link resume t").ok();
+    only_t_advances("ADD TABLE shop.u_0").await;
+    it.correct(link, &["lacks tables"]).await;
+    it.site.wait("t").ok();
+
+    it.server.sql("CREATE TABLE u_1 (id int PRIMARY KEY); INSERT INTO u_1 VALUES (2)").await;
+    only_t_advances("ADD TABLE shop.u_1").await;
+    it.correct(link, &["lacks tables"]).await;
+    it.site.wait("t").ok();
+    it.server.sql("UPDATE u_0 SET id = 3; UPDATE u_1 SET id = 4").await;
+    it.site.wait("t").ok();
+    it.assert_has("u", &["u_0", "u_1"]).await;
 }
