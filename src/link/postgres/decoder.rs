@@ -74,7 +74,7 @@ impl Decoder {
     /// For a message between two transactions, the position before which all commits have arrived.
     pub fn boundary(&self, message: &Message<'_>) -> Option<u64> {
         match (message, self.transaction) {
-            (Message::Begin(position, _) | Message::Keepalive(position), None) => Some(*position),
+            (Message::Begin { commit: position, .. } | Message::Keepalive(position), None) => Some(*position),
             _ => None,
         }
     }
@@ -122,7 +122,7 @@ impl Decoder {
     /// Appends the events of a message. A relation needs [`Decoder::announce`] instead.
     pub fn decode(&mut self, message: &Message<'_>, events: &mut Vec<Event>) -> Result<(), Error> {
         match (message, self.transaction) {
-            (Message::Begin(commit, xid), None) => self.transaction = Some((Point(*commit, 0), *xid)),
+            (Message::Begin { commit, xid, .. }, None) => self.transaction = Some((Point(*commit, 0), *xid)),
             (Message::Commit(end), Some(_)) | (Message::Keepalive(end), None) => {
                 self.transaction = None;
                 self.emit(Point(*end, 0), EventKind::Passed, events);

@@ -12,7 +12,8 @@
 //! | `catalog`, `description`, `fingerprint` | describe the tables |
 //! | `settings`, `checks`, `identity`, `problems` | find what prevents a link, and safe statements that correct it |
 //! | `types`, `values`, `conversion` | convert the texts of a row to its key and its document |
-//! | `pgoutput`, `timelines`, `decoder`, `stream` | turn the log into events |
+//! | `receiver`, `pgoutput`, `timelines`, `decoder`, `stream` | turn the log into events |
+//! | `history` | checks that the server has the applied log |
 //! | `slot` | creates, acquires and removes the slot |
 //! | `shared` | the state that the source and its log share |
 //! | `visibility`, `rows` | read the tables for sweeps |
@@ -33,10 +34,12 @@ mod decoder;
 mod description;
 mod errors;
 mod fingerprint;
+mod history;
 mod identity;
 mod listing;
 mod pgoutput;
 mod problems;
+mod receiver;
 mod rows;
 mod server;
 mod session;

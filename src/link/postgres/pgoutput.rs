@@ -52,8 +52,15 @@ pub struct Change<'a> {
 pub enum Message<'a> {
     /// The server has decoded its log up to this position.
     Keepalive(u64),
-    /// A transaction begins. It has the position of its commit, and its id.
-    Begin(u64, u32),
+    /// A transaction begins.
+    Begin {
+        /// The position of its commit.
+        commit: u64,
+        /// The time of its commit, in microseconds.
+        time: u64,
+        /// Its id.
+        xid: u32,
+    },
     /// The transaction ends. It has the position after its commit.
     Commit(u64),
     /// Precedes the first change of a table in a session, and the first after DDL. A partition follows its root.
@@ -77,7 +84,7 @@ impl Message<'_> {
             _ => return Err(Error::malformed()),
         };
         Ok(match input.u8()? {
-            b'B' => Message::Begin(input.u64()?, input.skip(8)?.u32()?),
+            b'B' => Message::Begin { commit: input.u64()?, time: input.u64()?, xid: input.u32()? },
             b'C' => Message::Commit(input.skip(9)?.u64()?),
             b'R' => Message::Relation(input.relation(charset)?),
             tag @ (b'I' | b'U' | b'D') => Message::Change(input.change(tag)?),

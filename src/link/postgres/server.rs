@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use tokio::sync::Mutex;
@@ -11,25 +11,23 @@ use trivet_base::runtime::sleep;
 use super::catalog::{Catalog, LinkedTable};
 use super::checks;
 use super::description::Description;
-use super::errors::{DENIED, Error, explained, gap};
+use super::errors::{DENIED, Error, explained};
+use super::history::{self, History, Witness};
 use super::problems::{Problems, first_lines};
 use super::rows::Reader;
 use super::session::Session;
 use super::settings::{Settings, VERSION_MIN};
-use super::shared::{Shared, inserted_end};
+use super::shared::{Shared, commit_marker};
 use super::slot;
 use super::stream::Stream;
 use super::timelines::{Timelines, last_point};
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::source::{Call, Chunk, Cursor, Found, Log, Schema, Scope, Source, Tables};
+use crate::source::{Call, Chunk, Cursor, Found, Log, Point, Schema, Scope, Source, Tables};
 
 /// How long a sweep waits for invisible transactions before the link starts again, and the pause between two looks.
 const INVISIBLE_MAX: Duration = Duration::from_secs(600);
 const INVISIBLE_PAUSE: Duration = Duration::from_millis(25);
-/// How long the link waits for a server that has all applied transactions, and the pause between two looks.
-const FAILOVER_MAX: Duration = Duration::from_secs(300);
-const FAILOVER_PAUSE: Duration = Duration::from_secs(1);
 /// The most bytes of causes and statements that a table shows. Thousands of tables can fail a check at once.
 const OBSTACLE_BYTES_MAX: usize = 2_048;
 
@@ -39,6 +37,8 @@ struct Server {
     reading: Mutex<Session>,
     /// The session for the log, until the runner follows it.
     replication: Mutex<Option<Session>>,
+    /// The slot stays until the runner has stored this position, so that a doubt about the history survives a restart.
+    confirms_from: AtomicU64,
 }
 
 /// Connects to a database, and checks its settings, the tables and the user's rights. It changes nothing.
@@ -94,7 +94,12 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
         confirmed: Default::default(),
     };
     let replication = Mutex::new(Some(replication));
-    Ok(Box::new(Server { shared: Arc::new(shared), reading: Mutex::new(reading), replication }))
+    Ok(Box::new(Server {
+        shared: Arc::new(shared),
+        reading: Mutex::new(reading),
+        replication,
+        confirms_from: AtomicU64::new(0),
+    }))
 }
 
 impl Server {
@@ -136,47 +141,31 @@ impl Server {
         let missing = || Failure::restart(format!("{} was dropped or renamed", self.shared.scope.tables[index]));
         Ok(Reader::new(tables.pop().flatten().ok_or_else(missing)?, &types)?)
     }
-
-    /// Fails unless the server has all applied transactions.
-    ///
-    /// A primary never gets the ones that it lacks. But during a failover, its address may soon lead to a better server.
-    async fn check_history(&self, applied: &Cursor) -> Result<(), Failure> {
-        let Shared { control, timelines, scope, .. } = &*self.shared;
-        if timelines.includes(applied, inserted_end(&mut *control.lock().await).await?) {
-            return Ok(());
-        }
-
-        let cause = "the server lacks transactions that the link has applied, because it is another server, or was \
-                     restored or promoted";
-        let lost = gap(&scope.context, cause);
-        if timelines.shares_system(applied) {
-            let minutes = FAILOVER_MAX.as_secs() / 60;
-            let text = format!("the link waits up to {minutes} minutes for another primary; {}", lost.text);
-            scope.context.error.note(Failure::restart(text).at(&scope.connection));
-
-            let deadline = scope.context.clock.now() + FAILOVER_MAX;
-            while scope.context.clock.now() < deadline {
-                sleep(FAILOVER_PAUSE).await;
-                self.shared.open(false).await?.close().await;
-            }
-        }
-        Err(lost)
-    }
 }
 
 impl Source for Server {
     fn begin(&self) -> Call<'_, Cursor> {
         Box::pin(async {
             let Shared { scope, version, timelines, .. } = &*self.shared;
-            Ok(timelines.cursor(slot::create(&mut *self.reading.lock().await, scope, *version).await?))
+            let position = slot::create(&mut *self.reading.lock().await, scope, *version).await?;
+            let mut cursor = timelines.cursor(position);
+            cursor.add(&Witness::copy(position).span());
+            Ok(cursor)
         })
     }
 
     fn follow<'a>(&'a self, from: &'a Cursor, applied: &'a Cursor) -> Call<'a, Box<dyn Log>> {
         Box::pin(async move {
             let replication = self.replication.lock().await.take().expect("the runner follows a source once");
-            self.check_history(applied).await?;
-            let stream = Stream::start(self.shared.clone(), replication, last_point(from)).await?;
+            let history = history::check(&self.shared, applied).await?;
+            let mut stream = Stream::start(self.shared.clone(), replication, last_point(from)).await?;
+            if history == History::Doubtful {
+                // The marker gives the event of the copy a position that no shard has.
+                let marker = commit_marker(&mut *self.shared.control.lock().await).await?;
+                self.confirms_from.store(marker, Ordering::Relaxed);
+                stream.begin_with_copy();
+            }
+
             // The unread log may contain DDL.
             self.shared.distrust_log().await?;
             Ok(Box::new(stream) as Box<dyn Log>)
@@ -189,7 +178,10 @@ impl Source for Server {
 
     fn confirm(&self, stored: &Cursor) {
         // Inside a transaction, this is the start of its commit, so the server would send it again.
-        self.shared.confirmed.fetch_max(last_point(stored).0, Ordering::Relaxed);
+        let Point(position, _) = last_point(stored);
+        if position >= self.confirms_from.load(Ordering::Relaxed) {
+            self.shared.confirmed.fetch_max(position, Ordering::Relaxed);
+        }
     }
 
     fn tables(&self) -> Option<&dyn Tables> {

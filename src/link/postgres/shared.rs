@@ -56,7 +56,7 @@ impl Shared {
         let mut control = self.control.lock().await;
         match self.visibility.refresh(&mut control).await?.durable_end {
             Some(position) => Ok(position),
-            None => control.query("SELECT pg_logical_emit_message(true, 'trivet', '') - '0/0'", &[]).await,
+            None => commit_marker(&mut control).await,
         }
     }
 
@@ -124,4 +124,9 @@ impl Shared {
 /// The end of the log, including the part that is not durable yet.
 pub async fn inserted_end(session: &mut Session) -> Result<u64, Error> {
     session.query("SELECT pg_current_wal_insert_lsn() - '0/0'", &[]).await
+}
+
+/// Commits an empty logical message, and returns its position.
+pub async fn commit_marker(session: &mut Session) -> Result<u64, Error> {
+    session.query("SELECT pg_logical_emit_message(true, 'trivet', '') - '0/0'", &[]).await
 }

@@ -109,6 +109,12 @@ pub async fn create(session: &mut Session, scope: &Scope, version: u32) -> Resul
     session.command("RESET statement_timeout").await.map(|[]| position)
 }
 
+/// Frees the slot, and returns the position from which it can send the log. `None` without a slot.
+pub async fn confirmed(session: &mut Session, scope: &Scope) -> Result<Option<u64>, Error> {
+    evict(session, scope, scope.context.token).await?;
+    Ok(state(session, scope).await?.and_then(|state| state.confirmed))
+}
+
 /// Makes `replication` receive the transactions that commit at `from` or later.
 ///
 /// The slot may be behind, as after a crash of the server. If it is ahead, the server skips changes without an error.

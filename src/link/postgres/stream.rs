@@ -1,38 +1,20 @@
-//! Receives the log.
-//!
-//! A task owns the session, so the server gets its reports even while the runner takes no events. The task then stops
-//! reading, and the server keeps the rest of a large transaction. After DDL, a new session takes over between two
-//! transactions.
+//! Reads the log as events. After DDL, a new session takes over between two transactions.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
-
-use bytes::Bytes;
-use tokio::sync::mpsc;
-use trivet_base::runtime::{Clock, Task, spawn, timeout_at};
 
 use super::decoder::{Decoder, PartitionChange};
 use super::errors::{Error, UNDEFINED, gap};
+use super::history::Witness;
 use super::pgoutput::{Change, Message, Relation};
-use super::session::{SILENCE_MAX, Session, refusal};
+use super::receiver::Receiver;
+use super::session::Session;
 use super::shared::Shared;
-use super::slot;
 use super::types::Types;
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Event, EventKind, Log, Point};
 
-/// How often the task reports the confirmed position, and asks for a sign of life.
-const REPORT_EVERY: Duration = Duration::from_millis(500);
-/// How many reads from the socket may wait for the runner.
-const READS_MAX: usize = 4;
 /// The id of a subtransaction is expected to exceed that of its transaction by less than this.
 const SUBTRANSACTION_DISTANCE_MAX: u32 = 1 << 20;
-/// The start of the year 2000, from which the server counts time.
-const EPOCH_US: u64 = 946_684_800_000_000;
-
-/// The messages that one read has completed.
-type Read = Result<Vec<Bytes>, Error>;
 
 /// The log of a slot.
 pub struct Stream {
@@ -40,36 +22,10 @@ pub struct Stream {
     decoder: Decoder,
     /// `None` until a new session takes over.
     receiver: Option<Receiver>,
-}
-
-/// One session that holds the slot.
-struct Receiver {
-    reads: mpsc::Receiver<Read>,
-    undecoded: std::vec::IntoIter<Bytes>,
-    /// Whether it has sent a transaction, and so may remember tables.
-    has_sent: bool,
-    task: Task<()>,
-}
-
-impl Receiver {
-    async fn start(shared: &Arc<Shared>, mut session: Session, from: u64) -> Result<Receiver, Failure> {
-        slot::acquire(&mut *shared.control.lock().await, &mut session, &shared.scope, from).await?;
-
-        let (sender, reads) = mpsc::channel(READS_MAX);
-        let shared = shared.clone();
-        let task = spawn(async move {
-            if let Err(error) = receive(session, &sender, &shared.confirmed, &shared.scope.context.clock).await {
-                let _ = sender.send(Err(error)).await;
-            }
-        });
-        Ok(Receiver { reads, undecoded: Default::default(), has_sent: false, task })
-    }
-}
-
-impl Drop for Receiver {
-    fn drop(&mut self) {
-        self.task.abort();
-    }
+    /// The newest witness that no event has yet.
+    witness: Option<Witness>,
+    /// Whether a copy of all tables must replace the log so far.
+    must_skip: bool,
 }
 
 impl Stream {
@@ -77,7 +33,12 @@ impl Stream {
     pub async fn start(shared: Arc<Shared>, session: Session, from: Point) -> Result<Stream, Failure> {
         let receiver = Some(Receiver::start(&shared, session, from.0).await?);
         let decoder = Decoder::new(shared.scope.clone(), shared.timelines.clone(), shared.visibility.clone(), from);
-        Ok(Stream { shared, decoder, receiver })
+        Ok(Stream { shared, decoder, receiver, witness: None, must_skip: false })
+    }
+
+    /// Makes the first events copy all tables, and pass the present end of the log.
+    pub fn begin_with_copy(&mut self) {
+        self.must_skip = true;
     }
 
     async fn decode(&mut self, data: &[u8], events: &mut Vec<Event>) -> Result<(), Failure> {
@@ -89,6 +50,7 @@ impl Stream {
         }
 
         match &message {
+            Message::Begin { commit, time, .. } => self.witness = Some(Witness::commit(*commit, *time)),
             Message::Relation(relation) => self.announce(relation).await?,
             Message::Change(change) => self.check_partition(change).await?,
             _ => {}
@@ -109,7 +71,7 @@ impl Stream {
             renewals.retain(|position| *position > reached);
         }
 
-        receiver.has_sent |= matches!(message, Message::Begin(..));
+        receiver.has_sent |= matches!(message, Message::Begin { .. });
         if *renewals.first()? <= reached { renewals.pop_first() } else { None }
     }
 
@@ -151,6 +113,7 @@ impl Stream {
 
         let tables = (0..self.shared.scope.tables.len()).collect();
         self.decoder.emit(Point(end, 0), EventKind::Altered(tables), events);
+        self.witness = Some(Witness::copy(end));
         Ok(())
     }
 }
@@ -159,6 +122,10 @@ impl Log for Stream {
     fn next(&mut self) -> Call<'_, Vec<Event>> {
         Box::pin(async move {
             let (mut events, mut bytes) = (Vec::<Event>::new(), 0);
+            if std::mem::take(&mut self.must_skip) {
+                self.skip_to_end(&mut events).await?;
+            }
+
             while events.len() < CHUNK_ROWS_MAX && bytes < CHUNK_BYTES_MAX {
                 let Some(receiver) = &mut self.receiver else {
                     if !events.is_empty() {
@@ -184,44 +151,12 @@ impl Log for Stream {
                     read => receiver.undecoded = read?.into_iter(),
                 }
             }
+
+            // The runner may store only the first events, and no position may pass a commit after its witness.
+            if let Some(witness) = self.witness.take() {
+                events.insert(0, Event { span: witness.span(), kind: EventKind::Passed });
+            }
             Ok(events)
         })
     }
-}
-
-async fn receive(
-    mut session: Session,
-    reads: &mpsc::Sender<Read>,
-    confirmed: &AtomicU64,
-    clock: &Clock,
-) -> Result<(), Error> {
-    let (mut report_at, mut silence) = (clock.now(), Duration::ZERO);
-    while silence < SILENCE_MAX {
-        if clock.now() >= report_at {
-            // The position counts as written, flushed and applied. The last byte asks for an answer.
-            let position = confirmed.load(Ordering::Relaxed).to_be_bytes();
-            let time = clock.machine_us().saturating_sub(EPOCH_US).to_be_bytes();
-            let asks = u8::from(reads.capacity() > 0);
-            session.send_data(&[&b"r"[..], &position, &position, &position, &time, &[asks]].concat()).await?;
-            report_at = clock.now() + REPORT_EVERY;
-        }
-        let Some(permit) = timeout_at(report_at, reads.reserve()).await else { continue };
-        let Ok(permit) = permit else { return Ok(()) };
-        let mut messages = Vec::new();
-        while let Some((tag, body)) = session.buffered()? {
-            match tag {
-                b'd' => messages.push(body),
-                b'E' => return Err(refusal(&body)),
-                b'c' | b'C' => return Err(Error::closed()),
-                _ => {}
-            }
-        }
-        if messages.is_empty() {
-            let filled = timeout_at(report_at, session.fill()).await.transpose()?;
-            silence = filled.map_or(silence + REPORT_EVERY, |()| Duration::ZERO);
-        } else {
-            permit.send(Ok(messages));
-        }
-    }
-    Err(Error::silent())
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::errors::Error;
 use super::session::Session;
-use crate::source::{Cursor, Point, Span};
+use crate::source::{COMMIT_STREAM, Cursor, Point, Span};
 
 /// The history of a server.
 #[derive(Clone, Debug)]
@@ -59,16 +59,24 @@ impl Timelines {
 
     /// Whether a cursor comes from this server, or from one with a common ancestor.
     pub fn shares_system(&self, cursor: &Cursor) -> bool {
-        cursor.intervals().all(|(stream, ..)| stream.split('/').next() == self.current.split('/').next())
+        without_witness(cursor)
+            .intervals()
+            .all(|(stream, ..)| stream.split('/').next() == self.current.split('/').next())
     }
 
     /// Whether a cursor is a part of this history, which ends at `end`.
     pub fn includes(&self, cursor: &Cursor, end: u64) -> bool {
-        self.cursor(end).union(&self.former.iter().cloned().collect()).includes(cursor)
+        self.cursor(end).union(&self.former.iter().cloned().collect()).includes(&without_witness(cursor))
     }
 }
 
 /// The point after the last row of a cursor.
 pub fn last_point(cursor: &Cursor) -> Point {
-    cursor.intervals().map(|(_, _, end)| end).max().unwrap_or_default()
+    without_witness(cursor).intervals().map(|(_, _, end)| end).max().unwrap_or_default()
+}
+
+fn without_witness(cursor: &Cursor) -> Cursor {
+    let mut timelines = cursor.clone();
+    timelines.remove(COMMIT_STREAM);
+    timelines
 }

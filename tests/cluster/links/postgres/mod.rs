@@ -3,6 +3,7 @@
 mod advice;
 mod checks;
 mod encodings;
+mod history;
 mod large;
 mod routine;
 mod schemas;
@@ -149,6 +150,6 @@ impl Fixture {
     /// Pauses the link `t`, and waits until its slot is free.
     async fn pause(&self) {
         self.site.run("link pause t").ok();
-        self.until("SELECT NOT active FROM pg_replication_slots").await;
+        self.until("SELECT NOT active FROM pg_replication_slots WHERE slot_type = 'logical'").await;
     }
 }

@@ -9,7 +9,7 @@ const NOISE: &str = "SELECT pg_logical_emit_message(true, 'noise', repeat('x', 1
 
 impl Fixture {
     /// Resumes the link, expects it to stop with these words, and repairs it.
-    async fn needs_sweep(&self, words: &str) {
+    pub async fn needs_sweep(&self, words: &str) {
         self.site.run("link resume t");
         assert_eq!(self.reports("t", words).await, "stopped");
         self.site.run("link sweep t").ok();
