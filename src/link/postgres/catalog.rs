@@ -216,6 +216,12 @@ impl LinkedTable {
     /// Maps the table with this index in the scope. Stops the link if its definition does not fit the columns.
     pub fn new(scope: &Scope, index: usize, table: Table, types: &Types) -> Result<LinkedTable, Failure> {
         let definition = scope.definition(index);
+        if !definition.to.exclude.is_empty() {
+            let id = |column: &Column| format!("{:08x} {} {}", table.oid, column.number, scope.connection);
+            let columns = table.columns.iter().map(|column| (id(column), column.name.clone())).collect();
+            scope.parts[scope.part_of(index)].exclusions.lock().note_ids(definition, columns);
+        }
+
         let key = Template::parse(definition.to.key.as_deref().unwrap_or_default()).map_err(Failure::stop)?;
         let is_named = |name: &str| definition.excludes(name) || key.fields().any(|field| field == name);
         let unlogged = table.columns.iter().enumerate().filter(|(_, it)| !it.is_logged && is_named(&it.name));

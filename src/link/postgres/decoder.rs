@@ -21,7 +21,7 @@ use crate::source::{Event, EventKind, Point, Scope};
 /// A linked table with the columns that the log has announced.
 struct Mapping {
     table: usize,
-    /// `None` if the definition does not fit these columns.
+    /// `None` if the definition does not fit these columns, or if an excluded one may have another name in them.
     conversion: Option<Conversion>,
 }
 
@@ -91,7 +91,7 @@ impl Decoder {
         self.doubts.entry(oid).or_default().insert(table);
     }
 
-    /// Notes a relation. `types` must have those of a linked one. Returns false if its name contradicts the description.
+    /// Notes a relation. `types` must have those of a linked one. Returns false if a new session must announce it again.
     pub fn announce(&mut self, relation: &Relation, types: &Types, described: &[Option<Description>]) -> bool {
         let Relation { oid, columns, .. } = relation;
         let identity = columns.iter().filter(|column| column.is_identity).map(|column| column.name.clone());
@@ -109,6 +109,12 @@ impl Decoder {
             let formats: Vec<_> = columns.iter().map(|it| (it.name.clone(), types.format(it.type_oid))).collect();
             if description.is_none_or(|description| description.columns != formats) {
                 self.doubt(*oid, table);
+            }
+
+            let is_absent = |name: &String| columns.iter().all(|column| column.name != *name);
+            if description.is_some_and(|description| description.excluded.iter().any(is_absent)) {
+                self.mappings.insert(*oid, Mapping { table, conversion: None });
+                return false;
             }
 
             let kinds = columns.iter().map(|column| (column.name.clone(), types.kind(column.type_oid))).collect();

@@ -16,6 +16,8 @@ pub struct Description {
     pub parts: Vec<u32>,
     /// The name and the [`Types::format`] of each column of the log.
     pub columns: Vec<(String, u32)>,
+    /// The columns of the log that the documents omit.
+    pub excluded: Vec<String>,
     /// The generated columns that the definition names.
     pub unlogged: Vec<UnloggedColumn>,
     /// The number of rows in the server's statistics.
@@ -32,6 +34,7 @@ impl Description {
             oid: table.oid,
             parts: table.parts.iter().map(|part| part.oid).collect(),
             columns: table.logged_columns().map(|it| (it.name.clone(), types.format(it.type_oid))).collect(),
+            excluded: table.logged_columns().filter(|it| !linked.uses(it)).map(|it| it.name.clone()).collect(),
             unlogged: linked.unlogged.clone(),
             rows_estimate: estimates.fold(0, u64::saturating_add),
         }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::catalog::Catalog;
 use super::decoder::{Decoder, PartitionChange};
 use super::errors::{Error, UNDEFINED, gap};
 use super::history::Witness;
@@ -75,17 +76,23 @@ impl Stream {
         if *renewals.first()? <= reached { renewals.pop_first() } else { None }
     }
 
-    async fn announce(&mut self, relation: &Relation) -> Result<(), Error> {
+    async fn announce(&mut self, relation: &Relation) -> Result<(), Failure> {
+        let Shared { control, version, scope, .. } = &*self.shared;
         let mut types = Types::default();
-        if self.decoder.table(relation).is_some() {
+        if let Some(table) = self.decoder.table(relation) {
+            // Only the catalog shows that an excluded column has taken the name of another one.
+            if !scope.definition(table).to.exclude.is_empty() {
+                Catalog::load(&mut *control.lock().await, *version, scope, table..table + 1).await?;
+            }
+
             let oids = relation.columns.iter().map(|column| column.type_oid).collect();
-            types = Types::load(&mut *self.shared.control.lock().await, &oids).await?;
+            types = Types::load(&mut *control.lock().await, &oids).await?;
         }
 
         let described = self.shared.described.lock().clone();
         let is_described = self.decoder.announce(relation, &types, &described);
         let is_renewal_planned = !self.shared.renewals.lock().is_empty();
-        if is_described || is_renewal_planned { Ok(()) } else { self.shared.distrust_log().await }
+        if is_described || is_renewal_planned { Ok(()) } else { Ok(self.shared.distrust_log().await?) }
     }
 
     /// Notices a partition that may have lost rows without a change of the fingerprint. It has either come and gone

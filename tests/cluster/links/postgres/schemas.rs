@@ -132,3 +132,56 @@ async fn a_partition_that_is_dropped_at_once_leaves_no_rows(version: Option<u32>
         it.assert_equal("t", &["t"]).await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn an_excluded_column_stays_excluded_under_the_name_of_another() {
+    let Some(it) = Fixture::on(None, &["t"]).await else { return };
+    it.server.sql("CREATE TABLE t (id serial PRIMARY KEY, a text, b text, card text DEFAULT 'hidden')").await;
+    it.site.create(&(definition("t", "t") + "to.exclude = ['card']\n")).ok();
+    it.site.wait("t").ok();
+
+    let insert = "INSERT INTO t VALUES (DEFAULT), (DEFAULT)";
+    it.server.sql(&format!("ALTER TABLE t DROP b; ALTER TABLE t RENAME card TO b; {insert}")).await;
+    it.site.wait("t").ok();
+    it.pause().await;
+    it.server.sql(&format!("ALTER TABLE t DROP a; ALTER TABLE t RENAME b TO a; {insert}")).await;
+    it.site.run("link resume t").ok();
+    it.site.wait("t").ok();
+
+    for id in 1..=4 {
+        let versions = it.site.run(&format!("history t db/shop.t/{id}")).ok();
+        assert!(versions.contains("_from") && !versions.contains("hidden"), "{versions}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn a_pending_look_up_survives_another_type_of_key() {
+    let Some(it) = Fixture::linked().await else { return };
+    let large = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 400) n)";
+    it.server.sql(&format!("INSERT INTO t SELECT generate_series(2, 5), {large}")).await;
+    it.site.wait("t").ok();
+
+    it.pause().await;
+    it.server.sql("UPDATE t SET id = id; ALTER TABLE t ALTER id TYPE text").await;
+    it.site.run("link resume t").ok();
+    it.assert_equal("t", &["t"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn unread_rows_reveal_no_excluded_column_under_its_former_name() {
+    let Some(it) = Fixture::on(None, &["t"]).await else { return };
+    it.server.sql("CREATE TABLE t (id int PRIMARY KEY, card text)").await;
+    it.site.create(&(definition("t", "t") + "to.exclude = ['card']\n")).ok();
+    it.site.wait("t").ok();
+
+    it.pause().await;
+    it.server.sql("INSERT INTO t VALUES (1, 'hidden'), (2, 'hidden'); ALTER TABLE t RENAME card TO secret").await;
+    it.site.write("links.toml", &(definition("t", "t") + "to.exclude = ['secret']\n"));
+    it.site.run("link alter links.toml").ok();
+    it.site.run("link resume t").ok();
+    it.assert_equal("t", &["t"]).await;
+    assert!(!it.site.run("history t db/shop.t/2").ok().contains("hidden"));
+}
