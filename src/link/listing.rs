@@ -13,20 +13,37 @@ const LINK_TABLES_MAX: usize = 64;
 /// The length of a link's name without its number, in bytes.
 const LINK_NAME_BYTES_MAX: usize = 60;
 
+/// The tables of a schema.
+#[derive(Default)]
+struct Listing {
+    tables: Vec<ListedTable>,
+    refusals: postgres::Refusals,
+    has_publications: bool,
+}
+
+impl From<Vec<ListedTable>> for Listing {
+    fn from(tables: Vec<ListedTable>) -> Listing {
+        Listing { tables, ..Listing::default() }
+    }
+}
+
 /// Reads the tables of a schema, and returns the file. It changes nothing in the database.
 ///
 /// Errors: `INVALID_REQUEST`, with what to correct.
 pub async fn define_schema(connections: &Connections, connection: &str, schema: &str) -> Result<String> {
     let listed = match connections.target(connection)? {
-        Some(Target::Mysql(database)) => mysql::list_tables(database, schema).await,
-        Some(Target::Postgres(database)) => postgres::list_tables(database, schema).await,
+        Some(Target::Mysql(database)) => mysql::list_tables(database, schema).await.map(Listing::from),
+        Some(Target::Postgres(database)) => postgres::list_tables(database, schema)
+            .await
+            .map(|(tables, refusals)| Listing { tables, refusals, has_publications: true }),
         _ => Err(Failure::stop("it has no schemas: name a connection to MySQL, MariaDB or PostgreSQL".into())),
     };
-    let file = listed.and_then(|tables| write_file(connection, schema, tables).map_err(Failure::stop));
+    let file = listed.and_then(|listing| write_file(connection, schema, listing).map_err(Failure::stop));
     file.map_err(|failure| Error::invalid(failure.at(connection).text))
 }
 
-fn write_file(connection: &str, schema: &str, mut tables: Vec<ListedTable>) -> Result<String, String> {
+fn write_file(connection: &str, schema: &str, listing: Listing) -> Result<String, String> {
+    let Listing { mut tables, refusals, has_publications } = listing;
     if tables.len() > LISTED_TABLES_MAX {
         return Err(format!(
             "the schema has more than {LISTED_TABLES_MAX} tables: write the links yourself, and name similar tables \
@@ -35,9 +52,10 @@ fn write_file(connection: &str, schema: &str, mut tables: Vec<ListedTable>) -> R
     }
     tables.sort_by(|one, other| one.name.cmp(&other.name));
 
-    let (mut linked, mut omitted) = (Vec::new(), Vec::new());
+    let mut linked = Vec::new();
+    let mut omitted = Vec::new();
     for table in &tables {
-        match obstacle(schema, table) {
+        match refusals.get(&table.name).copied().or_else(|| obstacle(schema, table)) {
             Some(why) => omitted.push(format!("# The table {:?} is not linked, because {why}.", table.name)),
             None => linked.push(table),
         }
@@ -60,8 +78,13 @@ fn write_file(connection: &str, schema: &str, mut tables: Vec<ListedTable>) -> R
     lines.extend(linked.iter().map(|table| format!("[tables.{}]", toml_key(&table.name))));
 
     for (index, part) in linked.chunks(LINK_TABLES_MAX).enumerate() {
-        lines.push(format!("\n[links.{}]", link_name(connection, schema, index)));
-        lines.push(format!("from = {{ connections = [{}] }}", toml_text(connection)));
+        let name = link_name(connection, schema, index);
+        // With one publication, `link check` would create it twice, and each link would receive all changes.
+        let publication =
+            if has_publications && index > 0 { format!(", publication = {}", toml_text(&name)) } else { String::new() };
+
+        lines.push(format!("\n[links.{name}]"));
+        lines.push(format!("from = {{ connections = [{}]{publication} }}", toml_text(connection)));
         lines.extend(part.iter().map(|table| {
             let from = toml_text(&format!("{schema}.{}", table.name));
             format!("tables.{} = {{ from = {from}, key = {} }}", toml_key(&table.name), toml_text(&key_template(table)))
@@ -137,7 +160,11 @@ mod tests {
 
     #[test]
     fn a_large_schema_gets_several_valid_links() {
-        let tables = |count: usize| (0..count).map(|number| table(&format!("t{number}"), &["id"])).collect();
+        let tables = |count: usize| Listing {
+            tables: (0..count).map(|number| table(&format!("t{number}"), &["id"])).collect(),
+            has_publications: true,
+            ..Listing::default()
+        };
         let links = valid_links(&write_file("db", "my shop", tables(LINK_TABLES_MAX + 1)).unwrap());
         let sizes: Vec<_> = links.iter().map(|(name, link)| (name.as_str(), link.tables.len())).collect();
         assert_eq!(sizes, [("db-my_shop", LINK_TABLES_MAX), ("db-my_shop-2", 1)]);
@@ -153,12 +180,12 @@ mod tests {
         let mut tables: Vec<_> = unusable.iter().map(|name| table(name, &["id"])).collect();
         tables.extend([table("braces", &["a{b"]), table("reserved", &["_from"]), table("fine", &["a \"b\"", "c\\"])]);
 
-        let file = write_file("db", "shop", tables).unwrap();
+        let file = write_file("db", "shop", tables.into()).unwrap();
         assert_eq!(file.matches("is not linked").count(), 7, "{file}");
         let links = valid_links(&file);
         assert_eq!(Vec::from_iter(links.values().flat_map(Link::table_names)), ["fine"]);
         assert_eq!(links["db-shop"].tables["fine"].key, "{a \"b\"}/{c\\}");
 
-        assert!(write_file("db", "shop", vec![table("log", &[])]).unwrap_err().contains("no primary key"));
+        assert!(write_file("db", "shop", vec![table("log", &[])].into()).unwrap_err().contains("no primary key"));
     }
 }

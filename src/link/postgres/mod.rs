@@ -56,6 +56,6 @@ mod visibility;
 
 pub use self::connection::{connect, quoted};
 pub use self::errors::failure;
-pub use self::listing::list_tables;
+pub use self::listing::{Refusals, list_tables};
 pub use self::server::source;
 pub use self::slot::{remove, retained};

@@ -141,3 +141,20 @@ async fn a_publication_with_further_tables_gets_no_further_operations() {
         .await;
     assert!(!it.refuses(&definition("t", "t"), &["omits operations", "`from.publication`"]).contains("ALTER"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn the_printed_file_of_a_large_schema_needs_one_round_of_statements() {
+    let Some(it) = Fixture::on(None, &["t"]).await else { return };
+    let names: Vec<String> = (0..70).map(|number| format!("t_{number}")).collect();
+    let creations: String = names.iter().map(|name| format!("CREATE TABLE {name} (id int PRIMARY KEY);")).collect();
+    let refused = "CREATE TABLE late (id int PRIMARY KEY DEFERRABLE); CREATE TABLE list (id int[] PRIMARY KEY);
+        CREATE TABLE parent (id int PRIMARY KEY); ALTER TABLE t_0 INHERIT parent";
+    it.server.sql(&format!("DROP PUBLICATION trivet; {creations} {refused}")).await;
+    it.site.write("connections.toml", &it.server.connection("db", &Vec::from_iter(names.iter().map(String::as_str))));
+
+    let file = it.site.run("link check --connections connections.toml --schema db/shop").ok();
+    assert_eq!(file.matches("is not linked").count(), 3, "{file}");
+    it.correct(&file, &["the publication is missing"]).await;
+    it.site.check(&file).ok();
+}
