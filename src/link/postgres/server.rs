@@ -192,12 +192,13 @@ impl Source for Server {
 impl Tables for Server {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         Box::pin(async {
-            let Shared { scope, version, described, planned, .. } = &*self.shared;
+            let Shared { scope, version, control, described, planned, .. } = &*self.shared;
             let former = described.lock().clone();
             planned.send_replace(former.clone());
 
             let catalog = self.catalog(0..scope.tables.len()).await?;
-            let warnings = checks::warnings(scope, &catalog, *version);
+            let mut warnings = checks::warnings(scope, &catalog, *version);
+            warnings.extend(slot::standby_warning(&mut *control.lock().await, *version).await?);
             scope.context.notes.set(&format!("connection {}", scope.connection), warnings);
 
             let present = self.descriptions(&catalog)?;

@@ -153,6 +153,24 @@ pub async fn acquire(
     Err(gap(&scope.context, &format!("the replication slot {slot} {cause}")))
 }
 
+/// A warning if the server holds the log back for a standby that is not connected. It reports no error to the link.
+pub async fn standby_warning(session: &mut Session, version: u32) -> Result<Option<String>, Error> {
+    if version < VERSION_WITH_FAILOVER {
+        return Ok(None);
+    }
+
+    let sql = "SELECT to_json(min(name[1]))
+        FROM regexp_matches(lower(current_setting('synchronized_standby_slots')), '[a-z0-9_]+', 'g') name
+        WHERE name[1] NOT IN (SELECT slot_name::text FROM pg_replication_slots WHERE active)";
+    let unused: Option<String> = session.query(sql, &[]).await?;
+    Ok(unused.map(|slot| {
+        format!(
+            "the server sends no changes while no standby uses the slot {slot}: start that standby, or remove the slot \
+             from synchronized_standby_slots"
+        )
+    }))
+}
+
 /// The log that the server keeps for a link. `None` without a slot. Fails with a lost position if the slot is invalid.
 pub async fn retained(database: &Database, scope: Scope) -> Result<Option<RetainedLog>, Failure> {
     let mut session = Session::open(database, "trivet", false).await?;

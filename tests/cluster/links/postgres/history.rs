@@ -80,6 +80,8 @@ mod long {
         it.server.options.settings.push("synchronized_standby_slots=standby".into());
         it.copy_disk("data", "snapshot").await;
 
+        it.site.described("t", "a warning", |link| link.to_string().contains("uses the slot standby")).await;
+
         let data = standby.directory().join("data");
         replace_directory(&it.server.directory().join("snapshot"), &data);
         std::fs::remove_dir_all(data.join("pg_replslot")).expect("removed");
