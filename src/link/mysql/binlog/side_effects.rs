@@ -2,7 +2,7 @@
 //!
 //! The log omits what a write in statement format does through a view, a trigger or a function. A user who may only read
 //! sees no triggers, so each such write counts for all tables. The exceptions are the tools that need this format for
-//! their own bookkeeping, and write it constantly: checksums of replicas, and the heartbeats of hosted servers.
+//! their own bookkeeping, and write it constantly: checksums of replicas, and heartbeats.
 
 use crate::mysql::tokens::Token;
 
@@ -11,7 +11,7 @@ const WRITING_VERBS: [&str; 8] = ["insert", "replace", "update", "delete", "load
 /// The words between a verb and its table.
 const OPTIONS: [&str; 3] = ["ignore", "into", "from"];
 const BOOKKEEPING_DATABASES: [&str; 2] = ["mysql", "percona"];
-const BOOKKEEPING_TABLE: &str = "checksums";
+const BOOKKEEPING_TABLES: [&str; 2] = ["checksums", "heartbeat"];
 /// The number of tokens within which a statement shows that it is bookkeeping.
 const START_TOKENS_MAX: usize = 64;
 
@@ -50,7 +50,7 @@ fn is_bookkeeping(start: &[Token], default: &str) -> bool {
         [table, ..] => (default, table),
         [] => return false,
     };
-    BOOKKEEPING_DATABASES.contains(&database) || table.name() == Some(BOOKKEEPING_TABLE)
+    BOOKKEEPING_DATABASES.contains(&database) || table.name().is_some_and(|name| BOOKKEEPING_TABLES.contains(&name))
 }
 
 #[cfg(test)]
@@ -70,7 +70,8 @@ mod tests {
             ("CREATE VIEW v AS SELECT 1", false),
             ("ANALYZE TABLE t", false),
             ("GRANT SELECT ON t TO a", false),
-            ("INSERT INTO mysql.heartbeat VALUES (1)", false),
+            ("UPDATE heartbeat SET ts = 1", false),
+            ("INSERT INTO mysql.pulse VALUES (1)", false),
             ("REPLACE INTO sums (tbl, n) SELECT 't', COUNT(*) FROM t", false),
             ("DELETE FROM `tools`.`checksums` WHERE tbl = 't'", false),
         ] {
