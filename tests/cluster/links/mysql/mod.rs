@@ -220,4 +220,10 @@ mod long {
         omissions::filters(Engine::Mysql).await;
         omissions::crashes(Engine::Mysql).await;
     }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn a_failed_sweep_restarts_a_link_with_many_tables() {
+        statements::failed_sweep_among_many_tables().await;
+    }
 }

@@ -1,6 +1,7 @@
 //! Transactions and statements that a reader of rows alone would get wrong.
 
 use super::fixture::{Fixture, definition};
+use crate::links::servers::Engine;
 
 /// A sweep would copy this row, so its absence shows that the log alone gave the result.
 pub const UNLOGGED: &str = "SET sql_log_bin = 0; INSERT INTO t (id) VALUES (-1)";
@@ -103,4 +104,24 @@ pub async fn incomplete_rows_stop_the_link(fixture: &Fixture) {
             .await;
         fixture.stops_until_sweep("partial row of shop.t").await;
     }
+}
+
+/// Above 30 futures, `try_join_all` reports a failure only when all earlier ones have ended.
+pub async fn failed_sweep_among_many_tables() {
+    let names: Vec<String> = (0..=30).map(|number| format!("t{number:02}")).collect();
+    let tables: Vec<&str> = names.iter().map(String::as_str).collect();
+    let Some(Fixture { site, server }) = &Fixture::start(Engine::Mariadb, &tables, &[], false).await else { return };
+
+    let mut link = "[links.shop]\nfrom.connections = ['db']\n".to_owned();
+    for table in tables {
+        server.sql(&format!("CREATE TABLE {table} (id INT PRIMARY KEY)")).await;
+        link += &format!("tables.{table} = {{ from = 'shop.{table}', key = '{{id}}' }}\n");
+    }
+    site.create(&link).ok();
+    site.wait("shop").ok();
+
+    // Only sweeps use this connection.
+    let last = "SELECT MAX(ID) FROM information_schema.PROCESSLIST WHERE USER = 'trivet' AND COMMAND = 'Sleep'";
+    server.sql(&format!("KILL {}; TRUNCATE t30", server.value(last).await)).await;
+    site.wait("shop").ok();
 }
