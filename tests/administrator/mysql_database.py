@@ -25,7 +25,7 @@ SETTINGS = (
     "general_log=ON",
     "general_log_file=statements.log",
 )
-SETTING = re.compile(r"SET (?:GLOBAL|PERSIST) (\w+) = '?([^';]*)")
+SETTING = re.compile(r"SET (?:GLOBAL|PERSIST) (\w+) = '?([^';\n]*)")
 NUMBERS = ("int", "bigint", "decimal", "year", "bit")
 BYTES = ("binary", "blob", "point")
 
