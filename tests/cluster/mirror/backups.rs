@@ -100,7 +100,7 @@ async fn backups_of_version_0_4_restore_no_moment_of_a_mirror_silently() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice mirror"]
-async fn a_later_backup_tells_that_those_of_version_0_4_come_from_a_mirror() {
+async fn a_later_backup_shows_that_those_of_version_0_4_come_from_a_mirror() {
     let Pair { east, west } = &Pair::mirrored(1).await;
     put_and_copy(east, west, "first").await;
     east.run("backup place").ok();
