@@ -68,7 +68,8 @@ mod written;
 
 use std::convert::Infallible;
 
-use futures::future::try_join_all;
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
 use trivet_base::types::LinkRequests;
 use trivet_client::Client;
 
@@ -86,11 +87,14 @@ pub async fn run(
     requests: LinkRequests,
 ) -> Result<Infallible, Failure> {
     let (link, logs) = start::start(client, sources, context, saver, requests).await?;
-    let sweeps: Vec<_> = link.feeders.iter().map(|feeder| sweep::keep_sweeping(&link, feeder)).collect();
+
+    // With over 30 futures, `try_join_all` reports a failure only after the earlier futures have ended, and no sweep ends.
+    let mut sweeps: FuturesUnordered<_> =
+        link.feeders.iter().map(|feeder| sweep::keep_sweeping(&link, feeder)).collect();
     tokio::select! {
         biased;
         failed = marks::keep_marking(&link) => failed,
-        Err(failure) = try_join_all(sweeps), if link.servers.have_tables() => Err(failure),
+        Some(failed) = sweeps.next(), if link.servers.have_tables() => failed,
         failed = stream::keep_following(&link, logs) => failed,
     }
 }
