@@ -167,9 +167,15 @@ impl<'a> Input<'a> {
     }
 
     fn relation(&mut self, charset: &Charset) -> Result<Relation, Error> {
-        let (oid, schema, name, _identity) = (self.u32()?, self.name(charset)?, self.name(charset)?, self.u8()?);
+        let oid = self.u32()?;
+        let schema = self.name(charset)?;
+        let name = self.name(charset)?;
+        let _identity = self.u8()?;
         let column = |input: &mut Self| {
-            let (flags, name, type_oid, _modifier) = (input.u8()?, input.name(charset)?, input.u32()?, input.u32()?);
+            let flags = input.u8()?;
+            let name = input.name(charset)?;
+            let type_oid = input.u32()?;
+            let _modifier = input.u32()?;
             Ok(RelationColumn { name, type_oid, is_identity: flags & 1 == 1 })
         };
         Ok(Relation { oid, schema, name, columns: self.list(column)? })

@@ -66,7 +66,8 @@ async fn receive(
     confirmed: &AtomicU64,
     clock: &Clock,
 ) -> Result<(), Error> {
-    let (mut report_at, mut silence) = (clock.now(), Duration::ZERO);
+    let mut report_at = clock.now();
+    let mut silence = Duration::ZERO;
     while silence < SILENCE_MAX {
         if clock.now() >= report_at {
             // The position counts as written, flushed and applied. The last byte asks for an answer.

@@ -60,7 +60,9 @@ pub fn dump_file(name: &str) -> Vec<u8> {
 
 /// MySQL's request for all transactions but these.
 pub fn dump_after(gtids: &[u8]) -> Vec<u8> {
-    let (mut out, flags, name_bytes) = (vec![COM_BINLOG_DUMP_GTID], 0, 0);
+    let mut out = vec![COM_BINLOG_DUMP_GTID];
+    let flags = 0;
+    let name_bytes = 0;
     out.put_u16_le(flags);
     out.put_u32_le(replica_id());
     out.put_u32_le(name_bytes);
