@@ -153,8 +153,18 @@ pub fn problem(directory: &Directory, node: NodeId, shards: &[ShardId]) -> Probl
     Problem::new(ProblemCode::ReplicaLags, sentence).on(node)
 }
 
-/// The problem of this node, if its voters lag or it is still receiving copies that their shards lack.
-pub async fn own(node: &Node) -> Result<Option<Problem>> {
+/// How the replicas of one node compare with their leaders.
+pub enum OwnLag {
+    /// All have caught up.
+    CaughtUp,
+    /// Voters lag, or the node is still receiving copies that their shards lack.
+    Behind(Problem),
+    /// None is known to lag, but a shard has no leader with a majority, as during an election.
+    Undecided,
+}
+
+/// Compares the replicas of this node with their leaders.
+pub async fn own(node: &Node) -> Result<OwnLag> {
     node.member().catch_up_with_catalog(node.clock().now() + GATHER_TIMEOUT).await?;
     let own = node.id();
     let began = node.clock().now();
@@ -163,8 +173,16 @@ pub async fn own(node: &Node) -> Result<Option<Problem>> {
     let reports: BTreeMap<_, _> = reports.into_iter().map(|report| (report.node, report)).collect();
 
     let mut shards = find(node, &directory, &reports, began, |id| id == own).await.remove(&own).unwrap_or_default();
-    let rebuilt = led_groups(&directory, &reports).into_iter().filter(|group| group.is_rebuilding_on(own));
+    let groups = led_groups(&directory, &reports);
+    let rebuilt = groups.iter().filter(|group| group.is_rebuilding_on(own));
     // This node has just read the whole catalog.
     shards.extend(rebuilt.map(|group| group.shard.id).filter(|&shard| shard != ShardId::SYSTEM));
-    Ok((!shards.is_empty()).then(|| problem(&directory, own, &shards)))
+    if !shards.is_empty() {
+        return Ok(OwnLag::Behind(problem(&directory, own, &shards)));
+    }
+
+    let is_own = |shard: &ShardDescriptor| shard.voter_nodes().any(|voter| voter == own);
+    let compared = groups.iter().filter(|group| is_own(group.shard) && group.is_majority(group.running.len()));
+    let all = directory.shards().filter(|shard| is_own(shard) && !directory.is_dropped(shard.table));
+    Ok(if compared.count() == all.count() { OwnLag::CaughtUp } else { OwnLag::Undecided })
 }

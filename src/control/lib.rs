@@ -123,7 +123,7 @@ pub use capacity::{Capacity, DiskReading, ProcessorReading};
 pub use conditions::{Conditions, is_done as step_is_done};
 pub use hot_keys::without_key;
 pub use issued::issued_at;
-pub use lag::own as own_lag;
+pub use lag::{OwnLag, own as own_lag};
 use writer::CatalogWriter;
 
 /// Changes the desired state of the cluster. Every node has one `Control`.

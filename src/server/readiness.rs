@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use trivet_base::runtime::{sleep, spawn};
 use trivet_base::types::{MirrorRole, ProblemCode, ShardId};
-use trivet_control::own_lag;
+use trivet_control::{OwnLag, own_lag};
 use trivet_node::Node;
 
 use crate::ops::{Checks, Probes};
@@ -18,6 +18,8 @@ const PUBLISH_EVERY: Duration = Duration::from_millis(100);
 /// First and longest pause before a starting node compares its replicas with their leaders again.
 const COMPARE_PAUSE_FIRST: Duration = Duration::from_millis(20);
 const COMPARE_PAUSE_LONGEST: Duration = Duration::from_millis(500);
+/// How long a starting node waits for a shard to elect a leader. A shard that has lost its quorum must not keep it unready.
+const ELECTION_WAIT_MAX: Duration = Duration::from_secs(10);
 
 /// The failure of the check `replicas` until the first comparison.
 const NOT_COMPARED: &str = "this node has not compared its replicas with their leaders yet";
@@ -111,10 +113,19 @@ async fn await_replicas(ready: &Readiness, node: &Node, needs_no_comparison: Nod
     }
 
     let mut pause = COMPARE_PAUSE_FIRST;
+    let mut undecided_since = None;
     loop {
         match own_lag(node).await {
-            Ok(None) => break,
-            Ok(Some(problem)) => {
+            Ok(OwnLag::CaughtUp) => break,
+            Ok(OwnLag::Undecided) => {
+                let now = node.clock().now();
+                if now >= *undecided_since.get_or_insert(now) + ELECTION_WAIT_MAX {
+                    break;
+                }
+                pause = COMPARE_PAUSE_LONGEST.min(pause * 2);
+            }
+            Ok(OwnLag::Behind(problem)) => {
+                undecided_since = None;
                 ready.require_beyond_any("replicas", move || Err(problem.sentence.clone()));
                 pause = COMPARE_PAUSE_LONGEST.min(pause * 2);
             }

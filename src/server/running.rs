@@ -125,6 +125,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     metrics::declare();
     let (live, ready) = (Checks::new(), Readiness::default());
     ready.fail("storage", "the storage is being opened");
+    // The other checks do not exist until the node does.
+    ready.fail("started", "the node is starting");
     let title = format!("trivet {} · node {} · gRPC {address}", env!("CARGO_PKG_VERSION"), config.id.0);
     let endpoints = Endpoints {
         title,
@@ -189,6 +191,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
             .await
             .map_err(system("the gRPC port cannot be served"))?;
     http.serve_data(Gateway::new(grpc.in_process(), http_addr, config.http_data, config.http_public_tables.clone()));
+    ready.require("started", || Ok(()));
     let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));
     tracing::info!(node = config.id.0, grpc = %grpc_addr, http = %http_addr, data = %config.data.display(), "serving");
     Ok(Running { config, settings, clock, ready, http, grpc, node, writer, storage: engine, watching })

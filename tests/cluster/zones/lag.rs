@@ -10,6 +10,28 @@ use crate::load::connect;
 const MEGABYTES: u32 = 60;
 /// Shorter than the replay of the catalog.
 const PROBE_PAUSE: Duration = Duration::from_millis(2);
+/// The moment between the storage and the other checks is short, so one start can miss it.
+const STARTS: u32 = 10;
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_node_without_its_cluster_passes_no_probe_while_it_starts() {
+    let mut cluster = unstarted(0);
+    for _ in 0..STARTS {
+        cluster.start(3);
+        let probes = async {
+            loop {
+                let (status, text) = http(cluster.node(3).http, "/readyz").await;
+                assert_eq!(status, 503, "{text}");
+                if text.contains("not a member") {
+                    break;
+                }
+            }
+        };
+        tokio::time::timeout(crate::harness::HEALTHY_WITHIN, probes).await.expect("the node starts");
+        cluster.kill(3);
+    }
+}
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
@@ -28,6 +50,8 @@ async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
     for (is_wiped, words) in [(false, "node 3 has not caught up with shard 1"), (true, "REPLICA_JOINING")] {
         says(&cluster, "cluster settings set balance.snapshot_mb_per_second=1", 0, "").await;
         if is_wiped {
+            // The node then starts during the shard's election.
+            cluster.transfer("t", "0", 3).await;
             cluster.kill(3);
             cluster.wipe(3);
         }
