@@ -75,6 +75,14 @@ async fn a_feed_applies_once_and_its_mark_gives_reads_a_source_age() {
     assert_eq!(answer.body.map(|row| row.value), ROW);
     let strict = table.max_source_age(Duration::ZERO);
     assert_eq!(strict.get("a").await.expect_err("too old").reason, Reason::SourceBehind);
+
+    // Both halves have a new epoch, as a shard has when it joins a carrier.
+    let admin = client.admin().within(HEALTHY_WITHIN);
+    let shard = admin.table("t").await.expect("described").shards[0].id;
+    admin.split_shard(shard, SplitPoint::Key("a".into()), false).await.expect("split");
+    let age_min = acknowledged.elapsed();
+    assert!(bounded.get("a").await.expect("the age is still known").header.source_age >= Some(age_min));
+    assert_eq!(bounded.scan(ScanBounds::All).collect().await.expect("both halves know it").len(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -7,15 +7,17 @@
 //! A follower that is read asks the leader how long ago the feeds were proposed, when it has a new mark. It subtracts
 //! these durations from the time at which it asked. No wall clock is involved.
 //!
-//! The times are in memory only, and hold for one range of the shard. Without them, the source age is unknown until the
-//! next mark.
+//! The times are in memory only. They hold for the range of the shard and for each part of it, so they last through a split
+//! and a change of the carrier, but not through a merge. Without them, the source age is unknown until the next mark.
 
 mod timeline;
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use parking_lot::{Mutex, RwLock};
 use tokio_util::sync::CancellationToken;
 use trivet_base::runtime::{Instant, spawn, timeout_at};
@@ -73,6 +75,8 @@ type ByShard = HashMap<(ShardId, Epoch), Arc<Mutex<Known>>>;
 
 #[derive(Default)]
 struct Known {
+    /// The keys of the shard in this epoch, if this node has seen them.
+    range: Option<Range<Bytes>>,
     timeline: Timeline,
     reads: ReadSeries,
     request: Option<Request>,
@@ -149,10 +153,31 @@ impl Member {
         if let Some(known) = self.feed_times.0.read().get(&(shard, epoch)) {
             return known.clone();
         }
+
+        let state = self.replicas().get(shard).map(|replica| replica.state());
+        let range = state.filter(|state| state.epoch == epoch).map(|state| state.start.clone()..state.end.clone());
         let mut all = self.feed_times.0.write();
-        all.retain(|&(shard, epoch), _| self.replicas().get(shard).is_some_and(|here| here.state().epoch <= epoch));
-        all.entry((shard, epoch)).or_default().clone()
+        let timeline = range.as_ref().map(|range| inherited_timeline(&all, range)).unwrap_or_default();
+
+        // The child of a split may still need the previous epoch of its parent.
+        let previous = all.keys().filter(|key| key.0 == shard && key.1 < epoch).map(|key| key.1).max();
+        let directory = self.directory();
+        let exists = |shard| directory.shard(shard).is_some() || self.replicas().get(shard).is_some();
+        all.retain(|&(other, its_epoch), _| if other == shard { Some(its_epoch) >= previous } else { exists(other) });
+
+        let known = Known { range, timeline, ..Known::default() };
+        all.entry((shard, epoch)).or_insert_with(|| Arc::new(Mutex::new(known))).clone()
     }
+}
+
+/// The newest times of a shard that has had all these keys. All their feeds have one order with the feeds of that shard.
+fn inherited_timeline(all: &ByShard, keys: &Range<Bytes>) -> Timeline {
+    let covering = all.values().filter_map(|known| {
+        let known = known.lock();
+        let range = known.range.as_ref()?;
+        (range.start <= keys.start && keys.end <= range.end).then(|| known.timeline.clone())
+    });
+    covering.max_by_key(Timeline::newest).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ const FEEDS_MAX: usize = 64;
 const BEFORE_MARK: Duration = Duration::from_secs(2);
 
 /// Pairs of a version and a time, ascending in both. No feed from that version on was acknowledged before that time.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Timeline(VecDeque<(Timestamp, Instant)>);
 
 impl Timeline {
@@ -42,9 +42,14 @@ impl Timeline {
         self.place_of(version).map(|place| self.0[place].1)
     }
 
+    /// The version of the newest known feed.
+    pub(super) fn newest(&self) -> Option<Timestamp> {
+        self.0.back().map(|&(version, _)| version)
+    }
+
     /// Whether this feed or a later one is known.
     pub(super) fn reaches(&self, version: Timestamp) -> bool {
-        self.0.back().is_some_and(|&(newest, _)| newest >= version)
+        self.newest() >= Some(version)
     }
 
     /// The feeds that give the times of this mark and of later ones.
