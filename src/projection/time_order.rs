@@ -14,12 +14,13 @@ const LONG: char = ':';
 const BEFORE_REST: char = '!';
 /// Ends a negative duration. It sorts after a further digit, and after the point.
 const AFTER_NEGATIVE: char = '~';
+const DAY_MINUTES: i64 = 24 * 60;
 const YEAR_OFFSET: i32 = 10_i32.pow(YEAR_DIGITS_MAX as u32);
 
 /// The text by which a time sorts. `None` for any other text, which sorts as it is.
 pub fn sort_text(text: &str) -> Option<String> {
     let time = TimeText::parse(text).and_then(TimeText::in_utc);
-    time.map(of_time).or_else(|| of_duration(text)).or_else(|| of_prefix(text))
+    time.map(of_time).or_else(|| of_duration(text)).or_else(|| of_zoned_clock(text)).or_else(|| of_prefix(text))
 }
 
 fn of_time(time: TimeText<'_>) -> String {
@@ -56,6 +57,27 @@ fn of_duration(text: &str) -> Option<String> {
         0..=99 => format!("{hours:02}:{clock}"),
         _ => format!("{LONG}{hours}:{clock}"),
     })
+}
+
+/// A time with an offset but without a day, as PostgreSQL's `timetz`. In UTC, it can lie before 00:00 or after 24:00.
+fn of_zoned_clock(text: &str) -> Option<String> {
+    let mut reader = TimeReader(text);
+    let local_minutes = 60 * reader.number_after("", 24)? + reader.number_after(":", 59)?;
+    let seconds = reader.number_after(":", 59)?;
+    let fraction = reader.fraction();
+    let offset = reader.zone()??;
+    if !reader.0.is_empty() {
+        return None;
+    }
+
+    let utc_minutes = i64::from(local_minutes) - offset;
+    let (mut sorted, minutes) = match utc_minutes {
+        ..0 => (BELOW_ZERO.to_string(), utc_minutes + DAY_MINUTES),
+        _ => (String::new(), utc_minutes),
+    };
+    sorted.push_str(&format!("{:02}:{:02}:{seconds:02}", minutes / 60, minutes % 60));
+    push_part(&mut sorted, '.', fraction);
+    Some(sorted)
 }
 
 /// A text that begins like a time with a blank, such as the bound `2030-01-01 12`. It gets the `T` that those times get.

@@ -130,14 +130,19 @@ impl<'a> TimeReader<'a> {
         let (hour, minute) = (self.number_after("", 23)?, self.number_after(":", 59)?);
         let second = self.number_after(":", 60);
         let fraction = if second.is_some() { self.fraction() } else { "" };
-        let offset = match self.sign() {
-            Some(sign) => Some(i64::from(sign) * self.offset_minutes()?),
-            None => (self.skip("Z") || self.skip("z")).then_some(0),
-        };
+        let offset = self.zone()?;
 
         // Without seconds and a zone, the text is a prefix of the times in this minute.
         let second = second.or(offset.map(|_| 0))?;
         Some(ClockText { hour, minute, second, fraction, offset })
+    }
+
+    /// Reads the offset from UTC in minutes, if there is one. `None` if it is malformed.
+    pub fn zone(&mut self) -> Option<Option<i64>> {
+        Some(match self.sign() {
+            Some(sign) => Some(i64::from(sign) * self.offset_minutes()?),
+            None => (self.skip("Z") || self.skip("z")).then_some(0),
+        })
     }
 
     /// Reads `02:00`. `0200` and `02` count only at the end, because an id that follows a time can begin like them.

@@ -45,6 +45,18 @@ const DURATIONS: &[&[&str]] = &[
     &["99:59:59"],
     &["100:00:00"],
 ];
+/// The same for times with an offset but without a day.
+const ZONED_CLOCKS: &[&[&str]] = &[
+    &["00:00:00+15:59"],
+    &["00:30:00+01"],
+    &["00:30:00.5+01"],
+    &["00:00:00+00", "05:30:00+05:30", "00:00:00Z"],
+    &["12:00:00+02"],
+    &["11:00:00+00"],
+    &["11:00:00.1+00"],
+    &["24:00:00+00"],
+    &["23:00:00-05"],
+];
 
 fn definition(kind: &str, rest: &str) -> Definition {
     let text = format!("name = 'v'\nkind = '{kind}'\n[[sources]]\ntable = 't'\n{rest}");
@@ -88,7 +100,7 @@ fn tag(expression: &str, edition: Edition, at: &str) -> Result<String, String> {
 
 #[test]
 fn rows_sort_by_time_and_then_by_the_next_field_and_keep_their_spelling() {
-    for groups in [TIMES, DURATIONS] {
+    for groups in [TIMES, DURATIONS, ZONED_CLOCKS] {
         let times = groups.concat();
         assert_eq!(look_up("['at', 'n']", Edition::NEWEST, &times, &all()), times);
 
