@@ -229,6 +229,7 @@ impl LinkedTable {
 
         let logged = table.logged_columns().map(|column| (column.name.clone(), types.kind(column.type_oid)));
         let conversion = Conversion::new(scope, index, logged.collect(), &unlogged, types.charset.clone())?;
+        let conversion = conversion.with_primary_key(&table.primary);
         Ok(LinkedTable { table, conversion, unlogged })
     }
 

@@ -64,6 +64,11 @@ impl Charset {
         })
     }
 
+    /// Whether [`Charset::encode`] gives this text of the server again.
+    pub fn converts_back(&self, text: &[u8]) -> bool {
+        self.name.is_empty() || *self.encode(&self.decode_lossy(text)) == *text
+    }
+
     /// Keeps ASCII. `replace` gives the length and the replacement of any other character at the start of its argument.
     fn convert<'a, 'table>(&self, text: &'a [u8], replace: impl Fn(&[u8]) -> (usize, &'table [u8])) -> Cow<'a, [u8]> {
         if self.name.is_empty() || text.is_ascii() {

@@ -25,6 +25,7 @@ struct Field {
     /// Its index among the values of a row. `None` if rows lack it.
     value: Option<usize>,
     is_key: bool,
+    is_primary: bool,
 }
 
 /// The conversion for one list of columns.
@@ -48,11 +49,12 @@ impl Conversion {
         unlogged: &[UnloggedColumn],
         charset: Arc<Charset>,
     ) -> Result<Conversion, Failure> {
-        let field = |(index, (name, kind))| Field { name, kind, value: Some(index), is_key: false };
+        let field = |(index, (name, kind))| Field { name, kind, value: Some(index), is_key: false, is_primary: false };
         let mut fields: Vec<Field> = columns.into_iter().enumerate().map(field).collect();
         for UnloggedColumn { place, name } in unlogged {
             if fields.iter().all(|field| field.name != *name) {
-                let field = Field { name: name.clone(), kind: Kind::Text, value: None, is_key: false };
+                let field =
+                    Field { name: name.clone(), kind: Kind::Text, value: None, is_key: false, is_primary: false };
                 fields.insert(fields.len().min(*place), field);
             }
         }
@@ -64,6 +66,12 @@ impl Conversion {
         shape.key_columns().iter().for_each(|&index| fields[index].is_key = true);
         let used = shape.document_columns().map(|index| fields[index].name.clone()).collect();
         Ok(Conversion { shape, charset, fields, used })
+    }
+
+    /// Names the columns of the primary key, by which sweeps look rows up.
+    pub fn with_primary_key(mut self, names: &[String]) -> Conversion {
+        self.fields.iter_mut().for_each(|field| field.is_primary = names.contains(&field.name));
+        self
     }
 
     /// Whether documents have a column.
@@ -102,14 +110,22 @@ impl Conversion {
 
     fn write(&self, column: usize, datums: Datums<'_, '_>, out: &mut Vec<u8>) -> Result<(), String> {
         let field = &self.fields[column];
-        let text = match field.value.and_then(datums).ok_or("the server sent no value")? {
-            Datum::Value(value) => value.map(|text| self.charset.decode(text)),
+        let stored = match field.value.and_then(datums).ok_or("the server sent no value")? {
+            Datum::Value(value) => value,
             Datum::Unchanged => None,
         };
+        let text = stored.map(|text| self.charset.decode(text));
 
         // With replaced characters, two rows could share a key.
         if field.is_key && text.as_ref().is_some_and(|text| str::from_utf8(text).is_err()) {
             return Err("the text has no form in UTF-8: correct it in the database".into());
+        }
+        if field.is_primary && stored.is_some_and(|text| !self.charset.converts_back(text)) {
+            return Err(
+                "the text has a character with two codes, and a search in UTF-8 finds only the other one: write \
+                        the key again from a session in UTF-8"
+                    .into(),
+            );
         }
         values::write(&field.kind, text.as_deref(), out)
     }

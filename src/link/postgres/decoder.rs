@@ -120,6 +120,8 @@ impl Decoder {
             let kinds = columns.iter().map(|column| (column.name.clone(), types.kind(column.type_oid))).collect();
             let unlogged = description.map_or(&[][..], |description| &description.unlogged);
             let conversion = Conversion::new(&self.scope, table, kinds, unlogged, types.charset.clone()).ok();
+            let primary = description.map_or(&[][..], |description| &description.schema.primary);
+            let conversion = conversion.map(|conversion| conversion.with_primary_key(primary));
             self.mappings.insert(*oid, Mapping { table, conversion });
         }
         by_name == by_oid

@@ -36,6 +36,11 @@ mod long {
 
             session.sql(&insert("logged")).await;
             it.site.run(&format!("link verify {name}")).ok();
+            // This is NEC's code of a character that JIS has too.
+            if name == "euc_jp" {
+                session.sql(&insert(r"\xad\xf0")).await;
+                assert_eq!(it.site.wait(name).code, 6, "a sweep could not find this row");
+            }
             session.sql(&insert(strange)).await;
             assert_eq!(it.site.wait(name).code, 6, "a strange key is a dead letter");
 
