@@ -54,7 +54,8 @@ impl Writer<'_> {
         new.iter_mut().for_each(|row| self.screen(row));
         old.take_if(|old| new.as_ref().is_some_and(|row| row.key == *old));
         let needs_stored = |row: &SourceRow| !row.kept.is_empty() || !row.doubtful_nulls.is_empty();
-        if self.origins.are_several() || new.as_ref().is_some_and(needs_stored) {
+        let may_be_shared = new.as_ref().is_some_and(|row| self.may_be_shared(row.key.as_bytes()));
+        if self.origins.are_several() || may_be_shared || new.as_ref().is_some_and(needs_stored) {
             keys.extend(old.iter().chain(new.iter().map(|row| &row.key)).filter_map(SourceKey::valid).cloned());
         }
     }
@@ -131,6 +132,8 @@ impl Writer<'_> {
         self.recent.note(table, key.as_bytes());
         let Some(key) = key.valid() else { return Ok(()) };
         let (value, document) = (self.value(stored, key), document.unwrap_or_default());
+        self.check_same_row(key, value, document)?;
+
         let edit = self.origins.edit(value, table, document, true);
         let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;
         if !is_of_another_table {

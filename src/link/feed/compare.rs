@@ -110,6 +110,8 @@ impl Writer<'_> {
         }
         let Some(key) = finding.key.valid() else { return Ok(true) };
         let value = self.value(stored, key);
+        self.check_same_row(key, value, finding.document())?;
+
         let edit = self.origins.edit(value, finding.table, finding.document(), false);
         // A client can have set a time to live before the link was created.
         if edit.value.as_ref() == value && stored.get(key).is_none_or(|stored| stored.expires_ms.is_none()) {
@@ -124,8 +126,14 @@ impl Writer<'_> {
     /// What to read again, if the key still differs. Another table can keep changing its own row with this key, so that
     /// no round would succeed. Such a key joins the open batch as an orphan instead.
     fn probe(&mut self, finding: &Finding, stored: &Stored) -> Option<Probe> {
-        let (table, key) = (finding.table, finding.key.valid().filter(|_| self.origins.are_several())?.clone());
+        let table = finding.table;
+        let key = finding.key.valid()?.clone();
         let value = self.value(stored, &key);
+        let may_be_of_another_row = self.origins.are_several() || (value.is_none() && self.may_be_shared(&key));
+        if !may_be_of_another_row {
+            return None;
+        }
+
         let edit = self.origins.edit(value, table, finding.document(), false);
         let document = finding.document().or(value).filter(|_| edit.value.as_ref() != value)?.clone();
         let is_of_another_table = self.origins.holders(value).first().is_some_and(|owner| *owner != table);

@@ -20,6 +20,7 @@
 //! | `written` | knows which keys of a new table have no version yet |
 //! | `budget` | bounds the documents that all tables hold in memory |
 //! | `writer` | collects a batch, and saves its dead letters first |
+//! | `shared_keys` | notices two rows of one source table that get the same key |
 //! | `orphans` | looks up the rows that other tables have under a key |
 //! | `references`, `doubts` | remember the rows that may have changed without events |
 //! | `changes` | applies the events of the logs |
@@ -59,6 +60,7 @@ mod rewrite;
 mod rounds;
 mod schemas;
 mod servers;
+mod shared_keys;
 mod start;
 mod stream;
 mod suitability;

@@ -15,6 +15,7 @@ use super::position::{CopyCause, Counts, Position, Tally};
 use super::ranges::{Batch, Ranges};
 use super::recent::Recent;
 use super::servers::{PartSources, Schemas};
+use super::shared_keys::AmbiguousTemplate;
 use super::written::Written;
 use crate::context::{Context, Failure};
 use crate::letters::{DeadLetter, LETTERS_MAX, letter_id};
@@ -43,6 +44,8 @@ pub struct Writer<'a> {
     pub schemas: Arc<Schemas>,
     /// Their names.
     pub origins: Origins,
+    /// The template of the keys, if it can give two rows of a database one key.
+    pub ambiguous_template: Option<AmbiguousTemplate>,
     /// The position after the open batch. Between batches, each range has all its rows up to there.
     pub position: Position,
     /// For each server, the part of its log that some range had at the start.
@@ -80,7 +83,9 @@ impl<'a> Writer<'a> {
         position.plan.doubted.iter().for_each(|table| doubts.raise_table(table));
 
         let is_one_of_several = !sources.servers.context().link.tables.is_empty();
+        let template = context.link.to.key.as_deref().filter(|_| sources.servers.have_tables());
         Writer {
+            ambiguous_template: template.and_then(AmbiguousTemplate::new),
             letter_table: is_one_of_several.then(|| table.name().to_owned()),
             origins: Origins::new(sources.origins(), ranges.value_bytes_max),
             ahead: position.cursors.clone(),

@@ -7,6 +7,7 @@ mod history;
 mod large;
 mod routine;
 mod schemas;
+mod shared_keys;
 mod slots;
 mod types;
 mod visibility;
