@@ -35,6 +35,9 @@ pub struct DeadLetter {
     /// In a link with `tables`: Trivet's table.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub table: Option<String>,
+    /// Whether the link tries the row again by itself.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_retried: bool,
 }
 
 /// What tells the dead letter of a key from all others of its link.
@@ -100,7 +103,7 @@ impl Letters {
 
     /// Notes what the target did with these records. Returns false if [`LETTERS_MAX`] left a refusal unrecorded.
     pub fn note(&mut self, records: &[Record], refused: Vec<Refused>) -> bool {
-        let mut reasons: BTreeMap<usize, String> = refused.into_iter().map(|row| (row.index, row.reason)).collect();
+        let mut reasons: BTreeMap<usize, Refused> = refused.into_iter().map(|row| (row.index, row)).collect();
         let mut is_complete = true;
         for (index, record) in records.iter().enumerate() {
             match record {
@@ -113,13 +116,20 @@ impl Letters {
         is_complete
     }
 
-    fn note_row(&mut self, row: &Row, reason: Option<String>) -> bool {
+    fn note_row(&mut self, row: &Row, refusal: Option<Refused>) -> bool {
         let (key, version) = (&row.key[..], row.timestamp);
-        match reason {
+        match refusal {
             // The record is a repetition from before the letter.
             _ if self.by_key.get(key).is_some_and(|letter| letter.version > version) => {}
-            Some(reason) => {
-                return self.add(DeadLetter { key: key.to_vec(), version, reason, from: None, table: None });
+            Some(Refused { reason, is_retried, .. }) => {
+                return self.add(DeadLetter {
+                    key: key.to_vec(),
+                    version,
+                    reason,
+                    from: None,
+                    table: None,
+                    is_retried,
+                });
             }
             None => self.remove(key, None),
         }
@@ -195,7 +205,7 @@ mod tests {
     }
 
     fn refusals(indexes: impl Iterator<Item = usize>) -> Vec<Refused> {
-        indexes.map(|index| Refused { index, reason: "422".into() }).collect()
+        indexes.map(|index| Refused::bad_row(index, "422".into())).collect()
     }
 
     #[test]
@@ -249,8 +259,14 @@ mod tests {
 
     #[test]
     fn a_repetition_has_the_current_value_unless_a_newer_change_follows() {
-        let letter =
-            DeadLetter { key: b"1".to_vec(), version: Timestamp(5), reason: String::new(), from: None, table: None };
+        let letter = DeadLetter {
+            key: b"1".to_vec(),
+            version: Timestamp(5),
+            reason: String::new(),
+            from: None,
+            table: None,
+            is_retried: false,
+        };
         let current =
             |version| Some(Versioned { timestamp: Timestamp(version), value: "v".into(), expires_ms: Some(9) });
         let put = Row { key: "1".into(), timestamp: Timestamp(5), value: Some("v".into()), expires_ms: Some(9) };

@@ -66,7 +66,7 @@ pub async fn dead_letters(name: &str, global: &Global) -> Ended {
         say!("link {name} has no dead letters");
     } else {
         let mut table = Table::new(&["key", "version", "reason"]);
-        for DeadLetter { key, version, reason, from, table: fed } in letters {
+        for DeadLetter { key, version, reason, from, table: fed, .. } in letters {
             let reason = from.map(|table| table + ": ").unwrap_or_default() + &reason;
             let key = fed.map(|name| name + " ").unwrap_or_default() + &text::show(&key);
             table.row(vec![key, version.to_string(), reason]);

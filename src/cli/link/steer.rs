@@ -116,7 +116,8 @@ pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
 
 /// Runs `link wait`.
 pub async fn wait(args: Args, global: &Global) -> Ended {
-    let link = Watch::new(args.name, args.timeout, global).await?.until_delivered().await?;
+    let watch = Watch::new(args.name, args.timeout, global).await?;
+    let link = watch.until_retried(watch.until_delivered().await?).await;
     refuse_stop(&link)?;
     refuse_dead_letters(&link)?;
     print(&link, &format!("has {}", delivered(&link)), global)

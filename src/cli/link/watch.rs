@@ -89,6 +89,20 @@ impl Watch {
         }
     }
 
+    /// Waits for the end of the dead letters if the link retries all of them. Returns `link` if they outlast the timeout.
+    pub async fn until_retried(&self, link: LinkReport) -> LinkReport {
+        if link.status.bad_rows == 0 || is_halted(&link) {
+            return link;
+        }
+        let letters = trivet_link::dead_letters(&self.client, link.row.id).await;
+        if !letters.is_ok_and(|letters| letters.iter().all(|letter| letter.is_retried)) {
+            return link;
+        }
+
+        eprintln!("trivet: still waiting for link {0}: it retries the rows in `trivet link bad {0}`", self.name);
+        self.until(delivered(&link), |link| link.status.bad_rows == 0 || is_halted(link)).await.unwrap_or(link)
+    }
+
     /// Waits until the link has passed a new snapshot, is paused or has stopped. The result depends on no clock.
     pub async fn until_delivered(&self) -> Ended<LinkReport> {
         let link = self.read().await?;

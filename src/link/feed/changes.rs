@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use serde_json::value::RawValue;
 
+use super::finder::Found;
 use super::position::CopyCause;
 use super::servers::fields;
 use super::writer::{Stored, Writer};
@@ -19,6 +20,7 @@ impl Writer<'_> {
             let (length, mut keys) = (rest.len().min(self.slice_rows()), Vec::new());
             rest[..length].iter_mut().for_each(|(_, event)| self.prepare(event, &mut keys));
             let (mut stored, mut done) = (self.read(keys).await?, 0);
+            self.search_deleted_rows(&rest[..length], &mut stored).await?;
             while done < length && !self.is_full() {
                 let (server, event) = &mut rest[done];
                 // If some range has the event, all ranges have its deletions.
@@ -45,7 +47,9 @@ impl Writer<'_> {
 
     /// Screens the row of an event, and lists the keys whose stored values it needs.
     fn prepare(&self, event: &mut Event, keys: &mut Vec<Bytes>) {
-        if let EventKind::ProbablyDeleted { key, .. } = &mut event.kind {
+        if let EventKind::VaguelyDeleted(deletion) = &mut event.kind
+            && let Some(key) = &mut deletion.probable_key
+        {
             self.screen_key(key);
             keys.extend(key.valid().cloned());
         }
@@ -53,7 +57,7 @@ impl Writer<'_> {
         old.as_mut().map(|key| self.screen_key(key));
         new.iter_mut().for_each(|row| self.screen(row));
         old.take_if(|old| new.as_ref().is_some_and(|row| row.key == *old));
-        let needs_stored = |row: &SourceRow| !row.kept.is_empty() || !row.doubtful_nulls.is_empty();
+        let needs_stored = |row: &SourceRow| !row.kept.is_empty();
         let may_be_shared = new.as_ref().is_some_and(|row| self.may_be_shared(row.key.as_bytes()));
         if self.origins.are_several() || may_be_shared || new.as_ref().is_some_and(needs_stored) {
             keys.extend(old.iter().chain(new.iter().map(|row| &row.key)).filter_map(SourceKey::valid).cloned());
@@ -92,17 +96,17 @@ impl Writer<'_> {
                     self.add_change(table, key, Ok(None), stored)?;
                 }
                 if let Some(row) = new {
-                    self.report_lost_values(table, row, stored)?;
                     self.add_change(table, &row.key, row.value.as_ref().map(Some), stored)?;
                 }
             }
-            EventKind::ProbablyDeleted { key, if_absent } => {
+            EventKind::VaguelyDeleted(deletion) => {
                 self.position.plan.counts.rows += u64::from(is_new);
-                let is_stored = key.valid().is_some_and(|key| self.value(stored, key).is_some());
-                if is_new && !is_stored && !self.has_letter(key.as_bytes()) {
-                    self.add_change(first, &if_absent.key, if_absent.value.as_ref().map(Some), stored)?;
-                } else if is_needed(self, key) {
-                    self.add_change(first, key, Ok(None), stored)?;
+                match self.deleted_row(deletion, stored, |key| is_needed(self, key)) {
+                    Found::Row(key) if is_needed(self, &key) => self.add_change(first, &key, Ok(None), stored)?,
+                    Found::Unclear if is_new => {
+                        self.add_change(first, &deletion.letter.key, deletion.letter.value.as_ref().map(Some), stored)?;
+                    }
+                    Found::Row(_) | Found::Unclear | Found::Nothing => {}
                 }
             }
             // Also if some range has the event: an earlier runner may have read the transaction as rows.
@@ -138,22 +142,6 @@ impl Writer<'_> {
         let is_of_another_table = document.is_none() && value.is_some() && edit.value.as_ref() == value;
         if !is_of_another_table {
             self.push(key.clone(), edit);
-        }
-        Ok(())
-    }
-
-    /// Makes a dead letter for each stored value that a doubtful null replaces. The letter does not have the key of the
-    /// row, because the next change would remove it without bringing the value back.
-    fn report_lost_values(&mut self, table: usize, row: &SourceRow, stored: &Stored) -> Result<(), Failure> {
-        let Some(key) = row.key.valid().filter(|_| !row.doubtful_nulls.is_empty()) else { return Ok(()) };
-        let document = self.value(stored, key).cloned().unwrap_or_default();
-        let values: BTreeMap<String, &RawValue> = serde_json::from_slice(&document).unwrap_or_default();
-
-        for (field, value) in values.iter().filter(|(field, _)| row.doubtful_nulls.contains(field)) {
-            if let Some(reason) = self.sources.servers.sources[0].why_lost(value.get()) {
-                let name = SourceKey::Missing(format!("field {field} of {}", String::from_utf8_lossy(key)));
-                self.add_change(table, &name, Err(&reason), stored)?;
-            }
         }
         Ok(())
     }

@@ -24,6 +24,7 @@
 //! | `orphans` | looks up the rows that other tables have under a key |
 //! | `references`, `doubts` | remember the rows that may have changed without events |
 //! | `changes` | applies the events of the logs |
+//! | `finder` | finds the rows that a topic deletes without showing their keys |
 //! | `rewrite` | empties the table of a topic, or removes its excluded fields |
 //! | `compare` | compares rows of a source with the table, and repairs or counts the differences |
 //! | `deletions` | keeps a sweep from deleting most rows by mistake |
@@ -48,6 +49,7 @@ mod definition;
 mod deletions;
 mod doubts;
 mod feeder;
+mod finder;
 mod inquiry;
 mod marks;
 mod origins;

@@ -10,6 +10,7 @@ use trivet_client::Table;
 
 use super::budget;
 use super::doubts::Doubts;
+use super::finder::Finder;
 use super::origins::{Edit, Origins};
 use super::position::{CopyCause, Counts, Position, Tally};
 use super::ranges::{Batch, Ranges};
@@ -52,6 +53,8 @@ pub struct Writer<'a> {
     pub ahead: Vec<Cursor>,
     /// During the first copy, if this start has found the table empty: the keys that may have a version.
     pub written: Option<Written>,
+    /// Exists once a topic has deleted a row without showing its key.
+    pub finder: Option<Finder>,
     /// The open batch.
     pub batch: Batch,
     /// Whether the open batch has a new dead letter.
@@ -97,6 +100,7 @@ impl<'a> Writer<'a> {
             schemas,
             position,
             written: None,
+            finder: None,
             batch: Batch::default(),
             has_bad_row: false,
             recent: Recent::default(),
@@ -152,6 +156,7 @@ impl<'a> Writer<'a> {
             reason: reason.to_owned(),
             from: self.origins.name(table).map(String::from),
             table: self.letter_table.clone(),
+            is_retried: false,
         };
         match self.saver.progress.lock().letters.add(letter) {
             true => Ok(is_new),
@@ -200,6 +205,7 @@ impl<'a> Writer<'a> {
             self.batch.orphans.entry(table).or_default().insert(key.clone(), document);
         }
         self.written.iter_mut().for_each(|written| written.add(&key));
+        self.finder.iter_mut().zip(&edit.value).for_each(|(finder, document)| finder.note(&key, document));
         self.batch.bytes += key.len() + length;
         self.batch.rows.insert(key, edit.value);
     }

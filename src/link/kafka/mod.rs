@@ -8,13 +8,11 @@
 //! | `source` | a topic as the source of a link |
 //! | `sample` | decodes a few records for `link check` |
 //! | `progress` | turns records into events, and keeps what a cursor knows about a topic |
-//! | `late` | recognises the records that a replaced runner has written after its successor |
 //! | `format` | turns the bytes of a record into a key and a document |
 //! | `sink` | a topic as the target of a link |
 //! | `stale` | finds the keys that a sweep has not sent |
 
 mod format;
-mod late;
 mod message;
 mod native;
 mod progress;

@@ -6,6 +6,7 @@
 //! | `w7` | the token and the link of the newest writer of partition 7 |
 //! | `id` | the two halves of the topic's id |
 //! | `keys` | any point, once the key of a record has differed from that of its row |
+//! | `null`, `unnamed`, `late` | any point, once a record has caused that [`Lasting`] warning |
 //!
 //! The event of a further stream precedes that of its record. So a cursor that has a record also has its effects.
 
@@ -13,9 +14,8 @@ use std::sync::Arc;
 
 use trivet_base::types::LinkId;
 
-use super::format::{Decoder, unapplied};
-use super::late::{Order, Writers};
-use super::message::{Fetched, Message, Writer};
+use super::format::{Decoder, Lasting};
+use super::message::{Fetched, Message, Origin, Writer};
 use crate::context::Failure;
 use crate::source::{Cursor, Event, EventKind, Point, Span};
 
@@ -23,9 +23,6 @@ const ID: &str = "id";
 const KEYS: &str = "keys";
 /// Checksums are short, because the size of a position is limited.
 const CHECKSUM_MAX: u32 = 99_999;
-const UNKNOWN_ORDER: &str = "a replaced runner of release 0.4.0 has written this record, so it may be outdated: if a \
-    program has copied it from another topic, upgrade the runners of the writing link and sweep that link; then dismiss \
-    the letter";
 
 /// The cursor before these offsets of the partitions.
 pub fn cursor(offsets: &[u64]) -> Cursor {
@@ -59,7 +56,6 @@ pub struct Progress {
     from: Cursor,
     applied: Cursor,
     partitions: Vec<Partition>,
-    writers: Writers,
 }
 
 struct Partition {
@@ -67,13 +63,15 @@ struct Partition {
     next: u64,
     /// Where the slowest and the fastest shard were at the start.
     known: [Point; 2],
+    newest: Writer,
 }
 
 impl Progress {
     /// Continues after `from`. Some shards already have `applied`.
     pub fn new(link: &str, mut decoder: Decoder, from: Cursor, applied: Cursor) -> Progress {
         decoder.keys_differ = from.end(KEYS).is_some();
-        Progress { link: link.to_owned(), decoder, from, applied, partitions: Vec::new(), writers: Writers::default() }
+        decoder.warnings.restore(|warning| from.end(warning.name()).is_some());
+        Progress { link: link.to_owned(), decoder, from, applied, partitions: Vec::new() }
     }
 
     /// Stops the link if its partitions, which have these ends, lack a record that it has applied.
@@ -92,8 +90,7 @@ impl Progress {
             return Err(gap(&self.link, &format!("records of partition {stream} expired before the link read them")));
         }
         let Point(token, link) = self.from.end(&format!("w{stream}")).unwrap_or_default();
-        self.partitions.push(Partition { stream, next, known });
-        self.writers.add_partition(Writer { token, link: LinkId(link) });
+        self.partitions.push(Partition { stream, next, known, newest: Writer { token, link: LinkId(link) } });
         self.decoder.partitions = self.partitions.len();
         // A truncated log can grow beyond the position again. Then it has another record before the position.
         Ok(if checksum != 0 && next > oldest { next - 1 } else { next })
@@ -126,25 +123,30 @@ impl Progress {
             return Err(truncated(&self.link, message.partition));
         }
 
-        let order = self.writers.note(message);
         if message.offset < partition.next {
             self.decoder.recall(message);
             return Ok(());
         }
         partition.next = end.0;
-        if let Order::First(writer) = order {
+
+        let writer = message.direct_writer();
+        if let Some(writer) = writer.filter(|writer| *writer > partition.newest) {
+            partition.newest = writer;
             events.push(passed(&format!("w{}", partition.stream), Point(writer.token, writer.link.0)));
         }
 
+        // Without an origin, a late record and a copy from another partition can have the same bytes.
+        let is_late = writer.is_some_and(|writer| partition.newest.replaces(writer));
+        if is_late && message.origin == Origin::Unknown {
+            self.decoder.warnings.keep(Lasting::LateOrCopied);
+        }
+
         let keys_differed = self.decoder.keys_differ;
-        let kind = match order {
-            Order::InTime | Order::First(_) => self.decoder.decode(message)?,
-            Order::Late => EventKind::Passed,
-            Order::Unknown => unapplied(message, UNKNOWN_ORDER),
-        };
+        let kind = if is_late { EventKind::Passed } else { self.decoder.decode(message)? };
         if self.decoder.keys_differ != keys_differed {
             events.push(passed(KEYS, Point(1, 0)));
         }
+        events.extend(self.decoder.warnings.take_unsaved().map(|warning| passed(warning.name(), Point(1, 0))));
         events.push(Event { span: Span::until(&partition.stream, end), kind });
         Ok(())
     }

@@ -66,6 +66,10 @@ struct Producer {
 type Rows = Vec<(usize, Row)>;
 
 impl TopicSink {
+    fn writer(&self) -> Writer {
+        Writer { token: self.context.token, link: self.context.id }
+    }
+
     async fn open_producer(&mut self) -> Result<(), Failure> {
         let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Producer).await?;
         self.producer = Some(Producer { topic, partitions: ends.len(), described_at: self.context.clock.now() });
@@ -90,7 +94,7 @@ impl TopicSink {
         while let Some(mut part) = stack.pop() {
             let failed = self.deliver(part.clone()).await?;
             if part.len() <= 1 || failed.is_empty() {
-                refused.extend(failed.into_iter().map(|(index, reason)| Refused { index, reason: reason.into() }));
+                refused.extend(failed.into_iter().map(|(index, reason)| Refused::bad_row(index, reason.into())));
                 continue;
             }
             // Kafka may have accepted a later version of a refused key, which must be its last record again.
@@ -109,7 +113,8 @@ impl TopicSink {
         let producer = self.producer.as_ref().expect("the runner resumes before it sends");
         let topic = &producer.topic;
         let partitions = producer.partitions;
-        let (writer, mut pending) = (Writer { token: self.context.token, link: self.context.id }, rows.len());
+        let writer = self.writer();
+        let mut pending = rows.len();
         let produce = move |client: &Client| {
             rows.iter().for_each(|(index, row)| client.produce(*index, row, writer, partitions));
             Ok(())
@@ -141,7 +146,7 @@ impl TopicSink {
     }
 
     async fn delete_stale_keys(&self, sweep: Timestamp) -> Result<(), Failure> {
-        let mut search = Search::new(self.context.id, sweep, SEARCH_BYTES_MAX);
+        let mut search = Search::new(self.writer(), sweep, SEARCH_BYTES_MAX);
         while !search.is_done() {
             search = self.read_topic(search).await?;
             for keys in search.end_pass().chunks(QUEUED_MAX) {

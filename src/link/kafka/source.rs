@@ -4,15 +4,15 @@
 //! its position. A broker answers the requests of a connection in order, so requests for offsets have their own client.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
 
-use super::format::{Decoder, document_without_excluded, why_lost};
+use super::format::{Decoder, document_without_excluded};
 use super::native::{Client, Code, Edge, Right, Role};
 use super::progress::{Progress, check_identity, cursor, identity};
 use super::sample;
@@ -35,15 +35,13 @@ pub async fn source(kafka: &Kafka, scope: Scope) -> Result<Box<dyn Source>, Fail
     }
 
     let inspector = Arc::new(Inspector { topic, context, id, partitions: AtomicUsize::new(ends.len()) });
-    Ok(Box::new(TopicSource { kafka: kafka.clone(), decoder, inspector, is_at_oldest: AtomicBool::new(false) }))
+    Ok(Box::new(TopicSource { kafka: kafka.clone(), decoder, inspector }))
 }
 
 struct TopicSource {
     kafka: Kafka,
     decoder: Decoder,
     inspector: Arc<Inspector>,
-    /// Whether this start reads the topic from its oldest record.
-    is_at_oldest: AtomicBool,
 }
 
 /// Requests offsets for the source and for its log.
@@ -68,7 +66,6 @@ impl Source for TopicSource {
     fn begin(&self) -> Call<'_, Cursor> {
         Box::pin(async {
             self.decoder.warnings.forget_earlier();
-            self.is_at_oldest.store(true, Relaxed);
             let mut oldest = cursor(&self.inspector.offsets(Edge::Oldest).await?);
             oldest.add(&identity(self.inspector.id));
             Ok(oldest)
@@ -79,12 +76,8 @@ impl Source for TopicSource {
         Box::pin(async move {
             let (inspector, link) = (self.inspector.clone(), &self.inspector.context.name);
             check_identity(link, applied, inspector.id)?;
-            let mut decoder = self.decoder.clone();
-            if self.is_at_oldest.load(Relaxed) {
-                decoder.begin_at_oldest();
-            }
 
-            let progress = Progress::new(link, decoder, from.clone(), applied.clone());
+            let progress = Progress::new(link, self.decoder.clone(), from.clone(), applied.clone());
             progress.check_ends(&inspector.offsets(Edge::End).await?)?;
             let topic = Topic::open(&self.kafka, &inspector.context, Role::Consumer).await?;
             let progress = Arc::new(Mutex::new(progress));
@@ -100,10 +93,6 @@ impl Source for TopicSource {
 
     fn without_excluded(&self, document: &[u8]) -> Option<Bytes> {
         document_without_excluded(str::from_utf8(document).ok()?, &self.inspector.context.link).map(Bytes::from)
-    }
-
-    fn why_lost(&self, stored: &str) -> Option<String> {
-        why_lost(stored).map(String::from)
     }
 
     fn tables(&self) -> Option<&dyn Tables> {

@@ -3,13 +3,16 @@
 //! A first pass over the topic collects the keys whose last record is an older put. A second pass removes those that
 //! have a newer record in another partition, because added partitions move keys. If the keys exceed their memory, the
 //! search divides them by hash into *shares*, and reads the topic for each share.
+//!
+//! A reader ignores a frozen runner only in the partitions to which its successor has written. So the search also finds a
+//! deleted key in each other partition. Its repeated tombstone is a *fence*, and changes nothing for any consumer.
 
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use trivet_base::types::{LinkId, Timestamp};
+use trivet_base::types::Timestamp;
 
-use super::message::{Message, Origin, Writer};
+use super::message::{Message, Writer};
 
 /// The memory that a key needs besides its bytes.
 const ENTRY_BYTES: usize = 64;
@@ -29,7 +32,7 @@ impl Share {
 
 /// The state of a search, without I/O.
 pub struct Search {
-    link: LinkId,
+    writer: Writer,
     sweep: Timestamp,
     bytes_max: usize,
     /// The remaining shares. The last one is the present one.
@@ -40,13 +43,24 @@ pub struct Search {
     /// The keys that may be stale, each with the version and the partition of its newest put.
     keys: BTreeMap<Box<[u8]>, (Timestamp, usize)>,
     bytes: usize,
+    /// The key of the last own tombstone, for each partition that may need a fence.
+    fences: BTreeMap<usize, Box<[u8]>>,
 }
 
 impl Search {
-    /// A search after the sweep with this version.
-    pub fn new(link: LinkId, sweep: Timestamp, bytes_max: usize) -> Search {
-        let (shares, newest, keys) = (vec![Share { divisor: 1, remainder: 0 }], BTreeMap::new(), BTreeMap::new());
-        Search { link, sweep, bytes_max, shares, is_second_pass: false, newest, keys, bytes: 0 }
+    /// The search of a writer after the sweep with this version.
+    pub fn new(writer: Writer, sweep: Timestamp, bytes_max: usize) -> Search {
+        Search {
+            writer,
+            sweep,
+            bytes_max,
+            shares: vec![Share { divisor: 1, remainder: 0 }],
+            is_second_pass: false,
+            newest: BTreeMap::new(),
+            keys: BTreeMap::new(),
+            bytes: 0,
+            fences: BTreeMap::new(),
+        }
     }
 
     /// Whether the search needs no further pass.
@@ -56,17 +70,23 @@ impl Search {
 
     /// Notes the next record of a pass.
     pub fn note(&mut self, message: &Message<'_>) {
-        let own = message.stamp.filter(|(writer, _)| writer.link == self.link);
+        let own = message.stamp.filter(|(writer, _)| writer.link == self.writer.link);
         if let Some(writer) = own.and(message.direct_writer()) {
             let newest = self.newest.entry(message.partition).or_default();
-            // A source may apply a late put that has no origin.
-            let is_old_put = message.value.is_some() && own.is_some_and(|(_, version)| version < self.sweep);
-            if newest.replaces(writer) && !(is_old_put && message.origin == Origin::Unknown) {
+            if newest.replaces(writer) {
                 return;
             }
             *newest = writer.max(*newest);
         }
+
         let Some(key) = message.key.filter(|key| self.shares.last().is_some_and(|it| it.has(key))) else { return };
+        let is_before_sweep = own.is_some_and(|(_, version)| version < self.sweep);
+        if self.is_second_pass && !is_before_sweep {
+            self.fences.retain(|_, fence| **fence != *key);
+        } else if !self.is_second_pass && is_before_sweep && message.value.is_none() {
+            self.fences.insert(message.partition, key.into());
+        }
+
         match own {
             Some((_, version)) if version >= self.sweep => self.remove(key),
             _ if self.is_second_pass => {}
@@ -76,16 +96,23 @@ impl Search {
         }
     }
 
-    /// Ends a pass, and returns the keys that it has proven stale.
+    /// Ends a pass, and returns the keys that it has proven stale, and the fences.
     pub fn end_pass(&mut self) -> Vec<Bytes> {
+        self.fences.retain(|partition, _| self.newest.get(partition) < Some(&self.writer));
         self.newest.clear();
-        self.is_second_pass = !self.is_second_pass && !self.keys.is_empty();
+        let has_found_keys = !self.keys.is_empty() || !self.fences.is_empty();
+        self.is_second_pass = !self.is_second_pass && has_found_keys;
         if self.is_second_pass {
             return Vec::new();
         }
+
         self.shares.pop();
         self.bytes = 0;
-        std::mem::take(&mut self.keys).into_keys().map(Bytes::from).collect()
+        for (_, partition) in self.keys.values() {
+            self.fences.remove(partition);
+        }
+        let fences = std::mem::take(&mut self.fences).into_values();
+        std::mem::take(&mut self.keys).into_keys().chain(fences).map(Bytes::from).collect()
     }
 
     fn remove(&mut self, key: &[u8]) {
@@ -105,6 +132,7 @@ impl Search {
             let half = Share { divisor: 2 * whole.divisor, ..whole };
             self.shares.extend([Share { remainder: whole.remainder + whole.divisor, ..half }, half]);
             self.keys.retain(|key, _| half.has(key));
+            self.fences.retain(|_, key| half.has(key));
             self.bytes = self.keys.keys().map(|key| key.len() + ENTRY_BYTES).sum();
         }
     }

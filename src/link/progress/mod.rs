@@ -127,7 +127,7 @@ impl Progress {
 
     /// Notes that the target has a chunk, except for the refused rows. Fails if these rows stop the link.
     pub fn note(&mut self, chunk: Chunk, refused: Vec<Refused>, context: &Context) -> Result<(), Failure> {
-        let has_bad_rows = !refused.is_empty();
+        let has_bad_rows = refused.iter().any(|row| !row.is_retried);
         self.note_letters(&chunk.records, refused, context)?;
         assert!(chunk.after.records >= self.position.records, "the position of a link never goes back");
         self.position = chunk.after;

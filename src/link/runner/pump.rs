@@ -4,21 +4,20 @@ use std::convert::Infallible;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
 
-use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::try_join;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use trivet_base::types::{LinkRequests, ReadLevel, Timestamp};
+use trivet_base::types::{LinkRequests, OnBadRow, ReadLevel, Timestamp};
 use trivet_client::Client;
 
 use super::verifier::{Extras, Verifier};
-use crate::letters::DeadLetter;
+use crate::letters::{DeadLetter, LETTERS_MAX};
 use crate::position::{Phase, Position};
 use crate::progress::{Progress, Saver};
 use crate::reader::{Chunk, Reader};
 use crate::record::Record;
-use crate::sink::{Context, Failure, Refused, Sent, Sink, TargetKey};
+use crate::sink::{Context, Failure, Refused, Retries, Sent, Sink, TargetKey, add_twins, repetitions};
 
 /// Number of dead letters that are read and sent together. Each value can have a megabyte.
 const RETRY_ROWS_MAX: usize = 16;
@@ -63,9 +62,11 @@ impl Pump<'_> {
         let mut reader = Reader::new(self.client, self.context, position).with_rows_max(self.transaction_rows_max());
         let mut verifier = self.progress.lock().needs_verification().then(|| Verifier::new(self.client, self.context));
         let mut chunk = reader.next().await?;
+        let mut retries = Retries::new(self.context);
         loop {
             let has_next = AtomicBool::new(false);
             let work = async {
+                self.retry_due_letters(&mut retries, verifier.as_mut()).await?;
                 self.deliver(chunk, verifier.as_mut()).await?;
                 // A verification takes one step after each chunk, and more while the reader waits.
                 while self.verify(&mut verifier).await? {
@@ -92,6 +93,7 @@ impl Pump<'_> {
             ([Record::SweepEnd(version)], 1..) => self.remove_extras(*version).await?,
             _ => false,
         };
+        self.add_twins(&mut chunk.records).await?;
         let sent = self.sink.send(&chunk.records, &chunk.after).await?;
         if let Sent::Uncommitted(refused) = &sent {
             self.save_letters(&chunk.records, refused).await?;
@@ -113,16 +115,20 @@ impl Pump<'_> {
         while let Some(keys) = extras.next(target).await? {
             let mut kept = Vec::new();
             for part in keys.chunks(rows_max) {
-                kept.extend(target.remove(part).await?.into_iter().map(|row| (&part[row.index], row.reason)));
+                kept.extend(target.remove(part).await?.into_iter().map(|row| (&part[row.index], row)));
             }
 
-            for (key, reason) in kept {
+            for (key, Refused { reason, is_retried, .. }) in kept {
+                if is_retried {
+                    wait_instead_of_stopping(&self.progress.lock(), self.context, 1, &reason)?;
+                }
                 let letter = match key {
                     TargetKey { key: Some(key), .. } => {
-                        DeadLetter { key: key.to_vec(), version, reason, from: None, table: None }
+                        DeadLetter { key: key.to_vec(), version, reason, from: None, table: None, is_retried }
                     }
                     TargetKey { key: None, columns } => DeadLetter {
                         table: None,
+                        is_retried: false,
                         key: [b"(", &columns.join(&b',')[..], b")"].concat(),
                         version,
                         reason: format!("{reason}; no key maps to this row, so only `trivet link sweep` tries again"),
@@ -142,12 +148,21 @@ impl Pump<'_> {
 
     /// After a commit, no runner sends these records again. So their effect on the dead letters is saved first.
     async fn save_letters(&mut self, records: &[Record], refused: &[Refused]) -> Result<(), Failure> {
+        if let Some(row) = refused.iter().find(|row| row.is_retried) {
+            wait_instead_of_stopping(&self.progress.lock(), self.context, refused.len(), &row.reason)?;
+        }
+
         let count = self.progress.lock().letters.all().len();
         self.progress.lock().note_letters(records, refused.to_vec(), self.context)?;
         if !refused.is_empty() || self.progress.lock().letters.all().len() != count {
             self.saver.save().await?;
         }
         Ok(())
+    }
+
+    async fn add_twins(&mut self, records: &mut Vec<Record>) -> Result<(), Failure> {
+        let Some(target) = self.sink.as_table() else { return Ok(()) };
+        add_twins(&self.client.table(&*self.context.link.from.table), target, records).await
     }
 
     /// Completes a call of the sink. Returns the refused rows, or `None` if the sink has only buffered the records.
@@ -179,18 +194,48 @@ impl Pump<'_> {
         Ok(has_more)
     }
 
+    fn retry_rows_max(&mut self) -> usize {
+        self.transaction_rows_max().map_or(RETRY_ROWS_MAX, |rows| rows.min(RETRY_ROWS_MAX))
+    }
+
+    /// Sends the dead letters that the link retries by itself, until the target refuses a whole part of them.
+    async fn retry_due_letters(
+        &mut self,
+        retries: &mut Retries,
+        mut verifier: Option<&mut Verifier>,
+    ) -> Result<(), Failure> {
+        let rows_max = self.retry_rows_max();
+        let Some(target) = self.sink.as_table() else { return Ok(()) };
+        let table = self.client.table(&*self.context.link.from.table);
+
+        let letters = retries.due(&self.progress.lock().letters);
+        for part in letters.chunks(rows_max) {
+            let mut records = repetitions(&table, part).await?;
+            add_twins(&table, target, &mut records).await?;
+            let refused = target.repeat(&records).await?;
+            retries.note_attempt(part.len());
+
+            let is_unchanged = refused.iter().filter(|row| row.is_retried).count() == records.len();
+            if is_unchanged {
+                break;
+            }
+            if let Some(verifier) = &mut verifier {
+                verifier.delivered(&records, &refused);
+            }
+            self.progress.lock().note_letters(&records, refused, self.context)?;
+        }
+        Ok(())
+    }
+
     /// Sends the current rows of the dead letters.
     async fn retry(&mut self, position: &mut Position) -> Result<(), Failure> {
         let table = self.client.table(&*self.context.link.from.table);
         // No record can reach a row of the target that has no key.
         let letters: Vec<DeadLetter> =
             self.progress.lock().letters.all().filter(|letter| letter.from.is_none()).cloned().collect();
-        let rows_max = self.transaction_rows_max().map_or(RETRY_ROWS_MAX, |rows| rows.min(RETRY_ROWS_MAX));
-        for part in letters.chunks(rows_max) {
-            let keys: Vec<Bytes> = part.iter().map(|letter| letter.key.clone().into()).collect();
-            let current = table.batch_get(&keys).await?;
-            let records: Vec<_> =
-                part.iter().zip(current).filter_map(|(letter, row)| letter.repetition(row.body)).collect();
+        for part in letters.chunks(self.retry_rows_max()) {
+            let mut records = repetitions(&table, part).await?;
+            self.add_twins(&mut records).await?;
             position.records += records.len() as u64;
             // Only its letter leads to such a row, so the letter must stay until the commit.
             let sent = self.sink.send(&records, position).await?;
@@ -201,4 +246,13 @@ impl Pump<'_> {
         }
         Ok(())
     }
+}
+
+/// Restarts the link if this many new dead letters would stop it. A defective target must need no operator after its repair.
+fn wait_instead_of_stopping(progress: &Progress, context: &Context, count: usize, reason: &str) -> Result<(), Failure> {
+    if context.link.on_bad_row != OnBadRow::Stop && progress.letters.all().len() + count <= LETTERS_MAX {
+        return Ok(());
+    }
+    let text = format!("{reason}; the link tries the batch again");
+    Err(Failure::restart(text).at(&context.link.to.connection))
 }

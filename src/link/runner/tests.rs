@@ -151,7 +151,7 @@ fn the_position_does_not_pass_a_refused_row_without_a_dead_letter() {
     };
     let after = Position { records: 1, ..Position::default() };
     let chunk = Chunk { records: (0..=LETTERS_MAX).map(row).collect(), after, complete_at: None };
-    let refused = (0..=LETTERS_MAX).map(|index| Refused { index, reason: String::new() }).collect();
+    let refused = (0..=LETTERS_MAX).map(|index| Refused::bad_row(index, String::new())).collect();
     let mut progress = progress(LinkStatus::default());
     let failure = progress.note(chunk, refused, &context()).unwrap_err();
     assert_eq!((failure.stops, failure.cause), (true, LinkCause::TooManyBadRows));

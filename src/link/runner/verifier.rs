@@ -38,11 +38,16 @@ impl Extras {
         let mut listed = target.keys(self.after.as_ref()).await?;
         let Some(last) = listed.last() else { return Ok(None) };
         self.after = Some(last.clone());
-        let keys: Vec<Bytes> = listed.iter().filter_map(|row| row.key.clone()).collect();
+        let mut keys: Vec<Bytes> = listed.iter().filter_map(|row| row.key.clone()).collect();
+        let twins: BTreeMap<Bytes, Bytes> =
+            keys.iter().filter_map(|key| Some((key.clone(), target.twin(key)?))).collect();
+        keys.extend(twins.values().cloned());
+
         let present = self.present(&keys).await.map_err(|error| read_failure(&error, &self.context))?;
+        let has_twin = |key: &Bytes| twins.get(key).is_some_and(|twin| present.get(twin) == Some(&true));
         listed.retain_mut(|row| {
             row.key.take_if(|key| !present.contains_key(&*key));
-            row.key.as_ref().is_none_or(|key| !present[key])
+            row.key.as_ref().is_none_or(|key| !present[key] && !has_twin(key))
         });
         Ok(Some(listed))
     }

@@ -40,6 +40,12 @@ pub trait TableSink: Send {
     /// Commits after [`Sent::Uncommitted`].
     fn commit(&mut self) -> BoxFuture<'_, Result<(), Failure>>;
 
+    /// Writes and commits the rows of dead letters. The position stays.
+    fn repeat<'a>(&'a mut self, records: &'a [Record]) -> BoxFuture<'a, Result<Vec<Refused>, Failure>>;
+
+    /// The other key that maps to the same row, if there is one.
+    fn twin(&mut self, key: &[u8]) -> Option<Bytes>;
+
     /// Returns the keys of the rows that the target lacks, or has with other values.
     fn compare<'a>(&'a mut self, rows: &'a [Row]) -> BoxFuture<'a, Result<Vec<(Bytes, Difference)>, Failure>>;
 
@@ -77,4 +83,13 @@ pub struct Refused {
     pub index: usize,
     /// The reason, in at most a few hundred bytes.
     pub reason: String,
+    /// Whether a defect of the target may be the cause, so that the link tries the row again by itself.
+    pub is_retried: bool,
+}
+
+impl Refused {
+    /// A row that is itself the cause.
+    pub fn bad_row(index: usize, reason: String) -> Refused {
+        Refused { index, reason, is_retried: false }
+    }
 }

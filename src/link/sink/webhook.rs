@@ -81,7 +81,9 @@ impl WebhookSink {
             match delivered {
                 Ok(()) => {}
                 Err(_) if count > 1 => stack.extend([&part[count / 2..count], &part[..count / 2]]),
-                Err(reason) if matches!(records[index], Record::Row(_)) => refused.push(Refused { index, reason }),
+                Err(reason) if matches!(records[index], Record::Row(_)) => {
+                    refused.push(Refused::bad_row(index, reason))
+                }
                 Err(reason) => {
                     return Err(Failure::stop(format!(
                         "{reason} to a marker: make it accept the types sweep_begin and sweep_end, then run `trivet \

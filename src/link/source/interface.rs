@@ -1,5 +1,6 @@
 //! What the runner needs from a source.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -42,11 +43,6 @@ pub trait Source: Send + Sync {
         None
     }
 
-    /// For a topic: the reason of a dead letter, if a doubtful null may stand for the stored value with this JSON.
-    fn why_lost(&self, _stored: &str) -> Option<String> {
-        None
-    }
-
     /// The tables of a database. `None` for a topic.
     fn tables(&self) -> Option<&dyn Tables>;
 }
@@ -77,6 +73,11 @@ pub trait Tables: Send + Sync {
     /// Whether the log has an event for each change of a schema. Otherwise only [`Tables::describe`] shows it.
     fn logs_schema_changes(&self) -> bool {
         true
+    }
+
+    /// Whether rows of a table can change at any time without an event. Then only a comparison proves its source age.
+    fn has_unlogged_changes(&self, _table: usize) -> bool {
+        false
     }
 
     /// About how many rows a table has, from the statistics of the server. Zero if it has none.
@@ -170,12 +171,7 @@ pub enum EventKind {
         new: Option<SourceRow>,
     },
     /// A row of a topic was deleted, and the source cannot trust its key.
-    ProbablyDeleted {
-        /// The key.
-        key: SourceKey,
-        /// The dead letter if no row has that key, because the row may remain under another one.
-        if_absent: SourceRow,
-    },
+    VaguelyDeleted(Box<VagueDeletion>),
     /// All rows of a topic were deleted.
     Emptied,
     /// Rows of these tables may have changed without events, as by `TRUNCATE` or `ALTER TABLE`.
@@ -190,6 +186,22 @@ pub enum EventKind {
     },
     /// Only the cursor advances, as at the end of a transaction.
     Passed,
+}
+
+/// Fields by name, each with the text that it would have in a key.
+pub type FieldTexts = BTreeMap<String, String>;
+
+/// What a topic says about a deleted row whose key it does not show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct VagueDeletion {
+    /// The key to delete, if the table has it. Otherwise the runner searches the row.
+    pub probable_key: Option<SourceKey>,
+    /// Fields that the document of the row has.
+    pub fields: FieldTexts,
+    /// Whether the only row with these fields is certainly the deleted one.
+    pub deletes_match: bool,
+    /// The dead letter if a row with these fields may remain.
+    pub letter: SourceRow,
 }
 
 /// The values by which rows refer to a parent row.
@@ -222,8 +234,6 @@ pub struct SourceRow {
     /// The fields of the document that keep their stored values, because the log lacks them. The document has
     /// a placeholder for each. If the table lacks the values, the runner looks the row of a database up.
     pub kept: Vec<String>,
-    /// For a topic: the fields whose null may stand for an unchanged value. See [`Source::why_lost`].
-    pub doubtful_nulls: Vec<String>,
 }
 
 impl SourceKey {
@@ -263,7 +273,11 @@ impl Event {
                 old.as_ref().map_or(0, |key| key.as_bytes().len()) + new.as_ref().map_or(0, SourceRow::bytes)
             }
             EventKind::Cascaded { parent, .. } => parent.iter().flat_map(|it| &it.values).map(String::len).sum(),
-            EventKind::ProbablyDeleted { key, if_absent } => key.as_bytes().len() + if_absent.bytes(),
+            EventKind::VaguelyDeleted(deletion) => {
+                let key_bytes = deletion.probable_key.as_ref().map_or(0, |key| key.as_bytes().len());
+                let field_bytes: usize = deletion.fields.iter().map(|(name, text)| name.len() + text.len()).sum();
+                key_bytes + field_bytes + deletion.letter.bytes()
+            }
             EventKind::Emptied | EventKind::Altered(_) | EventKind::Passed => 0,
         }
     }

@@ -96,7 +96,7 @@ impl Shape {
             Ok(key) => (SourceKey::Valid(key), self.build_document(values)),
             Err(why) => (self.missing_key(values), Err(why)),
         };
-        SourceRow { key, value, kept: Vec::new(), doubtful_nulls: Vec::new() }
+        SourceRow { key, value, kept: Vec::new() }
     }
 
     /// Builds only the key of a row.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use trivet_base::types::{Difference, Row};
 
+use super::fault::Rejection;
 use super::isolation::{Item, Step};
 use super::session::Value;
 use super::statements::Target;
@@ -12,20 +13,28 @@ use crate::context::Failure;
 use crate::record::Record;
 use crate::sink::Refused;
 
+const SECOND_SPELLING: &str = "another key spells the same time differently, and has the row: delete one of the keys";
+
 impl Target {
     /// Applies the last record of each key. A refused record leaves its row as it was.
     pub async fn apply(&mut self, records: &[Record]) -> Result<Vec<Refused>, Failure> {
         let mut newest = BTreeMap::new();
         for (index, record) in records.iter().enumerate() {
             if let Record::Row(row) = record {
-                newest.insert(&row.key, (index, row));
+                newest.insert(&row.key[..], (index, row));
             }
         }
+        let yields_to_twin = |key: &[u8]| {
+            let twin = self.mapping.twin(key).and_then(|twin| newest.get(&twin[..]).copied());
+            twin.is_some_and(|(_, row)| row.value.is_some()) && self.mapping.parse_uniform(key).is_none()
+        };
+
         let (mut puts, mut deletions, mut refused) = (Vec::new(), Vec::new(), Vec::new());
-        for (index, row) in newest.into_values() {
+        for &(index, row) in newest.values() {
             match row.value.as_ref().map(|_| self.mapping.values(row)) {
+                Some(_) if yields_to_twin(&row.key) => refused.push(Refused::bad_row(index, SECOND_SPELLING.into())),
                 Some(Ok(values)) => puts.push((index, values)),
-                Some(Err(reason)) => refused.push((index, reason)),
+                Some(Err(reason)) => refused.push(Refused::bad_row(index, reason)),
                 // A key that the table cannot hold has no row to delete, unless the table was altered.
                 None => match self.mapping.primary_key(&row.key) {
                     Ok(key) => deletions.push((index, key)),
@@ -43,15 +52,15 @@ impl Target {
 
         let undeleted = self.isolate(Step::Delete, &deletions).await?.refused;
         let unwritten = self.isolate(Step::Put, &puts).await?.refused;
-        refused.extend(unread.chain(undeleted).chain(unwritten).map(|(index, rejection)| (index, rejection.reason)));
-        Ok(refused.into_iter().map(|(index, reason)| Refused { index, reason }).collect())
+        refused.extend(unread.chain(undeleted).chain(unwritten).map(refusal));
+        Ok(refused)
     }
 
     /// Deletes the rows with these stored primary keys, and returns those that stay.
     pub async fn remove(&mut self, keys: Vec<Vec<Value>>) -> Result<Vec<Refused>, Failure> {
         let keys: Vec<Item> = keys.into_iter().enumerate().collect();
         let refused = self.isolate(Step::Delete, &keys).await?.refused;
-        Ok(refused.into_iter().map(|(index, rejection)| Refused { index, reason: rejection.reason }).collect())
+        Ok(refused.into_iter().map(refusal).collect())
     }
 
     /// Returns the keys of the rows that the table lacks, or has with other values.
@@ -68,4 +77,8 @@ impl Target {
         };
         Ok(rows.iter().enumerate().filter_map(difference).collect())
     }
+}
+
+fn refusal((index, Rejection { reason, is_retried, .. }): (usize, Rejection)) -> Refused {
+    Refused { index, reason, is_retried }
 }

@@ -47,12 +47,14 @@ pub struct Rejection {
     pub hint: String,
     /// Whether the type of a column cannot hold a value.
     pub is_invalid_value: bool,
+    /// See [`Refused::is_retried`](crate::sink::Refused::is_retried).
+    pub is_retried: bool,
 }
 
 impl Rejection {
     /// A rejection that has nothing to do with the type of a column.
     pub fn because(reason: String) -> Rejection {
-        Rejection { reason, hint: String::new(), is_invalid_value: false }
+        Rejection { reason, hint: String::new(), is_invalid_value: false, is_retried: false }
     }
 
     fn of_state(state: &str, hint: &str) -> Rejection {
@@ -73,22 +75,24 @@ impl Rejection {
             "23000" | "23514" => "the row violates a constraint",
             "42000" | "54000" => "the row is too large for the table or an index",
             "54001" => "a value or a trigger is nested too deeply",
-            "45000" | "P0001" => return Rejection::of_trigger(state),
+            "45000" | "P0001" => return Rejection::of_trigger(state, false),
             _ => "the database has rejected a value",
         };
         let reason = format!("{cause} (SQLSTATE {state})");
-        Rejection { reason, hint: hint.to_owned(), is_invalid_value: state.starts_with("22") }
+        Rejection { reason, hint: hint.to_owned(), is_invalid_value: state.starts_with("22"), is_retried: false }
     }
 
-    fn of_trigger(state: &str) -> Rejection {
-        Rejection::because(format!("a trigger has refused the row (SQLSTATE {state})"))
+    /// A trigger that chooses no usual code for a bad row may report a temporary state.
+    fn of_trigger(state: &str, is_retried: bool) -> Rejection {
+        Rejection { is_retried, ..Rejection::because(format!("a trigger has refused the row (SQLSTATE {state})")) }
     }
 
     fn unexplained(code: &str) -> Rejection {
-        Rejection::because(format!(
+        let reason = format!(
             "the database fails with this row, but not without it ({code}): check the table's triggers, generated \
              columns and indexes"
-        ))
+        );
+        Rejection { is_retried: true, ..Rejection::because(reason) }
     }
 }
 
@@ -118,9 +122,9 @@ impl From<mysql_async::Error> for Fault {
         Fault::Rejected(match (code, state.get(..2)) {
             (1142 | 1143, _) => return Fault::Denied(mysql::failure(error)),
             // A trigger that signals class 45 may choose any number.
-            (_, Some("45")) => Rejection::of_trigger(state),
+            (_, Some("45")) => Rejection::of_trigger(state, false),
             _ if is_listed || describes_server(state) => return Fault::Failed(mysql::failure(error)),
-            (1643 | 1644, _) => Rejection::of_trigger(state),
+            (1643 | 1644, class) => Rejection::of_trigger(state, !matches!(class, Some("22" | "23"))),
             // No default, no partition, or a failed check.
             (1364 | 1526 | 3819, _) => Rejection::of_state("23000", hint),
             (1267 | 1270 | 1271 | 1300 | 1366 | 1525 | 3854 | 3988, _) => Rejection {
@@ -129,6 +133,7 @@ impl From<mysql_async::Error> for Fault {
                 ),
                 hint: hint.to_owned(),
                 is_invalid_value: true,
+                is_retried: false,
             },
             // A value that would be cut.
             (1265, _) => Rejection { is_invalid_value: true, ..Rejection::of_state(state, hint) },
@@ -144,11 +149,12 @@ impl From<tokio_postgres::Error> for Fault {
         let Some(server) = error.as_db_error() else { return Fault::Failed(postgres::failure(error)) };
         let state = server.code().code();
         let place = server.where_().unwrap_or_default();
+        let describes_row = matches!(state.get(..2), Some("21" | "22" | "23" | "54" | "P0"));
         let is_raised = server.routine() == Some("exec_stmt_raise");
 
         Fault::Rejected(match state {
             _ if describes_server(state) => return Fault::Failed(postgres::failure(error)),
-            _ if is_raised => Rejection::of_trigger(state),
+            _ if is_raised => Rejection::of_trigger(state, !describes_row),
             _ if server.routine() == Some("check_enable_rls") => {
                 let advice = "give the user BYPASSRLS, or disable row security for that table";
                 return Fault::Denied(Failure::stop(format!("{}: {advice}", server.message())));
@@ -158,7 +164,7 @@ impl From<tokio_postgres::Error> for Fault {
             "42601" | "XX000" if place.contains('$') => {
                 Rejection { is_invalid_value: true, ..Rejection::of_state(state, place) }
             }
-            _ if matches!(state.get(..2), Some("21" | "22" | "23" | "54" | "P0")) => Rejection::of_state(state, place),
+            _ if describes_row => Rejection::of_state(state, place),
             _ => {
                 return Fault::Unexplained(
                     Rejection::unexplained(&format!("SQLSTATE {state}")),

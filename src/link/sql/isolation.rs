@@ -4,7 +4,8 @@
 //! reads back differently or survives its deletion, the attempt is undone and repeated without that row.
 //!
 //! A row with an unexplained error is only a *suspect*. It is refused if the table takes another row, and then fails with
-//! the suspect again. So a table that fails with all rows causes no dead letter.
+//! the suspect again. So a table that fails with all rows causes no dead letter. A trigger can also be broken for
+//! some rows only, so the link retries these letters.
 
 use std::collections::BTreeMap;
 
@@ -69,7 +70,9 @@ impl Target {
                 Ok(()) => {}
                 Err(Fault::Denied(failure) | Fault::Failed(failure)) => return Err(failure),
                 Err(_) if count > 1 => parts.push(Part::of(items.split_off(count / 2))),
-                Err(Fault::Unexplained(_, failure)) if !is_last_chance => suspects.push((items.remove(0), failure)),
+                Err(Fault::Unexplained(_, failure)) if !is_last_chance && !self.is_repeating => {
+                    suspects.push((items.remove(0), failure))
+                }
                 Err(Fault::Rejected(rejection) | Fault::Unexplained(rejection, _)) => {
                     results.refused.insert(items[0].0, self.with_column(rejection));
                 }

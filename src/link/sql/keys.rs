@@ -8,6 +8,8 @@
 //! | one text, and otherwise numbers or booleans | unchanged, because those show where the text ends |
 //! | several texts, and the value is base64 | `_` for `/` |
 //! | several texts otherwise | a suffix: [`ESCAPE`] and the lengths of all values |
+//!
+//! Only rare times have a second spelling, which `uniform` describes.
 
 use bytes::Bytes;
 
@@ -27,7 +29,9 @@ impl Mapping {
     pub fn primary_key(&self, key: &[u8]) -> Result<Vec<Value>, String> {
         let parse = |parts: Option<Vec<&str>>| self.parse_parts(key, &parts.ok_or(WRONG_FORM)?);
         let Ok(text) = str::from_utf8(key) else { return parse(self.split_by_suffix(key)) };
-        parse(self.template.values(text)).or_else(|why| parse(self.split_around_text(text)).map_err(|_| why))
+        parse(self.template.values(text))
+            .or_else(|why| parse(self.split_around_text(text)).map_err(|_| why))
+            .or_else(|why| self.parse_uniform(key).ok_or(why))
     }
 
     /// The primary key of a stored row that begins with these cells.

@@ -11,6 +11,7 @@
 //! | `kind` | converts fields to the values of columns, and compares them |
 //! | `schema` | reads the columns of a table, and finds what makes it unsuitable |
 //! | `keys` | maps keys to primary keys, and back |
+//! | `uniform` | the second spelling of keys with rare times |
 //! | `mapping` | maps documents to rows |
 //! | `statements` | reads, writes and deletes many rows |
 //! | `batch` | applies or compares a chunk |
@@ -29,6 +30,7 @@ mod numbers;
 mod schema;
 mod session;
 mod statements;
+mod uniform;
 mod writer;
 
 pub use session::Dialect;

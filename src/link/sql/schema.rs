@@ -28,7 +28,10 @@ const POSTGRES_COLUMNS: &str = ", types(number, type, is_array) AS (
         FROM types JOIN pg_type t ON t.oid = type WHERE typtype = 'd' OR typcategory = 'A')
     SELECT attname, typname, CASE WHEN is_array THEN '[]' END, concat(
         (SELECT 'k' FROM pg_constraint WHERE conrelid = attrelid AND contype = 'p' AND attnum = ANY(conkey)),
-        CASE WHEN NOT attnotnull THEN 'n' END, CASE WHEN attgenerated <> '' THEN 'g' END,
+        CASE WHEN NOT attnotnull AND NOT EXISTS (SELECT FROM types d JOIN pg_type dt ON dt.oid = d.type
+            WHERE d.number = attnum AND NOT d.is_array AND dt.typnotnull) THEN 'n' END,
+        (SELECT 'd' FROM pg_type dt WHERE dt.oid = atttypid AND dt.typdefault IS NOT NULL),
+        CASE WHEN attgenerated <> '' THEN 'g' END,
         CASE WHEN attidentity = 'a' THEN 'f' END, CASE WHEN atthasdef OR attidentity <> '' THEN 'd' END,
         (SELECT 'i' FROM pg_collation c WHERE c.oid = attcollation AND NOT collisdeterministic)),
         concat_ws(' ', atttypid, atttypmod, attcollation)

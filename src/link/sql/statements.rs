@@ -30,6 +30,8 @@ pub struct Target {
     pub packet_bytes_max: usize,
     /// Whether a row or a key has not fitted the table since `schema` was last confirmed.
     pub has_refused: bool,
+    /// Whether the present rows are dead letters already, so that their failure says nothing about the table.
+    pub is_repeating: bool,
 }
 
 /// An end of a table, in the order of its primary key.

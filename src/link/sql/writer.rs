@@ -85,7 +85,7 @@ async fn connect(
     let packet_bytes_max = session.packet_bytes_max().await?;
     match mapping {
         Ok(mapping) if problems.is_empty() => {
-            Ok(Target { session, schema, mapping, packet_bytes_max, has_refused: false })
+            Ok(Target { session, schema, mapping, packet_bytes_max, has_refused: false, is_repeating: false })
         }
         _ => Err(Failure::stop(problems.join("\n"))),
     }
@@ -182,6 +182,26 @@ impl TableSink for Writer {
 
     fn commit(&mut self) -> BoxFuture<'_, Result<(), Failure>> {
         at(self.connection(), async move { Ok(self.open().target.session.run("COMMIT").await?) })
+    }
+
+    fn repeat<'a>(&'a mut self, records: &'a [Record]) -> BoxFuture<'a, Result<Vec<Refused>, Failure>> {
+        at(self.connection(), async move {
+            let now = self.context.clock.now();
+            let open = self.open();
+            open.fence.begin(&mut open.target.session).await?;
+
+            open.target.is_repeating = true;
+            let refused = open.target.apply(records).await?;
+            open.target.is_repeating = false;
+
+            open.confirm_schema(now).await?;
+            open.target.session.run("COMMIT").await?;
+            Ok(refused)
+        })
+    }
+
+    fn twin(&mut self, key: &[u8]) -> Option<Bytes> {
+        self.open().target.mapping.twin(key)
     }
 
     fn compare<'a>(&'a mut self, rows: &'a [Row]) -> BoxFuture<'a, Result<Vec<(Bytes, Difference)>, Failure>> {

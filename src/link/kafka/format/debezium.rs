@@ -7,32 +7,72 @@
 use bytes::Bytes;
 use serde_json::Value;
 
-use super::decoder::{Decoder, changed, deletion, letter, place, unapplied};
+use super::decoder::{Decoder, changed, deletion, letter, place};
 use super::envelope::Envelope;
 use super::mapping::{Fields, RecordKey};
 use super::object::{Object, text};
 use super::schema::{Encoding, Schema};
-use super::warnings::Warning;
+use super::warnings::{Lasting, Warning};
 use crate::context::Failure;
 use crate::kafka::message::Message;
-use crate::source::{EventKind, SourceKey};
+use crate::source::{EventKind, FieldTexts, SourceKey, VagueDeletion};
+
+/// Debezium adds fields with this prefix to the keys of merged tables. No row has them.
+const ADDED_PREFIX: &str = "__dbz__";
 
 impl Decoder {
     /// The effect of a tombstone.
     pub(super) fn tombstone(&mut self, message: &Message<'_>, key: &RecordKey<'_>) -> EventKind {
         let follows_deletion = self.history.note(key, false);
         match self.key_alone(key) {
-            Ok(key) => changed(Some(key), None),
+            Ok(key) if self.mapping.may_give(&key) => changed(Some(key), None),
             // A compacted topic accepts no record without a key, so such a tombstone has lost no event.
-            Err(_) if follows_deletion || matches!(key, RecordKey::Absent) => EventKind::Passed,
-            Err(_) if !self.history.remove_row(key) => {
-                self.warnings.add(Warning::UnreadRow);
-                EventKind::Passed
+            _ if follows_deletion || matches!(key, RecordKey::Absent) => EventKind::Passed,
+            // Without a template, no row was stored under an unusable key.
+            _ if self.mapping.link.to.key.is_none() => EventKind::Passed,
+            _ => {
+                let why = "only the tombstone of a deletion is left, and its key identifies no single row, so that row \
+                           may remain: use only the fields of the record's key in `to.key`";
+                self.vague_deletion(message, key, None, why)
             }
-            Err(why) => {
-                let why = format!("only the tombstone of a deletion is left, so its row may remain: {why}");
-                unapplied(message, &why)
+        }
+    }
+
+    /// A deletion whose row the runner searches by the fields of the record's key, unless it has the `probable` key.
+    fn vague_deletion(
+        &mut self,
+        message: &Message<'_>,
+        key: &RecordKey<'_>,
+        probable: Option<Bytes>,
+        why: &str,
+    ) -> EventKind {
+        let mut fields = self.key_fields(key).unwrap_or_default();
+        let count = fields.len();
+        fields.retain(|name, _| !name.starts_with(ADDED_PREFIX) && !self.mapping.link.excludes(name));
+
+        if fields.is_empty() {
+            self.warnings.keep(Lasting::UnnamedRow);
+            return probable.map_or(EventKind::Passed, |key| changed(Some(key), None));
+        }
+        EventKind::VaguelyDeleted(Box::new(VagueDeletion {
+            deletes_match: probable.is_none() && fields.len() == count,
+            probable_key: probable.map(SourceKey::Valid),
+            fields,
+            letter: letter(message, None, why.into()),
+        }))
+    }
+
+    /// The fields of the row that a record's key shows.
+    fn key_fields(&self, key: &RecordKey<'_>) -> Option<FieldTexts> {
+        match (key, self.history.key_columns.as_deref()) {
+            (RecordKey::Fields(fields), _) => {
+                let names = fields.0.0.iter().map(|(name, _)| name);
+                names.map(|name| Some((name.clone(), self.mapping.key_field(*fields, name).ok()?.into()))).collect()
             }
+            (RecordKey::Plain(value), Some([name])) => {
+                Some([(name.clone(), str::from_utf8(value).ok()?.into())].into())
+            }
+            _ => None,
         }
     }
 
@@ -85,15 +125,12 @@ impl Decoder {
         };
         let after = Fields(&after, schema.encoding.field("after"));
         let mut new = self.row(message, key, json, after);
-        // A plain key can stop naming its row later.
-        if self.mapping.link.to.key.is_some() && (matches!(key, RecordKey::Plain(_)) || self.key_alone(key).is_err()) {
-            self.history.add_row(key);
-        }
+        self.history.note_key_columns(key, after, &self.mapping);
         if operation != "u" {
             // An update of the primary key is a deletion and an insertion at the same position.
             let deleted_at = self.history.partial_deletion.take().filter(|_| !self.history.has_old_rows);
             if deleted_at.is_some() && deleted_at == log_position(event) {
-                new.doubtful_nulls = self.doubtful_nulls(after, schema, true);
+                self.warn_of_nulls(after, schema);
             }
             return Ok(changed(None, Some(new)));
         }
@@ -101,13 +138,26 @@ impl Decoder {
         let old = self.old_key(key, before);
         self.history.has_old_rows = before.is_some();
         if before.is_none() {
-            new.doubtful_nulls = self.doubtful_nulls(after, schema, false);
+            self.warn_of_nulls(after, schema);
             // The row may remain under its old key. A row whose old image has no valid key was never stored.
             if let Err(why) = &old {
                 new.value = Err(why.clone());
             }
         }
         Ok(changed(old.ok(), Some(new)))
+    }
+
+    /// Warns if a null in an update without an old row may stand for an unchanged value. PostgreSQL's log omits such a value
+    /// if it is stored outside its row. For numbers, bits and many arrays, Debezium then sends the same null as for NULL.
+    fn warn_of_nulls(&mut self, row: Fields<'_>, schema: &Schema) {
+        let is_doubtful = |name: &str| match schema.encoding {
+            Encoding::Plain => self.mapping.encoding(row, name).may_lack_placeholder(),
+            _ => schema.columns.get(name).is_some_and(|column| column.may_lack_placeholder),
+        };
+        if row.0.0.iter().any(|(name, json)| *json == "null" && !self.mapping.link.excludes(name) && is_doubtful(name))
+        {
+            self.warnings.keep(Lasting::DoubtfulNull);
+        }
     }
 
     /// The effect of the event `d`.
@@ -120,7 +170,6 @@ impl Decoder {
         schema: &Schema,
     ) -> EventKind {
         let partial = before.filter(|row| !is_whole(*row, event, schema));
-        let may_be_stored = self.history.remove_row(key);
         self.history.partial_deletion = partial.and_then(|_| log_position(event));
 
         let old = self.old_key(key, before);
@@ -129,14 +178,13 @@ impl Decoder {
         if self.key_alone(key).is_ok() || !partial.is_some_and(|row| self.may_have_filler(key, row, event, schema)) {
             return changed(Some(old), None);
         }
-        if !may_be_stored {
-            self.warnings.add(Warning::UnreadRow);
-            return changed(Some(old), None);
+
+        if let Some(row) = before {
+            self.history.note_key_columns(key, row, &self.mapping);
         }
         let why = "the deletion names no stored row, so its row may remain: PostgreSQL needs REPLICA IDENTITY FULL \
                    for the fields of `to.key` that the record's key lacks";
-        let if_absent = letter(message, None, why.into());
-        EventKind::ProbablyDeleted { key: SourceKey::Valid(old), if_absent }
+        self.vague_deletion(message, key, Some(old), why)
     }
 
     /// The key of a row before its update or deletion.

@@ -98,11 +98,6 @@ impl Decoder {
         Ok(changed(None, Some(self.plain_row(message, &key, value.json, Fields(object, value.encoding())))))
     }
 
-    /// Says that the decoder will get all records of the topic.
-    pub fn begin_at_oldest(&mut self) {
-        self.history = History::complete();
-    }
-
     /// Reads the last record that an earlier start has applied, because the next one may depend on it.
     pub fn recall(&mut self, message: &Message<'_>) {
         let keys_differ = self.keys_differ;
@@ -141,7 +136,7 @@ impl Decoder {
             self.warnings.add(Warning::Unconverted { field, message });
         }
         let value = document.map(|(bytes, _)| bytes);
-        SourceRow { key: SourceKey::Valid(built), value, kept, doubtful_nulls: Vec::new() }
+        SourceRow { key: SourceKey::Valid(built), value, kept }
     }
 
     /// Notes whether the key of a row differs from the one that a tombstone of its record would get.
@@ -179,18 +174,13 @@ pub(super) fn changed(old: Option<Bytes>, new: Option<SourceRow>) -> EventKind {
     EventKind::Changed { table: 0, old: old.map(SourceKey::Valid), new }
 }
 
-/// A dead letter that names a record, and changes no row.
-pub fn unapplied(message: &Message<'_>, why: &str) -> EventKind {
-    changed(None, Some(letter(message, None, why.into())))
-}
-
 pub(super) fn deletion(message: &Message<'_>, key: Result<Bytes, String>) -> EventKind {
-    key.map_or_else(|why| unapplied(message, &why), |key| changed(Some(key), None))
+    key.map_or_else(|why| changed(None, Some(letter(message, None, why))), |key| changed(Some(key), None))
 }
 
 pub(super) fn letter(message: &Message<'_>, key: Option<Bytes>, why: String) -> SourceRow {
     let key = key.map_or_else(|| SourceKey::Missing(place(message)), SourceKey::Valid);
-    SourceRow { key, value: Err(why), kept: Vec::new(), doubtful_nulls: Vec::new() }
+    SourceRow { key, value: Err(why), kept: Vec::new() }
 }
 
 pub(super) fn place(message: &Message<'_>) -> String {

@@ -77,6 +77,11 @@ impl Mapping {
         })
     }
 
+    /// Whether `to.key` can give a row this key.
+    pub fn may_give(&self, key: &[u8]) -> bool {
+        self.template.as_ref().is_none_or(|template| template.values(&String::from_utf8_lossy(key)).is_some())
+    }
+
     /// The fields of `to.key` that only the row has.
     pub fn fields_outside<'a>(&'a self, key: &'a Object<'a>) -> impl Iterator<Item = &'a str> {
         self.template.iter().flat_map(Template::fields).filter(|name| key.get(name).is_none())

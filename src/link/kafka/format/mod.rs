@@ -5,7 +5,6 @@
 //! | `decoder` | the rules that the formats share, and those of `json` |
 //! | `debezium` | the rules of the format `debezium` |
 //! | `history` | what the earlier events of Debezium have shown |
-//! | `nulls` | the nulls that Debezium may have sent for unchanged values |
 //! | `envelope` | recognises change events that the format `json` stores whole |
 //! | `mapping` | keys and documents: `to.key`, `to.exclude` and `from.types` |
 //! | `schema` | the encodings of fields |
@@ -18,12 +17,11 @@ mod decoder;
 mod envelope;
 mod history;
 mod mapping;
-mod nulls;
 mod object;
 mod schema;
 mod values;
 mod warnings;
 
-pub use self::decoder::{Decoder, unapplied};
+pub use self::decoder::Decoder;
 pub use self::envelope::document_without_excluded;
-pub use self::nulls::why_lost;
+pub use self::warnings::Lasting;

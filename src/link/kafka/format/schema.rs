@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 /// PostgreSQL never moves a number with fewer digits out of its row, because a pointer to it is no smaller.
-pub const NUMBER_DIGITS_MIN: usize = 36;
+const NUMBER_DIGITS_MIN: usize = 36;
 /// The same for a string of bits.
 const BITS_MIN: usize = 128;
 /// The names that `from.types` accepts.
@@ -94,6 +94,15 @@ impl Encoding {
         }
     }
 
+    /// Like [`Column::may_lack_placeholder`], for a field of an event without a schema.
+    pub fn may_lack_placeholder(&self) -> bool {
+        match self {
+            Encoding::Plain | Encoding::Decimal(_) | Encoding::AnyDecimal | Encoding::Bits => true,
+            Encoding::Array(item) => !matches!(**item, Encoding::Json | Encoding::Date),
+            _ => false,
+        }
+    }
+
     /// The encoding of a field of this object.
     pub fn field(&self, name: &str) -> &Encoding {
         let found = match self {
@@ -120,8 +129,8 @@ pub struct Column {
     pub default: Option<Value>,
     /// Whether it may be NULL.
     pub is_nullable: bool,
-    /// What stands for an unchanged large value.
-    pub placeholder: Placeholder,
+    /// Whether Debezium may send null for an unchanged large value.
+    pub may_lack_placeholder: bool,
 }
 
 impl Schema {
@@ -134,7 +143,7 @@ impl Schema {
             let column = Column {
                 default: schema.get("default").cloned(),
                 is_nullable: schema["optional"] == true,
-                placeholder: Placeholder::of_schema(schema),
+                may_lack_placeholder: may_lack_placeholder(schema),
             };
             (schema["field"].as_str().unwrap_or_default().to_owned(), column)
         };
@@ -147,49 +156,20 @@ fn fields_of(schema: &Value) -> impl Iterator<Item = &Value> {
     schema["fields"].as_array().into_iter().flatten()
 }
 
-/// Whether Debezium has a placeholder for the unchanged large values of a type.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Placeholder {
-    /// It has one, or the type has no large values.
-    Reliable,
-    /// The event does not show the exact type. For example, `text[]` has a placeholder, and `inet[]` has none.
-    Unknown,
-    /// It sends null.
-    Missing,
-}
+/// A schema does not show the exact type. For example, `text[]` has a placeholder, and `inet[]` has none.
+fn may_lack_placeholder(column: &Value) -> bool {
+    let is_below = |parameter: &str, limit: usize| {
+        column["parameters"][parameter].as_str().is_some_and(|text| text.parse().is_ok_and(|it: usize| it < limit))
+    };
+    let items = &column["items"];
+    let has_known_items = items["name"] == "io.debezium.data.Uuid"
+        || (items["name"].is_null() && matches!(items["type"].as_str(), Some("int32" | "bytes")));
 
-impl Placeholder {
-    /// For a field of an event without a schema.
-    pub fn of_declared(encoding: &Encoding) -> Placeholder {
-        match encoding {
-            Encoding::Plain | Encoding::Decimal(_) | Encoding::AnyDecimal | Encoding::Bits => Placeholder::Unknown,
-            Encoding::Array(item) => match **item {
-                Encoding::Plain => Placeholder::Unknown,
-                Encoding::Json | Encoding::Date => Placeholder::Reliable,
-                _ => Placeholder::Missing,
-            },
-            _ => Placeholder::Reliable,
-        }
-    }
-
-    fn of_schema(column: &Value) -> Placeholder {
-        let is_below = |parameter: &str, limit: usize| {
-            column["parameters"][parameter].as_str().is_some_and(|text| text.parse().is_ok_and(|it: usize| it < limit))
-        };
-        let items = &column["items"];
-        match Encoding::of_schema(column) {
-            Encoding::Decimal(_) if is_below("connect.decimal.precision", NUMBER_DIGITS_MIN) => Placeholder::Reliable,
-            Encoding::Bits if is_below("length", BITS_MIN) => Placeholder::Reliable,
-            Encoding::Decimal(_) | Encoding::AnyDecimal | Encoding::Bits => Placeholder::Missing,
-            Encoding::Array(item) => match (*item, items["type"].as_str(), items["name"].as_str()) {
-                (Encoding::Json | Encoding::Date, ..)
-                | (_, Some("int32" | "bytes"), None)
-                | (.., Some("io.debezium.data.Uuid")) => Placeholder::Reliable,
-                (_, Some("string" | "int64"), None) => Placeholder::Unknown,
-                _ => Placeholder::Missing,
-            },
-            _ => Placeholder::Reliable,
-        }
+    match Encoding::of_schema(column) {
+        Encoding::Plain => false,
+        Encoding::Decimal(_) => !is_below("connect.decimal.precision", NUMBER_DIGITS_MIN),
+        Encoding::Bits => !is_below("length", BITS_MIN),
+        other => !has_known_items && other.may_lack_placeholder(),
     }
 }
 

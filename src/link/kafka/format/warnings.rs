@@ -25,12 +25,50 @@ pub enum Warning<'a> {
         /// Its record.
         message: &'a Message<'a>,
     },
-    /// An update has null in this field, which may stand for an unchanged value.
-    DoubtfulNull(&'a str),
     /// `to.key` has this field, and the keys of Debezium lack it.
     FieldOutsideKey(&'a str),
-    /// A deletion may not name its row, and the topic has not put that row.
-    UnreadRow,
+}
+
+/// A doubt that no record decides. The cursor keeps it until the next sweep.
+#[derive(Clone, Copy)]
+pub enum Lasting {
+    /// An update has a null that may stand for an unchanged value.
+    DoubtfulNull,
+    /// A deletion names neither the key nor a stored field of its row.
+    UnnamedRow,
+    /// The link has ignored a record without an origin.
+    LateOrCopied,
+}
+
+impl Lasting {
+    const ALL: [Lasting; 3] = [Lasting::DoubtfulNull, Lasting::UnnamedRow, Lasting::LateOrCopied];
+
+    /// Its stream in a cursor.
+    pub fn name(self) -> &'static str {
+        match self {
+            Lasting::DoubtfulNull => "null",
+            Lasting::UnnamedRow => "unnamed",
+            Lasting::LateOrCopied => "late",
+        }
+    }
+
+    fn text(self) -> &'static str {
+        match self {
+            Lasting::DoubtfulNull => {
+                "an update without its old row has a null, which Debezium also sends for a large array or number that \
+                 has not changed: if the source table has such values, give it REPLICA IDENTITY FULL or let Debezium \
+                 reselect columns"
+            }
+            Lasting::UnnamedRow => {
+                "a deletion names no field that the documents have, so its row may remain: use JSON objects as the keys \
+                 of the records, exclude none of their fields, and start with an empty table"
+            }
+            Lasting::LateOrCopied => {
+                "the link has ignored records of a replaced runner of release 0.4.0: if a program has copied them from \
+                 other partitions, rows may differ, so upgrade the runners of the writing link and sweep that link"
+            }
+        }
+    }
 }
 
 impl Warning<'_> {
@@ -38,9 +76,7 @@ impl Warning<'_> {
         match self {
             Warning::Envelope(_) => "envelope",
             Warning::Unconverted { .. } => "type",
-            Warning::DoubtfulNull(_) => "null",
             Warning::FieldOutsideKey(_) => "key",
-            Warning::UnreadRow => "unread",
         }
     }
 
@@ -59,18 +95,10 @@ impl Warning<'_> {
                 shortened(field),
                 place(message)
             ),
-            Warning::DoubtfulNull(field) => format!(
-                "an update has null in the field {:?}, which Debezium also sends for a large value that has not changed: \
-                 unless Debezium reselects columns, give the source table REPLICA IDENTITY FULL",
-                shortened(field)
-            ),
             Warning::FieldOutsideKey(field) => format!(
                 "the keys of the records lack the field {field:?} of `to.key`, so a deletion needs the whole old row: \
                  use REPLICA IDENTITY FULL on PostgreSQL and no compaction, or remove the field from `to.key`"
             ),
-            Warning::UnreadRow => "a deletion may lack a field of `to.key`, and the topic has no earlier record of its row: \
-                if the table is older than these records, that row may remain, so start with an empty table"
-                .into(),
         }
     }
 }
@@ -84,20 +112,46 @@ fn shortened(name: &str) -> String {
 pub struct Warnings {
     notes: Notes,
     texts: BTreeMap<&'static str, String>,
+    /// The lasting warnings that the cursor lacks.
+    unsaved: Vec<Lasting>,
 }
 
 impl Warnings {
     /// No warnings yet.
     pub fn new(notes: Notes) -> Warnings {
-        Warnings { notes, texts: BTreeMap::new() }
+        Warnings { notes, texts: BTreeMap::new(), unsaved: Vec::new() }
     }
 
     /// Shows a warning, unless one of its kind is shown.
     pub fn add(&mut self, warning: Warning<'_>) {
-        if let Entry::Vacant(entry) = self.texts.entry(warning.kind()) {
-            entry.insert(warning.text());
-            self.notes.set(SUBJECT, self.texts.values().cloned().collect());
+        self.show(warning.kind(), || warning.text());
+    }
+
+    /// Shows a warning that later starts must show too.
+    pub fn keep(&mut self, warning: Lasting) {
+        if self.show(warning.name(), || warning.text().into()) {
+            self.unsaved.push(warning);
         }
+    }
+
+    /// Shows the lasting warnings that earlier starts have saved.
+    pub fn restore(&mut self, is_saved: impl Fn(&Lasting) -> bool) {
+        for warning in Lasting::ALL.into_iter().filter(is_saved) {
+            self.show(warning.name(), || warning.text().into());
+        }
+    }
+
+    /// The new lasting warnings since the last call.
+    pub fn take_unsaved(&mut self) -> impl Iterator<Item = Lasting> {
+        self.unsaved.drain(..)
+    }
+
+    /// Returns whether the kind is new.
+    fn show(&mut self, kind: &'static str, text: impl FnOnce() -> String) -> bool {
+        let Entry::Vacant(entry) = self.texts.entry(kind) else { return false };
+        entry.insert(text());
+        self.notes.set(SUBJECT, self.texts.values().cloned().collect());
+        true
     }
 
     /// Removes the warnings of earlier starts, because the link reads all records again.

@@ -150,10 +150,10 @@ fn each_operation_of_debezium_has_its_effect() {
         - | {"op":"d","before":{"id":1,"u":5}} | -5/1
         {"id":1} | {"op":"d","before":{"id":1,"u":null}} | partition 0 offset 0! the old key is unknown…
         {"id":1} | - | passed
-        {"id":1} | - | partition 0 offset 0! only the tombstone…
+        {"id":1} | - | -{"id": "1"}?
         {"id":1} | {"op":"d","before":{"u":5}} | -5/1
         {"id":1} | {"op":"c","after":{"u":6}} | 6/1={"u":6}
-        {"id":1} | - | partition 0 offset 0! only the tombstone…"#,
+        {"id":1} | - | -{"id": "1"}?"#,
     );
     check(
         &format!("{DEBEZIUM}to.key = '{{id}}'"),
@@ -166,6 +166,19 @@ fn each_operation_of_debezium_has_its_effect() {
     );
     let refused = decoder("from.types = { a = 'money', b = 'date', c = 'time(4)' }");
     assert!(matches!(refused, Err(Failure { stops: true, text, .. }) if text.contains("'a', 'c'")));
+}
+
+#[test]
+fn a_lone_tombstone_names_the_stored_fields_of_its_key_or_warns() {
+    let link = format!("{DEBEZIUM}to.key = '{{u}}/{{id}}'\nto.exclude = ['card']");
+    let named = r#"1 | {"op":"c","after":{"id":1,"u":5}} | 5/1=…
+        2 | - | -{"id": "2"}?
+        {"id":3,"card":4,"__dbz__physicalTableIdentifier":"a"} | - | -{"id": "3"}?"#;
+    assert_eq!(check(&link, named), "");
+
+    for unnamed in ["1 | - | passed", r#"{"card":4} | - | passed"#] {
+        assert!(check(&link, unnamed).contains("its row may remain"), "{unnamed}");
+    }
 }
 
 #[test]

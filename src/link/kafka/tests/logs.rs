@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use trivet_base::types::{LinkId, Timestamp};
 
-use super::{EventKind, Failure, decoder, shown};
+use super::{Decoder, EventKind, Failure, context, decoder, shown};
 use crate::kafka::message::{Fetched, Message, Origin, Writer};
 use crate::kafka::progress::{Progress, cursor};
 use crate::kafka::stale::Search;
 use crate::source::{Cursor, Event};
+
+const SWEEPER: Writer = Writer { token: 2, link: LinkId(1) };
 
 fn record(offset: u64, key: &'static str, value: Option<&'static str>, link: u64, token: u64) -> Message<'static> {
     let stamp = Some((Writer { token, link: LinkId(link) }, Timestamp(1)));
@@ -65,34 +67,41 @@ fn only_a_record_in_its_own_partition_is_ignored_as_late() {
     {
         let origin = Origin::of(|_| header.map(str::as_bytes), c"t", 0);
         let log = [record(0, "a", None, 1, 7), Message { origin, ..record(1, "late", None, 1, 5) }];
-        assert_eq!(shown(&read(&log, &none, &none).unwrap()[2].kind), expected, "{header:?}");
+        let events = read(&log, &none, &none).unwrap();
+        assert_eq!(shown(&events[events.len() - 2].kind), expected, "{header:?}");
     }
 }
 
 #[test]
-fn a_record_without_an_origin_is_late_only_after_a_newer_one_of_its_key() {
-    let log = [(0, "a", 7), (1, "a", 5), (2, "b", 5), (3, "b", 7), (4, "b", 5)];
-    let log =
-        log.map(|(offset, key, token)| Message { origin: Origin::Unknown, ..record(offset, key, None, 1, token) });
-    let effects = |events: &[Event]| Vec::from_iter(events.iter().map(|event| format!("{:.21}", shown(&event.kind))));
-
+fn a_late_record_without_an_origin_is_ignored_with_a_warning_in_each_later_start() {
+    let log = [record(0, "a", None, 1, 7), record(1, "b", Some(r#"{"id":"b"}"#), 1, 5)];
+    let log = log.map(|message| Message { origin: Origin::Unknown, ..message });
     let all = read(&log, &Cursor::default(), &Cursor::default()).unwrap();
-    assert_eq!(effects(&all[1..6]), ["-a", "passed", "-b", "-b", "passed"]);
+    assert!(all[2..].iter().all(|event| event.kind == EventKind::Passed), "{all:?}");
+    for cut in 0..=all.len() {
+        assert_eq!(read(&log, &after(&all[..cut]), &after(&all)).unwrap(), all[cut..]);
+    }
 
-    let rest = read(&log, &after(&all[..3]), &after(&all[..3])).unwrap();
-    assert_eq!(effects(&rest[..3]), ["partition 0 offset 2!", "-b", "passed"]);
+    let context = context("t", "");
+    Progress::new("l", Decoder::new(&context).unwrap(), after(&all), after(&all));
+    assert!(context.notes.all().concat().contains("replaced runner"));
 }
 
 #[test]
-fn a_late_put_without_an_origin_can_be_stale() {
-    let mut search = Search::new(LinkId(1), Timestamp(9), 1 << 20);
+fn a_fence_is_an_own_deleted_key_in_a_partition_that_the_writer_has_not_reached() {
+    let swept = Message { stamp: Some((SWEEPER, Timestamp(9))), ..record(0, "moved", Some("{}"), 1, 2) };
+    let foreign = Message { stamp: None, ..record(0, "taken", Some("{}"), 1, 1) };
+    let deleted = ["reached", "moved", "taken", "fence"].map(|key| record(0, key, None, 1, 1));
+
+    let mut search = Search::new(SWEEPER, Timestamp(9), 1 << 20);
     let mut found = Vec::new();
     while !search.is_done() {
-        search.note(&record(0, "a", None, 1, 7));
-        search.note(&Message { origin: Origin::Unknown, ..record(1, "late", Some("{}"), 1, 5) });
+        for (partition, message) in deleted.into_iter().enumerate().chain([(0, swept), (2, foreign)]) {
+            search.note(&Message { partition, ..message });
+        }
         found.extend(search.end_pass());
     }
-    assert_eq!(found, ["late"]);
+    assert_eq!(found, ["fence"]);
 }
 
 #[test]
@@ -137,7 +146,7 @@ fn a_search_finds_the_same_stale_keys_with_any_memory() {
     let is_stale = |key: &u8| key & 0b11_0001 == 0 && (key & 0b1000 != 0 || key & 0b110 == 0b10);
     let expected: BTreeSet<Bytes> = (0..=255).filter(is_stale).map(|key| vec![key].into()).collect();
     for (bytes_max, passes_expected) in [(1 << 20, 2..3), (1_000, 8..100)] {
-        let (mut search, mut found, mut passes) = (Search::new(LinkId(1), Timestamp(9), bytes_max), BTreeSet::new(), 0);
+        let (mut search, mut found, mut passes) = (Search::new(SWEEPER, Timestamp(9), bytes_max), BTreeSet::new(), 0);
         while !search.is_done() {
             for (bit, (partition, link, token, version, is_put)) in steps.into_iter().enumerate() {
                 let stamp = Some((Writer { token, link: LinkId(link) }, Timestamp(version)));

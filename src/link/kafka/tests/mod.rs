@@ -21,12 +21,15 @@ fn decoder(more: &str) -> Result<Decoder, Failure> {
     Decoder::new(&context("t", more))
 }
 
-/// `-KEY` for a deletion, `-KEY?` for a probable one, `KEY=DOCUMENT` for a put and `KEY! REASON` for a dead letter.
+/// `-KEY` for a deletion, `-KEY?` or `-FIELDS?` for a vague one, `KEY=DOCUMENT` for a put and `KEY! REASON` for a dead letter.
 fn shown(kind: &EventKind) -> String {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     let (old, new) = match kind {
         EventKind::Changed { old, new, .. } => (old, new),
-        EventKind::ProbablyDeleted { key, .. } => return format!("-{}?", text(key.as_bytes())),
+        EventKind::VaguelyDeleted(deletion) => {
+            let key = deletion.probable_key.as_ref().map(|key| text(key.as_bytes()));
+            return format!("-{}?", key.unwrap_or_else(|| format!("{:?}", deletion.fields)));
+        }
         EventKind::Emptied => return "emptied".into(),
         _ => return "passed".into(),
     };

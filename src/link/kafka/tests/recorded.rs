@@ -101,7 +101,7 @@ fn unchanged_large_values_are_kept_or_reported() {
 
     let (partial, warnings) = read("manual.shop.large", DEBEZIUM);
     assert!(partial[1].ends_with(" keeps word,tree,bytes,words,ints,bigs,uuids,trees,days"), "{}", partial[1]);
-    assert!(warnings.contains(r#"null in the field "smalls""#), "{warnings}");
+    assert!(warnings.contains("has a null"), "{warnings}");
 
     let (reselected, warnings) = read("reselect.shop.large", DEBEZIUM);
     let uuids = format!("[{0:?},{0:?}]", "00112233-4455-6677-8899-aabbccddeeff");
@@ -116,15 +116,15 @@ fn decode(decoder: &mut Decoder, record: &[String; 2]) -> EventKind {
 }
 
 #[test]
-fn each_null_for_an_unchanged_value_is_doubtful_also_under_a_new_key() {
+fn a_null_in_an_insertion_is_doubtful_only_after_the_deletion_of_its_former_key() {
     let records = records("manual.shop.large");
-    let mut decoder = Decoder::new(&context("t", DEBEZIUM)).unwrap();
-    let doubtful = [1, 4, 2, 4].map(|line| match decode(&mut decoder, &records[line]) {
-        EventKind::Changed { new: Some(row), .. } => row.doubtful_nulls.join(" "),
-        _ => "deleted".into(),
+    let context = context("t", DEBEZIUM);
+    let mut decoder = Decoder::new(&context).unwrap();
+    let warnings = [4, 2, 4].map(|line| {
+        decode(&mut decoder, &records[line]);
+        context.notes.all().len()
     });
-    let all = "smalls singles doubles prices exacts bools instants exact flags";
-    assert_eq!(doubtful, [all, "", "deleted", all]);
+    assert_eq!(warnings, [0, 0, 1]);
 }
 
 #[test]

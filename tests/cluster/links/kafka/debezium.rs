@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::case::{Case, run_all};
+use super::case::{Case, run_all, source};
 use super::mock::Mock;
 use super::topic::Topic;
 
@@ -20,7 +20,8 @@ async fn recorded_events_of_debezium_feed_a_table() {
         ("missed", a_deletion_that_misses_its_row_is_a_dead_letter),
         ("whole", whole_old_rows_move_and_delete_keys),
         ("unread", deletions_of_rows_that_the_topic_lacks_are_no_dead_letters),
-        ("nulls", a_null_in_place_of_a_large_value_is_a_dead_letter),
+        ("lone", a_lone_tombstone_finds_its_row_after_a_sweep),
+        ("nulls", a_null_in_place_of_a_large_value_is_stored_with_a_warning),
         ("divided", the_advice_for_a_truncation_in_several_partitions_works),
     ])
     .await;
@@ -85,11 +86,38 @@ fn deletions_of_rows_that_the_topic_lacks_are_no_dead_letters(case: &Case<'_>, m
     case.follow(&format!("{LINK}to.key = '{{user_id}}/{{id}}'"));
     case.has(r#"7/1={"id":1,"user_id":7}"#);
 
-    topic.send(&[(0, r#"{"id":1}"#, None)]);
-    case.settles(&["partition 0 offset 4"]);
+    case.run("link pause @");
+    send(&topic, ORDERS_FULL, 5..8);
+    case.run("link resume @");
+    case.has(r#"7/1={"id":1,"user_id":7}"#);
 }
 
-fn a_null_in_place_of_a_large_value_is_a_dead_letter(case: &Case<'_>, mock: &Mock) {
+fn a_lone_tombstone_finds_its_row_after_a_sweep(case: &Case<'_>, mock: &Mock) {
+    let topic = mock.create(1);
+    send(&topic, ORDERS_FULL, 0..2);
+    case.follow(&format!("{LINK}to.key = '{{user_id}}/{{id}}'"));
+    case.settles(&[]);
+
+    mock.expire(2);
+    case.run("link sweep @");
+    send(&topic, ORDERS_FULL, 5..6);
+    case.has(r#"7/1={"id":1,"user_id":7}"#);
+
+    // A row that is newer than the first search, and one in the batch of its tombstone.
+    send(&topic, ORDERS_FULL, 2..3);
+    case.settles(&[]);
+    send(&topic, ORDERS_FULL, 7..8);
+    case.has(r#"7/1={"id":1,"user_id":7}"#);
+    case.run("link sweep @");
+    case.has(r#"7/1={"id":1,"user_id":7}"#);
+
+    let key = r#"{"id":1}"#;
+    topic.send(&[(0, key, Some(r#"{"op":"c","after":{"id":1,"user_id":8}}"#)), (0, key, None)]);
+    case.settles(&["partition 0 offset 6"]);
+    assert_eq!(case.table(), r#"7/1={"id":1,"user_id":7} 8/1={"id":1,"user_id":8}"#);
+}
+
+fn a_null_in_place_of_a_large_value_is_stored_with_a_warning(case: &Case<'_>, mock: &Mock) {
     let large = format!(r#"{{"op":"c","after":{{"exact":{},"list":{:?}}}}}"#, "1".repeat(60), [0.5; 300]);
     let small = r#"{"op":"c","after":{"exact":1,"list":[0.5]}}"#;
     let topic = mock.create(1);
@@ -101,8 +129,9 @@ fn a_null_in_place_of_a_large_value_is_a_dead_letter(case: &Case<'_>, mock: &Moc
     for (key, before) in [("1", "null"), ("1", "null"), ("2", "null"), ("3", "{}")] {
         topic.send(&[(0, key, Some(&format!(r#"{{"op":"u","before":{before},"after":{nulls}}}"#)))]);
     }
-    case.settles(&["field exact of 1", "field list of 1"]);
-    assert_eq!(case.table(), format!("1={nulls} 2={nulls} 3={nulls}"));
+    case.has(&format!("1={nulls} 2={nulls} 3={nulls}"));
+    assert!(case.run("link describe @").contains("has a null"));
+    assert!(case.site.check(&(source(case.name, case.name) + LINK)).said().contains("has a null"));
 }
 
 fn the_advice_for_a_truncation_in_several_partitions_works(case: &Case<'_>, mock: &Mock) {

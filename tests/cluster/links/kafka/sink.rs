@@ -18,6 +18,8 @@ async fn a_table_feeds_a_topic_by_each_rule() {
         ("large", only_a_record_that_is_refused_alone_is_a_dead_letter),
         ("swept", a_sweep_deletes_the_keys_that_it_lacks),
         ("fenced", a_source_ignores_the_late_records_of_a_replaced_runner),
+        ("quiet", a_sweep_without_rows_fences_a_replaced_runner),
+        ("released", a_source_ignores_late_records_without_an_origin),
         ("merged", a_source_applies_all_records_that_were_copied_with_their_headers),
     ])
     .await;
@@ -134,15 +136,36 @@ fn a_source_applies_all_records_that_were_copied_with_their_headers(case: &Case<
     copy.run("table create @ --hash --shards 1");
     case.site.create(&source(case.name, copy.name).replace("'t'", "'merged'")).ok();
     copy.has("abc={} foobar={}");
+}
 
-    // Runners of 0.4.0 write no origin.
-    for (key, token) in [("new", "7"), ("old", "5")] {
+fn a_sweep_without_rows_fences_a_replaced_runner(case: &Case<'_>, mock: &Mock) {
+    let topic = start(case, mock, 1);
+    run(case, "put @ a {}; del @ a; link wait @; link sweep @; link wait @");
+    topic.send_by(&topic.producer(&[]), &[(0, "late", Some("{}"))], topic.read(1)[0].headers());
+
+    let copy = Case { site: case.site, name: "quiet_copy", runtime: case.runtime.clone() };
+    copy.run("table create @ --hash --shards 1");
+    case.site.create(&source(case.name, copy.name)).ok();
+    copy.has("");
+}
+
+/// Runners of 0.4.0 write no origin.
+fn a_source_ignores_late_records_without_an_origin(case: &Case<'_>, mock: &Mock) {
+    let topic = mock.create(1);
+    let send = |key, token| {
         let mut headers = OwnedHeaders::new();
-        for name in ["trivet-version", "trivet-token"] {
-            headers = headers.insert(Header { key: name, value: Some(token) });
+        for (name, text) in [("trivet-version", token), ("trivet-token", token), ("trivet-link", "1")] {
+            headers = headers.insert(Header { key: name, value: Some(text) });
         }
-        let headers = headers.insert(Header { key: "trivet-link", value: Some("1") });
-        merged.send_by(&merged.producer(&[]), &[(0, key, Some("{}"))], Some(&headers));
-    }
-    copy.has("abc={} foobar={} new={} old={}");
+        topic.send_by(&topic.producer(&[]), &[(0, key, Some("{}"))], Some(&headers));
+    };
+    send("new", "7");
+    send("swept", "5");
+    case.follow("");
+    case.has("new={}");
+
+    run(case, "link pause @; link resume @");
+    send("later", "5");
+    case.has("new={}");
+    assert!(case.run("link describe @").contains("replaced runner"));
 }

@@ -39,13 +39,13 @@ pub async fn only_an_error_that_depends_on_the_row_makes_a_dead_letter(shop: Arc
     let letters = [("1", code), ("2", "a trigger has refused the row (SQLSTATE U0001)"), ("4", code), ("5", code)];
     put_guarded(&shop, "1", 1).await;
     shop.site.create(&plain("guarded")).ok();
-    shop.assert_letters("guarded", &letters[..1]).await;
+    shop.await_letters("guarded", &letters[..1]).await;
     put_guarded(&shop, "2", 2).await;
     put_guarded(&shop, "5", 0).await;
-    shop.assert_letters("guarded", &letters[..2]).await;
+    shop.await_letters("guarded", &letters[..2]).await;
     put_guarded(&shop, "4", 1).await;
     shop.table("guarded").delete("5").await.expect("deleted");
-    shop.assert_letters("guarded", &letters).await;
+    shop.await_letters("guarded", &letters).await;
 
     for (state, key, words) in
         [("broken", "6", shop.either("1305", "absent")), ("full", "7", shop.either("1114", "disk_full"))]
@@ -54,14 +54,14 @@ pub async fn only_an_error_that_depends_on_the_row_makes_a_dead_letter(shop: Arc
         put_guarded(&shop, key, 3).await;
         shop.site.described("guarded", "it retries", |link| link["error"].to_string().contains(words)).await;
         shop.server.sql("UPDATE guard SET state = ''").await;
-        shop.assert_letters("guarded", &letters).await;
+        shop.await_letters("guarded", &letters).await;
     }
     assert_eq!(shop.shown("SELECT * FROM guarded ORDER BY id").await, "5,0 6,3 7,3");
 
     if shop.server.engine == Engine::Mysql {
         shop.server.sql("ALTER TABLE guarded ADD who TEXT, ADD who_bin BINARY(16) AS (UUID_TO_BIN(who)) STORED").await;
         shop.put("guarded", "8", r#"{"who": "nobody"}"#).await;
-        shop.assert_letters("guarded", &[&letters[..], &[("8", "error 1411")]].concat()).await;
+        shop.await_letters("guarded", &[&letters[..], &[("8", "error 1411")]].concat()).await;
     }
 }
 
@@ -81,7 +81,7 @@ pub async fn a_bad_row_blocks_no_table_that_rejects_updates(shop: Arc<Shop>) {
     shop.site.create(&plain("ledger")).ok();
     shop.assert_letters("ledger", &[]).await;
     shop.put("ledger", "2", r#"{"n": 1}"#).await;
-    shop.assert_letters("ledger", &[("2", "fails with this row")]).await;
+    shop.await_letters("ledger", &[("2", "fails with this row")]).await;
 }
 
 pub async fn columns_that_the_database_fills_are_named(shop: Arc<Shop>) {

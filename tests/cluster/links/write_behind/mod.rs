@@ -6,6 +6,7 @@ mod isolation;
 mod ownership;
 mod pool;
 mod refusals;
+mod repairs;
 mod round_trip;
 mod values;
 
@@ -16,7 +17,7 @@ use trivet::client::{Client, Table};
 
 use super::servers::{Engine, Server};
 use super::site::Site;
-use crate::harness::{Cluster, HEALTHY_WITHIN};
+use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::load::connect;
 
 /// Each table has one link, with the same name.
@@ -114,8 +115,19 @@ impl Shop {
     /// Runs `link wait`. Exactly these keys must have dead letters, with these words.
     async fn assert_letters(&self, link: &str, expected: &[(&str, &str)]) {
         let found = self.settle(link).await;
-        let is_found = |(key, words): &(&str, &str)| found.iter().any(|one| one.0 == *key && one.1.contains(words));
-        assert!(found.len() == expected.len() && expected.iter().all(is_found), "{link}: {found:#?}");
+        assert!(are_expected(&found, expected), "{link}: {found:#?}");
+    }
+
+    /// The same for letters that the link retries, for which `link wait` would use its whole timeout.
+    async fn await_letters(&self, link: &str, expected: &[(&str, &str)]) {
+        let version = self.client.snapshot(&[link]).await.expect("a snapshot");
+        eventually("the link has its dead letters", || async {
+            let links = self.client.admin().links().await.expect("the links");
+            let has_passed = links.iter().any(|it| it.name == link && it.status.keep_from >= version);
+            let found = self.letters(link).await;
+            if has_passed && are_expected(&found, expected) { Ok(()) } else { Err(found) }
+        })
+        .await;
     }
 
     /// Runs `link verify`, and returns the numbers of missing, extra and different rows.
@@ -127,6 +139,11 @@ impl Shop {
         assert_eq!(code, if counts == [0; 3] { 0 } else { 6 }, "{link}");
         counts
     }
+}
+
+fn are_expected(found: &[(String, String)], expected: &[(&str, &str)]) -> bool {
+    let is_found = |(key, words): &(&str, &str)| found.iter().any(|one| one.0 == *key && one.1.contains(words));
+    found.len() == expected.len() && expected.iter().all(is_found)
 }
 
 /// Lets all tasks end, so that one run shows every failure.
