@@ -79,7 +79,8 @@ impl Mapping {
 
     /// Whether `to.key` can give a row this key.
     pub fn may_give(&self, key: &[u8]) -> bool {
-        self.template.as_ref().is_none_or(|template| template.values(&String::from_utf8_lossy(key)).is_some())
+        let template = self.template.as_ref().filter(|template| template.is_reversible());
+        template.is_none_or(|template| template.values(&String::from_utf8_lossy(key)).is_some())
     }
 
     /// The fields of `to.key` that only the row has.

@@ -175,6 +175,7 @@ fn a_lone_tombstone_names_the_stored_fields_of_its_key_or_warns() {
         2 | - | -{"id": "2"}?
         {"id":3,"card":4,"__dbz__physicalTableIdentifier":"a"} | - | -{"id": "3"}?"#;
     assert_eq!(check(&link, named), "");
+    check(&format!("{DEBEZIUM}to.key = '{{u}}{{id}}'"), "51 | - | -51");
 
     for unnamed in ["1 | - | passed", r#"{"card":4} | - | passed"#] {
         assert!(check(&link, unnamed).contains("its row may remain"), "{unnamed}");
