@@ -18,7 +18,6 @@ async fn a_topic_feeds_a_table_by_each_rule() {
         ("debezium", envelopes_change_rows_until_a_truncation),
         ("untyped", envelopes_need_a_schema_or_declared_types),
         ("altered", a_changed_mapping_reads_the_topic_again),
-        ("dismissed", a_dismissal_forgets_dead_letters_and_passes_their_limit),
         ("markers", the_link_reads_each_compression_and_passes_transaction_markers),
         ("expired", expired_offsets_stop_the_link_until_a_sweep),
         ("recreated", a_recreated_topic_stops_the_link_until_a_sweep),
@@ -27,6 +26,13 @@ async fn a_topic_feeds_a_table_by_each_rule() {
         ("outage", the_link_reports_an_outage_and_continues_after_it),
     ])
     .await;
+}
+
+/// This case has its own node, because it writes and deletes 10,000 letters in the shard that has the status of all links.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice kafka"]
+async fn a_link_from_a_topic_continues_after_a_dismissal() {
+    run_all(&[("dismissed", a_dismissal_forgets_dead_letters_and_passes_their_limit)]).await;
 }
 
 fn objects_put_tombstones_delete_and_other_values_are_dead_letters(case: &Case<'_>, mock: &Mock) {
