@@ -28,6 +28,9 @@ const DESCRIBE_PAUSE_FACTOR: u32 = 50;
 /// The same factor if the logs omit changes of schemas. Each mark then needs a read of the schemas.
 const UNLOGGED_PAUSE_FACTOR: u32 = 5;
 const DESCRIBE_PAUSE_MAX: Duration = Duration::from_secs(10);
+/// If each mark of a table needs a comparison, the pause after it is this many times as long, up to the maximum.
+const COMPARE_PAUSE_FACTOR: u32 = 9;
+const COMPARE_PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
 /// Marks that wait for the ends of the logs.
 struct Waiting {
@@ -45,6 +48,42 @@ struct Waiting {
 struct TableMarks {
     waiting: VecDeque<Waiting>,
     described: Timestamp,
+    /// The start of the running comparison of tables with unlogged changes.
+    comparing_since: Option<Instant>,
+    /// The earliest start of the next one.
+    compare_at: Option<Instant>,
+}
+
+impl TableMarks {
+    /// Whether the table may get another mark. If the logs omit some of its changes, this starts a comparison for it.
+    async fn admit_mark(&mut self, feeder: &Feeder<'_>) -> bool {
+        let unlogged = feeder.sources.unlogged_tables();
+        if unlogged.is_empty() {
+            self.comparing_since = None;
+            return true;
+        }
+
+        let mut writer = feeder.writer.lock().await;
+        if !writer.position.plan.is_complete() {
+            self.comparing_since = None;
+            return false;
+        }
+        if !self.waiting.is_empty() {
+            return false;
+        }
+
+        let now = feeder.context.clock.now();
+        if let Some(since) = self.comparing_since.take() {
+            self.compare_at = Some(now + COMPARE_PAUSE_MAX.min((now - since) * COMPARE_PAUSE_FACTOR));
+        }
+        if self.compare_at.is_some_and(|due| now < due) {
+            return false;
+        }
+
+        self.comparing_since = Some(now);
+        unlogged.into_iter().for_each(|table| writer.doubts.raise_table(table));
+        true
+    }
 }
 
 /// The feeds that all ranges of a table have got.
@@ -80,7 +119,12 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
             continue;
         }
 
-        for (TableMarks { waiting, described }, Sent { versions, .. }) in tables.iter_mut().zip(sent) {
+        for ((marks, feeder), Sent { versions, .. }) in tables.iter_mut().zip(&link.feeders).zip(sent) {
+            if !marks.admit_mark(feeder).await {
+                continue;
+            }
+
+            let TableMarks { waiting, described, .. } = marks;
             if waiting.len() == WAITING_MAX {
                 *waiting = waiting.drain(..).step_by(2).collect();
             }

@@ -192,6 +192,15 @@ impl PartSources {
         }
         Ok(all)
     }
+
+    /// The tables whose rows can change at any time without an event.
+    pub fn unlogged_tables(&self) -> Vec<usize> {
+        let is_unlogged = |&table: &usize| {
+            let index = self.part().tables.start + table % self.names;
+            self.servers.tables(self.server_of(table)).has_unlogged_changes(index)
+        };
+        (0..self.count()).filter(is_unlogged).collect()
+    }
 }
 
 /// The JSON of some fields of a document. `None` if it lacks one.
