@@ -3,7 +3,7 @@
 //! A log shows only the names of columns, so a rename looks like one column that goes and another one that comes. The link
 //! remembers the names that it has seen. If an excluded one goes, it excludes all names that come with that change.
 //! The names cannot show a rename if another column takes the former name, or had the new one. So a source also reports
-//! the renames that it knows.
+//! the renames that it knows, and the gaps in its log. After a gap, the place of a column counts too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,6 +24,9 @@ pub struct Exclusions {
     /// The names of the excluded columns, if their database gives them ids.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     names_by_id: BTreeMap<String, String>,
+    /// The columns that have taken the place of an excluded one, each with its entry, until the log has shown how.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    successors: BTreeMap<String, String>,
 }
 
 impl Exclusions {
@@ -31,6 +34,9 @@ impl Exclusions {
     /// the database adds new columns only at the end.
     pub fn note(&mut self, link: &Link, columns: &[String], appends_columns: bool) -> Vec<bool> {
         self.renamed.retain(|_, original| link.excludes(original));
+        self.successors.retain(|_, original| link.excludes(original));
+        // An entry of its own replaces the guess, so the removal of that entry releases the column.
+        self.renamed.retain(|name, original| !(link.excludes(name) && is_among(original, columns)));
         if link.to.exclude.is_empty() {
             self.known.clear();
             return vec![false; columns.len()];
@@ -44,6 +50,10 @@ impl Exclusions {
             }
         }
 
+        if !appends_columns && self.known != columns {
+            self.note_successors(link, columns);
+        }
+
         let absent: Vec<String> = self.known.iter().filter(|name| !columns.contains(name)).cloned().collect();
         self.known = columns.iter().cloned().chain(absent).collect();
         columns.iter().map(|name| self.entry_of(link, name).is_some()).collect()
@@ -55,6 +65,11 @@ impl Exclusions {
         let excluded: Vec<_> =
             exposed.filter_map(|(former, new)| Some((new.clone(), self.entry_of(link, former)?))).collect();
         self.renamed.extend(excluded);
+    }
+
+    /// Notes that the link will never read some statements before the columns that it has seen.
+    pub fn note_gap(&mut self) {
+        self.renamed.append(&mut self.successors);
     }
 
     /// Notes the columns of a table, each with an id that survives renames. Newer tables should have greater ids.
@@ -76,6 +91,7 @@ impl Exclusions {
         let is_gone = |name: &str| is_among(name, &self.known) && !is_among(name, present.iter().copied());
         self.renamed.retain(|name, _| !is_gone(name));
         self.known.retain(|name| present.contains(name));
+        self.successors.clear();
     }
 
     /// The columns that are excluded because of a rename, each with its entry of `to.exclude`.
@@ -89,6 +105,29 @@ impl Exclusions {
             return Some(column.to_owned());
         }
         self.renamed.iter().find(|(name, _)| is_among(column, [*name])).map(|(_, entry)| entry.clone())
+    }
+
+    /// Finds the columns that stand where an excluded one stood. A rename keeps the place of its column.
+    fn note_successors(&mut self, link: &Link, columns: &[String]) {
+        // Several tables can have the same columns in different orders.
+        let has_one_order = link.from.connections.len() == 1 && !link.from.tables.iter().any(|it| it.contains('{'));
+        let index_of = |name: &String| columns.iter().position(|column| column == name);
+        let has_same_names = self.known.len() == columns.len() && self.known.iter().all(|it| columns.contains(it));
+
+        for (place, former) in self.known.iter().enumerate() {
+            let Some(entry) = self.entry_of(link, former) else { continue };
+            let candidates: Vec<&String> = if has_same_names {
+                vec![&columns[place]]
+            } else {
+                let start = self.known[..place].iter().rev().find_map(index_of).map_or(0, |index| index + 1);
+                columns[start..].iter().take_while(|name| !self.known[place..].contains(name)).collect()
+            };
+            for name in candidates {
+                if self.entry_of(link, name).is_none() && (has_one_order || !self.known.contains(name)) {
+                    self.successors.insert(name.clone(), entry.clone());
+                }
+            }
+        }
     }
 
     /// The entry of `to.exclude` whose column may now have the new name at this index.
@@ -147,6 +186,26 @@ mod tests {
             for _ in 0..2 {
                 assert_eq!(copied(&mut exclusions, &link, after, appends_columns), expected, "{after}");
             }
+        }
+    }
+
+    #[test]
+    fn after_a_gap_the_column_in_the_place_of_an_excluded_one_is_omitted() {
+        for (after, expected) in [
+            ("id a b legacy card z", "id a b z"),
+            ("id note a b legacy z card", "id note a b z"),
+            ("id card b a z", "id b z"),
+            ("id a b z card", "id a b"),
+            ("id b a z", "id b z"),
+            ("id a b z", "id a b z"),
+            ("id note a b card tax z", "id note a b tax z"),
+        ] {
+            let mut exclusions = Exclusions::default();
+            let link = link("'card'");
+            copied(&mut exclusions, &link, "id a b card z", false);
+            copied(&mut exclusions, &link, after, false);
+            exclusions.note_gap();
+            assert_eq!(copied(&mut exclusions, &link, after, false), expected, "{after}");
         }
     }
 
