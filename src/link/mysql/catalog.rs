@@ -43,6 +43,17 @@ impl Names {
         if self.ignores_case { name.to_lowercase() } else { name.to_owned() }
     }
 
+    /// A condition for `information_schema` that all these tables pass, with its parameters.
+    pub fn condition(&self) -> (String, Vec<String>) {
+        let (schemas, names): (BTreeSet<_>, BTreeSet<_>) = self.indexes.keys().cloned().unzip();
+        let condition = format!(
+            "TABLE_SCHEMA IN ({}) AND TABLE_NAME IN ({})",
+            repeated("?", schemas.len(), ","),
+            repeated("?", names.len(), ",")
+        );
+        (condition, schemas.into_iter().chain(names).collect())
+    }
+
     /// The tables with this name.
     pub fn find(&self, schema: &str, name: &str) -> &[usize] {
         self.indexes.get(&(self.folded(schema), self.folded(name))).map_or(&[], Vec::as_slice)
@@ -61,6 +72,8 @@ pub struct Catalog {
     pub charsets: Charsets,
     /// The filters of its log. The check reads them.
     pub filters: Mutex<Filters>,
+    /// The tables that a cascade from a filtered database can reach.
+    pub filtered_descendants: Mutex<BTreeSet<usize>>,
     flavor: Flavor,
     conn: tokio::sync::Mutex<Conn>,
     /// For each table, the checksum at its last read. `None` requests another read.
@@ -86,6 +99,7 @@ impl Catalog {
             names: Names::new(&scope.tables, lower_case != "0"),
             account: format!("{}@{}", quoted(user), quoted(host)),
             filters: Mutex::default(),
+            filtered_descendants: Mutex::default(),
             flavor: server.flavor,
             conn: conn.into(),
             checksums: vec![None; scope.tables.len()].into(),
@@ -102,6 +116,15 @@ impl Catalog {
     /// Makes the next refresh read the definition of a table.
     pub fn invalidate(&self, index: usize) {
         self.checksums.lock()[index] = None;
+    }
+
+    /// Notes that the link will never read some statements before the known definition of a table.
+    pub fn note_gap(&self, index: usize) {
+        let Some(table) = self.table(index) else { return };
+        let part = &self.scope.parts[self.scope.part_of(index)];
+        let mut exclusions = part.exclusions.lock();
+        exclusions.note(&part.link, &table.names(), self.scope.appends_columns);
+        exclusions.note_gap();
     }
 
     /// Reads the definitions that may have changed. Stops the link with all their problems.
@@ -180,15 +203,12 @@ impl Catalog {
     }
 
     async fn read_checksums(&self, conn: &mut Conn) -> Result<Vec<String>, Failure> {
-        let (schemas, names): (BTreeSet<_>, BTreeSet<_>) = self.names.indexes.keys().cloned().unzip();
+        let (condition, parameters) = self.names.condition();
         let query = format!(
             "SELECT CAST(TABLE_SCHEMA AS BINARY), CAST(TABLE_NAME AS BINARY), SUM(CRC32(CONCAT_WS(' ', ORDINAL_POSITION, \
              CAST(COLUMN_NAME AS BINARY), COLUMN_TYPE, COLLATION_NAME, COLUMN_KEY))) FROM information_schema.COLUMNS \
-             WHERE TABLE_SCHEMA IN ({}) AND TABLE_NAME IN ({}) GROUP BY 1, 2",
-            repeated("?", schemas.len(), ","),
-            repeated("?", names.len(), ",")
+             WHERE {condition} GROUP BY 1, 2"
         );
-        let parameters: Vec<String> = schemas.into_iter().chain(names).collect();
         let mut checksums = vec![String::new(); self.scope.tables.len()];
         for [schema, name, checksum] in answer(conn.exec(query, parameters)).await?.iter().map(texts) {
             self.names.find(&schema, &name).iter().for_each(|index| checksums[*index].clone_from(&checksum));

@@ -31,12 +31,12 @@ impl Filters {
         is_omitted.then(|| format!("the binary log omits the database {schema}: {ADVICE}"))
     }
 
-    /// The risk for the databases that the log has.
+    /// The cost for the databases that the log has.
     pub fn warning(&self) -> Option<String> {
         (!self.are_empty()).then(|| {
             format!(
                 "the binary log omits TRUNCATE and other statements of a session whose default database it filters, \
-                 and only a repair finds their changes: run `USE` with the table's database before them, or {ADVICE}"
+                 so the link compares all tables after each TRUNCATE, ALTER TABLE and RENAME TABLE on the server: {ADVICE}"
             )
         })
     }

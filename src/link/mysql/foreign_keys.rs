@@ -106,16 +106,29 @@ impl ForeignKeys {
 
         self.compute_effects(&Names::new(linked, true));
         catalog.warn("foreign keys", self.unreadable().map(|table| warning(catalog, table)).collect());
-
-        for key in self.tables.values().flatten().flatten() {
-            if let Some(problem) = catalog.filters.lock().problem(&catalog.names, &key.parent.schema) {
-                return Err(Failure::stop(format!(
-                    "changes of {} cascade to {}, but {problem}",
-                    key.parent, key.child
-                )));
-            }
-        }
+        self.note_filtered_parents(catalog);
         Ok(())
+    }
+
+    /// Finds the linked tables with an ancestor whose changes the log omits.
+    fn note_filtered_parents(&self, catalog: &Catalog) {
+        let filters = catalog.filters.lock();
+        let mut descendants = BTreeSet::new();
+        let mut warnings = Vec::new();
+        for parent in BTreeSet::from_iter(self.tables.values().flatten().flatten().map(|key| &key.parent)) {
+            let Some(problem) = filters.problem(&catalog.names, &parent.schema) else { continue };
+            descendants.extend(self.descendants(&name_of(parent)));
+            warnings.push(format!(
+                "the linked descendants of {parent} get their source age only from repeated comparisons, because {problem}"
+            ));
+        }
+
+        // An unreadable ancestor can have a parent in any database.
+        if !filters.are_empty() {
+            descendants.extend(&self.hidden.on_delete);
+        }
+        catalog.warn("filtered parents", warnings);
+        *catalog.filtered_descendants.lock() = descendants;
     }
 
     /// Whether no linked table has a key that changes it.

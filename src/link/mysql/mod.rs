@@ -10,6 +10,7 @@
 //! | `gtid`, `server`, `xa` | GTIDs as cursors; the end of the log, and the part that reads can see |
 //! | `tokens`, `table`, `catalog` | the present definitions of the linked tables |
 //! | `foreign_keys` | which changes of other tables reach the linked ones |
+//! | `unlogged` | notices tables that were replaced or emptied without an event |
 //! | `charset`, `mapping`, `value` | the one conversion of values to JSON |
 //! | `keys`, `copy` | read rows by their primary key |
 //! | `binlog` | reads changes |
@@ -33,6 +34,7 @@ mod session;
 mod source;
 mod table;
 mod tokens;
+mod unlogged;
 mod value;
 mod warnings;
 mod xa;

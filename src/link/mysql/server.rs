@@ -7,13 +7,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use mysql_async::prelude::Queryable;
 use mysql_async::{Conn, Value};
 use parking_lot::Mutex;
 use trivet_base::runtime::sleep;
 
 use super::connect::within;
 use super::gtid::{Flavor, file_number, origin};
-use super::session::{self, QUERY_TIMEOUT, row, rows, unexpected};
+use super::session::{self, QUERY_TIMEOUT, answer, row, rows, texts, unexpected};
 use super::xa::{XaCommits, prepared_ids};
 use crate::connections::Database;
 use crate::context::Failure;
@@ -123,6 +124,15 @@ impl Server {
     /// Runs a short query without parameters.
     pub async fn rows<const N: usize>(&self, query: &str) -> Result<Vec<[String; N]>, Failure> {
         rows(&mut *self.conn.lock().await, query).await
+    }
+
+    /// Runs a short query with parameters.
+    pub async fn rows_with<const N: usize>(
+        &self,
+        query: &str,
+        parameters: Vec<String>,
+    ) -> Result<Vec<[String; N]>, Failure> {
+        Ok(answer(self.conn.lock().await.exec(query, parameters)).await?.iter().map(texts).collect())
     }
 
     /// The end of the log.

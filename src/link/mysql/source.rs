@@ -11,10 +11,11 @@ use super::check::check;
 use super::copy::Copier;
 use super::foreign_keys::ForeignKeys;
 use super::server::Server;
+use super::unlogged::Watch;
 use super::{binlog, warnings};
 use crate::connections::Database;
 use crate::context::Failure;
-use crate::source::{Call, Chunk, Cursor, Found, Log, Schema, Scope, Source, Tables};
+use crate::source::{Call, Chunk, Cursor, Exclusions, Found, Log, Schema, Scope, Source, Tables};
 
 /// How often a running link renews its warnings.
 const WARNINGS_EVERY: Duration = Duration::from_secs(10);
@@ -23,11 +24,17 @@ struct Mysql {
     server: Arc<Server>,
     catalog: Arc<Catalog>,
     copier: Copier,
+    watch: Arc<Watch>,
+    /// The tables whose columns an earlier start has seen.
+    known_tables: Vec<usize>,
     warnings_due: Mutex<Instant>,
 }
 
 /// Connects to a server, and checks its settings, the user's rights and the tables.
 pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>, Failure> {
+    let known_parts = scope.parts.iter().filter(|part| *part.exclusions.lock() != Exclusions::default());
+    let known_tables = known_parts.flat_map(|part| part.tables.clone()).collect();
+
     let server = Arc::new(Server::open(database).await?);
     let catalog = Arc::new(Catalog::open(&server, scope).await?);
     let mut conn = server.session().await?;
@@ -38,20 +45,22 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     }
 
     let warnings_due = catalog.scope.context.clock.now().into();
-    Ok(Box::new(Mysql { server, copier: Copier::new(catalog.clone(), conn), catalog, warnings_due }))
+    let copier = Copier::new(catalog.clone(), conn);
+    Ok(Box::new(Mysql { server, catalog, copier, watch: Arc::default(), known_tables, warnings_due }))
 }
 
 impl Source for Mysql {
     fn begin(&self) -> Call<'_, Cursor> {
+        self.known_tables.iter().for_each(|table| self.catalog.note_gap(*table));
         Box::pin(binlog::begin(&self.server, &self.catalog.scope))
     }
 
     fn follow<'a>(&'a self, from: &'a Cursor, applied: &'a Cursor) -> Call<'a, Box<dyn Log>> {
-        Box::pin(binlog::follow(self.server.clone(), self.catalog.clone(), from, applied))
+        Box::pin(binlog::follow(self.server.clone(), self.catalog.clone(), self.watch.clone(), from, applied))
     }
 
     fn end(&self) -> Call<'_, Cursor> {
-        Box::pin(self.server.end())
+        Box::pin(self.watch.end(&self.server, &self.catalog))
     }
 
     fn tables(&self) -> Option<&dyn Tables> {
@@ -88,6 +97,10 @@ impl Tables for Mysql {
 
     fn logs_schema_changes(&self) -> bool {
         self.catalog.filters.lock().are_empty()
+    }
+
+    fn has_unlogged_changes(&self, table: usize) -> bool {
+        self.catalog.filtered_descendants.lock().contains(&table)
     }
 
     fn estimate_rows(&self, table: usize) -> Call<'_, u64> {

@@ -142,7 +142,7 @@ impl Table {
     }
 
     /// The names of all columns.
-    fn names(&self) -> Vec<String> {
+    pub fn names(&self) -> Vec<String> {
         self.columns.iter().map(|column| column.name.clone()).collect()
     }
 

@@ -45,11 +45,6 @@ enum Replication {
     Stopped,
 }
 
-/// Whether a loss of power leaves each commit in both the log and the tables.
-pub async fn is_durable(server: &Server) -> Result<bool, Failure> {
-    Ok(durability(server, &Values::read(server, VARIABLES).await?).is_none())
-}
-
 /// Replaces the warnings about a server.
 pub async fn refresh(server: &Server, catalog: &Catalog) -> Result<(), Failure> {
     let variables = Values::read(server, VARIABLES).await?;
@@ -97,8 +92,8 @@ fn durability(server: &Server, variables: &Values) -> Option<String> {
     let lines: Vec<String> = weak.map(|(name, _)| format!("{} {name} = 1;", server.flavor.set_statement())).collect();
     (!lines.is_empty()).then(|| {
         format!(
-            "after a loss of power, the binary log and the tables can differ, so the link copies all tables again after \
-             each crash: if commits may wait for the disk, run\n{}",
+            "a loss of power can remove commits from the binary log, and the link may then need `trivet link \
+             sweep`: if commits may wait for the disk, run\n{}",
             lines.join("\n")
         )
     })

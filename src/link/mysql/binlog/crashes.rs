@@ -1,8 +1,10 @@
 //! Finds the crashes after which the tables of a server may differ from its log.
 //!
 //! Unless each commit waits for the disk, a loss of power can remove it from only the log or only the tables. No GTID
-//! shows that. But each start opens a new file, and only a shutdown ends the former one with a stop event. A request by
-//! GTID can skip that end, so this module requests the files by their names.
+//! shows that, and the server keeps no record of its settings at that time. So every crash counts.
+//!
+//! Each start opens a new file, and only a shutdown ends the former one with a stop event. A request by GTID can skip that
+//! end, so this module requests the files by their names.
 
 use trivet_base::runtime::yield_now;
 
@@ -14,7 +16,6 @@ use crate::context::Failure;
 use crate::mysql::connect::{code, failure};
 use crate::mysql::server::Server;
 use crate::mysql::session::{answer, unexpected};
-use crate::mysql::warnings::is_durable;
 use crate::source::Cursor;
 
 /// The last event before a shutdown.
@@ -25,12 +26,13 @@ const START_TIME: std::ops::Range<usize> = 52..56;
 const ROUNDING_SECONDS: u64 = 2;
 
 /// Whether a crash may have changed rows after `applied`. `last_file` is the last file that the link has read, if that
-/// was on this server.
-pub async fn may_have_lost_commits(server: &Server, last_file: Option<u64>, applied: &Cursor) -> Result<bool, Failure> {
-    if is_durable(server).await? {
-        return Ok(false);
-    }
-
+/// was on this server. With filters, a shutdown counts too, because it resets the counters of filtered statements.
+pub async fn may_have_lost_commits(
+    server: &Server,
+    last_file: Option<u64>,
+    applied: &Cursor,
+    has_filters: bool,
+) -> Result<bool, Failure> {
     let files = server.files().await?;
     for (index, (number, name)) in files.iter().enumerate().rev() {
         let is_ahead = match last_file {
@@ -46,7 +48,7 @@ pub async fn may_have_lost_commits(server: &Server, last_file: Option<u64>, appl
             // The ends of purged files are unknown.
             return Ok(follows_start || has_restarted(server, applied).await?);
         };
-        if follows_start && !ends_with_shutdown(server, former).await? {
+        if follows_start && (has_filters || !ends_with_shutdown(server, former).await?) {
             return Ok(true);
         }
     }

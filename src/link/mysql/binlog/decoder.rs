@@ -6,13 +6,14 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use trivet_base::types::SourceTable;
 
+use super::bookkeeping::Bookkeeping;
 use super::fault::Fault;
 use super::frames::{FORMAT, Header, PAYLOAD};
 use super::images::Form;
 use super::input::Input;
 use super::parents::Parent;
 use super::rows::Layout;
-use super::statement::{COMPRESSED_QUERY, LOAD_QUERY, QUERY, Statement};
+use super::statement::{COMPRESSED_QUERY, LOAD_QUERY, QUERY, Statement, end_second};
 use super::table_map::{self, Columns};
 use super::targets::{Effect, Targets};
 use super::trail::Trail;
@@ -23,8 +24,9 @@ use crate::mysql::foreign_keys::{ForeignKeys, Reach, TableName, table_name};
 use crate::mysql::gtid::{Flavor, file_number, uuid};
 use crate::mysql::server::version_numbers;
 use crate::mysql::table::Table;
+use crate::mysql::unlogged::Finding;
 use crate::mysql::xa::XaCommits;
-use crate::source::{Point, Scope};
+use crate::source::{Event, EventKind, Point, Scope, Span};
 
 /// The event that the server sends while it has no other.
 pub const HEARTBEAT: u8 = 27;
@@ -75,6 +77,10 @@ pub struct Outdated {
     pub tables: BTreeSet<usize>,
     /// The tables whose foreign keys have changed.
     pub keys: BTreeSet<SourceTable>,
+    /// The linked tables that a statement outside the log has changed.
+    pub unlogged: BTreeSet<usize>,
+    /// The bookkeeping whose views and triggers the open transaction needs.
+    pub bookkeeping: Option<Targets>,
 }
 
 /// The state of one pass over the log.
@@ -89,6 +95,10 @@ pub struct Decoder {
     pub outdated: Outdated,
     /// Gets MariaDB's XA commits.
     pub xa_commits: Arc<Mutex<XaCommits>>,
+    /// Checks the bookkeeping of tools.
+    pub bookkeeping: Bookkeeping,
+    /// For linked tables, the second in which their last logged statement has ended.
+    touched: HashMap<usize, u32>,
     scope: Scope,
     flavor: Flavor,
     charsets: Charsets,
@@ -115,6 +125,8 @@ impl Decoder {
             outdated: Outdated::default(),
             xa_commits: Arc::default(),
             names_in_any_case: Names::new(&scope.tables, true),
+            bookkeeping: Bookkeeping::default(),
+            touched: HashMap::new(),
             writer: 0,
             years_have_signs: true,
             ids: HashMap::new(),
@@ -143,7 +155,9 @@ impl Decoder {
             QUERY | LOAD_QUERY | COMPRESSED_QUERY => {
                 let statement = Statement::parse(header.kind, input, &self.charsets).ok_or(Fault::Damaged)?;
                 match &statement {
-                    Statement::Other(targets) => self.change_tables(targets)?,
+                    Statement::Other(targets) => {
+                        self.change_tables(targets, end_second(header, input).ok_or(Fault::Damaged)?)?
+                    }
                     Statement::XaCommit(id) if self.flavor == Flavor::Mariadb => self.xa_commits.lock().add(id),
                     Statement::XaEnd(id) => self.xa_commits.lock().remove(id),
                     _ => {}
@@ -168,6 +182,37 @@ impl Decoder {
         if !self.transactions.is_open() {
             self.offset.1 = self.offset.1.max(header.end);
         }
+        Ok(())
+    }
+
+    /// Doubts the tables of a finding that no logged statement explains.
+    pub fn add_finding(&mut self, Finding { created, covers_all, span, .. }: Finding) {
+        let mut doubted = BTreeSet::new();
+        for (table, second) in created {
+            // The two times come from different readings of the clock.
+            if self.touched.get(&table).is_none_or(|ended| second > ended.saturating_add(1)) {
+                doubted.insert(table);
+                self.outdated.unlogged.insert(table);
+                self.outdated.keys.insert(self.scope.tables[table].clone());
+            }
+        }
+        if covers_all {
+            doubted.extend(0..self.scope.tables.len());
+            self.outdated.keys.extend(self.foreign_keys.named(|_| true));
+        }
+        // A new definition also replaces the layout of its table.
+        self.outdated.tables.extend(&doubted);
+        self.parents.clear();
+
+        let empty = Span { end: span.start, ..span.clone() };
+        let doubt = |table| Event { span: empty.clone(), kind: EventKind::Cascaded { table, parent: None } };
+        self.transactions.ready.extend(doubted.into_iter().map(doubt));
+        self.transactions.ready.push_back(Event { span, kind: EventKind::Passed });
+    }
+
+    /// Notes that the open transaction may have changed any row.
+    pub fn doubt_all(&mut self) -> Result<(), Fault> {
+        self.transactions.cascades()?.add_tables(&Vec::from_iter(0..self.scope.tables.len()));
         Ok(())
     }
 
@@ -204,9 +249,17 @@ impl Decoder {
     }
 
     /// Notes the effects of a statement that the log has without its rows.
-    fn change_tables(&mut self, targets: &Targets) -> Result<(), Fault> {
-        if targets.has_side_effects {
-            self.transactions.cascades()?.add_tables(&Vec::from_iter(0..self.scope.tables.len()));
+    fn change_tables(&mut self, targets: &Targets, ended: u32) -> Result<(), Fault> {
+        for (schema, name) in &targets.touched {
+            self.touched.extend(self.names_in_any_case.find(schema, name).iter().map(|table| (*table, ended)));
+        }
+
+        let is_bookkeeping = !targets.bookkeeping.is_empty();
+        let ends_before_check = is_bookkeeping && self.transactions.is_single();
+        if self.bookkeeping.note_statement(targets, ended) || targets.has_side_effects || ends_before_check {
+            self.doubt_all()?;
+        } else if is_bookkeeping {
+            self.outdated.bookkeeping = Some(targets.clone());
         }
         if !targets.renames.is_empty() {
             self.rename_columns(targets);

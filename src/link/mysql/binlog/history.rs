@@ -6,6 +6,7 @@
 //! |---|---|
 //! | The server has lost the end of a file, and used its GTIDs again. | A file that the link has not read begins before an applied transaction of that server. |
 //! | A crash may have removed commits from only the log or only the tables. | `crashes` finds a file without a clean end. |
+//! | The filters of the log may have hidden a statement. | The server has restarted or is another one, so its counters are new. |
 //! | MariaDB: the link has moved to a server that lacks local writes of the former one. | The server's last GTID of some origin is lower than the link's. |
 //! | MariaDB: the server has further transactions before the position. | `trail` finds them in the log. |
 //! | MySQL: the purged transactions that the cursor omits are other ones. | Their checksum differs. |
@@ -19,6 +20,7 @@ use super::crashes::may_have_lost_commits;
 use super::fault::Fault;
 use super::trail::{LAST_FILE, NEWEST_FILE, Trail, split_file_id};
 use crate::context::Failure;
+use crate::mysql::catalog::Catalog;
 use crate::mysql::gtid::{Flavor, mariadb_position, only, origin};
 use crate::mysql::server::Server;
 use crate::progress::to_json;
@@ -42,6 +44,8 @@ pub struct Start {
     pub events: Vec<Event>,
     /// What the decoder must check.
     pub trail: Trail,
+    /// Whether the last pass was on another server.
+    pub has_moved: bool,
 }
 
 /// The cursor at which a new link begins. It must fit into a position, although MySQL never forgets a former server.
@@ -60,7 +64,8 @@ pub async fn begin(server: &Server, scope: &Scope) -> Result<Cursor, Failure> {
 }
 
 /// Prepares a pass after `from`. Some shards already have `applied`.
-pub async fn resume(server: &Server, scope: &Scope, from: &Cursor, applied: &Cursor) -> Result<Start, Failure> {
+pub async fn resume(server: &Server, catalog: &Catalog, from: &Cursor, applied: &Cursor) -> Result<Start, Failure> {
+    let scope = &catalog.scope;
     let last_file = last_file(applied);
     let has_moved = last_file.is_some_and(|(writer, _)| writer != server.id);
     let has_lost = match last_file {
@@ -70,9 +75,10 @@ pub async fn resume(server: &Server, scope: &Scope, from: &Cursor, applied: &Cur
     let history = wait_for(server, scope, applied, has_lost).await?;
     let lacking = only(applied, |stream| !stream.starts_with('@')).difference(&history);
 
-    let mut is_doubted = has_lost || (has_moved && lacking != Cursor::default());
+    let has_filters = !catalog.filters.lock().are_empty();
+    let mut is_doubted = has_lost || (has_moved && (has_filters || lacking != Cursor::default()));
     if let Some((_, number)) = last_file.filter(|_| !is_doubted) {
-        is_doubted = may_have_lost_commits(server, (!has_moved).then_some(number), applied).await?;
+        is_doubted = may_have_lost_commits(server, (!has_moved).then_some(number), applied, has_filters).await?;
     }
 
     let mut omitted = Cursor::default();
@@ -112,7 +118,7 @@ pub async fn resume(server: &Server, scope: &Scope, from: &Cursor, applied: &Cur
         moves: count(applied, LAST_FILE) + u64::from(has_moved),
         omits_former_servers: from.end(LAST_FILE).is_none() && !has_moved,
     };
-    Ok(Start { position, events, trail })
+    Ok(Start { position, events, trail, has_moved })
 }
 
 fn count(cursor: &Cursor, stream: &str) -> u64 {

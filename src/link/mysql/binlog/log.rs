@@ -19,6 +19,7 @@ use crate::mysql::connect::{code, failure, within};
 use crate::mysql::gtid::{Flavor, mariadb_position, mysql_set};
 use crate::mysql::server::Server;
 use crate::mysql::session::answer;
+use crate::mysql::unlogged::Watch;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Cursor, Event, EventKind, Log, Point, Span};
 
 /// The time without any byte after which the connection counts as lost.
@@ -33,6 +34,7 @@ const TURN_BYTES_MAX: usize = 1 << 20;
 struct Binlog {
     server: Arc<Server>,
     catalog: Arc<Catalog>,
+    watch: Arc<Watch>,
     wire: Wire,
     frames: Frames,
     decoder: Decoder,
@@ -51,11 +53,14 @@ struct Binlog {
 pub async fn follow(
     server: Arc<Server>,
     catalog: Arc<Catalog>,
+    watch: Arc<Watch>,
     from: &Cursor,
     applied: &Cursor,
 ) -> Result<Box<dyn Log>, Failure> {
     let diverged = || Fault::Diverged.failure(&catalog.scope);
-    let Start { position, events, trail } = history::resume(&server, &catalog.scope, from, applied).await?;
+    let Start { position, mut events, trail, has_moved } = history::resume(&server, &catalog, from, applied).await?;
+    let span = watch.resume(&server, &catalog, from, applied, has_moved).await?;
+    events.push(Event { span, kind: EventKind::Passed });
 
     // DDL between the last refresh and a new cursor does not appear in the log.
     catalog.refresh().await?;
@@ -77,7 +82,8 @@ pub async fn follow(
     answer(wire.command(&request)).await?;
     let (frames, is_accepted, idle, failure) = Default::default();
     let (read, silence_max) = (from.clone(), SEARCH_MAX);
-    let mut log = Binlog { server, catalog, wire, frames, decoder, read, is_accepted, silence_max, idle, failure };
+    let mut log =
+        Binlog { server, catalog, watch, wire, frames, decoder, read, is_accepted, silence_max, idle, failure };
     log.wait().await?;
     log.is_accepted = true;
     events.into_iter().rev().for_each(|event| log.decoder.transactions.ready.push_front(event));
@@ -112,6 +118,10 @@ impl Binlog {
             if let Some(failure) = &self.failure {
                 return Err(failure.clone());
             }
+            if let Some(finding) = self.watch.take(&self.read) {
+                self.decoder.add_finding(finding);
+            }
+
             let needs_bytes = self.decode_received().map_err(|failure| self.failure = Some(failure)) == Ok(true);
             // The runner must not resolve the doubts of a statement before the link knows the new foreign keys.
             if let Err(failure) = self.refresh().await {
@@ -121,7 +131,11 @@ impl Binlog {
             let offset = offset.filter(|span| span.end.1 > 0 && !self.read.contains(span));
             self.decoder.transactions.ready.extend(offset.map(|span| Event { span, kind: EventKind::Passed }));
             if needs_bytes && self.decoder.transactions.ready.is_empty() {
-                within(self.silence_max, self.wire.fill()).await?.map_err(failure)?;
+                tokio::select! {
+                    biased;
+                    filled = within(self.silence_max, self.wire.fill()) => filled?.map_err(failure)?,
+                    () = self.watch.has_found.notified() => {}
+                }
             } else if !needs_bytes {
                 yield_now().await;
             }
@@ -129,13 +143,21 @@ impl Binlog {
         Ok(())
     }
 
-    /// Reads the definitions that statements have changed.
+    /// Reads the definitions that statements have changed or used.
     async fn refresh(&mut self) -> Result<(), Failure> {
-        let Outdated { tables, keys } = std::mem::take(&mut self.decoder.outdated);
+        let Outdated { tables, keys, unlogged, bookkeeping } = std::mem::take(&mut self.decoder.outdated);
+        let scope = &self.catalog.scope;
+        if let Some(targets) = bookkeeping
+            && self.decoder.bookkeeping.has_side_effects(&self.server, &targets, scope.context.clock.now()).await?
+        {
+            self.decoder.doubt_all().map_err(|fault| fault.failure(scope))?;
+        }
+
         if !tables.is_empty() {
             tables.iter().for_each(|table| self.catalog.invalidate(*table));
             self.catalog.refresh().await?;
         }
+        unlogged.into_iter().for_each(|table| self.catalog.note_gap(table));
         if !keys.is_empty() {
             self.decoder.foreign_keys.refresh(&self.catalog, &keys).await?;
         }

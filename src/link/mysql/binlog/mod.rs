@@ -2,17 +2,18 @@
 //!
 //! ```text
 //!  wire --bytes--> frames --events--> decoder --rows--> transactions --committed rows--> log
-//!                                     statement, targets, side_effects   what a statement changes
+//!                                     statement, targets, side_effects, bookkeeping   what a statement changes
 //!                                     table_map, images, cell, json, rows   the rows of linked tables
 //!                                     parents, cascades   what foreign keys change
 //!                                     trail   whether the log continues the applied history
 //! ```
 //!
-//! `history` and `crashes` decide where the log begins, and whether it is complete. Only they, `requests`, `wire` and
-//! `log` wait for the server. The other files are pure, and read all input through `input`, which
+//! `history` and `crashes` decide where the log begins, and whether it is complete. Only they, `requests`, `wire`,
+//! `bookkeeping` and `log` wait for the server. The other files are pure, and read all input through `input`, which
 //! checks each length. The client library has its own reader of the log, but that expands a compressed transaction in
 //! one piece, misreads some values, and panics at others.
 
+mod bookkeeping;
 mod cascades;
 mod cell;
 mod crashes;

@@ -2,7 +2,8 @@
 //!
 //! The log omits what a write in statement format does through a view, a trigger or a function. A user who may only read
 //! sees no triggers, so each such write counts for all tables. The exceptions are the tools that need this format for
-//! their own bookkeeping, and write it constantly: checksums of replicas, and heartbeats.
+//! their own bookkeeping, and write it constantly: checksums of replicas, and heartbeats. Such a statement must call
+//! no stored function, and `bookkeeping` checks its views and triggers.
 
 use crate::mysql::tokens::Token;
 
@@ -14,26 +15,75 @@ const BOOKKEEPING_DATABASES: [&str; 2] = ["mysql", "percona"];
 const BOOKKEEPING_TABLES: [&str; 2] = ["checksums", "heartbeat"];
 /// The number of tokens within which a statement shows that it is bookkeeping.
 const START_TOKENS_MAX: usize = 64;
+/// The keywords and the built-in functions that bookkeeping has before a parenthesis.
+const BUILT_IN: &str = "and or not in on where from select values value index bit_xor cast char coalesce concat concat_ws \
+    conv convert count crc32 current_timestamp hex if ifnull isnull length lower lpad max md5 min now right round sha1 \
+    substring sum unix_timestamp utc_timestamp";
 
-/// Whether a statement that ran with this default database may have changed any table.
-pub fn has_side_effects(tokens: impl Iterator<Item = Token>, default: &str) -> bool {
-    // MariaDB's `SET STATEMENT … FOR` and `ANALYZE FORMAT = JSON` run the statement that follows them.
-    let mut rest = tokens.peekable();
-    if rest.next_if(|token| token.word() == "set").is_some() {
-        rest.find(|token| token.word() == "for");
-    }
-    let is_prefix = |token: &Token| matches!(token.word(), "analyze" | "format" | "json") || *token == Token::Sign('=');
-    let mut rest = rest.skip_while(is_prefix);
+/// What a statement may do to tables that it does not name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SideEffects {
+    /// Nothing.
+    None,
+    /// Nothing, unless it uses a view or a trigger.
+    Bookkeeping,
+    /// It may change any table.
+    Any,
+}
 
-    let start: Vec<Token> = rest.by_ref().take(START_TOKENS_MAX).collect();
-    let words: Vec<&str> = start.iter().map(Token::word).collect();
-    match words[..] {
-        ["create", "table" | "temporary", ..] | ["create", "or", "replace", "table" | "temporary", ..] => {
-            words.contains(&"select") || rest.any(|token| token.word() == "select")
+impl SideEffects {
+    /// The side effects of a statement that ran with this default database.
+    pub fn of(tokens: impl Iterator<Item = Token>, default: &str) -> SideEffects {
+        // MariaDB's `SET STATEMENT … FOR` and `ANALYZE FORMAT = JSON` run the statement that follows them.
+        let mut rest = tokens.peekable();
+        if rest.next_if(|token| token.word() == "set").is_some() {
+            rest.find(|token| token.word() == "for");
         }
-        [verb, ..] if WRITING_VERBS.contains(&verb) => !is_bookkeeping(&start, default),
-        _ => false,
+        let is_prefix =
+            |token: &Token| matches!(token.word(), "analyze" | "format" | "json") || *token == Token::Sign('=');
+        let mut rest = rest.skip_while(is_prefix);
+
+        let start: Vec<Token> = rest.by_ref().take(START_TOKENS_MAX).collect();
+        let words: Vec<&str> = start.iter().map(Token::word).collect();
+        match words[..] {
+            ["create", "table" | "temporary", ..] | ["create", "or", "replace", "table" | "temporary", ..] => {
+                let selects = words.contains(&"select") || rest.any(|token| token.word() == "select");
+                if selects { SideEffects::Any } else { SideEffects::None }
+            }
+            [verb, ..] if WRITING_VERBS.contains(&verb) => {
+                let is_exempt =
+                    is_bookkeeping(&start, default) && !calls_function(after_table(&start).cloned().chain(rest));
+                if is_exempt { SideEffects::Bookkeeping } else { SideEffects::Any }
+            }
+            _ => SideEffects::None,
+        }
     }
+}
+
+/// The tokens after the verb and its options.
+fn from_table(start: &[Token]) -> &[Token] {
+    let options = start[1..].iter().take_while(|token| OPTIONS.contains(&token.word())).count();
+    &start[1 + options..]
+}
+
+/// The tokens after the first table, whose list of columns would look like a call.
+fn after_table(start: &[Token]) -> impl Iterator<Item = &Token> {
+    let tokens = from_table(start);
+    tokens.iter().skip(if tokens.get(1) == Some(&Token::Sign('.')) { 3 } else { 1 })
+}
+
+/// Whether the tokens may call a stored function. With its database, that can have the name of a built-in one.
+fn calls_function(tokens: impl Iterator<Item = Token>) -> bool {
+    let mut before = Token::Sign(' ');
+    let mut last = Token::Sign(' ');
+    for token in tokens {
+        let is_call = token == Token::Sign('(') && last.name().is_some();
+        if is_call && (before == Token::Sign('.') || !BUILT_IN.split(' ').any(|name| name == last.word())) {
+            return true;
+        }
+        before = std::mem::replace(&mut last, token);
+    }
+    false
 }
 
 fn is_bookkeeping(start: &[Token], default: &str) -> bool {
@@ -43,8 +93,7 @@ fn is_bookkeeping(start: &[Token], default: &str) -> bool {
         return true;
     }
 
-    let options = start[1..].iter().take_while(|token| OPTIONS.contains(&token.word())).count();
-    let (database, table) = match &start[1 + options..] {
+    let (database, table) = match from_table(start) {
         _ if matches!(verb, "load" | "with" | "select" | "do") => return false,
         [database, Token::Sign('.'), table, ..] => (database.name().unwrap_or(default), table),
         [table, ..] => (default, table),
@@ -66,6 +115,13 @@ mod tests {
             ("SET STATEMENT max_statement_time = 1 FOR ANALYZE FORMAT=JSON DELETE FROM t", true),
             ("CREATE TABLE t AS SELECT f()", true),
             ("UPDATE", true),
+            ("UPDATE heartbeat SET ts = touch()", true),
+            ("UPDATE heartbeat SET ts = shop.now()", true),
+            ("INSERT INTO sums SELECT COUNT(*) FROM t WHERE `touch` (id)", true),
+            (
+                "REPLACE INTO a.checksums (crc) SELECT BIT_XOR(CRC32(id)) FROM t FORCE INDEX (`PRIMARY`) WHERE (id < 9)",
+                false,
+            ),
             ("SET STATEMENT lock_wait_timeout = 1 FOR ALTER TABLE t ADD at TIMESTAMP ON UPDATE NOW()", false),
             ("CREATE VIEW v AS SELECT 1", false),
             ("ANALYZE TABLE t", false),
@@ -75,7 +131,7 @@ mod tests {
             ("REPLACE INTO sums (tbl, n) SELECT 't', COUNT(*) FROM t", false),
             ("DELETE FROM `tools`.`checksums` WHERE tbl = 't'", false),
         ] {
-            assert_eq!(has_side_effects(tokens(text, 0), "shop"), expected, "{text}");
+            assert_eq!(SideEffects::of(tokens(text, 0), "shop") == SideEffects::Any, expected, "{text}");
         }
     }
 }

@@ -1,8 +1,9 @@
 //! Classifies the statements in the log.
 
+use super::frames::Header;
 use super::input::Input;
-use super::side_effects::has_side_effects;
-use super::targets::Targets;
+use super::side_effects::SideEffects;
+use super::targets::{Targets, all_names};
 use crate::mysql::charset::Charsets;
 use crate::mysql::tokens::{Token, tokens};
 
@@ -74,12 +75,23 @@ impl Statement {
             ["xa", "end", ..] => Statement::XaEnd(id()),
             ["xa", "commit", ..] => Statement::XaCommit(id()),
             ["xa", "rollback", ..] => Statement::XaRollback(id()),
-            _ => Statement::Other(Targets {
-                has_side_effects: has_side_effects(tokens(text, mode), schema),
-                ..Targets::of(tokens(text, mode), schema)
-            }),
+            _ => {
+                let mut targets = Targets::of(tokens(text, mode), schema);
+                match SideEffects::of(tokens(text, mode), schema) {
+                    SideEffects::None => {}
+                    SideEffects::Bookkeeping => targets.bookkeeping = all_names(tokens(text, mode), schema),
+                    SideEffects::Any => targets.has_side_effects = true,
+                }
+                Statement::Other(targets)
+            }
         }
     }
+}
+
+/// The second in which the statement of an event has ended. A replica adds its lag to the duration, which can be negative.
+pub fn end_second(header: Header, mut input: Input<'_>) -> Option<u32> {
+    let _thread = input.take(4)?;
+    Some((header.seconds + input.little(4)?) as u32)
 }
 
 /// The session's `sql_mode` and the collation of its client. Only flags, a catalog and increments can precede them.

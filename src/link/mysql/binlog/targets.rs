@@ -54,6 +54,12 @@ impl BitOr for Effect {
 pub struct Targets {
     /// The names that may be tables.
     pub tables: BTreeMap<TableName, Effect>,
+    /// The same with the tables that it rebuilds or alters without an effect.
+    pub touched: BTreeSet<TableName>,
+    /// If it is the bookkeeping of a tool: all its names.
+    pub bookkeeping: BTreeSet<TableName>,
+    /// Whether it may create, move or remove views or triggers.
+    pub changes_objects: bool,
     /// The dropped databases, in lower case.
     pub databases: BTreeSet<String>,
     /// Whether it grants rights.
@@ -74,7 +80,8 @@ impl Targets {
         let mut found = Finder { targets: Targets::default(), default };
         match words[..] {
             ["grant", ..] => found.targets.is_grant = true,
-            ["revoke" | "flush" | "optimize", ..] | ["analyze", "table" | "tables", ..] => {}
+            ["optimize", ..] => found.add_all(all, Effect::NONE),
+            ["revoke" | "flush", ..] | ["analyze", "table" | "tables", ..] => {}
             ["rename", "user", ..] | ["set", "password" | "default", ..] => {}
             ["truncate", ..] => found.add_all(all, Effect::ROWS),
             ["insert" | "replace", ..] => {
@@ -94,12 +101,22 @@ impl Targets {
             ["rename", ..] => found.add_all(all, Effect::REPLACEMENT),
             _ => found.add_all(all, Effect::ANY),
         }
+
+        found.targets.changes_objects = match words[..] {
+            ["drop", "table" | "database" | "schema", ..] | ["rename", "table" | "tables", ..] => true,
+            ["create" | "alter" | "drop", ..] => {
+                words.iter().any(|word| matches!(*word, "view" | "trigger" | "replace" | "rename"))
+            }
+            _ => false,
+        };
         found.targets
     }
 
     /// The targets of two readings of one statement.
     pub fn union(mut self, other: Targets) -> Targets {
         other.tables.into_iter().for_each(|(table, effect)| self.add(table, effect));
+        self.touched.extend(other.touched);
+        self.bookkeeping.extend(other.bookkeeping);
         self.databases.extend(other.databases);
         self.has_side_effects |= other.has_side_effects;
         self.renames.extend(other.renames);
@@ -116,11 +133,19 @@ impl Targets {
     }
 
     fn add(&mut self, table: TableName, effect: Effect) {
+        self.touched.insert(table.clone());
         if effect != Effect::NONE {
             let known = self.tables.entry(table).or_default();
             *known = *known | effect;
         }
     }
+}
+
+/// All names in a statement that may be tables.
+pub fn all_names(tokens: impl Iterator<Item = Token>, default: &str) -> BTreeSet<TableName> {
+    let mut found = Finder { targets: Targets::default(), default };
+    found.add_all(tokens, Effect::NONE);
+    found.targets.touched
 }
 
 struct Finder<'a> {
@@ -170,6 +195,7 @@ impl Finder<'_> {
             }
             ("create", "table") => self.add_first(rest, Effect::REPLACEMENT),
             ("alter", "table") => self.add_alteration(rest, has_option("ignore")),
+            (_, "index") => self.add_all(rest.iter().cloned(), Effect::NONE),
             (_, "table") => self.add_all(rest.iter().cloned(), Effect::REPLACEMENT),
             _ => {}
         }

@@ -64,6 +64,11 @@ impl Transactions {
         self.open.is_some()
     }
 
+    /// Whether the open transaction ends with its first statement.
+    pub fn is_single(&self) -> bool {
+        self.open.as_ref().is_some_and(|open| open.is_single)
+    }
+
     /// Begins a transaction at its GTID.
     pub fn begin(&mut self, span: Span) -> Result<(), Fault> {
         if self.is_open() {

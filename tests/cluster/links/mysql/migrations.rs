@@ -41,6 +41,23 @@ pub async fn new_exclusion_with_unread_rows(engine: Engine) {
     assert!(history.contains("_from") && !history.contains("hidden"), "{history}");
 }
 
+pub async fn unread_rename(engine: Engine) {
+    let Some(fixture) = Fixture::linked(engine).await else { return };
+    let Fixture { site, server } = &fixture;
+    fixture.pause().await;
+    server.sql("ALTER TABLE t CHANGE hidden legacy LONGBLOB, ADD hidden BLOB").await;
+    fixture.purge().await;
+    fixture.refuses_to_resume("link sweep").await;
+
+    // An operator can release the column.
+    for exclude in ["'hidden', 'legacy'", "'hidden'"] {
+        site.write("links.toml", &format!("{}to.exclude = [{exclude}]", definition("t", "shop.t", "{id}")));
+        site.run("link alter links.toml").ok();
+        site.wait("t").ok();
+    }
+    assert!(fixture.documents("t").await["1"].contains("legacy"));
+}
+
 pub async fn renamed_secrets(engine: Engine) {
     let Some(fixture) = Fixture::linked(engine).await else { return };
     for statements in [

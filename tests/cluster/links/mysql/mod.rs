@@ -194,8 +194,32 @@ mod long {
 
     #[tokio::test(flavor = "multi_thread")]
     #[ignore = "slice databases"]
-    async fn filters_of_the_log_get_a_warning_or_a_refusal() {
-        omissions::filters(Engine::Mariadb).await;
+    async fn filtered_statements_arrive() {
+        omissions::filtered_statements(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn a_filtered_parent_neither_stops_a_link_nor_hides_a_cascade() {
+        omissions::filtered_parent(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn the_restore_of_an_unlogged_dump_arrives() {
+        omissions::unlogged_dump(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn bookkeeping_arrives_through_views_triggers_and_functions() {
+        omissions::indirect_bookkeeping(Engine::Mariadb).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    #[ignore = "slice databases"]
+    async fn an_unread_rename_reveals_no_excluded_column() {
+        migrations::unread_rename(Engine::Mariadb).await;
     }
 
     #[tokio::test(flavor = "multi_thread")]
@@ -217,7 +241,11 @@ mod long {
     #[ignore = "long"]
     async fn omissions_in_the_log_of_mysql_are_noticed() {
         omissions::indirect_statements(Engine::Mysql).await;
-        omissions::filters(Engine::Mysql).await;
+        omissions::filtered_statements(Engine::Mysql).await;
+        omissions::filtered_parent(Engine::Mysql).await;
+        omissions::unlogged_dump(Engine::Mysql).await;
+        omissions::indirect_bookkeeping(Engine::Mysql).await;
+        migrations::unread_rename(Engine::Mysql).await;
         omissions::crashes(Engine::Mysql).await;
     }
 

@@ -94,9 +94,7 @@ pub async fn failover(engine: Engine) {
     fixture.server.sql("STOP REPLICA; RESET REPLICA ALL").await;
     primary.kill();
     fixture.follows("INSERT INTO t (id, v) VALUES (3, 'promoted')").await;
-    fixture.server.sql("FLUSH ENGINE LOGS").await;
-    // The crash of a durable server starts no copy.
-    fixture.server.options.settings.extend(["sync_binlog=1".into(), "innodb_flush_log_at_trx_commit=1".into()]);
+    fixture.server.sql(&format!("{REMOVE_UNLOGGED}; FLUSH ENGINE LOGS")).await;
     fixture.server.restart().await;
     fixture.follows("DELETE FROM t WHERE id = 2").await;
     if fixture.is_mysql() {

@@ -1,0 +1,204 @@
+//! Notices the statements that replace or empty a table without an event in the log.
+//!
+//! | sign | shows | used |
+//! |---|---|---|
+//! | A table has a newer creation time. | the restore of a dump, and most forms of `ALTER TABLE` | always |
+//! | The server has counted further statements. | also `TRUNCATE` and renames, but not their tables | with filters |
+//!
+//! `TRUNCATE` keeps the creation time, and InnoDB shows its table ids only with the right `PROCESS`.
+//!
+//! A *finding* becomes a part of the end of the log, so no mark passes it. The reader of the log handles it after all
+//! earlier events, because a logged statement can explain a creation time. The cursor stores the signs across restarts.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use trivet_base::runtime::Instant;
+
+use super::catalog::Catalog;
+use super::server::Server;
+use super::session::unexpected;
+use crate::context::Failure;
+use crate::source::{Cursor, Point, Span};
+
+/// The stream whose end has the number of findings, then their last [`Signs`].
+const FINDINGS: &str = "@findings";
+const COUNTERS: &str =
+    "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_truncate', 'Com_alter_table', 'Com_rename_table')";
+/// A sign counts for this long. The server counts a statement before it locks the table, a dump locks a table after it
+/// has created it, and creation times have whole seconds.
+const SETTLE_SECONDS: u32 = 2;
+/// The pauses between the reads of creation times are on average this many times as long as the reads, up to the maximum.
+const PAUSE_FACTOR: u32 = 50;
+const PAUSE_MAX: Duration = Duration::from_secs(10);
+/// Maximum number of findings that wait for the log. Further ones join the last.
+const FINDINGS_MAX: usize = 16;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Signs {
+    /// The findings cover all creation times up to this second.
+    created: u32,
+    /// A checksum of the counters. Zero without filters.
+    counters: u32,
+}
+
+/// Tables that may have changed without events.
+pub struct Finding {
+    /// The tables with new creation times, in the server's seconds.
+    pub created: BTreeMap<usize, u32>,
+    /// Whether a filtered statement may have changed any table.
+    pub covers_all: bool,
+    /// Its place in the cursor.
+    pub span: Span,
+    /// The end of the log after the signs were read.
+    after: Cursor,
+}
+
+struct State {
+    count: u64,
+    signs: Signs,
+    /// Until when the last change of the counters counts.
+    settles_at: Instant,
+    /// The time at which the pauses make up for all reads so far.
+    rested_at: Instant,
+}
+
+/// Watches the linked tables of one server.
+#[derive(Default)]
+pub struct Watch {
+    /// Wakes the reader of the log for a new finding.
+    pub has_found: Notify,
+    /// `None` until the log is open.
+    state: tokio::sync::Mutex<Option<State>>,
+    findings: Mutex<VecDeque<Finding>>,
+}
+
+impl Watch {
+    /// Continues with the signs in `from`, and returns the span that stores them. Some shards already have `applied`.
+    pub async fn resume(
+        &self,
+        server: &Server,
+        catalog: &Catalog,
+        from: &Cursor,
+        applied: &Cursor,
+        has_moved: bool,
+    ) -> Result<Span, Failure> {
+        let stored =
+            from.end(FINDINGS).map(|Point(_, bits)| Signs { created: (bits >> 32) as u32, counters: bits as u32 });
+        // The signs of another server say nothing about this one.
+        let signs = match stored.filter(|_| !has_moved) {
+            Some(signs) => signs,
+            None => {
+                let created = created_after(server, catalog, 0).await?.0.into_values().max().unwrap_or(0);
+                Signs { created, counters: counters(server, catalog).await? }
+            }
+        };
+
+        let now = catalog.scope.context.clock.now();
+        let count = applied.end(FINDINGS).unwrap_or_default().0 + 1;
+        Ok(self.state.lock().await.insert(State { count, signs, settles_at: now, rested_at: now }).span())
+    }
+
+    /// Reads the signs, and returns the end of the log with all findings.
+    pub async fn end(&self, server: &Server, catalog: &Catalog) -> Result<Cursor, Failure> {
+        let mut state = self.state.lock().await;
+        let Some(state) = state.as_mut() else { return server.end().await };
+        let covers_all = state.read_counters(server, catalog).await?;
+        let created = state.read_creations(server, catalog).await?;
+
+        let mut end = server.end().await?;
+        if covers_all || !created.is_empty() {
+            state.count += 1;
+            self.add(Finding { created, covers_all, span: state.span(), after: end.clone() });
+        }
+        end.add(&state.span());
+        Ok(end)
+    }
+
+    /// The next finding, if this part of the log has all events before it.
+    pub fn take(&self, read: &Cursor) -> Option<Finding> {
+        let mut findings = self.findings.lock();
+        findings.front().filter(|finding| read.includes(&finding.after))?;
+        findings.pop_front()
+    }
+
+    fn add(&self, mut finding: Finding) {
+        let mut findings = self.findings.lock();
+        if findings.len() == FINDINGS_MAX
+            && let Some(last) = findings.pop_back()
+        {
+            finding.created = last.created.into_iter().chain(finding.created).collect();
+            finding.covers_all |= last.covers_all;
+        }
+        findings.push_back(finding);
+        self.has_found.notify_one();
+    }
+}
+
+impl State {
+    fn span(&self) -> Span {
+        let bits = (u64::from(self.signs.created) << 32) | u64::from(self.signs.counters);
+        Span::until(&FINDINGS.into(), Point(self.count, bits))
+    }
+
+    /// Whether the counters have changed lately.
+    async fn read_counters(&mut self, server: &Server, catalog: &Catalog) -> Result<bool, Failure> {
+        let counters = counters(server, catalog).await?;
+        let now = catalog.scope.context.clock.now();
+        if std::mem::replace(&mut self.signs.counters, counters) != counters {
+            self.settles_at = now + Duration::from_secs(SETTLE_SECONDS.into());
+        }
+        Ok(now < self.settles_at)
+    }
+
+    /// The tables with new creation times. It is empty during a pause.
+    async fn read_creations(&mut self, server: &Server, catalog: &Catalog) -> Result<BTreeMap<usize, u32>, Failure> {
+        let clock = &catalog.scope.context.clock;
+        let began = clock.now();
+        // A single slow read causes no pause.
+        if self.rested_at > began + PAUSE_MAX {
+            return Ok(BTreeMap::new());
+        }
+
+        let (created, second) = created_after(server, catalog, self.signs.created).await?;
+        self.rested_at = self.rested_at.max(began) + PAUSE_MAX.min((clock.now() - began) * PAUSE_FACTOR);
+
+        let settled = created.values().filter(|time| time.saturating_add(SETTLE_SECONDS) < second);
+        self.signs.created = settled.max().copied().unwrap_or(self.signs.created);
+        Ok(created)
+    }
+}
+
+async fn counters(server: &Server, catalog: &Catalog) -> Result<u32, Failure> {
+    if catalog.filters.lock().are_empty() {
+        return Ok(0);
+    }
+    let rows: Vec<[String; 2]> = server.rows(COUNTERS).await?;
+    Ok(crc32fast::hash(rows.concat().concat().as_bytes()))
+}
+
+/// The creation times after a second, and the server's second at that read. After a step of its clock, a time can lie in
+/// the future. That must not hide the tables that are created until then.
+async fn created_after(
+    server: &Server,
+    catalog: &Catalog,
+    second: u32,
+) -> Result<(BTreeMap<usize, u32>, u32), Failure> {
+    let (condition, parameters) = catalog.names.condition();
+    let query = format!(
+        "SELECT TABLE_SCHEMA, TABLE_NAME, UNIX_TIMESTAMP(CREATE_TIME), UNIX_TIMESTAMP() FROM information_schema.TABLES \
+         WHERE {condition}"
+    );
+
+    let mut created = BTreeMap::new();
+    let mut now = second;
+    for [schema, name, time, read_at] in server.rows_with(&query, parameters).await? {
+        now = read_at.parse().map_err(|_| unexpected())?;
+        if let Some(time) = time.parse().ok().filter(|time| second < *time && *time <= now) {
+            created.extend(catalog.names.find(&schema, &name).iter().map(|table| (*table, time)));
+        }
+    }
+    Ok((created, now))
+}
