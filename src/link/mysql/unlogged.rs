@@ -4,6 +4,7 @@
 //! |---|---|---|
 //! | A table has a newer creation time. | the restore of a dump, and most forms of `ALTER TABLE` | always |
 //! | The server has counted further statements. | also `TRUNCATE` and renames, but not their tables | with filters |
+//! | Fewer statements run than at any time since. | the end of one that has waited for a backup's lock | with filters |
 //!
 //! `TRUNCATE` keeps the creation time, and InnoDB shows its table ids only with the right `PROCESS`.
 //!
@@ -27,6 +28,7 @@ use crate::source::{Cursor, Point, Span};
 const FINDINGS: &str = "@findings";
 const COUNTERS: &str =
     "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_truncate', 'Com_alter_table', 'Com_rename_table')";
+const RUNNING: &str = "SHOW GLOBAL STATUS LIKE 'Threads_running'";
 /// A sign counts for this long. The server counts a statement before it locks the table, a dump locks a table after it
 /// has created it, and creation times have whole seconds.
 const SETTLE_SECONDS: u32 = 2;
@@ -61,6 +63,8 @@ struct State {
     signs: Signs,
     /// Until when the last change of the counters counts.
     settles_at: Instant,
+    /// The fewest running statements since that change.
+    running_min: Option<u32>,
     /// The time at which the pauses make up for all reads so far.
     rested_at: Instant,
 }
@@ -98,7 +102,8 @@ impl Watch {
 
         let now = catalog.scope.context.clock.now();
         let count = applied.end(FINDINGS).unwrap_or_default().0 + 1;
-        Ok(self.state.lock().await.insert(State { count, signs, settles_at: now, rested_at: now }).span())
+        let state = State { count, signs, settles_at: now, running_min: None, rested_at: now };
+        Ok(self.state.lock().await.insert(state).span())
     }
 
     /// Reads the signs, and returns the end of the log with all findings.
@@ -143,14 +148,20 @@ impl State {
         Span::until(&FINDINGS.into(), Point(self.count, bits))
     }
 
-    /// Whether the counters have changed lately.
+    /// Whether the counters have changed lately, or a counted statement may have ended.
     async fn read_counters(&mut self, server: &Server, catalog: &Catalog) -> Result<bool, Failure> {
         let counters = counters(server, catalog).await?;
         let now = catalog.scope.context.clock.now();
         if std::mem::replace(&mut self.signs.counters, counters) != counters {
             self.settles_at = now + Duration::from_secs(SETTLE_SECONDS.into());
+            self.running_min = Some(u32::MAX);
         }
-        Ok(now < self.settles_at)
+        let Some(running_min) = self.running_min else { return Ok(false) };
+
+        let rows: Vec<[String; 2]> = server.rows(RUNNING).await?;
+        let running: u32 = rows.first().and_then(|[_, count]| count.parse().ok()).ok_or_else(unexpected)?;
+        self.running_min = Some(running_min.min(running));
+        Ok(now < self.settles_at || running < running_min)
     }
 
     /// The tables with new creation times. It is empty during a pause.

@@ -67,6 +67,12 @@ pub async fn filtered_statements(engine: Engine) {
         fixture.resume();
         fixture.assert_equal().await;
     }
+
+    // The lock outlasts the time for which a counted statement is a sign by itself.
+    let mut backup = fixture.server.session().await;
+    backup.sql("FLUSH TABLES WITH READ LOCK").await;
+    tokio::join!(fixture.server.sql("USE other; TRUNCATE shop.t"), backup.sql("DO SLEEP(4); UNLOCK TABLES"));
+    fixture.assert_equal().await;
 }
 
 pub async fn filtered_parent(engine: Engine) {
