@@ -22,6 +22,9 @@ pub struct Position {
     /// For files: the number of the last manifest before the position.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manifest: Option<u64>,
+    /// For a topic: the version of the last sweep, while a partition has no record of the link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unfenced_sweep: Option<Timestamp>,
 }
 
 /// The steps of a link, in their order.

@@ -11,6 +11,7 @@
 //! | `format` | turns the bytes of a record into a key and a document |
 //! | `sink` | a topic as the target of a link |
 //! | `stale` | finds the keys that a sweep has not sent |
+//! | `unfenced` | watches the partitions to which only a frozen runner could add such keys |
 
 mod format;
 mod message;
@@ -23,6 +24,7 @@ mod stale;
 #[cfg(test)]
 mod tests;
 mod topic;
+mod unfenced;
 
 pub use self::sink::{check, sink};
 pub use self::source::source;

@@ -17,6 +17,7 @@ use super::message::{Fetched, Writer};
 use super::native::{Client, Code, Edge, Right, Role};
 use super::stale::Search;
 use super::topic::{Connected, Topic};
+use super::unfenced::UnfencedPartitions;
 use crate::connections::Kafka;
 use crate::context::{Context, Failure};
 use crate::position::Position;
@@ -36,7 +37,7 @@ const DESCRIBE_EVERY: Duration = Duration::from_secs(300);
 
 /// Creates the sink of a link. Opens no file and no connection.
 pub fn sink(kafka: &Kafka, context: Context) -> Result<Box<dyn Sink>, Failure> {
-    Ok(Box::new(TopicSink { kafka: kafka.clone(), context, producer: None }))
+    Ok(Box::new(TopicSink { kafka: kafka.clone(), context, producer: None, unfenced: None }))
 }
 
 /// Checks that the topic exists, that its leaders answer, and that the user has the rights. Sends no record.
@@ -53,6 +54,7 @@ struct TopicSink {
     kafka: Kafka,
     context: Context,
     producer: Option<Producer>,
+    unfenced: Option<UnfencedPartitions>,
 }
 
 /// The client that writes. The sink chooses the partition of each record itself, because a header names it.
@@ -145,10 +147,26 @@ impl TopicSink {
         Ok(())
     }
 
-    async fn delete_stale_keys(&self, sweep: Timestamp) -> Result<(), Failure> {
+    /// Repeats the search of the last sweep if a frozen runner may have added keys since.
+    async fn delete_late_keys(&mut self) -> Result<(), Failure> {
+        let (Some(unfenced), Some(producer)) = (&mut self.unfenced, &self.producer) else { return Ok(()) };
+        let sweep = unfenced.sweep;
+        if unfenced.have_grown(&producer.topic, self.context.clock.now()).await {
+            self.delete_stale_keys(sweep).await?;
+        }
+        Ok(())
+    }
+
+    async fn delete_stale_keys(&mut self, sweep: Timestamp) -> Result<(), Failure> {
+        let began = self.context.clock.now();
+        let mut unfenced_ends = None;
         let mut search = Search::new(self.writer(), sweep, SEARCH_BYTES_MAX);
         while !search.is_done() {
-            search = self.read_topic(search).await?;
+            let ends;
+            (search, ends) = self.read_topic(search).await?;
+            let unfenced = ends.into_iter().enumerate().filter(|(partition, _)| !search.has_own_record(*partition));
+            unfenced_ends.get_or_insert_with(|| unfenced.collect());
+
             for keys in search.end_pass().chunks(QUEUED_MAX) {
                 let rows = keys.iter().cloned().map(|key| Row { key, timestamp: sweep, value: None, expires_ms: None });
                 if let Some(refused) = self.send_rows(rows.enumerate().collect()).await?.pop() {
@@ -156,14 +174,17 @@ impl TopicSink {
                 }
             }
         }
+
+        let now = self.context.clock.now();
+        self.unfenced = unfenced_ends.and_then(|ends| UnfencedPartitions::found(sweep, ends, began, now));
         Ok(())
     }
 
-    /// Makes one pass of a search.
-    async fn read_topic(&self, mut search: Search) -> Result<Search, Failure> {
+    /// Makes one pass of a search. Also returns the ends of the partitions before it.
+    async fn read_topic(&self, mut search: Search) -> Result<(Search, Vec<u64>), Failure> {
         let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Searcher).await?;
         let (oldest, mut unread) = (topic.offsets(ends.len(), Edge::Oldest).await?, BTreeMap::new());
-        for (partition, (oldest, end)) in oldest.into_iter().zip(ends).enumerate() {
+        for (partition, (oldest, &end)) in oldest.into_iter().zip(&ends).enumerate() {
             if oldest < end {
                 topic.run(move |client| client.start(partition, oldest)).await?;
                 unread.insert(partition, end);
@@ -176,7 +197,7 @@ impl TopicSink {
             (has_answer, search, unread) = topic.run(step).await?;
             self.watch(&mut answered_at, has_answer, || topic.explain(Code::OperationTimedOut))?;
         }
-        Ok(search)
+        Ok((search, ends))
     }
 }
 
@@ -221,12 +242,20 @@ impl Sink for TopicSink {
     fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
         Box::pin(async move {
             self.open_producer().await?;
+            let now = self.context.clock.now();
+            self.unfenced = saved.unfenced_sweep.map(|sweep| UnfencedPartitions::resumed(sweep, now));
             Ok(saved)
         })
     }
 
+    fn unfenced_sweep(&self) -> Option<Timestamp> {
+        self.unfenced.as_ref().map(|unfenced| unfenced.sweep)
+    }
+
     fn send<'a>(&'a mut self, records: &'a [Record], _: &'a Position) -> BoxFuture<'a, Result<Sent, Failure>> {
         Box::pin(async move {
+            self.delete_late_keys().await?;
+
             let mut rows = Vec::new();
             for (index, record) in records.iter().enumerate() {
                 match record {

@@ -68,6 +68,11 @@ impl Search {
         self.shares.is_empty()
     }
 
+    /// Whether the present pass has met a record of the link in a partition.
+    pub fn has_own_record(&self, partition: usize) -> bool {
+        self.newest.contains_key(&partition)
+    }
+
     /// Notes the next record of a pass.
     pub fn note(&mut self, message: &Message<'_>) {
         let own = message.stamp.filter(|(writer, _)| writer.link == self.writer.link);

@@ -177,6 +177,7 @@ impl Pump<'_> {
         };
         self.context.error.clear();
         after.manifest = self.sink.manifest();
+        after.unfenced_sweep = self.sink.unfenced_sweep();
         Ok(refused)
     }
 

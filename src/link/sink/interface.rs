@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use trivet_base::types::{Difference, Row};
+use trivet_base::types::{Difference, Row, Timestamp};
 
 pub use crate::context::{Context, Failure};
 use crate::position::Position;
@@ -23,6 +23,11 @@ pub trait Sink: Send {
 
     /// The value of [`Position::manifest`] after a resumption or a delivery.
     fn manifest(&self) -> Option<u64> {
+        None
+    }
+
+    /// The same for [`Position::unfenced_sweep`].
+    fn unfenced_sweep(&self) -> Option<Timestamp> {
         None
     }
 

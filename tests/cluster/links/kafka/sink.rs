@@ -19,6 +19,7 @@ async fn a_table_feeds_a_topic_by_each_rule() {
         ("swept", a_sweep_deletes_the_keys_that_it_lacks),
         ("fenced", a_source_ignores_the_late_records_of_a_replaced_runner),
         ("quiet", a_sweep_without_rows_fences_a_replaced_runner),
+        ("empty", a_late_row_in_an_empty_partition_is_deleted_again),
         ("released", a_source_ignores_late_records_without_an_origin),
         ("merged", a_source_applies_all_records_that_were_copied_with_their_headers),
     ])
@@ -147,6 +148,24 @@ fn a_sweep_without_rows_fences_a_replaced_runner(case: &Case<'_>, mock: &Mock) {
     copy.run("table create @ --hash --shards 1");
     case.site.create(&source(case.name, copy.name)).ok();
     copy.has("");
+}
+
+fn a_late_row_in_an_empty_partition_is_deleted_again(case: &Case<'_>, mock: &Mock) {
+    let topic = start(case, mock, 1);
+    run(case, "link pause @; link resume @; link wait @");
+
+    let id = case.site.describe(case.name)["id"].as_str().expect("an id").to_owned();
+    let mut headers = OwnedHeaders::new();
+    for (name, text) in [("trivet-version", "1"), ("trivet-token", "1"), ("trivet-link", &id)] {
+        headers = headers.insert(Header { key: name, value: Some(text) });
+    }
+    topic.send_by(&topic.producer(&[]), &[(0, "late", Some("{}"))], Some(&headers));
+
+    case.runtime.block_on(crate::harness::eventually("a tombstone follows", || async {
+        let records = topic.read(1);
+        let is_deleted = records.len() == 2 && records[1].key() == Some(b"late") && records[1].payload().is_none();
+        if is_deleted { Ok(()) } else { Err(records) }
+    }));
 }
 
 /// Runners of 0.4.0 write no origin.
