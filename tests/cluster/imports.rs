@@ -185,3 +185,24 @@ async fn imports_and_restores_keep_expiry_times_although_the_local_clock_is_wron
         }
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn an_import_reports_repeated_keys_and_offers_the_line_number() {
+    let cluster = Cluster::with_table(1).await;
+    let path = cluster.root().join("sold.csv");
+    fs::write(&path, "invoice,product\n1,tea\n1,cup\n1,tea\n1,cup\n1,tea\n").expect("written");
+    let import = |options: &[&str]| {
+        cluster.trivet(&[&["import", "t", path.to_str().expect("text"), "-o", "json", "--key"], options].concat())
+    };
+
+    assert_eq!(import(&["{invoice}/{#line}"]).json()["repeated"], 0);
+    assert_eq!(cluster.trivet(&["scan", "t", "--count"]).ok().trim(), "5");
+    for ended in [import(&["{product}", "--dry-run"]), import(&["{product}"])] {
+        assert!(
+            ended.err.contains("3 rows, first 'tea' on lines 2 and 4") && ended.err.contains("{#line}"),
+            "{ended:?}"
+        );
+        assert_eq!(ended.json()["repeated"], 3);
+    }
+}

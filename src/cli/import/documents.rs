@@ -11,7 +11,7 @@ use serde_json::value::RawValue;
 
 use super::decode::Text;
 use super::records::{Lines, RECORD_BYTES_MAX};
-use super::rows::{Row, Shape};
+use super::rows::{LINE_FIELD, Row, Shape};
 use super::splitter::JsonSplitter;
 use crate::common::{text, time};
 
@@ -29,8 +29,8 @@ type Fields<'a> = BTreeMap<String, &'a RawValue>;
 
 impl Documents {
     /// Reads the documents of a text. `lines` contains the line number of the text's next byte.
-    pub fn new(text: Text, lines: Lines) -> Documents {
-        Documents { splitter: JsonSplitter::new(text, lines, RECORD_BYTES_MAX), tables: Vec::new() }
+    pub fn new(text: Text, lines: Lines, wrapper: Option<&str>) -> Documents {
+        Documents { splitter: JsonSplitter::new(text, lines, RECORD_BYTES_MAX).unwrapping(wrapper), tables: Vec::new() }
     }
 
     /// Warnings about the documents so far.
@@ -63,7 +63,7 @@ fn row(document: &[u8], shape: &Shape, line: u64, tables: &mut Vec<String>) -> R
     })?;
     let row = match &shape.key {
         None => exported(&fields, line, tables),
-        Some(template) => template.key(|name| key_field(&fields, name)).map(|key| {
+        Some(template) => template.key(|name| key_field(&fields, name, line)).map(|key| {
             let value = if json.contains(['\n', '\r']) { text::compact_json(json) } else { json.to_owned() };
             Row { line, key, value: value.into(), expires_ms: None }
         }),
@@ -72,8 +72,11 @@ fn row(document: &[u8], shape: &Shape, line: u64, tables: &mut Vec<String>) -> R
 }
 
 /// Returns a field of the document as text, for use in the key. A number keeps its digits.
-fn key_field<'a>(fields: &Fields<'a>, name: &str) -> Result<Cow<'a, str>, String> {
+fn key_field<'a>(fields: &Fields<'a>, name: &str, line: u64) -> Result<Cow<'a, str>, String> {
     let Some(value) = fields.get(name) else {
+        if name == LINE_FIELD {
+            return Ok(line.to_string().into());
+        }
         let mut names = fields.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
         if names.is_empty() {
             names.push_str("no fields");

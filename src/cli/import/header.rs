@@ -7,7 +7,7 @@
 use super::cell::{Decimal, Mark, shown_mark};
 use super::decode::{HEAD_BYTES, Text};
 use super::records::{Lines, Records};
-use super::rows::Shape;
+use super::rows::{LINE_FIELD, Shape};
 use crate::common::text;
 
 /// Candidate separators, in order of preference.
@@ -94,9 +94,13 @@ impl Header {
             return Err(error.clone());
         }
         let wanted = wanted(shape);
+        if wanted.is_empty() {
+            // Every separator fits, so the one that gives the most columns comes first.
+            layouts.sort_by_key(|(_, records)| std::cmp::Reverse(records.first().map(|record| record.fields.len())));
+        }
         let found = match &shape.columns {
             Some(names) => with_names(&layouts, names, &wanted),
-            None => with_header(&layouts, &wanted, shape.key.is_none()),
+            None => with_header(&layouts, &wanted, shape),
         };
         // If no separator gives the required columns, report the first parse error, if there was one: a wrong quote is
         // the likely cause.
@@ -107,7 +111,7 @@ impl Header {
         let decimal = match shape.decimal {
             Some(mark) => Decimal::Known(mark),
             None if *separator == ',' || shape.key.is_none() => Decimal::Separated,
-            None => decimal_of(&records[usize::from(in_file)..], &columns, &shape.text)?,
+            None => decimal_of(&records[usize::from(in_file)..], &columns, shape)?,
         };
         let first = String::from_utf8_lossy(head);
         let first = first.trim_start().lines().next().unwrap_or_default();
@@ -160,10 +164,10 @@ pub fn reader(records: Records) -> csv::Reader<Records> {
 fn wanted(shape: &Shape) -> Vec<Vec<String>> {
     let one = |name: &str| vec![name.to_owned()];
     let mut wanted: Vec<_> = match &shape.key {
-        Some(template) => template.fields().map(one).collect(),
+        Some(template) => template.fields().filter(|name| *name != LINE_FIELD).map(one).collect(),
         None => ["key", "value"].map(|name| vec![name.to_owned(), format!("{name}_hex")]).into(),
     };
-    wanted.extend(shape.text.iter().map(|name| one(name)));
+    wanted.extend(shape.text.iter().chain(&shape.mapped).map(|name| one(name)));
     wanted
 }
 
@@ -182,7 +186,7 @@ fn same_letters(one: &str, other: &str) -> bool {
 }
 
 /// Finds a separator with which the first record contains all required columns, and takes the columns from that record.
-fn with_header(layouts: &[(char, Vec<Record>)], wanted: &[Vec<String>], is_export: bool) -> Result<Found, String> {
+fn with_header(layouts: &[(char, Vec<Record>)], wanted: &[Vec<String>], shape: &Shape) -> Result<Found, String> {
     for (other_case, alike) in [(false, same as fn(&str, &str) -> bool), (true, same_letters)] {
         for (at, (_, records)) in layouts.iter().enumerate() {
             let Some(header) = records.first() else { return Err("the file is empty".to_owned()) };
@@ -210,8 +214,12 @@ fn with_header(layouts: &[(char, Vec<Record>)], wanted: &[Vec<String>], is_expor
     let below =
         below.filter(|record| missing(&record.fields, wanted, same_letters).is_none()).map(|record| record.line).min();
     let advice = match below {
-        _ if is_export => "if the file is not a complete export, define the keys with --key".to_owned(),
+        _ if shape.key.is_none() => "if the file is not a complete export, define the keys with --key".to_owned(),
         Some(line) => format!("line {line} has it: skip the lines above it with --skip-lines {}", line - 1),
+        None if !shape.mapped.is_empty() => {
+            "choose among these with --map FIELD=COLUMN, or name the columns of a file without a header with --columns"
+                .to_owned()
+        }
         None => {
             "skip lines above the header with --skip-lines, or name the columns of a file without one with --columns"
                 .to_owned()
@@ -272,12 +280,12 @@ fn follow_letter_case(names: &mut [String], wanted: &[Vec<String>]) -> String {
 }
 
 /// Detects the decimal mark from the first rows.
-fn decimal_of(rows: &[Record], columns: &[Column], as_text: &[String]) -> Result<Decimal, String> {
+fn decimal_of(rows: &[Record], columns: &[Column], shape: &Shape) -> Result<Decimal, String> {
     let mut seen: [Option<(Mark, u64, &str)>; 2] = [None, None];
     for row in rows {
         for (field, column) in row.fields.iter().zip(columns) {
             let Column::Named(name) = column else { continue };
-            if as_text.contains(name) {
+            if shape.is_text(name) {
                 continue;
             }
             if let Some(mark) = shown_mark(field) {

@@ -1,7 +1,8 @@
 //! `trivet import`: writes the rows of a file to a table as keys and JSON documents.
 //!
-//! After a successful import, every row is in the table. If several rows have the same key, the last one wins. One
-//! thread reads and parses the rows ahead (`rows`), while many puts are in flight (`load`, `flight`).
+//! After a successful import, every row is in the table. If several rows have the same key, the last one wins, and
+//! a warning counts them (`repeats`). One thread reads and parses the rows ahead (`rows`), while many puts are in
+//! flight (`load`, `flight`).
 //!
 //! An interrupted import leaves a checkpoint next to the file. The next run continues from the checkpoint if the rows
 //! before it are unchanged. Otherwise it imports all rows again, which is safe because repeating a put leaves the same
@@ -20,8 +21,11 @@ mod documents;
 mod flight;
 mod header;
 mod load;
+pub(crate) mod options;
 mod records;
+pub(crate) mod repeats;
 pub mod rows;
+pub(crate) mod sorter;
 pub(crate) mod splitter;
 mod table;
 
@@ -37,10 +41,10 @@ use trivet_base::runtime::{Clock, Task, spawn_blocking};
 use trivet_base::types::{Action, Operation, Template, Write};
 use trivet_client::bulk::RowWriter;
 
-use self::cell::Mark;
-use self::decode::Encoding;
 use self::load::{Load, Loaded, Position};
-use self::rows::{Format, Row, Rows, Shape};
+use self::options::FileOptions;
+use self::repeats::{Repeats, SeenKeys};
+use self::rows::{Format, LINE_FIELD, Row, Rows, Shape};
 use super::checkpoint::Checkpoint;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -75,30 +79,11 @@ pub struct Args {
     table: String,
     /// File to import; '-' reads the standard input
     file: PathBuf,
-    /// Template for the keys, such as '{user_id}/{date}/{order_id}'
+    /// Template for the keys, such as '{user_id}/{date}/{order_id}'; {#line} is the line number
     #[arg(long, value_name = "TEMPLATE", value_parser = Template::parse)]
     key: Option<Template>,
-    /// Input format [default: from the file name, otherwise from the first character]
-    #[arg(long, value_enum)]
-    format: Option<Format>,
-    /// CSV: fields to import as text, even if they look like numbers or booleans
-    #[arg(long, value_name = "FIELD", value_delimiter = ',')]
-    text: Vec<String>,
-    /// Character encoding, such as windows-1252 [default: from the byte-order mark, otherwise UTF-8]
-    #[arg(long, value_name = "NAME", value_parser = Encoding::parse)]
-    encoding: Option<Encoding>,
-    /// CSV: the character between fields, or 'tab' [default: detected from the header]
-    #[arg(long, value_name = "CHARACTER", value_parser = parse_separator)]
-    separator: Option<char>,
-    /// CSV: the decimal mark of numbers [default: detected from the values]
-    #[arg(long, value_enum)]
-    decimal: Option<Mark>,
-    /// Number of lines to skip at the start of the file, such as a title above the header
-    #[arg(long, value_name = "N", default_value_t = 0)]
-    skip_lines: u64,
-    /// CSV: column names for a file without a header; an empty name skips the column
-    #[arg(long, value_name = "NAME", value_delimiter = ',')]
-    columns: Option<Vec<String>>,
+    #[command(flatten)]
+    reading: FileOptions,
     /// The file was written by `trivet export --hex`: its keys and values are hex digits
     #[arg(long, conflicts_with = "key")]
     hex: bool,
@@ -113,33 +98,12 @@ pub struct Args {
     dry_run: bool,
 }
 
-fn parse_separator(text: &str) -> Result<char, String> {
-    let mut chars = text.chars();
-    match (text, chars.next(), chars.next()) {
-        ("tab" | "\\t", ..) => Ok('\t'),
-        (_, Some(one), None) if one.is_ascii() && !one.is_ascii_alphanumeric() && !matches!(one, '"' | '\n' | '\r') => {
-            Ok(one)
-        }
-        _ => Err("expected one character that is neither a letter, a digit nor a quote, or 'tab'".to_owned()),
-    }
-}
-
 /// Runs `import`.
 pub async fn run(mut args: Args, global: &Global) -> Ended {
     if args.file == Path::new("-") {
         args.file = STANDARD_INPUT.into();
     }
-    let shape = Shape {
-        format: args.format.or_else(|| Format::of(&args.file)),
-        key: args.key.clone(),
-        text: args.text.clone(),
-        encoding: args.encoding,
-        separator: args.separator,
-        decimal: args.decimal,
-        columns: args.columns.clone(),
-        skip_lines: args.skip_lines,
-        hex: args.hex,
-    };
+    let shape = Shape { key: args.key.clone(), hex: args.hex, ..args.reading.shape(Format::of(&args.file)) };
     if args.dry_run {
         return dry_run(&args.file, shape, global).await;
     }
@@ -175,12 +139,12 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
         checkpoint: checkpoint.as_ref(),
         clock: clock.clone(),
     };
-    let (rows, expired, notes) = loop {
+    let (rows, expired, findings) = loop {
         let mut source = Source::open(&args.file, shape.clone(), progress(&args.file, again)?)?;
         let loaded = load.run(&mut source, &from).await;
         source.bar.finish_and_clear();
         match loaded? {
-            Loaded::All { rows, expired } => break (rows, expired, source.notes().await),
+            Loaded::All { rows, expired } => break (rows, expired, source.findings().await),
             Loaded::Changed if again => {
                 note(&format!(
                     "the {} already imported have changed in the file; importing from the beginning",
@@ -203,7 +167,7 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
 
     let seconds = (clock.now() - start).as_secs_f64();
     let rate = rows.saturating_sub(from.rows) as f64 / seconds.max(1e-3);
-    notes.iter().for_each(|text| note(text));
+    let repeated = findings.report(&shape);
     if args.table == "orders" && client.admin().table("order_keys").await.is_ok() {
         note(
             "the business keys of these rows are not reserved, so `trivet order create` can create them again; \
@@ -214,7 +178,7 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
         let seconds = (seconds * 1e3).round() / 1e3;
         say!(
             "{}",
-            json!({"table": args.table, "rows": rows, "expired": expired, "resumed_after": from.rows, "seconds": seconds})
+            json!({"table": args.table, "rows": rows, "expired": expired, "repeated": repeated, "resumed_after": from.rows, "seconds": seconds})
         );
     } else {
         let resumed = if from.rows > 0 { format!(" (continued after row {})", from.rows) } else { String::new() };
@@ -236,6 +200,35 @@ enum Stored {
     /// A row count without a checksum, as some released builds write it.
     #[allow(dead_code, reason = "only its form matters")]
     Unverified(u64),
+}
+
+/// The findings about a whole file.
+#[derive(Default)]
+struct Findings {
+    /// How values were read.
+    notes: Vec<String>,
+    /// `None` if they could not be counted.
+    repeats: Option<Repeats>,
+}
+
+impl Findings {
+    /// Prints the findings. Returns the number of rows that repeat a key.
+    fn report(self, shape: &Shape) -> Option<u64> {
+        self.notes.iter().for_each(|text| note(text));
+        let Repeats { rows, example } = self.repeats?;
+        if rows > 0 {
+            let advice = match &shape.key {
+                None => String::new(),
+                Some(key) if key.fields().any(|name| name == LINE_FIELD) => {
+                    "; to keep all rows, write each on a line of its own".to_owned()
+                }
+                Some(_) => format!("; to keep all rows, add a field or the line number {{{LINE_FIELD}}} to --key"),
+            };
+            let rows = text::count(rows, "row");
+            eprintln!("warning: later rows with the same key replace {rows}, first {example}{advice}");
+        }
+        Some(rows)
+    }
 }
 
 fn note(text: &str) {
@@ -262,23 +255,25 @@ fn checkpoint_of(args: &Args, beside: bool) -> Option<Checkpoint> {
 
 async fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
     let about = |error: String| Stop::error(format!("{}: {error}", file.display()));
-    let mut rows = Rows::open(file, shape, Arc::default()).map_err(about)?;
+    let mut rows = Rows::open(file, shape.clone(), Arc::default()).map_err(about)?;
     let (mut count, mut longest, mut shown) = (0u64, 0, Vec::new());
+    let mut keys = SeenKeys::default();
     let mut limits = DryRun::new(global);
     while let Some(row) = rows.next() {
         let row = row.map_err(about)?;
         let put = Operation { key: row.key.clone(), action: Action::Put { value: row.value.clone(), ttl_ms: None } };
         let checked = limits.check(Write { operations: vec![put], ..Write::default() }).await;
         checked.map_err(|stop| stop.about(format!("{}: line {}", file.display(), row.line)))?;
+        keys.add(&row.key, row.line);
         count += 1;
         longest = longest.max(row.value.len());
         if shown.len() < SAMPLE_ROWS {
             shown.push(row);
         }
     }
-    rows.notes().iter().for_each(|text| note(text));
+    let repeated = Findings { notes: rows.notes(), repeats: keys.repeats() }.report(&shape);
     if global.json() {
-        say!("{}", json!({"rows": count, "value_bytes_max": longest}));
+        say!("{}", json!({"rows": count, "repeated": repeated, "value_bytes_max": longest}));
     } else {
         for row in &shown {
             say!("{}  {}", text::show(&row.key), text::show(&row.value));
@@ -307,7 +302,7 @@ fn progress(file: &Path, sized: bool) -> Ended<ProgressBar> {
 struct Source {
     chunks: mpsc::Receiver<Vec<Result<Row, String>>>,
     chunk: std::vec::IntoIter<Result<Row, String>>,
-    thread: Task<Vec<String>>,
+    thread: Task<Findings>,
     read_bytes: Arc<AtomicU64>,
     bar: ProgressBar,
     /// Name of the file in messages.
@@ -322,11 +317,15 @@ impl Source {
             Rows::open(file, shape, read_bytes.clone()).map_err(|error| Stop::error(format!("{name}: {error}")))?;
         let (sender, chunks) = mpsc::channel(CHUNKS_AHEAD);
         let thread = spawn_blocking(move || {
+            let mut keys = SeenKeys::default();
             loop {
                 let mut chunk = Vec::with_capacity(CHUNK_ROWS);
                 while chunk.len() < CHUNK_ROWS
                     && let Some(row) = rows.next()
                 {
+                    if let Ok(row) = &row {
+                        keys.add(&row.key, row.line);
+                    }
                     let failed = row.is_err();
                     chunk.push(row);
                     if failed {
@@ -334,8 +333,13 @@ impl Source {
                     }
                 }
                 let last = chunk.len() < CHUNK_ROWS;
-                if (!chunk.is_empty() && sender.blocking_send(chunk).is_err()) || last {
-                    return rows.notes();
+                if !chunk.is_empty() && sender.blocking_send(chunk).is_err() {
+                    return Findings::default();
+                }
+                if last {
+                    // The last writes need not wait for the count.
+                    drop(sender);
+                    return Findings { notes: rows.notes(), repeats: keys.repeats() };
                 }
             }
         });
@@ -357,8 +361,8 @@ impl Source {
         }
     }
 
-    /// Waits until the reading thread ends, and returns its notes for the user about how values were read.
-    async fn notes(self) -> Vec<String> {
+    /// Waits until the reading thread ends.
+    async fn findings(self) -> Findings {
         drop(self.chunks);
         self.thread.await.unwrap_or_default()
     }

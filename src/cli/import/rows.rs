@@ -15,6 +15,9 @@ use super::documents::Documents;
 use super::records::{Lines, pass_line};
 use super::table::Table;
 
+/// In a key template, this name means the line number, unless the row has such a field.
+pub const LINE_FIELD: &str = "#line";
+
 /// Input formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {
@@ -58,6 +61,21 @@ pub struct Shape {
     pub skip_lines: u64,
     /// Whether the keys and values of an exported CSV file are hex digits.
     pub hex: bool,
+    /// CSV columns that `--map` needs.
+    pub mapped: Vec<String>,
+    /// CSV columns that stay text if the file has them.
+    pub optional_text: Vec<String>,
+    /// JSON: an object that begins with a list of this name only wraps the documents in that list.
+    pub wrapper: Option<&'static str>,
+    /// Whether an empty file of unknown format has no rows. Otherwise it is a CSV file that lacks its header.
+    pub may_be_empty: bool,
+}
+
+impl Shape {
+    /// Whether the values of a CSV column stay text.
+    pub(super) fn is_text(&self, column: &str) -> bool {
+        self.text.iter().chain(&self.optional_text).any(|name| name == column)
+    }
 }
 
 /// A row that is ready to be written.
@@ -103,11 +121,15 @@ impl Rows {
         }
         let format = shape.format.unwrap_or_else(|| {
             let head = text.head(|head| !head.trim_ascii_start().is_empty());
-            if matches!(head.trim_ascii_start().first(), Some(b'{' | b'[')) { Format::Jsonl } else { Format::Csv }
+            match head.trim_ascii_start().first() {
+                Some(b'{' | b'[') => Format::Jsonl,
+                None if shape.may_be_empty => Format::Jsonl,
+                _ => Format::Csv,
+            }
         });
         let source = match format {
             Format::Csv => Source::Table(Box::new(Table::open(text, &shape, lines)?)),
-            Format::Jsonl => Source::Documents(Box::new(Documents::new(text, lines))),
+            Format::Jsonl => Source::Documents(Box::new(Documents::new(text, lines, shape.wrapper))),
         };
         Ok(Rows { shape, source, ended: false })
     }
@@ -124,6 +146,14 @@ impl Rows {
         };
         self.ended = next.as_ref().is_none_or(|(_, more)| !more);
         next.map(|(row, _)| row)
+    }
+
+    /// The format of the file.
+    pub fn format(&self) -> Format {
+        match self.source {
+            Source::Table(_) => Format::Csv,
+            Source::Documents(_) => Format::Jsonl,
+        }
     }
 
     /// Notes for the user about how the values read so far were interpreted.
@@ -437,6 +467,26 @@ mod tests {
             error("[{\"id\":1},\n{\"id\":2}", jsonl()).starts_with("line 1: the array that begins here does not end")
         );
         assert!(error("{\"id\":1\n{\"id\":2}\n{\"id\":3}\n", jsonl()).starts_with("line 2: "));
+    }
+
+    #[test]
+    fn import_keys_can_contain_the_line_number() {
+        let pair = |key: &str, value: &str| [(key.to_owned(), value.to_owned())];
+        for table in ["a,b\n\n7,8\n", "a;b\n\n7;8\n"] {
+            assert_eq!(good(table, shape(Format::Csv, "{#line}")), pair("3", r#"{"a":7,"b":8}"#));
+        }
+        assert_eq!(good("\n{\"a\":7}", shape(Format::Jsonl, "{a}/{#line}")), pair("7/2", r#"{"a":7}"#));
+        assert_eq!(good("#line\n7\n", shape(Format::Csv, "{#line}"))[0].0, "7");
+    }
+
+    #[test]
+    fn wrapped_lists_of_documents_are_imported_page_after_page() {
+        let wrapped = Shape { wrapper: Some("orders"), ..jsonl() };
+        let pages =
+            "{ \"orders\" :\n[{\"id\":1},\n{\"id\":2}], \"next\": [\"}\"]\n}{\"orders\":[{\"id\":3}]}\n{\"id\":4}";
+        let lines: Vec<u64> = rows(pages, wrapped.clone()).into_iter().map(|row| row.expect("a row").0).collect();
+        assert_eq!(lines, [2, 3, 4, 5]);
+        assert!(error("{\"orders\":[{\"id\":1}", wrapped).contains("cut off"));
     }
 
     #[test]

@@ -15,6 +15,10 @@ pub struct JsonSplitter {
     document: Vec<u8>,
     /// The line on which the current array starts; `None` outside of an array.
     array: Option<u64>,
+    /// The start of an object that only wraps an array of documents, without white space.
+    wrapper: Option<String>,
+    /// Whether the current array lies in such an object.
+    is_wrapped: bool,
 }
 
 /// The text of one document.
@@ -30,7 +34,12 @@ pub struct SplitDocument<'a> {
 impl JsonSplitter {
     /// Splits a text into documents of at most `bytes_max` bytes. `lines` has the line number of the text's next byte.
     pub(super) fn new(text: Text, lines: Lines, bytes_max: usize) -> JsonSplitter {
-        JsonSplitter { text, lines, bytes_max, document: Vec::new(), array: None }
+        JsonSplitter { text, lines, bytes_max, document: Vec::new(), array: None, wrapper: None, is_wrapped: false }
+    }
+
+    /// If an object begins with a list of this name, the documents are the elements of that list.
+    pub(super) fn unwrapping(self, name: Option<&str>) -> JsonSplitter {
+        JsonSplitter { wrapper: name.map(|name| format!("{{\"{name}\":[")), ..self }
     }
 
     /// Splits a text that is in memory. All its documents are whole.
@@ -41,7 +50,7 @@ impl JsonSplitter {
     /// The next document; `None` at the end. An error starts with its line number, and ends the text.
     pub fn next_document(&mut self) -> Result<Option<SplitDocument<'_>>, String> {
         let Some(line) = self.find()? else { return Ok(None) };
-        let is_whole = self.take()?;
+        let is_whole = self.take(0)?;
         if !is_whole && serde_json::from_slice::<&RawValue>(&self.document).is_err_and(|error| error.is_eof()) {
             return Err(format!("line {line}: the document is longer than {} bytes", self.bytes_max));
         }
@@ -61,28 +70,53 @@ impl JsonSplitter {
                 };
             }
             let mut taken = 0;
+            let mut is_found = false;
             for &byte in bytes {
                 match byte {
                     b'[' if self.array.is_none() => self.array = Some(self.lines.line),
                     b']' if self.array.is_some() => self.array = None,
                     b' ' | b'\t' | b'\r' | b'\n' | b',' => {}
                     _ => {
-                        self.text.consume(taken);
-                        return Ok(Some(self.lines.line));
+                        is_found = true;
+                        break;
                     }
                 }
                 self.lines.pass(byte);
                 taken += 1;
             }
             self.text.consume(taken);
+
+            if self.is_wrapped && self.array.is_none() {
+                self.is_wrapped = false;
+                self.take(1)?;
+            } else if is_found && !self.enter_wrapper() {
+                return Ok(Some(self.lines.line));
+            }
         }
     }
 
+    /// Moves into the array of a wrapper. Returns false if no wrapper begins here.
+    fn enter_wrapper(&mut self) -> bool {
+        let (Some(wrapper), None) = (&self.wrapper, self.array) else { return false };
+        let is_token = |byte: &&u8| !byte.is_ascii_whitespace();
+        let head = self.text.head(|head| head.iter().filter(is_token).nth(wrapper.len()).is_some());
+        if !head.iter().filter(is_token).take(wrapper.len()).eq(wrapper.as_bytes()) {
+            return false;
+        }
+
+        let length = head.iter().take_while(|byte| **byte != b'[').count() + 1;
+        head[..length].iter().for_each(|byte| self.lines.pass(*byte));
+        self.text.consume(length);
+        self.array = Some(self.lines.line);
+        self.is_wrapped = true;
+        true
+    }
+
     /// Reads the next document into `self.document`. Text without brackets is read up to the end of its line. Returns
-    /// false if the document is too long to be read completely.
-    fn take(&mut self) -> Result<bool, String> {
+    /// false if the document is too long to be read completely. `depth` brackets are open already.
+    fn take(&mut self, mut depth: u64) -> Result<bool, String> {
         self.document.clear();
-        let (mut depth, mut quoted, mut escaped) = (0u64, false, false);
+        let (mut quoted, mut escaped) = (false, false);
         loop {
             let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
             if bytes.is_empty() {

@@ -7,7 +7,7 @@ use super::cell::{Cell, Decimal, Unclear, shown_mark};
 use super::decode::Text;
 use super::header::{Column, Header, SEPARATORS, has_line, reader};
 use super::records::{Lines, Records, pass_line};
-use super::rows::{Row, Shape};
+use super::rows::{LINE_FIELD, Row, Shape};
 use crate::common::{text, time};
 
 /// Maximum number of columns with mixed types that are listed after an import.
@@ -48,7 +48,7 @@ impl Table {
             let name = if let Column::Named(name) = column { name.clone() } else { String::new() };
             Tally {
                 name_json: serde_json::Value::from(&*name).to_string(),
-                as_text: shape.text.contains(&name),
+                as_text: shape.is_text(&name),
                 name,
                 ..Tally::default()
             }
@@ -107,7 +107,11 @@ impl Table {
                 let (document, keys) = self.document(line, |name| template.fields().any(|field| field == name))?;
                 let key = template.key(|name| {
                     let found = keys.iter().find(|(known, _)| *known == name);
-                    found.map(|(_, value)| value.as_str().into()).ok_or_else(|| format!("no column '{name}'"))
+                    match found {
+                        Some((_, value)) => Ok(value.as_str().into()),
+                        None if name == LINE_FIELD => Ok(line.to_string().into()),
+                        None => Err(format!("no column '{name}'")),
+                    }
                 })?;
                 Ok(Row { line, key, value: document.into(), expires_ms: None })
             }
