@@ -42,12 +42,13 @@ pub mod client {
 /// See [`trivet_client::orders`] for the full description.
 pub mod orders {
     pub use trivet_client::orders::{
-        ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, CHECKOUT_JOBS_MAX, CheckedOut,
-        Checkout, CheckoutJob, Created, EDGES, Expired, Found, ID_BYTES_MAX, IMPORT_DOCUMENTS_MAX, ITEMS_MAX, Imported,
-        Item, ListParams, Listed, ListedOrder, Move, Moved, NAME_BYTES_MAX, NOTE_BYTES_MAX, NewOrder,
-        OWN_FIELDS_BYTES_MAX, Order, Orders, OwnFields, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, PAY_WITHIN_DEFAULT, Product,
-        QUANTITY_MAX, REFUNDS_MAX, ReadParams, Status, Step, Submission, TOTALS_ORDERS_MAX, TransitionParams,
-        UserStats, Way, allowed,
+        ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, Amount, ArchiveParams, Archived, CHANGES_BYTES_MAX,
+        CHECKOUT_JOBS_MAX, CHECKOUT_PRODUCTS_MAX, CREDIT_FIELD, Change, CheckedOut, Checkout, CheckoutJob, Created,
+        EDGES, Expired, Found, ID_BYTES_MAX, IMPORT_DOCUMENTS_MAX, ITEM_FIELDS_BYTES_MAX, ITEMS_MAX, Imported, Item,
+        ListParams, Listed, ListedOrder, Move, Moved, NAME_BYTES_MAX, NOTE_BYTES_MAX, NewOrder, OWN_FIELDS_BYTES_MAX,
+        Order, Orders, OwnFields, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, PAY_WITHIN_DEFAULT, Product, QUANTITY_MAX,
+        REFUNDS_MAX, ReadParams, STEPS_MAX, Status, Step, StepRule, Steps, Submission, TOTALS_ORDERS_MAX, Totals,
+        TransitionParams, Update, Updated, UserStats, Way, allowed,
     };
 
     #[doc(hidden)]

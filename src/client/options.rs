@@ -4,6 +4,9 @@ use std::time::Duration;
 
 use trivet_wire::{AccessToken, Tls};
 
+/// Longest timeout. A longer one, such as `Duration::MAX`, would overflow the deadline.
+pub(crate) const TIMEOUT_MAX: Duration = Duration::from_secs(365 * 86_400);
+
 /// Selects the replica that answers reads. How fresh the response must be depends only on the read's level. A replica
 /// that cannot prove this freshness forwards the read to the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -27,14 +30,14 @@ pub struct Options {
     /// Timeout of an administrative operation, such as creating a table or computing a checksum.
     pub admin_deadline: Duration,
     /// If true (the default), sends calls in batches over one stream per node. If false, sends each call as a separate
-    /// unary call, as clients in other languages do.
+    /// unary call, as clients in other languages do. At most 256 of these are in progress, and further ones wait.
     pub pipelined: bool,
     /// Selects the replica that answers reads. [`Table::read_from`](super::Table::read_from) overrides it for one
     /// handle.
     pub read_from: ReadFrom,
     /// The client's zone, for [`ReadFrom::Nearest`].
     pub zone: Option<String>,
-    /// Memory for a near cache, in bytes. It answers reads of single keys with the level `max_age` from recent answers,
+    /// Memory for a near cache, in bytes. It answers reads of keys with the level `max_age` from recent answers,
     /// as long as these are young enough, without asking the cluster. The default is 0: no cache.
     pub near_cache_bytes: usize,
     /// If true (the default), callers that read the same key at the same time share their reads. Each answer is as fresh

@@ -27,6 +27,8 @@ responses!(
     CreateOrderResponse,
     CheckoutResponse,
     TransitionResponse,
+    UpdateOrderResponse,
+    StepsResponse,
     GetOrderResponse,
     ListUserOrdersResponse,
     UserStatsResponse,

@@ -274,3 +274,36 @@ async fn grpc_and_the_command_line_check_out_cancel_and_count_archived_orders() 
     let no_balance = run(&format!("order transition {id} cancelled"));
     assert!(no_balance.err.contains(r#"check the key "ana" of user_balances"#), "{no_balance:?}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn the_nodes_expire_unpaid_checkouts_once_although_the_one_in_charge_is_killed() {
+    let mut cluster = Cluster::relaxed(3).await;
+    let run = |cluster: &Cluster, line: &str| cluster.trivet(&line.split(' ').collect::<Vec<_>>());
+    let buy = |cluster: &Cluster, key: u32, within: &str| {
+        let line = format!("order checkout --user ana --amount 5 --item tea --key {key} --pay-within {within} -o json");
+        run(cluster, &line).json()["order"]["order_id"].as_str().expect("an id").to_owned()
+    };
+    run(&cluster, "order setup --shards 1 --checkout").ok();
+    run(&cluster, "incr product_stock tea 10").ok();
+
+    let (paid, waiting) = (buy(&cluster, 0, "1ms"), buy(&cluster, 1, "1h"));
+    run(&cluster, &format!("order transition {paid} paid")).ok();
+    assert_eq!(run(&cluster, "order expire --on-nodes show -o json").json()["on_nodes"], false);
+    run(&cluster, "order expire --on-nodes on").ok();
+
+    let mut unpaid: Vec<String> = (2..6).map(|key| buy(&cluster, key, "1s")).collect();
+    let leader = cluster.leader("queue.order_timeouts", "any").await.0;
+    cluster.kill(leader);
+    unpaid.push(buy(&cluster, 6, "1ms"));
+
+    let unpaid = unpaid.iter().map(|id| (id, "cancelled"));
+    for (id, status) in unpaid.chain([(&paid, "paid"), (&waiting, "awaiting_payment")]) {
+        eventually("the order has its status", || async {
+            let found = run(&cluster, &format!("order get {id}"));
+            if found.out.contains(status) { Ok(()) } else { Err(found) }
+        })
+        .await;
+    }
+    assert_eq!(run(&cluster, "get product_stock tea").ok().trim(), "8");
+}

@@ -46,6 +46,7 @@ mod flags;
 mod levels;
 mod messages;
 mod mirror;
+mod orders;
 mod record;
 mod rolling;
 mod routes;

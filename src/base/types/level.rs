@@ -51,12 +51,18 @@ impl Level {
     pub const RESTORED_EDITIONS: Level = Level(4);
     /// From this level on, new views order texts that are times by time.
     pub const TIME_ORDER: Level = Level(4);
+    /// From this level on, all nodes know the computed fields and the time zones of views.
+    pub const COMPUTED_FIELDS: Level = Level(4);
     /// From this level on, shards limit the stored values that a command restores, and that a log entry reads.
     pub const WORK_LIMITS: Level = Level(4);
     /// From this level on, all nodes can repeat a transaction that was rehearsed before its queue was created.
     pub const REHEARSALS: Level = Level(4);
     /// From this level on, every leader of the catalog spreads its votes over the zones.
     pub const CATALOG_VOTES: Level = Level(4);
+    /// Rules can limit the stored bytes of tables.
+    pub const QUOTAS: Level = Level(4);
+    /// From this level on, all nodes know named steps, credit notes and fields of items, and can expire checkouts.
+    pub const ORDER_CHANGES: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

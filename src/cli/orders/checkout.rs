@@ -5,12 +5,13 @@ use std::time::Duration;
 use serde_json::json;
 use trivet_base::runtime::sleep;
 use trivet_base::types::{Answer, Kind};
-use trivet_client::orders::schema::TIMEOUTS;
+use trivet_client::Client;
+use trivet_client::orders::schema::{CHECKOUT_TABLES, TIMEOUTS};
 use trivet_client::orders::{Amount, CheckedOut, Checkout, CheckoutJob, Expired, Orders};
 
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::{rights, text, time};
 
 /// How long one call waits for a timeout that is due.
 const WAIT: Duration = Duration::from_secs(60);
@@ -21,7 +22,7 @@ const PAUSE: Duration = Duration::from_secs(1);
 ///
 /// This happens once for each business key. If a product is short or the balance is too low, nothing changes and the
 /// command exits with 3. A cancellation returns the stock and the debit. Run `trivet order setup --checkout` first, and
-/// keep `trivet order expire` running.
+/// `trivet order expire --on-nodes on` to let unpaid orders expire.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet order checkout --user 42 --key cart-17 --amount 12.50 --item p-1:2\n  trivet order checkout --user 42 --key cart-18 --amount 20 --item p-1 --item p-2 --debit 5 --job mails"
@@ -32,7 +33,7 @@ pub struct Args {
     /// Take this amount from the user's row in user_balances, which counts hundredths
     #[arg(long, value_name = "AMOUNT", value_parser = super::parse_amount, allow_negative_numbers = true)]
     debit: Option<Amount>,
-    /// After this time, `trivet order expire` cancels the order unless it is paid
+    /// After this time, the order expires unless it is paid: see `trivet order expire`
     #[arg(long, value_name = "DURATION", default_value = "30m", value_parser = time::parse_duration)]
     pay_within: Duration,
     /// Put a job into this queue, with the order id as its key; may be repeated
@@ -42,14 +43,26 @@ pub struct Args {
 
 /// Cancels checkouts that were not paid in time, and returns their stock and debit.
 ///
-/// Nodes do not do this by themselves. The command runs until it is stopped, and prints a line for each order that it
-/// changes. It can run on several machines, and can be killed at any time.
+/// With `--on-nodes on`, the nodes do this from now on, and the command ends. Otherwise it runs until it is stopped, and
+/// prints a line for each order that it changes. It can run on several machines, and can be killed at any time.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_help = "Examples:\n  trivet order expire\n  trivet order expire --once")]
+#[command(
+    after_help = "Examples:\n  trivet order expire --on-nodes on\n  trivet order expire\n  trivet order expire --once"
+)]
 pub struct Expire {
     /// End when no timeout is due; exits with 1 if one has failed
     #[arg(long)]
     once: bool,
+    /// Let the nodes run the timeouts, stop that, or show whether they do
+    #[arg(long, value_name = "CHOICE", conflicts_with = "once")]
+    on_nodes: Option<OnNodes>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum OnNodes {
+    On,
+    Off,
+    Show,
 }
 
 /// Runs `order checkout`.
@@ -88,6 +101,10 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
         let message = format!("there is no queue {TIMEOUTS}: run `trivet order setup --checkout` first");
         return Err(Stop { exit: Exit::NotFound, message });
     }
+    if let Some(choice) = args.on_nodes {
+        return expire_on_nodes(choice, client, global).await;
+    }
+
     let (orders, mut exit) = (Orders::new(client), Exit::Ok);
     loop {
         let handled = match orders.expire(if args.once { Duration::ZERO } else { WAIT }).await {
@@ -120,4 +137,20 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
             }
         }
     }
+}
+
+async fn expire_on_nodes(choice: OnNodes, client: Client, global: &Global) -> Ended {
+    let orders = Orders::new(client.clone());
+    if choice != OnNodes::Show {
+        rights::require_writes(&client, &CHECKOUT_TABLES).await?;
+        orders.expire_on_nodes(choice == OnNodes::On).await?;
+    }
+
+    let is_on = orders.expires_on_nodes().await?;
+    if global.json() {
+        say!("{}", json!({"on_nodes": is_on}));
+    } else {
+        say!("the nodes {} checkouts that are not paid in time", if is_on { "cancel" } else { "do not cancel" });
+    }
+    Ok(Exit::Ok)
 }

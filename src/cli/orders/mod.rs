@@ -1,10 +1,11 @@
 //! The subcommands of `trivet order` that write: setup, create, transition, archive. The others are in `checkout`,
-//! `import` and `read`.
+//! `import`, `read` and `update`.
 
 mod checkout;
 mod import;
 mod read;
 mod render;
+mod update;
 
 use std::time::Duration;
 
@@ -19,18 +20,20 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{rights, time};
 
-/// Creates, updates, lists and archives orders: a sample application on tables and views.
+/// Creates, updates, lists and archives orders.
 ///
 /// Each business key has exactly one order. An order moves through a fixed set of statuses and records every step in
 /// its trace. Run `trivet order setup` first.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {
     Setup(Setup),
-    Create(Create),
+    Create(CreateOrCredit),
     Checkout(checkout::Args),
     Expire(checkout::Expire),
     Import(import::Import),
     Transition(Transition),
+    Update(update::Args),
+    Steps(update::StepsArgs),
     Get(read::Get),
     Trace(read::Trace),
     List(read::List),
@@ -69,6 +72,16 @@ pub struct Setup {
 #[command(
     after_help = "Examples:\n  trivet order create --user 42 --key cart-17 --amount 12.50\n  trivet order create --user 42 --key cart-18 --amount 20 --item p-1:2:6.25 --item p-2 -o json"
 )]
+pub struct CreateOrCredit {
+    #[command(flatten)]
+    order: Create,
+    /// Make it a credit note: the shop owes the amount to the user, and the items are those that came back
+    #[arg(long)]
+    credit_note: bool,
+}
+
+/// The content of a new order.
+#[derive(Clone, Debug, clap::Args)]
 pub struct Create {
     /// Id of the user who places the order
     #[arg(long, value_name = "USER")]
@@ -85,12 +98,11 @@ pub struct Create {
     /// When the order was placed, such as 2026-01-31T12:00:00Z, or seconds or milliseconds since 1970 [default: now]
     #[arg(long, value_name = "TIME", value_parser = parse_created)]
     created: Option<u64>,
-    /// A field of your own with a text, such as currency=EUR; may be repeated
-    #[arg(long = "field", value_name = "NAME=TEXT", value_parser = parse_field)]
-    texts: Vec<(String, String)>,
-    /// Fields of your own with any values, as one JSON object
+    #[command(flatten)]
+    fields: FieldArgs,
+    /// Fields of your own for an item, as one JSON object; give it once for each --item, in the same order
     #[arg(long, value_name = "JSON", value_parser = parse_fields)]
-    fields: Option<OwnFields>,
+    item_fields: Vec<OwnFields>,
     /// Id of this request; repeat the command with the same id to retry it safely [default: a new id]
     #[arg(long, value_name = "ID")]
     request: Option<String>,
@@ -98,6 +110,14 @@ pub struct Create {
 
 impl Create {
     fn into_order(self) -> Ended<(NewOrder, OwnFields)> {
+        if !self.item_fields.is_empty() && self.item_fields.len() != self.items.len() {
+            return Err(Stop::usage("give --item-fields once for each --item; write {} for an item without fields"));
+        }
+        let mut fields = self.fields.into_fields()?;
+        for (index, of_item) in self.item_fields.into_iter().enumerate() {
+            fields = fields.with_item(index, of_item);
+        }
+
         let submission = Submission {
             business_key: self.key,
             user_id: self.user,
@@ -105,6 +125,23 @@ impl Create {
             items: self.items,
             created_ms: self.created,
         };
+        Ok((NewOrder { request_id: request_id(self.request), submission }, fields))
+    }
+}
+
+/// The own fields of an order.
+#[derive(Clone, Debug, clap::Args)]
+struct FieldArgs {
+    /// A field of your own with a text, such as currency=EUR; may be repeated
+    #[arg(long = "field", value_name = "NAME=TEXT", value_parser = parse_field)]
+    texts: Vec<(String, String)>,
+    /// Fields of your own with any values, as one JSON object
+    #[arg(long, value_name = "JSON", value_parser = parse_fields)]
+    fields: Option<OwnFields>,
+}
+
+impl FieldArgs {
+    fn into_fields(self) -> Ended<OwnFields> {
         let mut fields = self.fields.unwrap_or_default();
         for (name, text) in &self.texts {
             if fields.get(name).is_some() {
@@ -114,7 +151,7 @@ impl Create {
             }
             fields = fields.with_text(name, text);
         }
-        Ok((NewOrder { request_id: request_id(self.request), submission }, fields))
+        Ok(fields)
     }
 }
 
@@ -131,8 +168,15 @@ pub struct Transition {
     /// Id of the order
     order: String,
     /// The new status
-    #[arg(value_parser = parse_status)]
+    #[arg(value_parser = parse_new_status)]
     to: Status,
+    #[command(flatten)]
+    change: ChangeArgs,
+}
+
+/// The options of each change of an order.
+#[derive(Clone, Debug, clap::Args)]
+struct ChangeArgs {
     /// Name of the person or program that makes the change, for the trace
     #[arg(long, value_name = "NAME", default_value = "trivet")]
     who: String,
@@ -195,6 +239,10 @@ pub fn parse_status(text: &str) -> Result<Status, String> {
     Status::parse(text).map_err(|error| error.message)
 }
 
+fn parse_new_status(text: &str) -> Result<Status, String> {
+    parse_status(text).map_err(|why| format!("{why}; for a named step, use `trivet order update --to`"))
+}
+
 fn parse_item(text: &str) -> Result<Item, String> {
     let mut parts = text.splitn(3, ':');
     let product_id = parts.next().unwrap_or_default().to_owned();
@@ -217,6 +265,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Expire(args) => checkout::expire(args, global).await,
         Verb::Import(args) => import::run(args, global).await,
         Verb::Transition(args) => transition(args, global).await,
+        Verb::Update(args) => update::run(args, global).await,
+        Verb::Steps(args) => update::steps(args, global).await,
         Verb::Get(args) => read::get(args, global).await,
         Verb::Trace(args) => read::trace(args, global).await,
         Verb::List(args) => read::list(args, global).await,
@@ -266,12 +316,17 @@ fn with_request<T>(result: trivet_base::types::Result<T>, id: &str) -> Ended<T> 
     })
 }
 
-async fn create(args: Create, global: &Global) -> Ended {
-    let (new, fields) = args.into_order()?;
+async fn create(args: CreateOrCredit, global: &Global) -> Ended {
+    let (new, fields) = args.order.into_order()?;
     let client = global.connect().await?;
     rights::require_writes(&client, &[ORDER_KEYS, ORDERS]).await?;
 
-    let answer = with_request(Orders::new(client).create_with(&new, &fields).await, &new.request_id)?;
+    let orders = Orders::new(client);
+    let created = match args.credit_note {
+        true => orders.create_credit_note(&new, &fields).await,
+        false => orders.create_with(&new, &fields).await,
+    };
+    let answer = with_request(created, &new.request_id)?;
     say_created(&answer, global)
 }
 
@@ -287,9 +342,10 @@ fn say_created(answer: &Answer<Created>, global: &Global) -> Ended {
 }
 
 async fn transition(args: Transition, global: &Global) -> Ended {
-    let id = request_id(args.request);
-    let step = Move { to: args.to, who: args.who, note: args.note, request_id: id.clone() };
-    let params = TransitionParams { order_id: args.order, step, if_version: args.if_version };
+    let ChangeArgs { who, note, if_version, request } = args.change;
+    let id = request_id(request);
+    let step = Move { to: args.to, who, note, request_id: id.clone() };
+    let params = TransitionParams { order_id: args.order, step, if_version };
     let answer = with_request(connect(global).await?.transition(&params).await, &id)?;
     if global.json() {
         say!("{}", render::moved_json(&answer)?);

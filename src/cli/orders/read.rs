@@ -39,6 +39,8 @@ pub struct Get {
 }
 
 /// Shows the trace of an order: every status change, with who made it and why.
+///
+/// A second table shows its named steps, partial refunds and changes of fields. As JSON, `order get` has these.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet order trace o-9z3k")]
 pub struct Trace {
@@ -197,14 +199,21 @@ pub async fn stats(args: Stats, global: &Global) -> Ended {
     let (user, level) = (&args.user, args.freshness.level);
     let answer = if args.with_archived {
         let orders = connect_for_view(global, &args.freshness, &[ORDERS_BY_USER, ARCHIVE_BY_USER]).await?;
-        orders.user_stats_with_archived(user, level).await?
+        orders.totals_with_archived(user, level).await?
     } else {
-        connect_for_view(global, &args.freshness, &[USER_STATS]).await?.user_stats(user, level).await?
+        connect_for_view(global, &args.freshness, &[USER_STATS]).await?.totals(user, level).await?
     };
     if global.json() {
         say!("{}", render::stats_json(&answer));
     } else {
         say_text!("{}", render::stats(&answer));
+        if answer.body.credited.is_none() {
+            let remedy = match args.with_archived {
+                true => "that needs the right to read orders and orders_archive",
+                false => "to count them, drop the view user_stats and run `trivet order setup`",
+            };
+            eprintln!("the amounts of credit notes are not counted: {remedy}");
+        }
     }
     Ok(Exit::Ok)
 }

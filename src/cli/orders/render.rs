@@ -7,7 +7,7 @@ use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use trivet_base::types::{Answer, Header};
 use trivet_client::orders::schema::{ARCHIVE_BY_USER, Made, VIEWS};
-use trivet_client::orders::{Archived, Created, Found, Listed, Moved, Order, Product, Step, UserStats};
+use trivet_client::orders::{Archived, Created, Found, Listed, Moved, Order, Product, Step, Steps, Totals, Updated};
 
 use crate::common::exit::{Ended, Stop};
 use crate::common::text;
@@ -44,7 +44,8 @@ impl<'a> OrderJson<'a> {
     }
 }
 
-fn json_text(value: &impl Serialize) -> Ended<String> {
+/// A value as JSON.
+pub fn json_text(value: &impl Serialize) -> Ended<String> {
     serde_json::to_string(value).map_err(|error| Stop::error(error.to_string()))
 }
 
@@ -63,6 +64,21 @@ pub fn created_json(answer: &Answer<Created>) -> Ended<String> {
 pub fn moved_json(answer: &Answer<Moved>) -> Ended<String> {
     let order_json = OrderJson::of(&answer.body.found, &answer.header);
     json_text(&OrderJson { step: Some(&answer.body.step), repeated: Some(answer.body.repeated), ..order_json })
+}
+
+/// Output of `order update` as JSON.
+pub fn updated_json(answer: &Answer<Updated>) -> Ended<String> {
+    json_text(&OrderJson { repeated: Some(answer.body.repeated), ..OrderJson::of(&answer.body.found, &answer.header) })
+}
+
+/// Output of `order steps`, in the form that `--set` reads.
+pub fn steps(steps: &Steps) -> String {
+    let mut lines = String::new();
+    for (name, rule) in steps.iter() {
+        let status = rule.status.map(|status| format!("status = \"{status}\", ")).unwrap_or_default();
+        lines.push_str(&format!("{name} = {{ {status}after = {:?} }}\n", Vec::from_iter(&rule.after)));
+    }
+    if lines.is_empty() { "# The shop has no named steps.\n".to_owned() } else { lines }
 }
 
 /// One page of `order list` as JSON, one order per line.
@@ -94,10 +110,20 @@ pub fn order_line(found: &Found) -> String {
     format!(
         "{} {} ({} for user {}{archived}), version {version}",
         order.order_id,
-        order.status,
-        order.amount,
+        place(order),
+        signed_amount(order),
         shown(&order.user_id)
     )
+}
+
+/// The status of an order, with its named step.
+fn place(order: &Order) -> String {
+    order.step().map_or_else(|| order.status.to_string(), |step| format!("{}/{}", order.status, shown(&step)))
+}
+
+/// The amount of an order, or that of a credit note with a minus sign.
+fn signed_amount(order: &Order) -> String {
+    order.credit().map_or_else(|| order.amount.to_string(), |credit| format!("-{credit}"))
 }
 
 fn shown(text: &str) -> String {
@@ -110,17 +136,25 @@ pub fn order(answer: &Answer<Found>) -> String {
     let mut table = Table::new(&[]);
     let mut row = |name: &str, value: String| table.row(vec![name.to_owned(), value]);
     row("order", order.order_id.clone());
-    row("status", format!("{}{}", order.status, if *archived { " (archived)" } else { "" }));
+    row("status", format!("{}{}", place(order), if *archived { " (archived)" } else { "" }));
     row("user", shown(&order.user_id));
-    row("amount", order.amount.to_string());
-    for (item, number) in order.items.iter().zip(1_u32..) {
+    match (order.credit(), order.refunded()) {
+        (Some(credit), _) => row("credit", credit.to_string()),
+        (None, refunded) if refunded.hundredths() == 0 => row("amount", order.amount.to_string()),
+        (None, refunded) => row("amount", format!("{} after refunds of {refunded}", order.amount)),
+    }
+
+    let fields = order.own_fields();
+    for (index, item) in order.items.iter().enumerate() {
         let price = item.price.map(|price| format!(" at {price}")).unwrap_or_default();
-        let name = if number == 1 { "items" } else { "" };
-        row(name, format!("{} x {}{price}", item.quantity, shown(&item.product_id)));
+        let own = Some(fields.of_item(index)).filter(|own| !own.is_empty());
+        let own = own.map(|own| format!(" {}", shown(&own.to_string()))).unwrap_or_default();
+        let name = if index == 0 { "items" } else { "" };
+        row(name, format!("{} x {}{price}{own}", item.quantity, shown(&item.product_id)));
     }
     row("key", shown(&order.business_key));
-    if !order.fields.is_empty() {
-        row("fields", shown(&order.fields.to_string()));
+    if !fields.is_empty() {
+        row("fields", shown(&fields.to_string()));
     }
     row("created", show_time_ms(order.created_ms));
     let step = if order.trace.is_empty() { String::new() } else { format!(", step {}", order.trace.len()) };
@@ -142,6 +176,23 @@ pub fn trace(order: &Order) -> String {
             shown(&step.request_id),
         ]);
     }
+    if order.changes().is_empty() { table.render() } else { format!("{}\n{}", table.render(), changes(order)) }
+}
+
+fn changes(order: &Order) -> String {
+    let mut table = Table::new(&["time", "to", "refund", "fields", "who", "note", "request"]);
+    for change in order.changes() {
+        let cells = [
+            show_time_ms(change.at_ms),
+            change.to.unwrap_or_default(),
+            change.refund.map(|refund| refund.to_string()).unwrap_or_default(),
+            if change.fields.is_empty() { String::new() } else { change.fields.to_string() },
+            change.who,
+            change.note,
+            change.request_id,
+        ];
+        table.row(cells.iter().map(|cell| if cell.is_empty() { "-".to_owned() } else { shown(cell) }).collect());
+    }
     table.render()
 }
 
@@ -153,8 +204,8 @@ pub fn listed(answer: &Answer<Listed>, with_header: bool) -> String {
         let order = &listed.order;
         table.row(vec![
             order.order_id.clone(),
-            order.status.to_string(),
-            order.amount.to_string(),
+            place(order),
+            signed_amount(order),
             order.items.len().to_string(),
             show_time_ms(order.created_ms),
             shown(&order.business_key),
@@ -164,12 +215,14 @@ pub fn listed(answer: &Answer<Listed>, with_header: bool) -> String {
 }
 
 /// Output of `order stats` as JSON.
-pub fn stats_json(answer: &Answer<UserStats>) -> Value {
-    let stats = &answer.body;
+pub fn stats_json(answer: &Answer<Totals>) -> Value {
+    let stats = &answer.body.stats;
     json!({
         "user_id": stats.user_id,
         "orders": stats.orders,
         "spent": stats.spent,
+        "credited": answer.body.credited,
+        "net": answer.body.net(),
         "first_ms": stats.first_ms,
         "last_ms": stats.last_ms,
         "version": stats.version.map(|version| version.to_string()),
@@ -178,13 +231,19 @@ pub fn stats_json(answer: &Answer<UserStats>) -> Value {
 }
 
 /// Output of `order stats`.
-pub fn stats(answer: &Answer<UserStats>) -> String {
-    let stats = &answer.body;
+pub fn stats(answer: &Answer<Totals>) -> String {
+    let stats = &answer.body.stats;
     let moment = |at: Option<u64>| at.map_or_else(|| "-".to_owned(), show_time_ms);
     let mut table = Table::new(&[]);
     table.row(vec!["user".to_owned(), shown(&stats.user_id)]);
     table.row(vec!["orders".to_owned(), stats.orders.to_string()]);
     table.row(vec!["spent".to_owned(), stats.spent.clone()]);
+    if let Some((credited, net)) = answer.body.credited.clone().zip(answer.body.net())
+        && net != stats.spent
+    {
+        table.row(vec!["credited".to_owned(), credited]);
+        table.row(vec!["net".to_owned(), net]);
+    }
     table.row(vec!["first".to_owned(), moment(stats.first_ms)]);
     table.row(vec!["last".to_owned(), moment(stats.last_ms)]);
     table.row(vec!["answer".to_owned(), age(&answer.header)]);
@@ -287,7 +346,7 @@ mod tests {
     use std::time::Duration;
 
     use trivet_base::types::{ClusterId, Epoch, NodeId, Role, ShardId, Timestamp};
-    use trivet_client::orders::{Amount, Item, ListedOrder, OwnFields, Status};
+    use trivet_client::orders::{Amount, Item, ListedOrder, OwnFields, Status, UserStats};
 
     use super::*;
 
@@ -378,6 +437,7 @@ mod tests {
             last_ms: None,
             version: Some(found.version),
         };
+        let some = Totals::new(some, Some("0.00".into()));
         say(&stats(&answer(some.clone())));
         say(&stats_json(&answer(some)).to_string());
         let product_of = Product {

@@ -32,10 +32,19 @@ impl Amount {
         self.hundredths
     }
 
-    /// Parses `12`, `12.5` or `12.50`.
+    /// Parses `12`, `12.5`, `12.50` or `12.5000`. It never rounds.
     pub fn parse(text: &str) -> Result<Amount> {
+        let cut = text.find('.').and_then(|point| text.split_at_checked(point + ".00".len()));
+        match cut {
+            Some((amount, rest)) if rest.bytes().all(|digit| digit == b'0') => Amount::parse_stored(amount),
+            _ => Amount::parse_stored(text),
+        }
+    }
+
+    /// Parses an amount of a document. Released clients read no third decimal place there, not even a zero.
+    pub(super) fn parse_stored(text: &str) -> Result<Amount> {
         if text.starts_with('-') {
-            return Err(Error::invalid("an amount cannot be negative: to return money, request a refund"));
+            return Err(Error::invalid("an amount cannot be negative: to return money, use a refund or a credit note"));
         }
         let form = "an amount is a decimal number with at most two decimal places, such as 12.50";
         let (whole, places) = match text.split_once('.') {
@@ -74,7 +83,7 @@ impl Serialize for Amount {
 impl<'de> Deserialize<'de> for Amount {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Amount, D::Error> {
         let raw = Box::<RawValue>::deserialize(deserializer)?;
-        Amount::parse(raw.get()).map_err(|error| D::Error::custom(error.message))
+        Amount::parse_stored(raw.get()).map_err(|error| D::Error::custom(error.message))
     }
 }
 
@@ -91,16 +100,34 @@ mod tests {
             ("12.5", "12.50"),
             ("0.05", "0.05"),
             ("007", "7.00"),
+            ("14.0000", "14.00"),
+            ("9.9500", "9.95"),
             ("999999999999.99", "999999999999.99"),
             ("0", "0.00"),
         ] {
             assert_eq!(Amount::parse(text).map(|amount| amount.to_string()).as_deref(), Ok(expected), "{text}");
         }
-        for wrong in ["", "-1", "-0.01", "+1", "1.", ".5", "1.234", "1e3", "1,5", "1 000", "1000000000000", "ten", "١"]
-        {
+        for wrong in [
+            "",
+            "-1",
+            "-0.01",
+            "+1",
+            "1.",
+            ".5",
+            "1.234",
+            "1.2301",
+            "1.2é",
+            "1e3",
+            "1,5",
+            "1 000",
+            "1000000000000",
+            "ten",
+            "١",
+        ] {
             assert!(Amount::parse(wrong).is_err(), "{wrong}");
         }
         assert!(Amount::parse("-1").expect_err("negative").message.contains("negative"));
+        assert!(serde_json::from_str::<Amount>("14.0000").is_err(), "released clients cannot read it");
     }
 
     proptest! {

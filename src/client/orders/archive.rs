@@ -164,7 +164,7 @@ impl Orders {
             return Ok(Fate::Unreadable);
         };
         let now_ms = self.clock.wall_ms();
-        let age = Duration::from_millis(now_ms.saturating_sub(order.updated_ms));
+        let age = Duration::from_millis(now_ms.saturating_sub(order.changed_ms()));
         if !order.status.is_closed() || age < params.older_than {
             return Ok(Fate::Young);
         }

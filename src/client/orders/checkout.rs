@@ -27,7 +27,9 @@ use crate::queue::{DELAY_MAX, NewJob, Queue};
 
 /// Default of [`Checkout::pay_within`].
 pub const PAY_WITHIN_DEFAULT: Duration = Duration::from_secs(30 * 60);
-/// Maximum number of jobs of a checkout. With them, an order of the most items still fits into one transaction.
+/// Maximum number of different products in a checkout. Each is one operation of its transaction.
+pub const CHECKOUT_PRODUCTS_MAX: usize = 200;
+/// Maximum number of jobs of a checkout. With them, an order of the most products still fits into one transaction.
 pub const CHECKOUT_JOBS_MAX: usize = 8;
 /// Maximum number of transactions in one call. Another one is needed if the request id is known but has no order, or if
 /// the random order id is taken.
@@ -40,7 +42,7 @@ const TIMEOUT_ATTEMPTS_MAX: u32 = 10_000;
 pub struct Checkout {
     /// The order and the request id. The order needs at least one item.
     pub order: NewOrder,
-    /// The order's own fields.
+    /// The own fields of the order and of its items.
     pub fields: OwnFields,
     /// The amount to take from the user's balance. With 0, the user needs no balance.
     pub debit: Amount,
@@ -89,12 +91,16 @@ impl Checkout {
         Checkout { order, fields, debit, pay_within: PAY_WITHIN_DEFAULT, jobs: Vec::new() }
     }
 
-    fn check(&self, now_ms: u64) -> Result<()> {
-        self.order.check(now_ms)?;
-        self.fields.check()?;
+    fn check(&self) -> Result<()> {
+        let products: BTreeSet<&str> = self.order.submission.items.iter().map(|item| &*item.product_id).collect();
         let queues: BTreeSet<&str> = self.jobs.iter().map(|job| job.queue.as_str()).collect();
         let wrong = if self.order.submission.items.is_empty() {
             "a checkout needs at least one item".to_owned()
+        } else if products.len() > CHECKOUT_PRODUCTS_MAX {
+            let count = products.len();
+            format!(
+                "the checkout has {count} different products; at most {CHECKOUT_PRODUCTS_MAX} are allowed: split it"
+            )
         } else if self.debit > self.order.submission.amount {
             "the debit is greater than the amount of the order: lower it".to_owned()
         } else if self.pay_within.is_zero() || self.pay_within > DELAY_MAX {
@@ -119,7 +125,8 @@ impl Orders {
     /// Errors: those of [`Orders::create`]; `KEY_TAKEN` also if the business key has an order without a checkout or with
     /// another debit; `NOT_AN_INTEGER` if a stock or the balance is no integer.
     pub async fn checkout(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {
-        checkout.check(self.clock.wall_ms())?;
+        self.check_submission(&checkout.order, &checkout.fields).await?;
+        checkout.check()?;
         let orders = self.critical(&checkout.order.submission.user_id);
         orders.check_out(checkout).await.map_err(checkout_hint)
     }

@@ -11,10 +11,11 @@ use super::archive::{ArchiveParams, Archived};
 use super::checkout::{CheckedOut, Checkout, CheckoutJob, PAY_WITHIN_DEFAULT};
 use super::create::Created;
 use super::document::{Item, Move, NewOrder, Order, Step, Submission};
+use super::own_fields::CHANGES_FIELD;
 use super::read::{Found, ListParams, Listed, ListedOrder, Product, ReadParams, UserStats};
 use super::state::Status;
 use super::transition::{Moved, TransitionParams};
-use super::{Amount, ITEMS_MAX, OwnFields};
+use super::{Amount, Change, ITEMS_MAX, OwnFields, StepRule, Steps, Totals, Update, Updated};
 
 /// Maximum number of statuses in a filter: enough for all of them, even if some are listed twice.
 const STATUSES_MAX: usize = 32;
@@ -27,13 +28,15 @@ impl TryFrom<v1::CreateOrderRequest> for NewOrder {
             let text = format!("the order has {} items; at most {ITEMS_MAX} are allowed", asked.items.len());
             return Err(Error::invalid(text));
         }
-        if asked.amount.is_empty() {
-            return Err(Error::invalid("the amount is missing: set a decimal number such as 12.50"));
-        }
+        let amount = match (asked.amount.as_str(), asked.credit.as_str()) {
+            ("", "") => return Err(Error::invalid("the amount is missing: set a decimal number such as 12.50")),
+            (amount, "") | ("", amount) => Amount::parse(amount)?,
+            _ => return Err(Error::invalid("a credit note has `credit` in place of `amount`: set only one of them")),
+        };
         let submission = Submission {
             business_key: asked.business_key,
             user_id: asked.user_id,
-            amount: Amount::parse(&asked.amount)?,
+            amount,
             items: asked.items.into_iter().map(item).collect::<Result<_>>()?,
             created_ms: asked.created_ms,
         };
@@ -45,8 +48,25 @@ impl TryFrom<&v1::CreateOrderRequest> for OwnFields {
     type Error = Error;
 
     fn try_from(asked: &v1::CreateOrderRequest) -> Result<OwnFields> {
-        if asked.fields.is_empty() { Ok(OwnFields::default()) } else { OwnFields::parse(&asked.fields) }
+        let mut fields = own_fields(&asked.fields)?;
+        for (index, item) in asked.items.iter().enumerate().take(ITEMS_MAX) {
+            let about_item = |error: Error| Error::invalid(format!("item {}: {}", index + 1, error.message));
+            fields = fields.with_item(index, own_fields(&item.fields).map_err(about_item)?);
+        }
+        Ok(fields)
     }
+}
+
+fn own_fields(object: &str) -> Result<OwnFields> {
+    if object.is_empty() { Ok(OwnFields::default()) } else { OwnFields::parse(object) }
+}
+
+fn fields_text(fields: &OwnFields) -> String {
+    if fields.is_empty() { String::new() } else { fields.to_string() }
+}
+
+fn amount_text(amount: Option<Amount>) -> String {
+    amount.map(|amount| amount.to_string()).unwrap_or_default()
 }
 
 impl TryFrom<v1::CheckoutRequest> for Checkout {
@@ -54,6 +74,9 @@ impl TryFrom<v1::CheckoutRequest> for Checkout {
 
     fn try_from(asked: v1::CheckoutRequest) -> Result<Checkout> {
         let order = asked.order.ok_or_else(|| Error::invalid("the checkout has no order: set the field `order`"))?;
+        if !order.credit.is_empty() {
+            return Err(Error::invalid("a checkout cannot be a credit note: use CreateOrder"));
+        }
         let job = |job: v1::CheckoutJob| CheckoutJob {
             queue: job.queue,
             body: job.body,
@@ -82,6 +105,38 @@ impl TryFrom<v1::TransitionRequest> for TransitionParams {
         let to = status("to", asked.to)?;
         let step = Move { to, who: asked.who, note: asked.note, request_id: asked.request_id };
         Ok(TransitionParams { order_id: asked.order_id, step, if_version: asked.if_version.map(Timestamp) })
+    }
+}
+
+impl TryFrom<v1::UpdateOrderRequest> for Update {
+    type Error = Error;
+
+    fn try_from(asked: v1::UpdateOrderRequest) -> Result<Update> {
+        Ok(Update {
+            order_id: asked.order_id,
+            request_id: asked.request_id,
+            who: asked.who,
+            note: asked.note,
+            if_version: asked.if_version.map(Timestamp),
+            to: asked.to,
+            refund: asked.refund.as_deref().map(Amount::parse).transpose()?,
+            fields: own_fields(&asked.fields)?,
+        })
+    }
+}
+
+impl TryFrom<v1::SetStepsRequest> for Steps {
+    type Error = Error;
+
+    fn try_from(asked: v1::SetStepsRequest) -> Result<Steps> {
+        let mut steps = Steps::default();
+        for step in asked.steps {
+            let status = (step.status != 0).then(|| status("status", step.status)).transpose()?;
+            if steps.0.insert(step.name, StepRule { status, after: step.after.into_iter().collect() }).is_some() {
+                return Err(Error::invalid("two steps have the same name: list each step once"));
+            }
+        }
+        Ok(steps)
     }
 }
 
@@ -179,12 +234,30 @@ impl From<Step> for v1::Step {
     }
 }
 
+impl From<Change> for v1::OrderChange {
+    fn from(change: Change) -> v1::OrderChange {
+        v1::OrderChange {
+            at_ms: change.at_ms,
+            who: change.who,
+            note: change.note,
+            request_id: change.request_id,
+            to: change.to.unwrap_or_default(),
+            refund: amount_text(change.refund),
+            fields: fields_text(&change.fields),
+        }
+    }
+}
+
 impl From<Order> for v1::Order {
-    fn from(order: Order) -> v1::Order {
-        let items = order.items.into_iter().map(|item| v1::Item {
+    fn from(mut order: Order) -> v1::Order {
+        let (credit, refunded, step, changes) = (order.credit(), order.refunded(), order.step(), order.changes());
+        order.fields.remove(CHANGES_FIELD);
+
+        let items = order.items.into_iter().enumerate().map(|(index, item)| v1::Item {
             product_id: item.product_id,
             quantity: item.quantity,
-            price: item.price.map(|price| price.to_string()).unwrap_or_default(),
+            price: amount_text(item.price),
+            fields: fields_text(order.fields.of_item(index)),
         });
         v1::Order {
             order_id: order.order_id,
@@ -196,7 +269,11 @@ impl From<Order> for v1::Order {
             created_ms: order.created_ms,
             updated_ms: order.updated_ms,
             trace: order.trace.into_iter().map(Into::into).collect(),
-            fields: if order.fields.is_empty() { String::new() } else { order.fields.to_string() },
+            fields: fields_text(&order.fields),
+            credit: amount_text(credit),
+            refunded: amount_text(Some(refunded).filter(|sum| *sum != Amount::default())),
+            step: step.unwrap_or_default(),
+            changes: changes.into_iter().map(Into::into).collect(),
         }
     }
 }
@@ -243,6 +320,29 @@ impl Responds<v1::TransitionResponse> for Moved {
     }
 }
 
+impl Responds<v1::UpdateOrderResponse> for Updated {
+    fn respond(Answer { header, body }: Answer<Updated>) -> v1::UpdateOrderResponse {
+        v1::UpdateOrderResponse {
+            header: Some(encode_header(header)),
+            order: Some(body.found.order.into()),
+            version: body.found.version.0,
+            repeated: body.repeated,
+            archived: body.found.archived,
+        }
+    }
+}
+
+impl Responds<v1::StepsResponse> for Steps {
+    fn respond(Answer { header, body }: Answer<Steps>) -> v1::StepsResponse {
+        let steps = body.0.into_iter().map(|(name, rule)| v1::StepRule {
+            name,
+            status: rule.status.map_or(OrderStatus::Unspecified.into(), status_number),
+            after: rule.after.into_iter().collect(),
+        });
+        v1::StepsResponse { header: Some(encode_header(header)), steps: steps.collect() }
+    }
+}
+
 impl Responds<v1::GetOrderResponse> for Found {
     fn respond(Answer { header, body }: Answer<Found>) -> v1::GetOrderResponse {
         v1::GetOrderResponse {
@@ -276,7 +376,17 @@ impl Responds<v1::UserStatsResponse> for UserStats {
             first_ms: body.first_ms,
             last_ms: body.last_ms,
             version: body.version.map(|version| version.0),
+            credited: None,
+            net: None,
         }
+    }
+}
+
+impl Responds<v1::UserStatsResponse> for Totals {
+    fn respond(Answer { header, body }: Answer<Totals>) -> v1::UserStatsResponse {
+        let net = body.net();
+        let stats = UserStats::respond(Answer { header, body: body.stats });
+        v1::UserStatsResponse { credited: body.credited, net, ..stats }
     }
 }
 
@@ -320,9 +430,8 @@ mod tests {
             business_key: "cart-17".into(),
             user_id: "42".into(),
             amount: "12.5".into(),
-            items: vec![v1::Item { product_id: "p-1".into(), quantity: 2, price: "6.25".into() }],
-            created_ms: None,
-            fields: String::new(),
+            items: vec![v1::Item { product_id: "p-1".into(), quantity: 2, price: "6.25".into(), ..Default::default() }],
+            ..Default::default()
         }
     }
 
@@ -369,7 +478,10 @@ mod tests {
         assert!(refused(|asked| asked.items[0].price = "free".into()).contains("at most two decimal places"));
         assert!(refused(|asked| asked.items[0].quantity = 0).starts_with("item 1 has a quantity of 0"));
         assert_eq!(refused(|asked| asked.items[0].product_id.clear()), "the product id of item 1 is missing");
-        assert!(refused(|asked| asked.items = vec![asked.items[0].clone(); 201]).contains("201 items; at most 200"));
+        assert!(
+            refused(|asked| asked.items = vec![asked.items[0].clone(); 1_001]).contains("1001 items; at most 1000")
+        );
+        assert!(refused(|asked| asked.credit = "1".into()).contains("only one of them"));
         assert!(refused(|asked| asked.created_ms = Some(0)).starts_with("created_ms is 0"));
         assert!(refused(|asked| asked.created_ms = Some(86_400_002)).contains("more than a day in the future"));
     }

@@ -41,6 +41,7 @@ use trivet_base::types::{
 };
 
 use super::document::{self, NewOrder, Order, Step, Submission};
+use super::own_fields::CREDIT_FIELD;
 use super::read::Found;
 use super::schema::{ORDER_KEYS, ORDERS};
 use super::state::Status;
@@ -75,7 +76,11 @@ pub(super) struct Reservation {
     /// Whether an import has written this row. Its submission then has no time.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) imported: bool,
-    #[serde(default, skip_serializing_if = "OwnFields::is_empty")]
+    #[serde(default, skip_serializing_if = "OwnFields::is_wholly_empty")]
+    #[serde(
+        serialize_with = "OwnFields::serialize_with_items",
+        deserialize_with = "OwnFields::deserialize_with_items"
+    )]
     pub(super) fields: OwnFields,
     /// Set if a checkout has written this row.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -93,8 +98,9 @@ impl Reservation {
     /// and own fields do not count.
     pub(super) fn has_content(&self, other: &Reservation) -> bool {
         let with_time = || Submission { created_ms: Some(self.created_ms), ..self.submission.clone() };
+        let has_credit = self.fields.get(CREDIT_FIELD) == other.fields.get(CREDIT_FIELD);
         match self.imported {
-            true => self.submission == other.submission || with_time() == other.submission,
+            true => has_credit && (self.submission == other.submission || with_time() == other.submission),
             false => self.submission == other.submission && self.fields.has_content(&other.fields),
         }
     }
@@ -174,12 +180,35 @@ impl Orders {
 
     /// Like [`Orders::create`], for an order with own fields. They are part of its content.
     pub async fn create_with(&self, new: &NewOrder, fields: &OwnFields) -> Result<Answer<Created>> {
-        let now_ms = self.clock.wall_ms();
-        new.check(now_ms)?;
-        fields.check()?;
+        self.check_submission(new, fields).await?;
+        self.submit(new, fields).await
+    }
+
+    /// Like [`Orders::create_with`], for a credit note: the shop owes the amount of the submission to the user, and the
+    /// items are those that came back. The order has this amount as its [`Order::credit`].
+    pub async fn create_credit_note(&self, new: &NewOrder, fields: &OwnFields) -> Result<Answer<Created>> {
+        self.check_submission(new, fields).await?;
+        self.require_order_changes("credit notes").await?;
+
+        let (mut new, mut fields) = (new.clone(), fields.clone());
+        fields.set(CREDIT_FIELD, &std::mem::take(&mut new.submission.amount))?;
+        self.submit(&new, &fields).await
+    }
+
+    /// Rejects a submission that is invalid, or that not all nodes would understand.
+    pub(super) async fn check_submission(&self, new: &NewOrder, fields: &OwnFields) -> Result<()> {
+        new.check(self.clock.wall_ms())?;
+        fields.check(new.submission.items.len())?;
+        if fields.has_items() {
+            self.require_order_changes("own fields of items").await?;
+        }
+        Ok(())
+    }
+
+    async fn submit(&self, new: &NewOrder, fields: &OwnFields) -> Result<Answer<Created>> {
         // The request id contains the current time. So shards reject the write of row 3 if this process was suspended
         // for so long that the fence may have expired.
-        let request = RequestId { client: random_u64(), sequence: 1, issued_ms: now_ms };
+        let request = RequestId { client: random_u64(), sequence: 1, issued_ms: self.clock.wall_ms() };
         let orders = self.critical(&new.submission.user_id);
         let reservation = self.reservation(new, fields);
         if let Some(answer) = orders.create_at_once(&reservation).await.map_err(hint)? {

@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value};
 
-use super::own_fields::FIXED;
+use super::own_fields::{CREDIT_FIELD, FIXED};
 
 /// The first difference that matters between a view and the `needed` definition, in words. `definition` is the view's
 /// canonical JSON, and `sources` are the current names of its sources, which may have been renamed.
@@ -41,7 +41,9 @@ pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> 
         return other("sources");
     }
     let mut aggregates = needed["aggregates"].as_object().into_iter().flatten();
-    if aggregates.any(|(name, function)| found["aggregates"][name] != *function) {
+    // The view of a released build lacks the sum of the credit notes. Totals then report it as unknown.
+    let may_lack = |name: &str| name == CREDIT_FIELD && found["aggregates"][name].is_null();
+    if aggregates.any(|(name, function)| found["aggregates"][name] != *function && !may_lack(name)) {
         return other("aggregates");
     }
     None
@@ -85,6 +87,7 @@ mod tests {
         assert_eq!(after(0, "/sources/0/include", json!(FIXED), &["orders"]), "");
         assert_eq!(after(0, "/sources/0/table", json!("orders_new"), &["orders"]), "", "the table was renamed");
         assert_eq!(after(2, "/name", json!("x"), &["product_base", "product_spec", "product_price", "stock"]), "");
+        assert_eq!(after(1, "/aggregates/trivet_credit", Value::Null, &["orders"]), "", "0.4.0 has created it");
         for (view, path, value, field) in [
             (0, "/kind", json!("merged"), "`kind`"),
             (0, "/sources/0/include", json!(["amount"]), "`include`"),

@@ -6,12 +6,14 @@
 //! trace long, because a refund can be requested again; without them, an order has at most six steps.
 //!
 //! A document may have further fields, also within its items and steps. A step keeps them as they are written
-//! ([`with_step`]).
+//! ([`rewritten`]).
 
 use std::fmt;
 
 use bytes::Bytes;
-use serde::de::{DeserializeOwned, Error as _, MapAccess, Visitor};
+use serde::de::value::SeqAccessDeserializer;
+use serde::de::{DeserializeOwned, Error as _, MapAccess, SeqAccess, Visitor};
+use serde::ser::{Error as _, SerializeMap};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::{RawValue, to_raw_value};
 use trivet_base::types::{Error, Reason, Result};
@@ -23,7 +25,7 @@ use super::schema::ORDERS;
 use super::state::{self, Status};
 
 /// Maximum number of items in an order.
-pub const ITEMS_MAX: usize = 200;
+pub const ITEMS_MAX: usize = 1_000;
 /// Maximum quantity of one item.
 pub const QUANTITY_MAX: u32 = 1_000_000;
 /// Maximum number of refund requests for one order. It limits the length of the trace but never blocks an order: a
@@ -33,7 +35,7 @@ pub const REFUNDS_MAX: usize = 16;
 /// would stay on top.
 const CREATED_AHEAD_MAX_MS: u64 = 86_400_000;
 
-/// One item of an order.
+/// One item of an order. Its own fields are in those of the order: see [`OwnFields::of_item`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
     /// The id of the product.
@@ -65,7 +67,7 @@ pub struct Step {
 }
 
 /// An order.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Order {
     /// The order's id.
     pub order_id: String,
@@ -75,7 +77,7 @@ pub struct Order {
     pub user_id: String,
     /// The current status.
     pub status: Status,
-    /// The total amount.
+    /// The total amount, less [`Order::refunded`]. It is 0 for a credit note: see [`Order::credit`].
     pub amount: Amount,
     /// The items.
     pub items: Vec<Item>,
@@ -84,11 +86,89 @@ pub struct Order {
     /// When the order got its current status, in milliseconds since 1970.
     pub updated_ms: u64,
     /// The order's steps, oldest first. Empty in a list.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub trace: Vec<Step>,
-    /// All other fields of the document.
-    #[serde(flatten)]
+    /// All other fields of the document and of its items. [`Order::own_fields`] omits those of the service.
     pub fields: OwnFields,
+}
+
+impl Serialize for Order {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let items = self.items.iter().zip(0..).map(|(item, at)| WholeItem { item, fields: self.fields.of_item(at) });
+
+        let mut object = serializer.serialize_map(None)?;
+        object.serialize_entry("order_id", &self.order_id)?;
+        object.serialize_entry("business_key", &self.business_key)?;
+        object.serialize_entry("user_id", &self.user_id)?;
+        object.serialize_entry("status", &self.status)?;
+        object.serialize_entry("amount", &self.amount)?;
+        object.serialize_entry("items", &items.collect::<Vec<_>>())?;
+        object.serialize_entry("created_ms", &self.created_ms)?;
+        object.serialize_entry("updated_ms", &self.updated_ms)?;
+        if !self.trace.is_empty() {
+            object.serialize_entry("trace", &self.trace)?;
+        }
+        for (name, value) in self.fields.iter() {
+            object.serialize_entry(name, serde_json::from_str::<&RawValue>(value).map_err(S::Error::custom)?)?;
+        }
+        object.end()
+    }
+}
+
+/// An item with its own fields, as a document has it.
+#[derive(Serialize)]
+struct WholeItem<I, F> {
+    #[serde(flatten)]
+    item: I,
+    #[serde(flatten)]
+    fields: F,
+}
+
+impl<'de> Deserialize<'de> for WholeItem<Item, OwnFields> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(ItemVisitor)
+    }
+}
+
+/// The name of a field of an item. Only an own one needs an allocation.
+#[derive(Deserialize)]
+#[serde(field_identifier, rename_all = "snake_case")]
+enum ItemField {
+    ProductId,
+    Quantity,
+    Price,
+    Own(String),
+}
+
+struct ItemVisitor;
+
+impl<'de> Visitor<'de> for ItemVisitor {
+    type Value = WholeItem<Item, OwnFields>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an item as a JSON object")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Self::Value, A::Error> {
+        let (mut product_id, mut quantity, mut price) = (None, None, None::<Option<Amount>>);
+        let mut fields = OwnFields::default();
+        while let Some(field) = entries.next_key()? {
+            match field {
+                ItemField::ProductId => read_once(&mut entries, "product_id", &mut product_id)?,
+                ItemField::Quantity => read_once(&mut entries, "quantity", &mut quantity)?,
+                ItemField::Price => read_once(&mut entries, "price", &mut price)?,
+                ItemField::Own(name) => fields.insert(name, &entries.next_value::<Box<RawValue>>()?),
+            }
+        }
+
+        let product_id = product_id.ok_or_else(|| A::Error::missing_field("product_id"))?;
+        let quantity = quantity.ok_or_else(|| A::Error::missing_field("quantity"))?;
+        Ok(WholeItem { item: Item { product_id, quantity, price: price.flatten() }, fields })
+    }
+
+    // Released imports also store items such as `["tea", 2]`.
+    fn visit_seq<A: SeqAccess<'de>>(self, elements: A) -> Result<Self::Value, A::Error> {
+        Ok(WholeItem { item: Item::deserialize(SeqAccessDeserializer::new(elements))?, fields: OwnFields::default() })
+    }
 }
 
 // A derived implementation would pass the own fields through floating-point numbers.
@@ -112,18 +192,27 @@ impl<'de> Visitor<'de> for OrderVisitor {
             ($($required:ident)*) => {{
                 $(let mut $required = None;)*
                 let (mut trace, mut fields) = (None, OwnFields::default());
+                let mut whole_items: Option<Vec<WholeItem<Item, OwnFields>>> = None;
                 while let Some(name) = entries.next_key::<String>()? {
                     match name.as_str() {
                         $(stringify!($required) => read_once(&mut entries, stringify!($required), &mut $required)?,)*
+                        "items" => read_once(&mut entries, "items", &mut whole_items)?,
                         "trace" => read_once(&mut entries, "trace", &mut trace)?,
                         _ => fields.insert(name, &entries.next_value::<Box<RawValue>>()?),
                     }
                 }
                 $(let $required = $required.ok_or_else(|| A::Error::missing_field(stringify!($required)))?;)*
-                Order { $($required,)* trace: trace.unwrap_or_default(), fields }
+
+                let whole_items = whole_items.ok_or_else(|| A::Error::missing_field("items"))?;
+                let mut items = Vec::with_capacity(whole_items.len());
+                for whole in whole_items {
+                    fields = fields.with_item(items.len(), whole.fields);
+                    items.push(whole.item);
+                }
+                Order { $($required,)* items, trace: trace.unwrap_or_default(), fields }
             }};
         }
-        Ok(order_with!(order_id business_key user_id status amount items created_ms updated_ms))
+        Ok(order_with!(order_id business_key user_id status amount created_ms updated_ms))
     }
 }
 
@@ -236,9 +325,7 @@ pub struct Move {
 impl Move {
     /// Rejects a request with missing or invalid fields.
     pub fn check(&self) -> Result<()> {
-        keys::check_text("the request id", &self.request_id, NAME_BYTES_MAX)?;
-        keys::check_text("the name in `who`", &self.who, NAME_BYTES_MAX)?;
-        keys::check_length("the note", &self.note, NOTE_BYTES_MAX)
+        check_request(&self.request_id, &self.who, &self.note)
     }
 
     /// Whether `step`, which was recorded under the same request id, is the requested one. If it is, this request is a
@@ -246,6 +333,13 @@ impl Move {
     pub fn made(&self, step: &Step) -> bool {
         (step.to, &step.who, &step.note) == (self.to, &self.who, &self.note)
     }
+}
+
+/// Checks the texts that an order records about a request.
+pub(super) fn check_request(request_id: &str, who: &str, note: &str) -> Result<()> {
+    keys::check_text("the request id", request_id, NAME_BYTES_MAX)?;
+    keys::check_text("the name in `who`", who, NAME_BYTES_MAX)?;
+    keys::check_length("the note", note, NOTE_BYTES_MAX)
 }
 
 /// The fields of a JSON object in their order, with their values as text. So numbers keep all their digits.
@@ -307,17 +401,29 @@ pub(super) fn request_owners(stored: &[u8]) -> Result<Vec<Option<String>>> {
     Ok(trace.iter().map(|step| serde_json::from_str(step.get("request_owner")?.get()).ok()).collect())
 }
 
-/// The stored document of an order after one more step. Only `status`, `updated_ms` and the end of `trace` change.
-pub(super) fn with_step(stored: &[u8], step: &Step, request_owner: Option<&str>) -> Result<Bytes> {
+/// The stored document of the order `before`, changed into that of `after`. All else stays as it is written.
+pub(super) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_owner: Option<&str>) -> Result<Bytes> {
     fn raw(value: &impl Serialize) -> Result<Box<RawValue>> {
         to_raw_value(value).map_err(|_| Error::internal("a step cannot be encoded as JSON"))
     }
     let mut fields: Fields = decode(ORDERS, stored)?;
-    let mut trace: Vec<Box<RawValue>> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
-    trace.push(raw(&StoredStep { step, request_owner })?);
-    fields.set("status", raw(&step.to)?);
-    fields.set("updated_ms", raw(&step.at_ms)?);
-    fields.set("trace", raw(&trace)?);
+
+    if let Some(step) = after.trace.get(before.trace.len()) {
+        let mut trace: Vec<Box<RawValue>> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
+        trace.push(raw(&StoredStep { step, request_owner })?);
+        fields.set("status", raw(&step.to)?);
+        fields.set("updated_ms", raw(&step.at_ms)?);
+        fields.set("trace", raw(&trace)?);
+    }
+    if after.amount != before.amount {
+        fields.set("amount", raw(&after.amount)?);
+    }
+
+    let is_changed = |name: &str| before.fields.get(name) != after.fields.get(name);
+    fields.0.retain(|(name, _)| !is_changed(name));
+    for (name, value) in after.fields.iter().filter(|(name, _)| is_changed(name)) {
+        fields.0.push((name.to_owned(), decode(ORDERS, value.as_bytes())?));
+    }
     encode(&fields)
 }
 

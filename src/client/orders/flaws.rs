@@ -103,7 +103,7 @@ fn amount(json: &str) -> Result<(), String> {
     if json.contains(['e', 'E']) {
         return Err("write the number without an exponent, such as 1209.90".to_owned());
     }
-    Amount::parse(json).map(drop).map_err(|error| error.message)
+    Amount::parse_stored(json).map(drop).map_err(|error| error.message)
 }
 
 fn read<T: DeserializeOwned>(json: &str, form: &str) -> Result<T, String> {

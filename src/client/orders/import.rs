@@ -11,13 +11,14 @@
 
 use bytes::Bytes;
 use futures::future::try_join_all;
+use serde_json::Value;
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, Test, Versioned};
 
 use super::create::Reservation;
 use super::document::{self, NewOrder, Order, Submission};
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
-use super::{Orders, OwnFields, archive, flaws, hint, keys};
+use super::{Orders, archive, flaws, hint, keys};
 
 /// Maximum number of documents in one call.
 pub const IMPORT_DOCUMENTS_MAX: usize = 128;
@@ -37,24 +38,90 @@ pub enum Imported {
     Rejected(String),
 }
 
+/// A document that is a valid order.
+#[derive(Clone, Debug)]
+pub struct CheckedImport {
+    document: Bytes,
+    order: Order,
+    /// The row that reserves the business key.
+    reservation: Bytes,
+}
+
+impl CheckedImport {
+    /// Checks a document as a submission is checked, without a cluster. The error says what is wrong.
+    pub fn new(document: Bytes, now_ms: u64) -> std::result::Result<CheckedImport, String> {
+        let order: Order = serde_json::from_slice(&document).map_err(|error| {
+            let why = flaws::wrong_field(&document).unwrap_or_else(|| error.to_string());
+            let why: String = why.chars().take(WHY_CHARS_MAX).collect();
+            format!("not a valid order: {why}")
+        })?;
+        let reservation = document::encode(&reservation_of(&order, now_ms)?).map_err(|error| error.message)?;
+        Ok(CheckedImport { document, order, reservation })
+    }
+
+    /// The document, as an import stores it.
+    pub fn document(&self) -> &Bytes {
+        &self.document
+    }
+
+    /// The order in the document.
+    pub fn order(&self) -> &Order {
+        &self.order
+    }
+}
+
+/// The result for one [`CheckedImport`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ImportOutcome {
+    /// The effect of the import.
+    pub imported: Imported,
+    /// For an order that was present: the fields of the document that have another value there.
+    pub differences: Vec<String>,
+}
+
+impl ImportOutcome {
+    fn of(imported: Imported) -> ImportOutcome {
+        ImportOutcome { imported, differences: Vec::new() }
+    }
+}
+
 impl Orders {
     /// Imports orders from JSON documents, and reserves their business keys. Returns one result for each document.
     /// After an error, repeat the call.
     ///
     /// Errors: `INVALID_REQUEST` for more than [`IMPORT_DOCUMENTS_MAX`] documents.
     pub async fn import(&self, documents: &[Bytes]) -> Result<Vec<Imported>> {
-        if documents.len() > IMPORT_DOCUMENTS_MAX {
-            return Err(Error::invalid(format!("one call imports at most {IMPORT_DOCUMENTS_MAX} orders")));
+        check_count(documents.len())?;
+        let now_ms = self.clock.wall_ms();
+        let (mut valid, mut rejected) = (Vec::new(), Vec::new());
+        for (index, document) in documents.iter().enumerate() {
+            match CheckedImport::new(document.clone(), now_ms) {
+                Ok(checked) => valid.push(checked),
+                Err(why) => rejected.push((index, why)),
+            }
         }
+
+        let outcomes = self.import_checked(&valid).await?;
+        let mut results: Vec<_> = outcomes.into_iter().map(|outcome| outcome.imported).collect();
+        for (index, why) in rejected {
+            results.insert(index, Imported::Rejected(why));
+        }
+        Ok(results)
+    }
+
+    /// Like [`Orders::import`], and also compares the orders that exist. The command line uses it.
+    #[doc(hidden)]
+    pub async fn import_checked(&self, orders: &[CheckedImport]) -> Result<Vec<ImportOutcome>> {
+        check_count(orders.len())?;
         // The request ids contain the time before step 1, so shards reject a write that could outlive a fence.
         let (client, issued_ms) = (random_u64(), self.clock.wall_ms());
-        let checked: Vec<_> = documents.iter().map(|document| reservation_of(document, issued_ms)).collect();
-        let ids: Vec<Bytes> = checked.iter().flatten().map(|reservation| keys::order(&reservation.order_id)).collect();
-        let mut copies = self.table(ORDERS_ARCHIVE).batch_get(&ids).await.map_err(hint)?.into_iter();
-        let mut imports = Vec::with_capacity(documents.len());
-        for ((checked, document), sequence) in checked.into_iter().zip(documents).zip(1..) {
-            let copy = if checked.is_ok() { copies.next().and_then(|answer| answer.body) } else { None };
-            imports.push(self.import_one(checked, document, copy, RequestId { client, sequence, issued_ms }));
+        let ids: Vec<Bytes> = orders.iter().map(|checked| keys::order(&checked.order.order_id)).collect();
+        let copies = self.table(ORDERS_ARCHIVE).batch_get(&ids).await.map_err(hint)?;
+
+        let mut imports = Vec::with_capacity(orders.len());
+        for ((checked, copy), sequence) in orders.iter().zip(copies).zip(1..) {
+            imports.push(self.import_one(checked, copy.body, RequestId { client, sequence, issued_ms }));
         }
         try_join_all(imports).await.map_err(hint)
     }
@@ -62,33 +129,28 @@ impl Orders {
     /// Makes steps 2 and 3. `copy` is the row of the order in the archive.
     async fn import_one(
         &self,
-        checked: std::result::Result<Reservation, String>,
-        document: &Bytes,
+        checked: &CheckedImport,
         copy: Option<Versioned>,
         request: RequestId,
-    ) -> Result<Imported> {
-        let imported = match checked {
-            Ok(reservation) => self.write_imported(&reservation, document, copy, request).await,
-            Err(why) => return Ok(Imported::Rejected(why)),
-        };
-        match imported {
+    ) -> Result<ImportOutcome> {
+        match self.write_imported(checked, copy, request).await {
             // These errors concern only this order.
             Err(error) if matches!(error.reason, Reason::KeyTaken | Reason::PreconditionFailed) => {
-                Ok(Imported::Rejected(error.message))
+                Ok(ImportOutcome::of(Imported::Rejected(error.message)))
             }
-            imported => imported,
+            outcome => outcome,
         }
     }
 
     async fn write_imported(
         &self,
-        reservation: &Reservation,
-        document: &Bytes,
+        checked: &CheckedImport,
         copy: Option<Versioned>,
         request: RequestId,
-    ) -> Result<Imported> {
-        let (id, business_key) = (&reservation.order_id, &reservation.submission.business_key);
-        let (key, value) = (keys::reservation(business_key), document::encode(reservation)?);
+    ) -> Result<ImportOutcome> {
+        let CheckedImport { document, order, reservation } = checked;
+        let (id, business_key) = (&order.order_id, &order.business_key);
+        let (key, value) = (keys::reservation(business_key), reservation.clone());
         if let Some(current) = self.put_key(key.clone(), value.clone(), None).await? {
             let taken: Reservation = document::decode(ORDER_KEYS, &current.value)?;
             if taken.order_id != *id {
@@ -101,7 +163,7 @@ impl Orders {
             None => {
                 let outcome = self.put_order(id, document.clone(), request).await?.body;
                 match outcome.observed {
-                    _ if outcome.applied => return Ok(Imported::Written),
+                    _ if outcome.applied => return Ok(ImportOutcome::of(Imported::Written)),
                     Some(observed) if observed.condition == 0 => {
                         document::decode(ORDERS, &observed.current.map(|row| row.value).unwrap_or_default())
                     }
@@ -109,8 +171,10 @@ impl Orders {
                 }
             }
         };
-        if existing.as_ref().is_ok_and(|order: &Order| order.business_key == *business_key) {
-            return Ok(Imported::Present);
+        if let Ok(existing) = &existing
+            && existing.business_key == *business_key
+        {
+            return Ok(ImportOutcome { imported: Imported::Present, differences: differences(order, existing) });
         }
         // The reservation would lead submissions to an order that is not theirs.
         self.table(ORDER_KEYS).compare_and_swap(key, Test::Value(value), None).await?;
@@ -119,26 +183,58 @@ impl Orders {
     }
 }
 
-/// Checks a document as a submission is checked. Returns the row that reserves its business key, or what is wrong.
-fn reservation_of(document: &[u8], now_ms: u64) -> std::result::Result<Reservation, String> {
-    let order: Order = serde_json::from_slice(document).map_err(|error| {
-        let why = flaws::wrong_field(document).unwrap_or_else(|| error.to_string());
-        let why: String = why.chars().take(WHY_CHARS_MAX).collect();
-        format!("not a valid order: {why}")
-    })?;
-    flaws::check_units(&order)?;
+fn check_count(documents: usize) -> Result<()> {
+    if documents > IMPORT_DOCUMENTS_MAX {
+        return Err(Error::invalid(format!("one call imports at most {IMPORT_DOCUMENTS_MAX} orders")));
+    }
+    Ok(())
+}
 
-    let Order { order_id, business_key, user_id, status, amount, items, created_ms, trace, .. } = order;
-    let submission = Submission { business_key, user_id, amount, items, created_ms: Some(created_ms) };
+/// The fields of `imported` that `existing` has with another value, unless a later step or refund explains that.
+fn differences(imported: &Order, existing: &Order) -> Vec<String> {
+    if imported == existing {
+        return Vec::new();
+    }
+    let (Ok(Value::Object(new)), Ok(old)) = (serde_json::to_value(imported), serde_json::to_value(existing)) else {
+        return vec!["its document".to_owned()];
+    };
+
+    let is_explained = |field: &str| match field {
+        "status" | "updated_ms" | "trace" if existing.trace.len() > imported.trace.len() => true,
+        "amount" | "updated_ms" => existing.refunded() > imported.refunded() && charged(existing) == charged(imported),
+        _ => false,
+    };
+    let changed = new.into_iter().filter(|(field, value)| old.get(field) != Some(value));
+    changed.map(|(field, _)| field).filter(|field| !is_explained(field)).collect()
+}
+
+/// The amount before all partial refunds, in hundredths.
+fn charged(order: &Order) -> u64 {
+    order.amount.hundredths() + order.refunded().hundredths()
+}
+
+/// Returns the row that reserves the business key of an order, or what is wrong with the order.
+fn reservation_of(order: &Order, now_ms: u64) -> std::result::Result<Reservation, String> {
+    flaws::check_units(order)?;
+    let fields = order.imported_fields()?;
+
+    let Order { ref order_id, status, amount, created_ms, ref trace, .. } = *order;
+    let submission = Submission {
+        business_key: order.business_key.clone(),
+        user_id: order.user_id.clone(),
+        amount,
+        items: order.items.clone(),
+        created_ms: Some(created_ms),
+    };
     let new = NewOrder { request_id: IMPORT_REQUEST.to_owned(), submission };
-    keys::check_order_id(&order_id).and_then(|()| new.check(now_ms)).map_err(|error| error.message)?;
+    keys::check_order_id(order_id).and_then(|()| new.check(now_ms)).map_err(|error| error.message)?;
     if trace.last().is_some_and(|last| last.to != status) {
         return Err(format!("the last step in the trace of order {order_id} does not lead to its status {status}"));
     }
     let submission = Submission { created_ms: None, ..new.submission };
-    let (request_id, fields) = (new.request_id, OwnFields::default());
+    let request_id = new.request_id;
     Ok(Reservation {
-        order_id,
+        order_id: order_id.clone(),
         request_id,
         request_owner: None,
         created_ms,

@@ -18,6 +18,11 @@ pub const NAME_BYTES_MAX: usize = 128;
 /// Maximum length of the note on a step, in bytes.
 pub const NOTE_BYTES_MAX: usize = 1_024;
 
+/// The key of the shop's named steps in the table `orders`. No order id has a slash.
+pub const STEPS: &str = "{/shop}/steps";
+/// The key of the row of the table `orders` that exists while the nodes run the timeouts of checkouts.
+pub const EXPIRY: &str = "{/shop}/expiry";
+
 /// Prefix of all order ids.
 const ORDER_PREFIX: &str = "o-";
 /// Characters of an order id: Crockford's base 32, which leaves out letters that look like others.
@@ -100,7 +105,7 @@ pub fn taken(order_id: &str) -> Bytes {
     format!("{{{order_id}}}/taken").into()
 }
 
-/// Whether a row of the table `orders` is no order: a fence, or the list of what a checkout has taken.
+/// Whether a row of the table `orders` is no order: a fence, what a checkout has taken, or a setting of the shop.
 pub fn is_fence(key: &[u8]) -> bool {
     key.first() == Some(&b'{')
 }

@@ -5,6 +5,7 @@
 //! - An order is created once, however often it is submitted.
 //! - An order changes its status only by a transition that `state` lists, and its trace records every step.
 //! - An order keeps the fields of its document that this module does not know (`own_fields`).
+//! - Partial refunds never exceed the amount (`changes`), and named steps follow the rules of the shop (`steps`).
 //! - A checkout takes stock once (`checkout`). Its order returns it once if it is cancelled or unpaid (`returns`).
 //! - An order is found by its id, whether it is live or archived, and in the list of its user, newest first.
 //! - Each call can be repeated after a crash of the caller or of a node at any point. The effect is the same as if the
@@ -15,6 +16,7 @@
 //! | `orders` | order id | the order's document, including its trace (`document`) |
 //! | `orders` | `{order id}/archived` | for an hour after archiving: a fence against delayed writes (`archive`) |
 //! | `orders` | `{order id}/taken` | until payment or cancellation: what the checkout has taken (`returns`) |
+//! | `orders` | `{/shop}/steps`, `{/shop}/expiry` | the named steps (`steps`); whether nodes run timeouts (`returns`) |
 //! | `order_keys` | `key/BUSINESS KEY` | the order that the business key belongs to (`create`, `import`) |
 //! | `order_keys` | `request/REQUEST ID` | for a week: the submission that was made under this request id |
 //! | `orders_archive` | order id | the order's document, and the version that it had |
@@ -24,7 +26,7 @@
 //! The views `orders_by_user`, `user_stats` and `products` are derived from these tables (`schema`).
 //!
 //! How a call works: the service or the command line converts the request into a plain value, such as [`ListParams`].
-//! [`Orders`] checks it and works on the tables through the routing client alone. This module keeps only handles of queues,
+//! [`Orders`] checks it and works on the tables through the routing client alone. This module keeps no state that a call needs,
 //! so any node can serve any call. Where two calls could conflict, the conditions of their writes decide between them.
 //!
 //! Out of scope: payment and shipping themselves; stock after a refund; authorization; releasing a business key for
@@ -32,6 +34,7 @@
 
 mod amount;
 mod archive;
+mod changes;
 mod checkout;
 mod convert;
 mod create;
@@ -47,10 +50,12 @@ mod read;
 mod returns;
 pub mod schema;
 mod state;
+mod steps;
 #[cfg(test)]
 mod tests;
 mod totals;
 mod transition;
+mod update;
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -59,27 +64,30 @@ use std::time::Duration;
 
 pub use amount::Amount;
 pub use archive::{ARCHIVE_LIMIT_DEFAULT, ARCHIVE_LIMIT_MAX, ArchiveParams, Archived};
-pub use checkout::{CHECKOUT_JOBS_MAX, CheckedOut, Checkout, CheckoutJob, PAY_WITHIN_DEFAULT};
+pub use changes::{CHANGES_BYTES_MAX, Change};
+pub use checkout::{CHECKOUT_JOBS_MAX, CHECKOUT_PRODUCTS_MAX, CheckedOut, Checkout, CheckoutJob, PAY_WITHIN_DEFAULT};
 pub use create::Created;
 pub use document::{ITEMS_MAX, Item, Move, NewOrder, Order, QUANTITY_MAX, REFUNDS_MAX, Step, Submission};
 pub use flaws::PLAUSIBLE_TIMES_MS;
 #[doc(hidden)]
 pub use former_names::*;
-pub use import::{IMPORT_DOCUMENTS_MAX, Imported};
+pub use import::{CheckedImport, IMPORT_DOCUMENTS_MAX, ImportOutcome, Imported};
 pub use keys::{ID_BYTES_MAX, NAME_BYTES_MAX, NOTE_BYTES_MAX};
-pub use own_fields::{OWN_FIELDS_BYTES_MAX, OwnFields};
+pub use own_fields::{CREDIT_FIELD, ITEM_FIELDS_BYTES_MAX, OWN_FIELDS_BYTES_MAX, OwnFields};
 pub use read::{
     Found, ListParams, Listed, ListedOrder, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Product, ReadParams, UserStats,
 };
 pub use returns::Expired;
 pub use state::{EDGES, Status, Way, allowed};
-pub use totals::TOTALS_ORDERS_MAX;
-pub use transition::{Moved, TransitionParams};
+pub use steps::{STEPS_MAX, StepRule, Steps};
+pub use totals::{TOTALS_ORDERS_MAX, Totals};
+pub use transition::{Moved, TransitionParams, Updated};
+pub use update::Update;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trivet_base::runtime::Clock;
-use trivet_base::types::{Answer, Class, Error, Kind, Outcome, ReadLevel, Reason, Result, Transaction};
+use trivet_base::runtime::{Clock, Instant};
+use trivet_base::types::{Answer, Class, Error, Kind, Level, Outcome, ReadLevel, Reason, Result, Transaction};
 
 use crate::origin::Origin;
 use crate::queue::{NewJob, Queue};
@@ -100,6 +108,8 @@ pub struct Orders {
     /// See [`Orders::with_id_owner`].
     id_owner: Option<Arc<str>>,
     queues: Arc<Mutex<HashMap<String, Queue>>>,
+    /// Until this time, transitions assume that the shop has no named steps.
+    without_steps_until: Arc<Mutex<Option<Instant>>>,
 }
 
 impl Orders {
@@ -110,13 +120,21 @@ impl Orders {
 
     /// Like [`Orders::new`], with the given clock.
     pub fn with_clock(client: Client, clock: Clock) -> Orders {
-        Orders { client, clock, timeout: None, max_source_age: None, id_owner: None, queues: Arc::default() }
+        Orders {
+            client,
+            clock,
+            timeout: None,
+            max_source_age: None,
+            id_owner: None,
+            queues: Arc::default(),
+            without_steps_until: Arc::default(),
+        }
     }
 
     /// Returns a copy of this handle with this timeout for each table operation. One call may need several
     /// operations.
     pub fn within(&self, timeout: Duration) -> Orders {
-        Orders { timeout: Some(timeout), ..self.clone() }
+        Orders { timeout: Some(timeout.min(crate::options::TIMEOUT_MAX)), ..self.clone() }
     }
 
     /// Returns a copy of this handle whose reads have this bound, or none: see [`Table::max_source_age`]. The bound does
@@ -154,6 +172,21 @@ impl Orders {
         Orders { client: self.client.unless_said(Class::Critical, user), max_source_age: None, ..self.clone() }
     }
 
+    /// Checks that the cluster has [`Level::ORDER_CHANGES`], which `feature` needs.
+    async fn require_order_changes(&self, feature: &str) -> Result<()> {
+        if self.client.level() < Level::ORDER_CHANGES {
+            // The cluster may have been upgraded since the client got its map.
+            let topologies = &self.client.core.topologies;
+            Box::pin(topologies.newer(topologies.ended(), self.deadline())).await;
+        }
+        self.client.level().require(Level::ORDER_CHANGES, feature)
+    }
+
+    /// The deadline of an operation that begins now.
+    fn deadline(&self) -> Instant {
+        self.client.clock().now() + self.timeout.unwrap_or(self.client.deadline())
+    }
+
     fn table(&self, name: &'static str) -> Table {
         let mut table = self.client.table(name);
         table.max_source_age =
@@ -179,7 +212,7 @@ impl Orders {
     }
 
     async fn commit(&self, transaction: Transaction, jobs: &[(Queue, NewJob)]) -> Result<Answer<Outcome>> {
-        let deadline = self.client.clock().now() + self.timeout.unwrap_or(self.client.deadline());
+        let deadline = self.deadline();
         let counters = counters_of(&transaction);
         match Box::pin(self.client.commit_with_jobs_until(transaction, jobs, deadline)).await {
             Err(error) if error.reason == Reason::NotAnInteger && !counters.is_empty() => {

@@ -1,4 +1,4 @@
-//! The fields that an application adds to an order, such as an address or a currency.
+//! The fields that an application adds to an order or to its items, such as an address or a merchant.
 //!
 //! They stand beside the other fields of the order's document, so a view names them like any field. Their values are
 //! kept as JSON text, so numbers keep all their digits.
@@ -19,9 +19,29 @@ pub const OWN_FIELDS_BYTES_MAX: usize = 16 << 10;
 pub(super) const FIXED: [&str; 8] =
     ["order_id", "business_key", "user_id", "status", "amount", "items", "created_ms", "updated_ms"];
 
+/// Maximum number of bytes of the names and values of the own fields of all items of a new order.
+pub const ITEM_FIELDS_BYTES_MAX: usize = 256 << 10;
+/// The fields that the service reads in an item.
+const FIXED_IN_ITEM: [&str; 3] = ["product_id", "quantity", "price"];
+
+/// The field of a document that has the amount of a credit note.
+pub const CREDIT_FIELD: &str = "trivet_credit";
+pub(super) const REFUNDED_FIELD: &str = "trivet_refunded";
+pub(super) const STEPS_FIELD: &str = "trivet_steps";
+pub(super) const CHANGES_FIELD: &str = "trivet_changes";
+/// The fields that only the service writes (see `changes`).
+pub(super) const SERVICE_FIELDS: [&str; 4] = [CREDIT_FIELD, REFUNDED_FIELD, STEPS_FIELD, CHANGES_FIELD];
+
 /// The own fields of an order, sorted by name. Each value is a JSON text.
+///
+/// It also carries the own fields of the order's items: see [`OwnFields::with_item`] and [`OwnFields::of_item`]. The
+/// other methods and the JSON form concern only the order itself.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
-pub struct OwnFields(BTreeMap<String, String>);
+pub struct OwnFields {
+    named: BTreeMap<String, String>,
+    /// By the index of the item. No entry is empty.
+    items: BTreeMap<usize, OwnFields>,
+}
 
 impl OwnFields {
     /// Parses a JSON object.
@@ -38,54 +58,151 @@ impl OwnFields {
 
     /// Sets a field to a text.
     pub fn with_text(mut self, name: &str, text: &str) -> OwnFields {
-        self.0.insert(name.to_owned(), serde_json::Value::from(text).to_string());
+        self.named.insert(name.to_owned(), serde_json::Value::from(text).to_string());
         self
+    }
+
+    /// Sets the own fields of the item with this index, which counts from 0.
+    pub fn with_item(mut self, index: usize, fields: OwnFields) -> OwnFields {
+        match fields.is_empty() {
+            true => self.items.remove(&index),
+            false => self.items.insert(index, OwnFields { items: BTreeMap::new(), ..fields }),
+        };
+        self
+    }
+
+    /// The own fields of the item with this index, which counts from 0.
+    pub fn of_item(&self, index: usize) -> &OwnFields {
+        static NONE: OwnFields = OwnFields { named: BTreeMap::new(), items: BTreeMap::new() };
+        self.items.get(&index).unwrap_or(&NONE)
     }
 
     /// The value of a field, as JSON text.
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.0.get(name).map(String::as_str)
+        self.named.get(name).map(String::as_str)
     }
 
     /// All names, each with its value as JSON text.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()))
+        self.named.iter().map(|(name, value)| (name.as_str(), value.as_str()))
     }
 
     /// Whether there are no fields.
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.named.is_empty()
     }
 
     pub(super) fn insert(&mut self, name: String, value: &RawValue) {
-        self.0.insert(name, without_blanks(value.get()));
+        self.named.insert(name, without_blanks(value.get()));
+    }
+
+    pub(super) fn set(&mut self, name: &str, value: &impl Serialize) -> Result<()> {
+        let json = serde_json::to_string(value).map_err(|_| Error::internal("a field cannot be encoded as JSON"))?;
+        self.named.insert(name.to_owned(), json);
+        Ok(())
+    }
+
+    pub(super) fn remove(&mut self, name: &str) {
+        self.named.remove(name);
+    }
+
+    /// Sets the fields of `changed`, and removes those that are null there.
+    pub(super) fn merge(&mut self, changed: &OwnFields) -> Result<()> {
+        // An imported order may exceed the limit already.
+        let bytes_max = self.bytes().max(OWN_FIELDS_BYTES_MAX);
+        for (name, value) in changed.iter() {
+            match value {
+                "null" => self.named.remove(name),
+                _ => self.named.insert(name.to_owned(), value.to_owned()),
+            };
+        }
+        check_bytes("the own fields", self.bytes(), bytes_max)
+    }
+
+    pub(super) fn has_items(&self) -> bool {
+        !self.items.is_empty()
+    }
+
+    /// Whether neither the order nor any item has a field.
+    pub(super) fn is_wholly_empty(&self) -> bool {
+        self.is_empty() && !self.has_items()
+    }
+
+    /// Writes the fields for a reservation, with those of the items as the field `items`. A client of 0.4.0 then sees
+    /// other content, and does not finish the submission without them.
+    pub(super) fn serialize_with_items<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if !self.has_items() {
+            return self.serialize(serializer);
+        }
+        let mut all = OwnFields { named: self.named.clone(), items: BTreeMap::new() };
+        all.set("items", &self.items).map_err(S::Error::custom)?;
+        all.serialize(serializer)
+    }
+
+    /// Reads what [`OwnFields::serialize_with_items`] has written.
+    pub(super) fn deserialize_with_items<'de, D: Deserializer<'de>>(deserializer: D) -> Result<OwnFields, D::Error> {
+        let mut fields = OwnFields::deserialize(deserializer)?;
+        if let Some(items) = fields.named.remove("items") {
+            fields.items = serde_json::from_str(&items).map_err(serde::de::Error::custom)?;
+        }
+        Ok(fields)
     }
 
     /// Whether both have the same names and values. The order of the fields in an object does not count.
     pub(super) fn has_content(&self, other: &OwnFields) -> bool {
-        self.0.keys().eq(other.0.keys())
+        self.named.keys().eq(other.named.keys())
+            && self.items.keys().eq(other.items.keys())
+            && self.items.values().zip(other.items.values()).all(|(a, b)| a.has_content(b))
             && self
-                .0
+                .named
                 .values()
-                .zip(other.0.values())
+                .zip(other.named.values())
                 .all(|(a, b)| a == b || with_sorted_fields(a) == with_sorted_fields(b))
     }
 
-    /// Rejects fields that a new order cannot have.
-    pub(super) fn check(&self) -> Result<()> {
-        for name in self.0.keys() {
-            keys::check_text("the name of an own field", name, NAME_BYTES_MAX)?;
-            if name == "trace" || FIXED.contains(&name.as_str()) {
-                return Err(Error::invalid(format!("every order has the field `{name}`: give your own another name")));
+    /// Rejects fields that a caller cannot give to an order with this many items.
+    pub(super) fn check(&self, item_count: usize) -> Result<()> {
+        self.check_names("order", |name| name == "trace" || FIXED.contains(&name))?;
+        check_bytes("the own fields", self.bytes(), OWN_FIELDS_BYTES_MAX)?;
+
+        for (&index, fields) in &self.items {
+            if index >= item_count {
+                let text =
+                    format!("there are own fields for the item with index {index}, but the call has no such item");
+                return Err(Error::invalid(text));
             }
+            fields.check_names("item", |name| FIXED_IN_ITEM.contains(&name))?;
         }
-        let bytes: usize = self.iter().map(|(name, value)| name.len() + value.len()).sum();
-        if bytes > OWN_FIELDS_BYTES_MAX {
-            let text = format!("the own fields have {bytes} bytes; at most {OWN_FIELDS_BYTES_MAX} are allowed");
-            return Err(Error::invalid(text));
+        let bytes = self.items.values().map(OwnFields::bytes).sum();
+        check_bytes("the own fields of all items", bytes, ITEM_FIELDS_BYTES_MAX)
+    }
+
+    fn check_names(&self, holder: &str, is_fixed: fn(&str) -> bool) -> Result<()> {
+        for (name, _) in self.iter() {
+            keys::check_text("the name of an own field", name, NAME_BYTES_MAX)?;
+            if is_fixed(name) {
+                return Err(Error::invalid(format!(
+                    "every {holder} has the field `{name}`: give your own another name"
+                )));
+            }
+            if SERVICE_FIELDS.contains(&name) {
+                return Err(Error::invalid(format!("only the service writes the field `{name}`: leave it out")));
+            }
         }
         Ok(())
     }
+
+    fn bytes(&self) -> usize {
+        let own = self.iter().filter(|(name, _)| !SERVICE_FIELDS.contains(name));
+        own.map(|(name, value)| name.len() + value.len()).sum()
+    }
+}
+
+fn check_bytes(what: &str, bytes: usize, bytes_max: usize) -> Result<()> {
+    if bytes > bytes_max {
+        return Err(Error::invalid(format!("{what} have {bytes} bytes; at most {bytes_max} are allowed")));
+    }
+    Ok(())
 }
 
 /// Removes the white space outside of strings. So the layout does not make a repeated submission differ.
@@ -140,7 +257,7 @@ impl fmt::Display for OwnFields {
 
 impl Serialize for OwnFields {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut object = serializer.serialize_map(Some(self.0.len()))?;
+        let mut object = serializer.serialize_map(Some(self.named.len()))?;
         for (name, value) in self.iter() {
             object.serialize_entry(name, serde_json::from_str::<&RawValue>(value).map_err(S::Error::custom)?)?;
         }
@@ -151,7 +268,8 @@ impl Serialize for OwnFields {
 impl<'de> Deserialize<'de> for OwnFields {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<OwnFields, D::Error> {
         let raw = BTreeMap::<String, Box<RawValue>>::deserialize(deserializer)?;
-        Ok(OwnFields(raw.into_iter().map(|(name, value)| (name, without_blanks(value.get()))).collect()))
+        let named = raw.into_iter().map(|(name, value)| (name, without_blanks(value.get()))).collect();
+        Ok(OwnFields { named, items: BTreeMap::new() })
     }
 }
 
@@ -181,9 +299,10 @@ mod tests {
 
     #[test]
     fn own_fields_cannot_replace_fixed_ones_or_exceed_their_limit() {
-        let check = |name: &str, bytes: usize| OwnFields::default().with_text(name, &"x".repeat(bytes)).check();
+        let check = |name: &str, bytes: usize| OwnFields::default().with_text(name, &"x".repeat(bytes)).check(0);
         assert_eq!(check("a", OWN_FIELDS_BYTES_MAX - 3), Ok(()));
-        for (name, bytes) in [("a", OWN_FIELDS_BYTES_MAX - 2), ("", 1), ("status", 1), ("trace", 1)] {
+        for (name, bytes) in [("a", OWN_FIELDS_BYTES_MAX - 2), ("", 1), ("status", 1), ("trace", 1), (CREDIT_FIELD, 1)]
+        {
             assert!(check(name, bytes).is_err(), "{name}");
         }
     }

@@ -21,7 +21,7 @@ use trivet_base::types::{
 use super::archive;
 use super::document::{self, Order};
 use super::keys::ID_BYTES_MAX;
-use super::schema::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS, USER_STATS};
+use super::schema::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS};
 use super::state::Status;
 use super::transition::unknown_order;
 use super::{Orders, hint, keys, page_token};
@@ -37,8 +37,6 @@ const SCANS_MAX: usize = 32;
 /// A page of a list ends when its rows reach this many bytes. The last page read from the view can exceed the limit,
 /// but the response stays smaller than the 4 MiB that gRPC clients accept.
 const LISTED_BYTES_MAX: usize = 1 << 20;
-/// The total of a user without orders.
-const SPENT_NOTHING: &str = "0.00";
 
 /// An order, its version, and where it was found.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -106,7 +104,7 @@ pub struct UserStats {
     pub user_id: String,
     /// Number of orders that are neither cancelled nor refunded.
     pub orders: u64,
-    /// The total amount of the counted orders, as a decimal number.
+    /// The total amount of the counted orders after partial refunds, as a decimal number. Credit notes add nothing.
     pub spent: String,
     /// When the first of the counted orders was created, in milliseconds since 1970.
     pub first_ms: Option<u64>,
@@ -129,18 +127,6 @@ pub struct Product {
     pub price: Option<String>,
     /// The version of the row in the view.
     pub version: Timestamp,
-}
-
-/// The row of a user in the view `user_stats`.
-#[derive(Deserialize)]
-struct StatsRow {
-    orders: u64,
-    #[serde(default)]
-    spent: Option<Box<RawValue>>,
-    #[serde(default)]
-    first: Option<u64>,
-    #[serde(default)]
-    last: Option<u64>,
 }
 
 /// The row of a product in the view `products`.
@@ -224,13 +210,12 @@ impl Orders {
             // page.
             first = Some(first.map_or(header.clone(), |first| older(first, header)));
             for row in page.rows {
-                let order = row.value.as_deref().map(|value| document::decode::<Order>(ORDERS_BY_USER, value));
+                let order =
+                    row.value.as_deref().map(|value| document::decode::<Order>(ORDERS_BY_USER, value)?.into_listed());
                 match order {
                     Some(Ok(order)) if params.statuses.is_empty() || params.statuses.contains(&order.status) => {
                         bytes += row.value.as_ref().map_or(0, Bytes::len);
-                        listed
-                            .orders
-                            .push(ListedOrder { order: Order { trace: Vec::new(), ..order }, version: row.timestamp });
+                        listed.orders.push(ListedOrder { order, version: row.timestamp });
                     }
                     Some(Ok(_)) => {}
                     Some(Err(_)) | None => listed.unreadable += 1,
@@ -244,24 +229,6 @@ impl Orders {
         listed.page_token = cursor.map(|cursor| page_token::encode(&question, &cursor));
         let header = first.ok_or_else(|| Error::internal("a list was made without reading a page"))?;
         Ok(Answer { header, body: listed })
-    }
-
-    /// Returns the number and the total amount of a user's orders, without cancelled and refunded ones. An unknown user
-    /// has 0 orders.
-    pub async fn user_stats(&self, user_id: &str, level: ReadLevel) -> Result<Answer<UserStats>> {
-        keys::check_text("the user id", user_id, ID_BYTES_MAX)?;
-        let Answer { header, body } = self.view_row(&self.table(USER_STATS), user_id, level).await?;
-        let Some(row) = body else {
-            let spent = SPENT_NOTHING.to_owned();
-            let user_id = user_id.to_owned();
-            let none = UserStats { user_id, orders: 0, spent, first_ms: None, last_ms: None, version: None };
-            return Ok(Answer { header, body: none });
-        };
-        let StatsRow { orders, spent, first, last } = document::decode(USER_STATS, &row.value)?;
-        let spent = two_places(spent.as_deref().map_or(SPENT_NOTHING, RawValue::get));
-        let (user_id, version) = (user_id.to_owned(), Some(row.timestamp));
-        let stats = UserStats { user_id, orders, spent, first_ms: first, last_ms: last, version };
-        Ok(Answer { header, body: stats })
     }
 
     /// Returns all parts of a product.
@@ -287,7 +254,7 @@ impl Orders {
         Ok(Answer { header, body: product })
     }
 
-    async fn view_row(&self, view: &Table, id: &str, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
+    pub(super) async fn view_row(&self, view: &Table, id: &str, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
         view.get_with(keys::view_row(id), level).await.map_err(hint)
     }
 }
@@ -319,7 +286,7 @@ impl ListParams {
 }
 
 /// Formats a sum with two decimal places, like an amount. The view omits zeros at the end of a sum.
-fn two_places(sum: &str) -> String {
+pub(super) fn two_places(sum: &str) -> String {
     match sum.split_once('.') {
         None => format!("{sum}.00"),
         Some((_, places)) if places.len() < 2 => format!("{sum}0"),

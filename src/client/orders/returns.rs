@@ -27,6 +27,11 @@ use crate::queue::{Job, Queue, TAKE_MAX, Take};
 /// The name of the timeout in traces.
 const WHO: &str = "timeout";
 
+/// The nodes take over no timeouts that are overdue for longer. The shop may have served their orders since.
+const OVERDUE_MAX: Duration = Duration::from_secs(10 * 60);
+/// Maximum number of timeouts that are read to find the oldest.
+const OVERDUE_COUNTED_MAX: u64 = 4_096;
+
 /// What a checkout takes.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Taken {
@@ -86,11 +91,41 @@ pub enum Expired {
 
 impl Orders {
     /// Handles some of the checkouts whose time to pay has ended, and returns their order ids. Waits up to `wait` for the
-    /// first. Call it in a loop, in any number of processes: nodes do not run timeouts by themselves.
+    /// first. Call it in a loop, in any number of processes, or let the nodes do it: see [`Orders::expire_on_nodes`].
     pub async fn expire(&self, wait: Duration) -> Result<Vec<(String, Expired)>> {
         let queue = self.queue(TIMEOUTS)?.existing();
         let jobs = queue.take(&Take { limit: TAKE_MAX, wait, ..Take::default() }).await?;
         Ok(join_all(jobs.into_iter().map(|job| self.run_timeout(&queue, job))).await)
+    }
+
+    /// Makes the nodes run the timeouts of checkouts, or stops that. They follow within a few seconds.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if timeouts have long been overdue, as in a shop that has never run them.
+    pub async fn expire_on_nodes(&self, on: bool) -> Result<()> {
+        if !on {
+            return self.table(ORDERS).delete(keys::EXPIRY).await.map(drop).map_err(checkout_hint);
+        }
+        self.require_order_changes("timeouts on the nodes").await?;
+        if self.expires_on_nodes().await? {
+            return Ok(());
+        }
+
+        let counts = self.queue(TIMEOUTS)?.existing().count(Some(OVERDUE_COUNTED_MAX)).await.map_err(checkout_hint)?;
+        if counts.oldest > OVERDUE_MAX {
+            let text = format!(
+                "timeouts are overdue by up to {} minutes, so the nodes would cancel old orders that still await payment: \
+                 move those that you keep to paid, run `trivet order expire --once`, and try again",
+                counts.oldest.as_secs() / 60
+            );
+            return Err(Error::new(Reason::PreconditionFailed, text));
+        }
+        self.table(ORDERS).put(keys::EXPIRY, "{}").await.map(drop).map_err(checkout_hint)
+    }
+
+    /// Whether the nodes run the timeouts of checkouts.
+    pub async fn expires_on_nodes(&self) -> Result<bool> {
+        let answer = self.table(ORDERS).get_with(keys::EXPIRY, ReadLevel::Linearizable).await;
+        Ok(answer.map_err(checkout_hint)?.body.is_some())
     }
 
     async fn run_timeout(&self, queue: &Queue, job: Job) -> (String, Expired) {

@@ -1,8 +1,8 @@
 //! The tables and views of orders, and the function that creates them.
 //!
 //! The view definitions are texts, as a user would write them for `trivet view create`. They use the field names that
-//! `document` writes. The views of the table `orders` skip the rows that are no orders: fences (see `archive`) and
-//! lists of what checkouts have taken (see `returns`). Their keys begin with a brace.
+//! `document` writes. The views of the table `orders` skip the rows that are no orders: fences (see `archive`), the
+//! settings of the shop, and lists of what checkouts have taken (see `returns`). Their keys begin with a brace.
 
 use trivet_base::access::{Keys, Need, Right};
 use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
@@ -87,6 +87,7 @@ orders = "count"
 spent = "sum(amount)"
 first = "min(created_ms)"
 last = "max(created_ms)"
+trivet_credit = "sum(trivet_credit)"
 "#,
     ),
     (

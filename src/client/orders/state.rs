@@ -82,8 +82,12 @@ impl Status {
 
     /// Parses the name of a status.
     pub fn parse(text: &str) -> Result<Status> {
-        let found = Status::ALL.into_iter().find(|status| status.as_str() == text);
-        found.ok_or_else(|| Error::invalid(format!("unknown status: use one of {}", listed(Status::ALL))))
+        Status::named(text).ok_or_else(|| Error::invalid(format!("unknown status: use one of {}", listed(Status::ALL))))
+    }
+
+    /// The status with this name, if any.
+    pub(super) fn named(name: &str) -> Option<Status> {
+        Status::ALL.into_iter().find(|status| status.as_str() == name)
     }
 
     /// Whether the order is closed: neither side owes the other anything. Closed orders can be archived. Until a

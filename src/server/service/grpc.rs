@@ -43,6 +43,7 @@ use super::link::Links;
 use super::listen::{self, Connections};
 use super::mirror::Mirror;
 use super::orders::Orders;
+use super::orders_expiry;
 use super::outbound::counted;
 use super::parts::Caller;
 use super::queue::Queues;
@@ -170,6 +171,10 @@ impl Grpc {
         runtime::spawn({
             let library = library.clone();
             async move { library.edge().stopping().run_until_cancelled(queue_gauges::report(&library)).await }
+        });
+        runtime::spawn({
+            let library = library.clone();
+            async move { library.edge().stopping().run_until_cancelled(orders_expiry::run(&library)).await }
         });
         let open = connections.clone();
         let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &open, &options));

@@ -82,6 +82,11 @@ impl Library {
         connected.queues.get_or_insert_with(name, || connected.client.queue(name))
     }
 
+    /// Returns the node's handle to the orders.
+    pub async fn orders(&self) -> Result<Orders> {
+        Ok(self.connected().await?.orders.clone())
+    }
+
     async fn connected(&self) -> Result<Arc<Connected>> {
         let mut connected = self.connected.lock().await;
         if let Some(connected) = &*connected {
@@ -117,7 +122,7 @@ impl Library {
         let started = self.edge.clock().now();
         let timeout = deadline::granted(deadline::asked(&metadata));
         let default = match method {
-            Method::CreateOrder | Method::Checkout | Method::Transition => Class::Critical,
+            Method::CreateOrder | Method::Checkout | Method::Transition | Method::UpdateOrder => Class::Critical,
             _ => Class::Normal,
         };
         let mut rank = Rank::TOP;

@@ -63,9 +63,12 @@ impl Edge {
     ) -> Measured<'_, F> {
         let usage = match method {
             Method::Get | Method::BatchGet | Method::Scan | Method::ScanPage | Method::History => Usage::Read,
-            Method::GetOrder | Method::ListUserOrders | Method::UserStats | Method::GetProduct | Method::QueueRead => {
-                Usage::Read
-            }
+            Method::GetOrder
+            | Method::GetSteps
+            | Method::ListUserOrders
+            | Method::UserStats
+            | Method::GetProduct
+            | Method::QueueRead => Usage::Read,
             Method::Changes | Method::ChangesPage | Method::QueueTake | Method::Lease => Usage::Poll,
             _ => Usage::Write,
         };

@@ -64,6 +64,7 @@ pub mod metrics;
 mod mirror;
 mod older;
 mod orders;
+mod orders_expiry;
 mod outbound;
 mod parts;
 mod pipeline;

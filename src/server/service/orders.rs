@@ -6,7 +6,7 @@ use tonic::{Request, Response, Status};
 use trivet_base::types::{Answer, Error, Result};
 use trivet_client::orders::schema::{ORDERS, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::orders::{
-    self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, TransitionParams,
+    self, ArchiveParams, Checkout, ListParams, NewOrder, OwnFields, ReadParams, Steps, TransitionParams, Update,
 };
 use trivet_wire::proto::orders::v1::{self, orders_server};
 use trivet_wire::{max_source_age, to_status};
@@ -78,7 +78,13 @@ impl orders_server::Orders for Orders {
     ) -> Result<Response<v1::CreateOrderResponse>, Status> {
         self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
         let fields = OwnFields::try_from(request.get_ref());
-        let work = |orders: orders::Orders, new: NewOrder| async move { orders.create_with(&new, &fields?).await };
+        let is_credit_note = !request.get_ref().credit.is_empty();
+        let work = move |orders: orders::Orders, new: NewOrder| async move {
+            match is_credit_note {
+                true => Box::pin(orders.create_credit_note(&new, &fields?)).await,
+                false => orders.create_with(&new, &fields?).await,
+            }
+        };
         let place = (ORDERS, Some(request.get_ref().business_key.clone()));
         self.call(Method::CreateOrder, Effect::Change, place, request, work).await
     }
@@ -101,6 +107,30 @@ impl orders_server::Orders for Orders {
         let work = async |orders: orders::Orders, params: TransitionParams| orders.transition(&params).await;
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::Transition, Effect::Change, place, request, work).await
+    }
+
+    async fn update_order(
+        &self,
+        mut request: Request<v1::UpdateOrderRequest>,
+    ) -> Result<Response<v1::UpdateOrderResponse>, Status> {
+        self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
+        let work = async |orders: orders::Orders, update: Update| orders.update(&update).await;
+        let place = (ORDERS, Some(request.get_ref().order_id.clone()));
+        self.call(Method::UpdateOrder, Effect::Change, place, request, work).await
+    }
+
+    async fn get_steps(&self, request: Request<v1::GetStepsRequest>) -> Result<Response<v1::StepsResponse>, Status> {
+        let (metadata, extensions, _) = request.into_parts();
+        let answer = |call: Call| async move {
+            call.subject.note_place(ORDERS.to_owned(), None);
+            call.orders().await?.steps().await.map(v1::StepsResponse::from)
+        };
+        self.0.call(Method::GetSteps, Effect::None, metadata, extensions, answer).await
+    }
+
+    async fn set_steps(&self, request: Request<v1::SetStepsRequest>) -> Result<Response<v1::StepsResponse>, Status> {
+        let work = async |orders: orders::Orders, steps: Steps| orders.set_steps(&steps).await;
+        self.call(Method::SetSteps, Effect::Change, (ORDERS, None), request, work).await
     }
 
     async fn get_order(&self, request: Request<v1::GetOrderRequest>) -> Result<Response<v1::GetOrderResponse>, Status> {
@@ -132,8 +162,8 @@ impl orders_server::Orders for Orders {
         let work = move |orders: orders::Orders, ReadParams { id, level }: ReadParams| async move {
             let orders = orders.max_source_age(max);
             match with_archived {
-                true => orders.user_stats_with_archived(&id, level).await,
-                false => orders.user_stats(&id, level).await,
+                true => orders.totals_with_archived(&id, level).await,
+                false => orders.totals(&id, level).await,
             }
         };
         let place = (if with_archived { ORDERS_BY_USER } else { USER_STATS }, Some(request.get_ref().user_id.clone()));

@@ -15,10 +15,11 @@ use super::idempotency::IdSource;
 /// The headers that make a write conditional.
 pub const CONDITION_HEADERS: [HeaderName; 3] = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
 /// The methods whose `request_id` can be an idempotency key.
-const ORDER_CHANGES: [&str; 3] = [
+const ORDER_CHANGES: [&str; 4] = [
     "/trivet.orders.v1.Orders/CreateOrder",
     "/trivet.orders.v1.Orders/Checkout",
     "/trivet.orders.v1.Orders/Transition",
+    "/trivet.orders.v1.Orders/UpdateOrder",
 ];
 
 /// Whether the method with this path accepts an `Idempotency-Key` over HTTP.

@@ -44,7 +44,8 @@ pub async fn report(library: &Library) {
     }
 }
 
-fn led_queues(node: &Node) -> BTreeSet<String> {
+/// The queues whose first shard this node leads.
+pub fn led_queues(node: &Node) -> BTreeSet<String> {
     let directory = node.directory();
     let led = directory.tables().filter_map(|table| {
         let name = queue_of_table(&table.descriptor.name)?;

@@ -24,7 +24,7 @@ fn message_beside_key(path: &str) -> serde_json::Value {
         ("/trivet.v1.Kv", "CompareAndSwap") => json!({ "table": "t", "key": "aw==", "absent": true }),
         ("/trivet.v1.Kv", "Rollback") => json!({ "table": "t", "key": "aw==", "to": 1 }),
         ("/trivet.v1.Kv", _) => json!({ "table": "t", "key": "aw==" }),
-        (_, "CreateOrder" | "Transition") => return json!({ "requestId": "own" }),
+        (_, "CreateOrder" | "Transition" | "UpdateOrder") => return json!({ "requestId": "own" }),
         (_, "Checkout") => return json!({ "order": { "requestId": "own" } }),
         _ => return json!({}),
     };

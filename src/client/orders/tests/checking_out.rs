@@ -6,7 +6,9 @@ use trivet_base::types::{ReadLevel, Reason, TRANSACTION_OPERATIONS_MAX};
 
 use super::*;
 use crate::orders::schema::{ARCHIVE_BY_USER, ORDERS_BY_USER};
-use crate::orders::{ArchiveParams, CHECKOUT_JOBS_MAX, CheckoutJob, Expired, ITEMS_MAX, ListParams, OwnFields};
+use crate::orders::{
+    ArchiveParams, CHECKOUT_JOBS_MAX, CHECKOUT_PRODUCTS_MAX, CheckoutJob, Expired, ListParams, OwnFields,
+};
 
 fn ordered(result: Result<CheckedOut>) -> Created {
     match result {
@@ -97,7 +99,12 @@ async fn an_invalid_checkout_writes_nothing() {
     let store = Store::shop([3, 1, 2_000]).await;
     let good = checkout("r", "cart", &[("a", 1)]);
     let many = (0..=CHECKOUT_JOBS_MAX).map(|number| job(&format!("q{number}"))).collect();
+    let products: Vec<String> = (0..=CHECKOUT_PRODUCTS_MAX).map(|number| number.to_string()).collect();
+    let of_item = |index, name| OwnFields::default().with_item(index, OwnFields::default().with_text(name, "x"));
     for wrong in [
+        checkout("r", "cart", &Vec::from_iter(products.iter().map(|id| (id.as_str(), 1)))),
+        Checkout { fields: of_item(0, "price"), ..good.clone() },
+        Checkout { fields: of_item(1, "merchant"), ..good.clone() },
         checkout("r", "cart", &[]),
         Checkout { debit: Amount::parse("12.51").expect("an amount"), ..good.clone() },
         Checkout { pay_within: Duration::ZERO, ..good.clone() },
@@ -112,7 +119,7 @@ async fn an_invalid_checkout_writes_nothing() {
     }
     assert_eq!(store.writes(), 0);
     // Three rows with conditions, the list of what is taken, the balance, the products, and the jobs with the timeout.
-    const { assert!(6 + 1 + 1 + ITEMS_MAX + 4 * (CHECKOUT_JOBS_MAX + 1) <= TRANSACTION_OPERATIONS_MAX) };
+    const { assert!(6 + 1 + 1 + CHECKOUT_PRODUCTS_MAX + 4 * (CHECKOUT_JOBS_MAX + 1) <= TRANSACTION_OPERATIONS_MAX) };
 }
 
 #[tokio::test(start_paused = true)]

@@ -8,6 +8,7 @@ mod model;
 mod moving;
 mod reading;
 mod store;
+mod updating;
 
 use store::{Fault, NOW_MS, Store, refused};
 

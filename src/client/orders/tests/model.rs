@@ -1,17 +1,27 @@
 //! Seeded sequences of checkouts, payments, cancellations, timeouts and archiving, with lost writes and clients of 0.3.0.
 //! The stock and the balance must equal a naive count of the orders.
+//!
+//! Further sequences update one order while its shop changes the named steps. The order must equal a naive one.
 
 use std::time::Duration;
 
 use trivet_base::types::ReadLevel;
 
 use super::*;
-use crate::orders::{ArchiveParams, CheckoutJob, Expired, Order, keys};
+use crate::orders::{ArchiveParams, CheckoutJob, Expired, Order, OwnFields, Steps, Update, keys};
 
 const SEEDS: u64 = 8;
 const STEPS: usize = 80;
 const CARTS: u64 = 14;
 const START: [i64; 3] = [12, 9, 9_000];
+
+/// A seeded source of numbers below a bound.
+fn numbers(mut state: u64) -> impl FnMut(u64) -> u64 {
+    move |below| {
+        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (state >> 33) % below
+    }
+}
 
 /// The pieces of `a` and `b` and the hundredths that a cart takes.
 fn cost(cart: u64) -> [i64; 3] {
@@ -49,11 +59,7 @@ async fn left(store: &Store, keeps: impl Fn(&Order) -> bool) -> [i64; 3] {
 async fn stock_and_balance_equal_a_count_of_the_orders_after_any_sequence() {
     let mut results = Vec::new();
     for seed in 0..SEEDS {
-        let mut state = seed;
-        let mut random = |below: u64| {
-            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            (state >> 33) % below
-        };
+        let mut random = numbers(seed);
         let store = Store::shop(START).await;
         let old = store.without_transactions().await;
         for number in 0..STEPS {
@@ -107,4 +113,139 @@ async fn stock_and_balance_equal_a_count_of_the_orders_after_any_sequence() {
     for wanted in [Expired::Cancelled, Expired::Returned, Expired::Unchanged] {
         assert!(results.iter().any(|(_, result)| *result == wanted), "no sequence has reached {wanted:?}");
     }
+}
+
+/// The targets of updates, each with its status.
+const PLACES: [(&str, Status); 7] = [
+    ("paid", Status::Paid),
+    ("packed", Status::Paid),
+    ("shipped", Status::Shipped),
+    ("delivered", Status::Completed),
+    ("completed", Status::Completed),
+    ("refunding", Status::Refunding),
+    ("returned", Status::Refunding),
+];
+
+fn shop_steps() -> Steps {
+    Steps::default()
+        .with_step("packed", Status::Paid, &["paid"])
+        .with_restriction(Status::Shipped, &["packed"])
+        .with_step("delivered", Status::Completed, &["shipped"])
+        .with_step("returned", Status::Refunding, &["refunding", "delivered"])
+}
+
+#[derive(Clone, Copy)]
+struct NaiveOrder {
+    place: (&'static str, Status),
+    before_refund: (&'static str, Status),
+    hundredths: u64,
+    tracking: Option<usize>,
+}
+
+impl NaiveOrder {
+    fn moved(self, to: (&'static str, Status), has_steps: bool) -> Option<NaiveOrder> {
+        let (from, status) = self.place;
+        if status == Status::Refunding && to.0 == self.before_refund.1.as_str() {
+            return Some(NaiveOrder { place: self.before_refund, ..self });
+        }
+
+        let is_allowed = match (from, to.0) {
+            ("awaiting_payment", "paid") | ("packed", "shipped") | ("shipped", "completed") => true,
+            ("paid" | "packed" | "shipped" | "delivered" | "completed", "refunding") => true,
+            ("paid", "packed") | ("shipped", "delivered") | ("refunding" | "delivered", "returned") => has_steps,
+            ("paid", "shipped") => !has_steps,
+            _ => false,
+        };
+        let before_refund = if status == Status::Refunding { self.before_refund } else { self.place };
+        is_allowed.then_some(NaiveOrder { place: to, before_refund, ..self })
+    }
+
+    fn refunded(self, part: u64) -> Option<NaiveOrder> {
+        let hundredths = self.hundredths.checked_sub(part).filter(|_| self.place.1 != Status::AwaitingPayment)?;
+        Some(NaiveOrder { hundredths, ..self })
+    }
+
+    fn assert_equals(self, order: &Order, context: &str) {
+        let place = order.step().unwrap_or_else(|| order.status.to_string());
+        assert_eq!((place.as_str(), order.status), self.place, "{context}");
+        assert_eq!(order.amount.hundredths(), self.hundredths, "{context}");
+        assert_eq!(order.refunded().hundredths(), 1_250 - self.hundredths, "{context}");
+        assert_eq!(order.fields.get("tracking").and_then(|json| json.parse().ok()), self.tracking, "{context}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "slice models"]
+async fn an_order_equals_a_naive_one_after_any_sequence_of_updates() {
+    let mut reached = Vec::new();
+    for seed in 0..4 * SEEDS {
+        let mut random = numbers(seed);
+        let store = Store::with_transactions().await;
+        let id = store.order_moved_through("cart", &[]).await;
+        let start = ("awaiting_payment", Status::AwaitingPayment);
+        let mut naive = NaiveOrder { place: start, before_refund: start, hundredths: 1_250, tracking: None };
+        let (mut has_steps, mut made) = (false, Vec::new());
+
+        for number in 0..STEPS {
+            let context = format!("seed {seed}, step {number}");
+            let to = PLACES[random(PLACES.len() as u64) as usize];
+            store.pass_ms(1);
+            match random(10) {
+                0 => {
+                    has_steps = random(4) > 0;
+                    store
+                        .orders
+                        .set_steps(&if has_steps { shop_steps() } else { Steps::default() })
+                        .await
+                        .expect("set");
+                }
+                1..=3 => {
+                    let expected = naive.moved((to.1.as_str(), to.1), false);
+                    assert_eq!(
+                        store.direct(|tables| tables.move_without_steps(&id, to.1)),
+                        expected.is_some(),
+                        "{context}"
+                    );
+                    naive = expected.unwrap_or(naive);
+                }
+                4 if !made.is_empty() => {
+                    let repeat = store.orders.update(&made[random(made.len() as u64) as usize]).await;
+                    assert!(repeat.expect(&context).body.repeated, "{context}");
+                }
+                _ => {
+                    let (mut update, mut expected) = (Update::new(&id, &context, "shop"), Some(naive));
+                    if random(3) == 0 {
+                        let part = 125 * (1 + random(4));
+                        (update.refund, expected) = (Amount::of_hundredths(part), naive.refunded(part));
+                    }
+                    if update.refund.is_none() || random(2) == 0 {
+                        update = update.moving_to(to.0);
+                        expected = expected.and_then(|naive| naive.moved(to, has_steps));
+                    }
+                    if random(3) == 0 {
+                        let tracking = (random(3) > 0).then_some(number);
+                        let json = serde_json::json!({"tracking": tracking}).to_string();
+                        update.fields = OwnFields::parse(&json).expect("an object");
+                        expected = expected.map(|naive| NaiveOrder { tracking, ..naive });
+                    }
+
+                    if random(3) == 0 {
+                        store.fail(0, [Fault::Lost, Fault::Unanswered][random(2) as usize]);
+                        store.orders.update(&update).await.expect_err("refused or interrupted");
+                        store.heal();
+                    }
+                    let result = store.orders.update(&update).await;
+                    assert_eq!(result.is_ok(), expected.is_some(), "{update:?}: {result:?}");
+                    made.extend(expected.map(|_| update));
+                    naive = expected.unwrap_or(naive);
+                }
+            }
+
+            let order = store.direct(|tables| tables.order(&id)).expect("live");
+            naive.assert_equals(&order, &context);
+            naive.assert_equals(&order.into_listed().expect("valid"), &context);
+            reached.push(naive.place);
+        }
+    }
+    assert!(PLACES.iter().all(|place| reached.contains(place)), "the sequences have missed a step");
 }

@@ -74,10 +74,10 @@ impl Store {
         Store::with(&[&TABLES[..], &[ORDERS_BY_USER, USER_STATS, PRODUCTS]].concat()).await
     }
 
-    /// Starts a node at the feature level of transactions, with the tables of checkouts and the queue `mails`.
+    /// Starts a node at the newest feature level, with the tables of checkouts and the queue `mails`.
     pub(super) async fn with_transactions() -> Store {
         let more = [ORDERS_BY_USER, ARCHIVE_BY_USER, "queue.mails"];
-        Store::at(Level::TRANSACTIONS, &[&TABLES[..], &CHECKOUT_TABLES, &more].concat()).await
+        Store::at(Level::NEWEST, &[&TABLES[..], &CHECKOUT_TABLES, &more].concat()).await
     }
 
     /// Starts a node with these tables, at the first feature level.
@@ -186,6 +186,16 @@ impl Direct<'_> {
             let order = Order { fields: Default::default(), ..order };
             self.put("orders", id.to_owned(), serde_json::to_vec(&order).expect("JSON"));
         }
+    }
+
+    /// Changes the status of a live order as a client of 0.4.0 does: it keeps all fields, and knows no named steps.
+    pub(super) fn move_without_steps(&mut self, id: &str, to: Status) -> bool {
+        let step = super::step(id, to, "old").step;
+        let Some(order) = self.order(id).and_then(|order| order.moved(&step, self.state.now_ms).ok()) else {
+            return false;
+        };
+        self.put("orders", id.to_owned(), serde_json::to_vec(&order).expect("JSON"));
+        true
     }
 
     /// Returns an order that is not archived.

@@ -54,7 +54,7 @@ mod tests {
             Kv/Lookup Kv/Scan Kv/ScanPage Kv/Snapshot Link/ListLinks Mirror/GetMirror Mirror/GetMirrorSchema \
             Orders/GetOrder Orders/GetProduct Orders/ListUserOrders Orders/UserStats Queue/Count Queue/Get Queue/List \
             Queue/ListDead Rule/List Rule/Switches Settings/ListSettings Table/Describe Table/List View/Describe \
-            View/List Zone/ListZones";
+            View/List Zone/ListZones Orders/GetSteps";
 
         let pool = prost_reflect::DescriptorPool::decode(trivet_wire::proto::DESCRIPTORS).expect("valid");
         let mut reads = BTreeSet::new();

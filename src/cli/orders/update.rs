@@ -1,0 +1,112 @@
+//! `trivet order update`, and `trivet order steps`, which defines the named steps that it can move an order to.
+
+use std::path::PathBuf;
+
+use trivet_client::orders::{Amount, Steps, Update};
+
+use super::render;
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::files;
+use crate::common::global::Global;
+
+/// Maximum size of a file with steps.
+const STEPS_FILE_BYTES_MAX: usize = 1 << 20;
+
+/// Moves an order to a named step, refunds a part of it, or sets fields such as a tracking number.
+///
+/// All given changes are made together or not at all, and once for each request id. A null in --fields removes its
+/// field. If the order does not allow the step or the refund, the command exits with 3.
+#[derive(Clone, Debug, clap::Args)]
+#[command(
+    after_help = "Examples:\n  trivet order update o-9z3k --to packed\n  trivet order update o-9z3k --to shipped --field tracking=JD0146\n  trivet order update o-9z3k --refund 2.50 --request return-81"
+)]
+pub struct Args {
+    /// Id of the order
+    order: String,
+    /// Move the order to this status, or to this step of `trivet order steps`
+    #[arg(long, value_name = "STEP")]
+    to: Option<String>,
+    /// Refund this part of the order's amount
+    #[arg(long, value_name = "AMOUNT", value_parser = super::parse_amount, allow_negative_numbers = true)]
+    refund: Option<Amount>,
+    #[command(flatten)]
+    fields: super::FieldArgs,
+    #[command(flatten)]
+    change: super::ChangeArgs,
+}
+
+/// Shows or replaces the shop's named steps, such as packed and delivered.
+///
+/// Each step lies within a status, and lists the steps and statuses that it can follow. The file has a line such as
+/// `packed = { status = "paid", after = ["paid"] }` for each step. A line such as `shipped = { after = ["packed"] }`
+/// restricts a status. The command prints the steps in the same form.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "Examples:\n  trivet order steps\n  trivet order steps --set steps.toml")]
+pub struct StepsArgs {
+    /// Replace all steps by those of this TOML or JSON file; a file with {} removes them
+    #[arg(long, value_name = "FILE")]
+    set: Option<PathBuf>,
+}
+
+/// Runs `order update`.
+pub async fn run(args: Args, global: &Global) -> Ended {
+    let id = super::request_id(args.change.request);
+    let mut update = Update::new(&args.order, &id, &args.change.who).setting(args.fields.into_fields()?);
+    (update.to, update.refund) = (args.to, args.refund);
+    (update.note, update.if_version) = (args.change.note, args.change.if_version);
+
+    let answer = super::with_request(super::connect(global).await?.update(&update).await, &id)?;
+    if global.json() {
+        say!("{}", render::updated_json(&answer)?);
+    } else {
+        let said = if answer.body.repeated { "had updated" } else { "updated" };
+        say!("{said} {}", render::order_line(&answer.body.found));
+    }
+    Ok(Exit::Ok)
+}
+
+/// Runs `order steps`.
+pub async fn steps(args: StepsArgs, global: &Global) -> Ended {
+    let wanted = args.set.map(|path| parse_steps(&files::read_text(&path, STEPS_FILE_BYTES_MAX)?)).transpose()?;
+    let orders = super::connect(global).await?;
+    let answer = match wanted {
+        Some(steps) => orders.set_steps(&steps).await?,
+        None => orders.steps().await?,
+    };
+
+    if global.json() {
+        say!("{}", render::json_text(&answer.body)?);
+    } else {
+        say_text!("{}", render::steps(&answer.body));
+    }
+    Ok(Exit::Ok)
+}
+
+fn parse_steps(text: &str) -> Ended<Steps> {
+    let parsed = match text.trim_start().chars().next() {
+        None => Err("it is empty; to remove all steps, write {}".to_owned()),
+        Some('{') => serde_json::from_str(text).map_err(|error| error.to_string()),
+        Some(_) => toml::from_str(text).map_err(|error| error.to_string()),
+    };
+    parsed.map_err(|why| Stop::usage(format!("the file does not define steps: {why}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_client::orders::Status;
+
+    use super::*;
+
+    #[test]
+    fn printed_steps_can_be_set_again_and_mistyped_ones_are_refused() {
+        let some = Steps::default().with_step("packed", Status::Paid, &["paid", "packed"]);
+        for steps in [Steps::default(), some.with_restriction(Status::Shipped, &["packed"])] {
+            for text in [render::steps(&steps), render::json_text(&steps).expect("JSON")] {
+                assert_eq!(parse_steps(&text).expect("valid"), steps);
+            }
+        }
+        for wrong in ["", "a = 1", "a = { status = 'payed', after = [] }", "a = { state = 'paid', after = [] }"] {
+            assert!(parse_steps(wrong).is_err(), "{wrong}");
+        }
+    }
+}
