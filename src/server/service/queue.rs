@@ -90,6 +90,14 @@ impl queue_server::Queue for Queues {
         .await
     }
 
+    async fn replace(&self, request: Request<v1::PutRequest>) -> Answered<v1::Job> {
+        self.call(Method::QueuePut, request, |call, asked| async move {
+            let queue = call.job(&asked.queue, &asked.key).await?;
+            Ok(queue.replace(new_job(asked)).await?.into())
+        })
+        .await
+    }
+
     async fn put_in_transaction(&self, request: Request<v1::PutInTransactionRequest>) -> Answered<WriteResponse> {
         let (permit, limits) = (Caller::permit(request.extensions()), *self.0.edge().limits());
         self.call(Method::QueuePut, request, |call, asked| async move {
