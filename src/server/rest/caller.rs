@@ -13,6 +13,7 @@ use trivet_node::security::Peer;
 
 use super::gateway::Gateway;
 use super::methods::{self, Unary};
+use super::plain_json::Dialect;
 use super::refusal::Refusal;
 use crate::service::inbound::Reservation;
 use crate::service::protections::CONDITION_HEADERS;
@@ -80,7 +81,8 @@ impl Caller {
 
     /// Calls a unary method such as `/trivet.v1.Kv/Get` with ProtoJSON. Returns ProtoJSON, or the error.
     pub async fn call_json(&self, method: &str, json: &[u8]) -> Response {
-        let called = async { self.transcode(methods::find(method)?, Bytes::copy_from_slice(json), None).await };
+        let called =
+            async { self.transcode(methods::find(method)?, Bytes::copy_from_slice(json), Dialect::Proto, None).await };
         called.await.into_response()
     }
 
@@ -93,14 +95,15 @@ impl Caller {
         &self,
         method: &'static Unary,
         json: Bytes,
+        dialect: Dialect,
         memory: Option<Reservation>,
     ) -> Result<Response, Refusal> {
-        let request = method.parse(json, *self.gateway.services.limits()).await?;
+        let request = method.parse(json, dialect, *self.gateway.services.limits()).await?;
         // The text is gone, and the service reserves memory for the message.
         drop(memory);
         let answer = self.send(&method.path, request).await?.only().await?;
         let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
-        Ok((kind, method.print(answer).await?).into_response())
+        Ok((kind, method.print(answer, dialect).await?).into_response())
     }
 
     /// Like [`Caller::call`], without a search in the descriptors.

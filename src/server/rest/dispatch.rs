@@ -9,7 +9,8 @@ use trivet_base::types::Error;
 
 use super::body::BodyLimit;
 use super::caller::{Arrival, Caller};
-use super::parameters::{self, BOUNDS, PAGE, Parameters};
+use super::parameters::{self, BOUNDS, DIALECT, PAGE, Parameters};
+use super::plain_json::Dialect;
 use super::reads::Read;
 use super::refusal::Refusal;
 use super::routes::{Action, ROUTES, Route, Segments};
@@ -36,10 +37,11 @@ async fn dispatch(caller: Caller, request: &Parts, body: Body) -> Result<Respons
     }
     match methods::find(path) {
         Ok(method) if verb == "POST" => {
-            Parameters::parse(request.uri.query(), &[])?;
+            let is_plain = Parameters::parse(request.uri.query(), &[DIALECT])?.flag("plain")?;
+            let dialect = if is_plain { Dialect::Plain } else { Dialect::Proto };
             let limit = BodyLimit::of_message(caller.gateway.services.limits());
             let (json, memory) = limit.read(&caller, &method.path, &request.headers, body).await?;
-            caller.transcode(method, json, Some(memory)).await
+            caller.transcode(method, json, dialect, Some(memory)).await
         }
         Ok(_) => Ok(no_route(path, vec!["POST"])),
         Err(_) => {

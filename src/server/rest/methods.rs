@@ -11,6 +11,7 @@ use trivet_base::types::{Error, Limits, Result};
 use trivet_wire::proto::DESCRIPTORS;
 
 use super::body::without_bom;
+use super::plain_json::{Dialect, PlainMessage};
 use super::proto_json::to_protobuf;
 use crate::service::Framed;
 
@@ -66,20 +67,24 @@ pub(super) fn instead_of_stream(path: &str) -> Option<&'static str> {
 
 impl Unary {
     /// Converts ProtoJSON to a request. An empty body is an empty message.
-    pub(super) async fn parse(&self, json: Bytes, limits: Limits) -> Result<Framed> {
+    pub(super) async fn parse(&self, json: Bytes, dialect: Dialect, limits: Limits) -> Result<Framed> {
         if json.is_empty() {
             return Framed::around(&[]);
         }
         let input = self.descriptor.input();
-        convert(json.len(), move || Framed::around(&to_protobuf(&input, without_bom(&json), &limits)?)).await
+        convert(json.len(), move || Framed::around(&to_protobuf(&input, without_bom(&json), dialect, &limits)?)).await
     }
 
     /// Converts a response to ProtoJSON. Fields with default values are written too, so `applied` is never missing.
-    pub(super) async fn print(&self, message: Bytes) -> Result<Vec<u8>> {
+    pub(super) async fn print(&self, message: Bytes, dialect: Dialect) -> Result<Vec<u8>> {
         let output = self.descriptor.output();
         convert(message.len(), move || {
             let failed = |why: String| Error::internal(format!("the response cannot be converted to JSON: {why}"));
             let message = DynamicMessage::decode(output, message).map_err(|error| failed(error.to_string()))?;
+            if dialect == Dialect::Plain {
+                return serde_json::to_vec(&PlainMessage(&message)).map_err(|error| failed(error.to_string()));
+            }
+
             let mut writer = serde_json::Serializer::new(Vec::new());
             let options = SerializeOptions::new().skip_default_fields(false);
             message.serialize_with_options(&mut writer, &options).map_err(|error| failed(error.to_string()))?;

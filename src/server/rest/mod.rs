@@ -7,7 +7,8 @@
 //! - `routes`: the table of all routes, from which `dispatch` and `openapi` work.
 //! - `gateway`: the settings, and access to the gRPC services. `caller`: checks where a request comes from, and makes
 //!   its calls; the console uses it too.
-//! - `methods`: every unary gRPC method with ProtoJSON, from the embedded descriptors. `proto_json` parses its requests.
+//! - `methods`: every unary gRPC method with ProtoJSON, from the embedded descriptors. `proto_json` parses its requests,
+//!   and `plain_json` is the form without base64.
 //! - `reads`, `writes` and `events`: rows with raw values, and their changes as server-sent events. They use no
 //!   reflection. `parameters`, `conditions` and `body` parse their requests, and `rows` writes their JSON.
 //! - `caching`: how long caches may keep a response. `refusal`: errors as responses.
@@ -24,6 +25,7 @@ mod gateway;
 mod methods;
 mod openapi;
 mod parameters;
+mod plain_json;
 mod proto_json;
 mod reads;
 mod refusal;

@@ -7,7 +7,7 @@ use prost_reflect::{FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
 
 use super::methods::{self, POOL, Unary};
-use super::parameters::Form;
+use super::parameters::{DIALECT, Form};
 use super::routes::{Action, ROUTES, Route};
 use crate::service::protections::takes_key;
 
@@ -127,11 +127,14 @@ fn collect_types(message: &MessageDescriptor, names: &mut BTreeSet<String>) {
 
 fn method_operation(method: &Unary) -> Value {
     let (descriptor, service) = (&method.descriptor, method.descriptor.parent_service());
+    let flags = DIALECT.iter().map(
+        |flag| json!({ "name": flag.name, "in": "query", "description": flag.about, "schema": { "type": "boolean" } }),
+    );
     json!({
         "operationId": format!("{}_{}", service.name(), descriptor.name()),
         "tags": [service.full_name()],
         "description": comment(&descriptor.parent_file(), descriptor.path()),
-        "parameters": Vec::from_iter(takes_key(&method.path).then(key_header).into_iter().chain(call_headers())),
+        "parameters": Vec::from_iter(takes_key(&method.path).then(key_header).into_iter().chain(call_headers()).chain(flags)),
         "requestBody": body(JSON, reference(descriptor.input().full_name())),
         "responses": {
             "200": content("The response.", JSON, reference(descriptor.output().full_name())),

@@ -50,6 +50,11 @@ pub(super) const PAGE: &[Parameter] = &[
     parameter("limit", Form::Number, "The maximum of rows in the page."),
     parameter("reverse", Form::Flag, "Return the keys in descending order."),
 ];
+pub(super) const DIALECT: &[Parameter] = &[parameter(
+    "plain",
+    Form::Flag,
+    "Write keys as texts, and values and operands as JSON, in the request and the response. The schemas show ProtoJSON.",
+)];
 pub(super) const CHANGES: &[Parameter] = &[
     parameter("after", Form::Number, "Without a cursor: start after this version instead of now."),
     parameter("with_previous", Form::Flag, "Also send the value that each change has replaced."),

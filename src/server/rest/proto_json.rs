@@ -15,6 +15,7 @@ use serde::de::{self, Deserialize, DeserializeSeed, Deserializer, MapAccess, Seq
 use serde_json::value::RawValue;
 use trivet_base::types::{Error, Limits, Result};
 
+use super::plain_json::{BASE64_SUFFIX, Content, Dialect};
 use crate::service::inbound::{ElementCount, ListLimit};
 
 /// Maximum length of a number, a flag or the name of a variant. The error for a wrong one quotes it.
@@ -23,8 +24,14 @@ const WORD_BYTES_MAX: usize = 1 << 10;
 /// Converts a request of this type.
 ///
 /// Errors: `INVALID_REQUEST`, which names the wrong field; those of [`ElementCount::add`].
-pub(super) fn to_protobuf(message: &MessageDescriptor, json: &[u8], limits: &Limits) -> Result<Vec<u8>> {
-    let mut conversion = Conversion { elements: ElementCount::new(limits), exceeded: None, path: String::new() };
+pub(super) fn to_protobuf(
+    message: &MessageDescriptor,
+    json: &[u8],
+    dialect: Dialect,
+    limits: &Limits,
+) -> Result<Vec<u8>> {
+    let mut conversion =
+        Conversion { dialect, elements: ElementCount::new(limits), exceeded: None, path: String::new() };
     let mut reader = serde_json::Deserializer::from_slice(json);
     let converted =
         reader.deserialize_any(ObjectVisitor { conversion: &mut conversion, message }).and_then(|encoded| {
@@ -41,6 +48,7 @@ pub(super) fn to_protobuf(message: &MessageDescriptor, json: &[u8], limits: &Lim
 
 /// The state of one conversion. It also has the details that an error of serde cannot carry.
 struct Conversion<'a> {
+    dialect: Dialect,
     elements: ElementCount<'a>,
     /// The limit that has ended the conversion.
     exceeded: Option<Error>,
@@ -58,6 +66,7 @@ struct ObjectVisitor<'a, 'b> {
 struct ListVisitor<'a, 'b> {
     conversion: &'a mut Conversion<'b>,
     field: &'a FieldDescriptor,
+    content: Option<Content>,
     /// The number of elements in all lists of the field's message.
     in_message: &'a mut usize,
 }
@@ -66,6 +75,18 @@ struct ListVisitor<'a, 'b> {
 struct ValueSeed<'a, 'b> {
     conversion: &'a mut Conversion<'b>,
     field: &'a FieldDescriptor,
+    /// How to read the value, unless it is in ProtoJSON.
+    content: Option<Content>,
+}
+
+/// The field with this name, and its form in plain JSON if the name selects that.
+fn find_field(message: &MessageDescriptor, name: &str, dialect: Dialect) -> Option<(FieldDescriptor, Option<Content>)> {
+    let named = |name| message.get_field_by_json_name(name).or_else(|| message.get_field_by_name(name));
+    match (dialect, name.strip_suffix(BASE64_SUFFIX)) {
+        (Dialect::Proto, _) => Some((named(name)?, None)),
+        (Dialect::Plain, Some(name)) => Some((named(name).filter(|field| field.kind() == Kind::Bytes)?, None)),
+        (Dialect::Plain, None) => named(name).map(|field| (field.clone(), Content::of(&field))),
+    }
 }
 
 impl<'de> Visitor<'de> for ObjectVisitor<'_, '_> {
@@ -90,7 +111,7 @@ impl<'de> Visitor<'de> for ObjectVisitor<'_, '_> {
         let mut in_message = 0;
 
         while let Some(name) = entries.next_key::<String>()? {
-            let Some(field) = message.get_field_by_json_name(&name).or_else(|| message.get_field_by_name(&name)) else {
+            let Some((field, content)) = find_field(message, &name, conversion.dialect) else {
                 return refuse(format_args!("unrecognized field name '{name:.64}'"));
             };
             if fields.contains_key(&field.number()) {
@@ -98,8 +119,13 @@ impl<'de> Visitor<'de> for ObjectVisitor<'_, '_> {
             }
 
             let encoded = match field.is_list() {
-                true => entries.next_value_seed(ListVisitor { conversion, field: &field, in_message: &mut in_message }),
-                false => entries.next_value_seed(ValueSeed { conversion, field: &field }),
+                true => entries.next_value_seed(ListVisitor {
+                    conversion,
+                    field: &field,
+                    content,
+                    in_message: &mut in_message,
+                }),
+                false => entries.next_value_seed(ValueSeed { conversion, field: &field, content }),
             };
             let encoded = encoded.inspect_err(|_| conversion.path.insert_str(0, &format!(".{name}")))?;
             fields.insert(field.number(), encoded);
@@ -137,12 +163,12 @@ impl<'de> Visitor<'de> for ListVisitor<'_, '_> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Vec<u8>, A::Error> {
-        let ListVisitor { conversion, field, in_message } = self;
+        let ListVisitor { conversion, field, content, in_message } = self;
         let limit = ListLimit::of(field.parent_message().full_name());
 
         let mut encoded = Vec::new();
         for at in 0_usize.. {
-            let item = items.next_element_seed(ValueSeed { conversion, field });
+            let item = items.next_element_seed(ValueSeed { conversion, field, content });
             let Some(item) = item.inspect_err(|_| conversion.path.insert_str(0, &format!("[{at}]")))? else { break };
             encoded.extend_from_slice(&item);
 
@@ -159,9 +185,13 @@ impl<'de> DeserializeSeed<'de> for ValueSeed<'_, '_> {
     type Value = Vec<u8>;
 
     fn deserialize<D: Deserializer<'de>>(self, reader: D) -> Result<Vec<u8>, D::Error> {
-        let ValueSeed { conversion, field } = self;
+        let ValueSeed { conversion, field, content } = self;
+        if let Some(content) = content {
+            return content.encode(field, <&RawValue>::deserialize(reader)?).or_else(refuse);
+        }
         let Kind::Message(message) = field.kind() else {
-            let hint = if field.kind() == Kind::Bytes { "; send bytes as a string in base64" } else { "" };
+            let hint =
+                if field.kind() == Kind::Bytes { "; send bytes as a string in base64, or use ?plain=true" } else { "" };
             return scalar(field, <&RawValue>::deserialize(reader)?)
                 .or_else(|error| refuse(format_args!("{error}{hint}")));
         };

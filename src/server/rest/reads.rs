@@ -50,11 +50,16 @@ impl<'a> Read<'a> {
 
     /// Returns the raw value of a row.
     pub(super) async fn row(self, key: Bytes, headers: &HeaderMap) -> Result<Response, Refusal> {
+        let has_tag = key.starts_with(b"{");
         let request = v1::GetRequest { table: self.table.clone(), key, level: Some(self.level), unless_version: None };
         let answer: v1::GetResponse = self.caller.unary("/trivet.v1.Kv/Get", &request).await?;
         let source = answer.header.unwrap_or_default();
         let Some(v1::Versioned { version, value, expires_ms }) = answer.found else {
-            let error = Error::new(Reason::UnknownDocument, format!("{} has no row with this key", self.table));
+            let mut text = format!("{} has no row with this key", self.table);
+            if !has_tag && self.caller.gateway.services.is_view(&self.table) {
+                text += "; the keys of a view begin with a tag in braces: read '{VALUE}', or use `/rows?tag=VALUE`";
+            }
+            let error = Error::new(Reason::UnknownDocument, text);
             return Ok(described(Refusal::from(error).into_response(), &source, self.lifetime(&source, None)));
         };
         if conditions::lists(headers, header::IF_MATCH, version) == Some(false) {

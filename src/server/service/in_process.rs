@@ -101,6 +101,12 @@ impl InProcess {
         self.edge.clock()
     }
 
+    /// Whether the node knows a view with this name.
+    pub fn is_view(&self, name: &str) -> bool {
+        let Some((node, _)) = self.edge.entry_point().node() else { return false };
+        node.directory().table_by_name(name).is_some_and(|table| table.descriptor.view.is_some())
+    }
+
     /// Whether the node refuses callers without an identity.
     pub fn enforces_roles(&self) -> bool {
         let keeper = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper());

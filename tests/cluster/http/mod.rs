@@ -7,6 +7,7 @@ mod downloads;
 mod examples;
 mod faults;
 mod fuzz;
+mod plain;
 mod protections;
 mod rows;
 mod speed;

@@ -91,7 +91,7 @@ fn drawn_requests_of_all_methods_are_converted_as_the_library_does() {
         let input = method.descriptor.input();
         let json = draw(Kind::Message(input.clone()), &mut random).to_string();
         let expected = DynamicMessage::deserialize(input.clone(), &mut serde_json::Deserializer::from_str(&json));
-        let mut found = to_protobuf(&input, json.as_bytes(), &Limits::default()).ok();
+        let mut found = to_protobuf(&input, json.as_bytes(), Dialect::Proto, &Limits::default()).ok();
 
         if let Some(encoded) = &mut found {
             Shape::of_method(&method.path).weigh(encoded, &Limits::default()).expect("within the limits");
@@ -128,7 +128,7 @@ fn no_drawn_body_takes_more_than_a_few_times_its_length() {
         for length_max in [3_000_usize, 30_000, 400_000] {
             let json =
                 [head, &part.repeat(random.random_range(length_max / 2..length_max) / part.len()), tail].concat();
-            let (converted, peak) = with_peak(|| to_protobuf(&input, json.as_bytes(), &limits));
+            let (converted, peak) = with_peak(|| to_protobuf(&input, json.as_bytes(), Dialect::Proto, &limits));
             assert!(peak <= 4 * json.len() + 4_096, "{peak} bytes for {} of {json:.60}", json.len());
 
             let Ok(encoded) = converted.map(bytes::Bytes::from) else { continue };
@@ -151,12 +151,13 @@ fn both_parsers_stop_at_the_first_element_beyond_a_limit() {
     ] {
         let input = input_of(method);
         let list = format!(r#"{{"{name}":[{}"#, vec![element; count_max].join(","));
-        let full = to_protobuf(&input, format!("{list}]}}").as_bytes(), &limits).expect("at the limit");
+        let full = to_protobuf(&input, format!("{list}]}}").as_bytes(), Dialect::Proto, &limits).expect("at the limit");
         let shape = Shape::of_method(method);
         assert_eq!(with_peak(|| shape.weigh(&full, &limits).is_ok()), (true, 0), "{method}");
 
         // A parser that went on would report the garbage at the end.
-        let of_json = to_protobuf(&input, format!("{list},{element},?").as_bytes(), &limits).expect_err(method);
+        let of_json =
+            to_protobuf(&input, format!("{list},{element},?").as_bytes(), Dialect::Proto, &limits).expect_err(method);
         let of_protobuf = shape.weigh(&[&full[..], &full[..2], b"\xff"].concat(), &limits).expect_err(method);
         assert_eq!(of_json.reason, Reason::BatchTooLarge, "{of_json}");
         assert_eq!(of_json, of_protobuf);
