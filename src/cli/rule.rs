@@ -81,7 +81,7 @@ struct Switched {
     /// Names of the rules
     #[arg(required = true, value_name = "NAME")]
     names: Vec<String>,
-    /// Only for this time: then rules that are off are on again, and those that are on end
+    /// Only for this time: then rules that are off are on again, switches that are on go back, and other rules end
     #[arg(long = "for", value_name = "DURATION", value_parser = time::parse_duration)]
     lasts: Option<Duration>,
     /// Remove the end that the rules have
@@ -178,6 +178,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     if applies_file {
         notes.extend(unwatched(&client, after.as_ref().unwrap_or(&report.rules)).await);
     }
+    notes.extend(ending_switches(after.as_ref().unwrap_or(&report.rules)));
     for note in notes {
         eprintln!("{note}");
     }
@@ -219,6 +220,14 @@ async fn check(asked: Check, global: &Global) -> Ended {
         say!("{}", render::allowance(&answer));
     }
     Ok(if answer.allowed { Exit::Ok } else { Exit::Denied })
+}
+
+/// Warns of the switches that will count as missing, and so as on.
+fn ending_switches(set: &RuleSet) -> impl Iterator<Item = String> {
+    let now_ms = Clock::system().wall_ms();
+    let ending =
+        set.rules.iter().filter(move |(_, rule)| rule.is_switch() && rule.is_on(now_ms) && rule.has_ended(u64::MAX));
+    ending.map(|(name, _)| format!("warning: {}", render::ending_switch(name)))
 }
 
 /// Names the switches whose `auto_off` watches a table that does not exist. Its name may be mistyped.

@@ -71,6 +71,7 @@ mod objects;
 mod printable;
 mod probes;
 mod problems;
+mod quotas;
 mod recovery;
 mod repairs;
 mod requests;

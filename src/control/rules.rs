@@ -91,9 +91,18 @@ pub async fn change_rules_here(writer: &CatalogWriter, question: RulesAsk) -> Re
     Ok(writer.revision())
 }
 
+/// Writes the new state of a rule, unless an operator has changed the rule since it was judged. Returns whether it did.
+pub async fn replace_unless_changed(writer: &CatalogWriter, name: &str, judged: &Rule, new: &Rule) -> Result<bool> {
+    let rows = BTreeMap::from([(name.to_owned(), Some(new.clone()))]);
+    let written = writer.write_if_due(|directory| {
+        if directory.rules().any(|row| row == (name, judged)) { change::set_rules(directory, &rows) } else { Ok(None) }
+    });
+    written.await
+}
+
 /// Lets all nodes that respond observe these rules, and adds up what they have seen.
 async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<RuleForecast>> {
-    rules.retain(|_, rule| rule.has_effect());
+    rules.retain(|_, rule| rule.has_effect() && rule.quota_bytes.is_none());
     if rules.is_empty() {
         return Ok(Vec::new());
     }
@@ -129,7 +138,8 @@ fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<(B
         after.insert(name.clone(), before.get(name).map_or_else(|| rule.clone(), |old| rule.clone().replacing(old)));
     }
     for switch in switches {
-        let rule = after.remove(&switch.name).or_else(|| before.get(&switch.name).cloned()).unwrap_or_default();
+        let rule = after.remove(&switch.name).or_else(|| before.get(&switch.name).cloned());
+        let rule = rule.unwrap_or_else(|| Rule { on: false, ..Rule::default() });
         after.insert(switch.name.clone(), switch.applied_to(rule, now_ms));
     }
     settle_plans(&before, &mut after, now_ms)?;

@@ -1,18 +1,18 @@
-//! Automatic work of the leader of shard 0 on rules: turns switches with `auto_off`, ends plans whose time is over, and
-//! replaces a dropped table of daily counts.
+//! Automatic work of the leader of shard 0 on rules: turns switches with `auto_off`, ends plans and switches whose time is
+//! over, measures quotas, and replaces a dropped table of daily counts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet_base::catalog::change;
 use trivet_base::limits::{Breaker, Health};
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{Result, Rule, TableId};
 use trivet_node::monitor::HealthAsk;
 
+use crate::quotas;
 use crate::requests::gather;
-use crate::rules::{RulesAsk, change_rules_here, create_quotas_table};
+use crate::rules::{RulesAsk, change_rules_here, create_quotas_table, replace_unless_changed};
 use crate::writer::CatalogWriter;
 
 /// Interval between checks.
@@ -29,7 +29,11 @@ pub async fn run(writer: Arc<CatalogWriter>) {
                 breakers.clear();
                 continue;
             }
-            let done = [turn_switches(&writer, &mut breakers, started).await, look(&writer).await];
+            let done = [
+                turn_switches(&writer, &mut breakers, started).await,
+                look(&writer).await,
+                quotas::measure(&writer).await,
+            ];
             for error in done.into_iter().filter_map(Result::err) {
                 tracing::debug!(%error, "automatic work on rules failed; retrying");
             }
@@ -40,7 +44,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
 
 async fn look(writer: &CatalogWriter) -> Result<()> {
     let (directory, now_ms) = (writer.node().directory(), writer.node().clock().wall_ms());
-    if directory.rules().any(|(_, rule)| rule.plan.is_some() && rule.has_ended(now_ms)) {
+    if directory.rules().any(|(_, rule)| rule.is_due_to_return(now_ms)) {
         change_rules_here(writer, RulesAsk::default()).await?;
     }
     if directory.rules().any(|(_, rule)| rule.has_daily_limit() && rule.is_on(now_ms)) {
@@ -76,11 +80,7 @@ async fn turn_switches(
 
 /// Writes the new state of a switch, unless an operator has changed the switch since it was judged.
 async fn turn(writer: &CatalogWriter, name: &str, judged: &Rule, turned: Rule) -> Result<()> {
-    let rows = BTreeMap::from([(name.to_owned(), Some(turned.clone()))]);
-    let written = writer.write_if_due(|directory| {
-        if directory.rules().any(|row| row == (name, judged)) { change::set_rules(directory, &rows) } else { Ok(None) }
-    });
-    if written.await? {
+    if replace_unless_changed(writer, name, judged, &turned).await? {
         match &turned.tripped {
             Some(tripped) => tracing::warn!(switch = name, reason = %tripped.reason, "a switch has turned itself off"),
             None => tracing::info!(switch = name, "the table of a switch is healthy again, and the switch is on"),

@@ -24,7 +24,7 @@ use crate::replicas::{
     StoredAsk, TransferAsk,
 };
 use crate::router::{NewestAsk, NewestOfOneAsk, SurveyAsk, answer_one, answer_several};
-use crate::rules::{CountAsk, DemandAsk, TrialAsk};
+use crate::rules::{CountAsk, DemandAsk, RowBytesAsk, TrialAsk};
 use crate::security::CallersAsk;
 use crate::transactions::{CommitRecordAsk, HostsKeyAsk};
 use crate::views::{CensusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
@@ -167,6 +167,7 @@ impl Answers for Node {
                 HealthAsk::KIND => reply::<HealthAsk>(Ok(self.monitor().health(&decode(&body)?))),
                 DemandAsk::KIND => reply::<DemandAsk>(Ok(self.rules().answer_demand(&decode(&body)?))),
                 CountAsk::KIND => reply::<CountAsk>(Ok(self.rules().answer_count(decode(&body)?))),
+                RowBytesAsk::KIND => reply::<RowBytesAsk>(Ok(self.rules().answer_row_bytes(decode(&body)?))),
                 TrialAsk::KIND => reply::<TrialAsk>(self.rules().observe(&decode(&body)?).await),
                 VIEW_COMMAND => Ok(encode(&views.shards.apply(body, deadline).await?)),
                 WatermarksAsk::KIND => {

@@ -127,7 +127,7 @@ impl Written {
     }
 
     /// Whether a version may have been written after `after` and at or before `upto`.
-    pub(super) fn any_between(&self, after: Timestamp, upto: Timestamp) -> bool {
+    pub fn any_between(&self, after: Timestamp, upto: Timestamp) -> bool {
         self.until(upto) > after
     }
 

@@ -80,6 +80,7 @@ mod security;
 mod self_checks;
 mod settings;
 mod splits;
+mod stored_bytes;
 mod switches;
 mod tables;
 mod together;

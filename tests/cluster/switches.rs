@@ -33,6 +33,19 @@ fn run(cluster: &Cluster, line: &str) -> crate::harness::Finished {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_new_switch_that_is_on_for_a_time_is_off_afterwards() {
+    let cluster = Cluster::of(1).await;
+    run(&cluster, "rule on half-price --share 10% --for 1s").ok();
+
+    // Released clients know only this stored form.
+    eventually("the switch is off", || async {
+        let rule = run(&cluster, "rule list -o json").json()["half-price"].clone();
+        if rule == serde_json::json!({"on": false}) { Ok(()) } else { Err(rule) }
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_plan_turns_its_switches_in_one_change_and_a_long_poll_follows_them() {
     let mut cluster = Cluster::relaxed(3).await;
     let client = client(&cluster).await;

@@ -7,12 +7,14 @@ use trivet_wire::admin::RuleSwitch;
 
 use crate::extras::Rules;
 
-/// The rules without the plans whose time is over, and without the verdicts of `auto_off`, which judges anew.
+/// The rules without the plans whose time is over, and without the verdicts of `auto_off`, which judges anew. Quotas
+/// measure anew too.
 pub fn as_decided(mut rules: Rules, now_ms: u64) -> Result<Rules> {
     settle_plans(&rules.clone(), &mut rules, now_ms)?;
     for rule in rules.values_mut() {
         rule.on |= rule.tripped.take().is_some();
         rule.overruled = false;
+        rule.used_bytes = None;
     }
     Ok(rules)
 }

@@ -70,8 +70,8 @@ pub use request::{
     Versioned, Write,
 };
 pub use rule::{
-    Allowance, AutoOff, Check, Facts, Matches, Period, Plan, Planned, QUOTAS_TABLE, RateLimit, Rule, RuleSet, Sharing,
-    Source, Tripped, Verb, check_plan_members, settle_plans,
+    Afterwards, Allowance, AutoOff, Check, Facts, Matches, Period, Plan, Planned, QUOTAS_TABLE, RateLimit, Rule,
+    RuleSet, Sharing, Source, Tripped, Verb, check_plan_members, settle_plans,
 };
 #[doc(hidden)]
 pub use schema::hex_bytes;

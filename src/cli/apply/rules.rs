@@ -18,6 +18,7 @@ use super::file::{Name, WrittenRule, is_internal};
 use super::plan::Plan;
 use crate::common::exit::Ended;
 use crate::common::time::show_time_ms;
+use crate::render::ending_switch;
 
 /// Creates, changes and drops rules.
 pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
@@ -33,6 +34,9 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
             None => written.rule.clone(),
         };
         warn_if_idle(plan, place, &rule);
+        if written.rule.is_switch() && written.rule.on && written.rule.until_ms.is_some() {
+            plan.warn(place, ending_switch(name));
+        }
         if old != Some(&rule) {
             if let Err(error) = rule.require_level(name, plan.options.level) {
                 plan.refuse(place, error.message);
@@ -94,7 +98,7 @@ async fn switching_drops(omitted: &[String], admin: &Admin, now_ms: u64) -> Ende
                     effects.entry(member.clone()).or_insert_with(|| format!("ends its part in the plan {name}"));
                 }
             }
-            None if !rule.has_effect() && !rule.is_on_for(name, None, now_ms) => {
+            None if !rule.has_effect() && (!rule.is_on_for(name, None, now_ms) || rule.afterwards.is_some()) => {
                 effects.insert(name.clone(), "turns its feature on for all users".to_owned());
             }
             _ => {}

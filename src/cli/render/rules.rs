@@ -16,11 +16,19 @@ pub fn rules(set: &RuleSet, now_ms: u64) -> String {
     }
     let mut table = Table::new(&["rule", "state", "calls", "effect"]);
     for (name, rule) in &set.rules {
-        table.row(vec![name.clone(), state(rule, now_ms), calls(rule), effect(rule)]);
+        table.row(vec![name.clone(), state(&rule.at(now_ms), now_ms), calls(rule), effect(rule)]);
     }
     let reasons = set.rules.iter().filter(|(_, rule)| rule.planned.is_none() && !rule.has_ended(now_ms));
     let reasons = reasons.filter_map(|(name, rule)| Some(format!("{name}: {}\n", rule.reason()?)));
     std::iter::once(table.render()).chain(reasons).collect()
+}
+
+/// The warning for a switch that is on and has `until`.
+pub fn ending_switch(name: &str) -> String {
+    format!(
+        "after its `until`, the switch {name} counts as missing, so `is_on` is true for all users: to turn it off then, \
+         use `trivet rule on {name} --for DURATION` instead"
+    )
 }
 
 /// The answer to a check, as a sentence.
@@ -103,7 +111,11 @@ fn state(rule: &Rule, now_ms: u64) -> String {
     if let Some(until) = rule.until_ms {
         text.push_str(&format!(" until {}", show_time_ms(until / 1_000 * 1_000)));
     }
-    text
+    match rule.afterwards.as_ref().filter(|_| rule.on) {
+        Some(next) if next.on => format!("{text}, then as before"),
+        Some(_) => format!("{text}, then off"),
+        None => text,
+    }
 }
 
 fn calls(rule: &Rule) -> String {
@@ -161,6 +173,7 @@ fn effect(rule: &Rule) -> String {
     if let Some(limit) = rule.limit {
         effects.push(limit.to_string());
     }
+    effects.extend(rule.quota_in_words().map(|quota| format!("quota: {quota}")));
     if rule.wait_ms > 0 {
         effects.push(format!("delay up to {}", show_duration_ms(rule.wait_ms.into())));
     }

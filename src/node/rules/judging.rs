@@ -17,6 +17,8 @@ use super::quotas::Quotas;
 pub struct ActiveRules {
     /// All rules, active or not.
     pub all: Arc<RuleSet>,
+    /// The rules whose tables store more than their quota.
+    pub exceeded_quotas: Vec<Arc<Active>>,
     /// For each table that a rule names: the rules that can concern it.
     tables: HashMap<String, Vec<Arc<Active>>>,
     /// The rules that can concern other tables: those with patterns, and those that name no table.
@@ -31,6 +33,9 @@ impl ActiveRules {
     /// Arranges these rules.
     pub fn new(all: Arc<RuleSet>, active: impl Iterator<Item = Arc<Active>>) -> ActiveRules {
         let mut active: Vec<Arc<Active>> = active.collect();
+        let exceeded_quotas = active.iter().filter(|active| active.rule.exceeds_quota()).cloned().collect();
+        active.retain(|active| active.rule.quota_bytes.is_none());
+
         active.sort_by_key(|active| active.turn());
         let mut actions: HashMap<String, Vec<Arc<Active>>> = HashMap::new();
         actions.extend(all.rules.values().flat_map(|rule| &rule.matches.action).map(|name| (name.clone(), Vec::new())));
@@ -50,7 +55,7 @@ impl ActiveRules {
         let is_open = |named: &[String]| named.is_empty() || named.iter().any(is_pattern);
         let others = active.iter().filter(|active| is_open(&active.rule.matches.table)).cloned().collect();
         let has_exact_limits = active.iter().any(|active| active.counts_exactly());
-        ActiveRules { all, tables, others, actions, has_exact_limits }
+        ActiveRules { all, exceeded_quotas, tables, others, actions, has_exact_limits }
     }
 
     /// Whether no rule concerns any call to a table.

@@ -12,6 +12,7 @@
 //!   nodes together.
 //! - `exact`: has two nodes decide about each call of a small limit; `tally` remembers these calls.
 //! - `daily`: counts the calls of limits per day in a table.
+//! - `row_bytes`: measures shards for the quotas of stored bytes.
 //! - `trial`: observes what new rules would do.
 //!
 //! Out of scope: changing rules (`control`), and the rules in clients (`client`).
@@ -24,6 +25,7 @@ mod exchange;
 mod judging;
 pub mod metrics;
 mod quotas;
+mod row_bytes;
 mod tally;
 mod text;
 mod trial;
@@ -42,6 +44,7 @@ pub use call::CountedLimits;
 pub(crate) use daily::Rows;
 pub(crate) use exact::CountAsk;
 pub use exchange::DemandAsk;
+pub use row_bytes::RowBytesAsk;
 pub use text::parse;
 pub use trial::{TRIAL_TIME, TrialAsk};
 
@@ -51,10 +54,11 @@ use daily::DailyLimits;
 use exact::ExactLimits;
 use judging::ActiveRules;
 use quotas::Quotas;
+use row_bytes::RowBytes;
 
 use crate::membership::Member;
 use trivet_base::runtime::{Instant, sleep, spawn};
-use trivet_base::types::{Allowance, Check, Class, Facts, Request, Result, RuleSet, Verb};
+use trivet_base::types::{Allowance, Check, Class, Epoch, Facts, Request, Result, RuleSet, ShardId, Verb};
 
 /// Longest time until the node checks again whether a rule has ended or begun. Its wall clock may have been set
 /// meanwhile.
@@ -87,6 +91,7 @@ pub struct Rules {
     /// The revision of the rules that clients should know. Announces each change.
     announced: watch::Sender<u64>,
     counters: Counters,
+    row_bytes: Arc<RowBytes>,
     /// Rules that are only observed, by the number of their trial.
     trials: Mutex<trial::Trials>,
 }
@@ -103,6 +108,7 @@ impl Rules {
                 exact: ExactLimits::new(member.clone()),
                 daily: DailyLimits::new(member.clock().clone()),
             },
+            row_bytes: Arc::default(),
             trials: Mutex::default(),
             member,
         });
@@ -187,6 +193,18 @@ impl Rules {
         let (keys, cost) = (Keys::One(check.key.as_bytes()), check.cost.max(1));
         let call = Call { keys, cost, dry_run: check.dry_run, ..self.call(&facts, deadline) };
         self.active.load_full().check(&call, &self.counters).await
+    }
+
+    /// Refuses a write that may add bytes to tables above their quota.
+    ///
+    /// Errors: `REFUSED_BY_RULE`.
+    pub fn check_quotas(&self, table: &str, request: &Request) -> Result<()> {
+        self.active.load().exceeded_quotas.iter().try_for_each(|quota| quota.check_quota(table, request))
+    }
+
+    /// Answers the leader of the catalog, which adds up the bytes that quotas count.
+    pub(crate) fn answer_row_bytes(&self, question: RowBytesAsk) -> Vec<(ShardId, Epoch, u64)> {
+        self.row_bytes.answer(&self.member, question)
     }
 
     /// Answers a node that counts a call of a small limit.

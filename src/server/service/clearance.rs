@@ -32,6 +32,9 @@ impl Edge {
         if context.forwarded || self.is_work_of_mirror(request, context.beyond_cut, permit) {
             return Ok(Steered::unchanged(context.rank));
         }
+        if let Some(rules) = self.rules().filter(|_| request.is_write()) {
+            rules.check_quotas(table, request).inspect_err(|error| self.meters().failed(error))?;
+        }
         self.steer_request(table, request, asker, context.rank, context.deadline).await
     }
 }

@@ -28,14 +28,20 @@ pub struct RuleSwitch {
     pub on: bool,
     /// How many users of a thousand the rule is for. `None`: as many as before, or all for a new rule.
     pub share_per_mille: Option<u16>,
-    /// How long the rule stays on or off. A rule that is on ends afterwards; one that is off is on again. `None`: the
-    /// rule keeps its end. [`Duration::MAX`] removes the end.
+    /// How long the rule stays on or off. Afterwards, one that is off is on again, a switch that is on returns to its
+    /// earlier state, and any other rule ends. `None`: the rule keeps its end. [`Duration::MAX`] removes the end.
     pub lasts: Option<Duration>,
 }
 
 impl RuleSwitch {
     /// The rule after this switch, at this wall time.
-    pub fn applied_to(&self, mut rule: Rule, now_ms: u64) -> Rule {
+    pub fn applied_to(&self, rule: Rule, now_ms: u64) -> Rule {
+        let mut rule = rule.at(now_ms).into_owned();
+        if self.on && self.lasts.is_some() && rule.is_switch() {
+            let share_per_mille = self.share_per_mille.unwrap_or(rule.share_per_mille);
+            rule.afterwards = Some(rule.state_to_return_to(share_per_mille, now_ms));
+        }
+
         rule.overrule(self.on);
         // The switch would have no effect on a rule that has ended. But turning a ban off must not bring it back later.
         if rule.has_ended(now_ms) && (self.on || !rule.has_effect()) {
@@ -49,6 +55,7 @@ impl RuleSwitch {
             (true, end) => (true, None, end),
             (false, end) => (true, end, rule.until_ms),
         };
+        rule.afterwards.take_if(|_| rule.until_ms.is_none());
         rule
     }
 }
@@ -159,7 +166,7 @@ impl From<v1::ApplyRulesResponse> for RulesPreview {
 impl v1::SwitchesResponse {
     /// The state of these rules at this wall time, for an end user or for none.
     pub fn of(set: &RuleSet, user: Option<&str>, now_ms: u64) -> v1::SwitchesResponse {
-        let switch = |(name, rule): (&String, &Rule)| v1::Switch {
+        let switch = |name: &String, rule: &Rule| v1::Switch {
             name: name.clone(),
             on: rule.is_on(now_ms),
             share_per_mille: rule.share_per_mille.into(),
@@ -168,7 +175,8 @@ impl v1::SwitchesResponse {
             until_ms: rule.until_ms,
             reason: rule.reason().unwrap_or_default(),
         };
-        let switches = set.rules.iter().filter(|(_, rule)| !rule.has_ended(now_ms)).map(switch).collect();
+        let present = set.rules.iter().filter(|(_, rule)| !rule.has_ended(now_ms));
+        let switches = present.map(|(name, rule)| switch(name, &rule.at(now_ms))).collect();
         v1::SwitchesResponse { revision: set.revision, time_ms: now_ms, switches }
     }
 }
@@ -241,6 +249,30 @@ mod tests {
         assert_eq!(RulesReport::from(v1::ApplyRulesResponse::from(report.clone())), report);
         let preview = RulesPreview { report, after: Some(set) };
         assert_eq!(RulesPreview::from(v1::ApplyRulesResponse::from(preview.clone())), preview);
+    }
+
+    #[test]
+    fn a_switch_that_is_on_for_a_time_returns_to_its_earlier_state() {
+        let off = r#"{"on":false}"#;
+        let tenth = r#"{"share_per_mille":100}"#;
+        let paused = r#"{"off_until_ms":500}"#;
+        for (before, share_per_mille, after) in [
+            (off, None, off),
+            (off, Some(100), off),
+            (tenth, Some(500), tenth),
+            (paused, None, paused),
+            ("{}", None, off),
+            (r#"{"until_ms":50}"#, None, off),
+        ] {
+            let on = RuleSwitch { name: "a".into(), on: true, share_per_mille, lasts: Some(Duration::from_millis(9)) };
+            let once = on.applied_to(serde_json::from_str(before).expect("a rule"), 100);
+            let repeated = on.applied_to(once, 101);
+            assert!(repeated.is_on(109));
+            assert_eq!(serde_json::to_string(&repeated.at(110)).expect("JSON"), after, "{before}");
+
+            let stopped = RuleSwitch::default().applied_to(repeated, 102);
+            assert!(!stopped.is_on(1_000) && !stopped.has_ended(1_000), "{before}");
+        }
     }
 
     #[test]

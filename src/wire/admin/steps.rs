@@ -70,7 +70,7 @@ pub fn table_definition(table: &NewTable, ttl_ms: Option<u64>) -> Value {
 /// The canonical definition of a view, from the JSON that the catalog stores.
 pub fn view_definition(stored: &str, replication: u32, history_ms: u64) -> Value {
     let mut fields: Map<String, Value> = serde_json::from_str(stored).unwrap_or_default();
-    fields.retain(|field, _| field != "name" && field != "shards");
+    fields.retain(|field, _| !matches!(field.as_str(), "name" | "shards" | "time_zones"));
     fields.insert("replication".into(), replication.into());
     fields.insert("history".into(), show_duration_ms(history_ms).into());
     fields.into()
@@ -90,7 +90,8 @@ pub fn role_definition(grants: &[Grant]) -> Value {
 /// The canonical definition of a rule: the rule as it would be without plans and `auto_off`. [`Rule::replacing`] restores
 /// their effects.
 pub fn rule_definition(rule: &Rule) -> Value {
-    let mut own = Rule { planned: None, tripped: None, overruled: false, ..rule.clone() };
+    let mut own =
+        Rule { planned: None, tripped: None, overruled: false, afterwards: None, used_bytes: None, ..rule.clone() };
     own.on |= rule.tripped.is_some();
     if let Some(planned) = &rule.planned {
         (own.on, own.off_until_ms) = (planned.was_on, planned.was_off_until_ms);

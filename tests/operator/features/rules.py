@@ -41,6 +41,16 @@ class Rule:
     on: bool = True
     off_until: Window | None = None
     until: Window | None = None
+    # For a switch that is on for a time: its state afterwards.
+    earlier: "Rule | None" = None
+
+    def returned(self) -> "Rule":
+        """The switch after its time."""
+        if not self.earlier:
+            return self
+        pauses = [pause for pause in (self.off_until, self.earlier.off_until) if pause]
+        off_until = max(pauses, key=lambda pause: pause.start, default=None)
+        return replace(self.earlier, on=self.on and self.earlier.on, off_until=off_until)
 
     def has_ended(self) -> bool:
         """Whether its `until` can have passed."""
@@ -58,6 +68,9 @@ class Rule:
             if milliseconds is None:
                 return not timer or timer.start <= clock.now()
             return bool(timer and milliseconds in timer)
+
+        if self.earlier and self.has_ended() and "until_ms" not in listed:
+            return self.returned().difference(listed)
 
         match = listed.get("match", {})
         fields = {
@@ -208,7 +221,7 @@ class SwitchRule(Step):
 
     def run(self, day: Day) -> bool:
         rules = settled(day)
-        rule = rules.named.get(self.name, Rule())
+        rule = rules.named.get(self.name, Rule(on=False))
         if rule.has_ended():
             raise Skip
         words = ["rule", "on" if self.on else "off", self.name, *option("--share", self.percent and f"{self.percent}%")]
@@ -216,6 +229,11 @@ class SwitchRule(Step):
         if self.name not in rules.named and self.name not in answer.errors:
             raise Fault("a switch is created silently", self.name)
         end = timer(answer.window, self.for_ms)
+        if self.on and end and not rule.table:
+            is_paused = bool(rule.off_until and rule.off_until.start > clock.now())
+            is_change = bool(rule.earlier) or is_paused or self.percent not in (0, rule.percent)
+            earlier = rule.earlier or rule
+            rule = replace(rule, earlier=replace(earlier, on=earlier.on and rule.on and is_change))
         if self.on:
             rule = replace(rule, on=True, off_until=None, until=end or rule.until, percent=self.percent or rule.percent)
         else:

@@ -3,11 +3,13 @@
 //! An older build ignores the fields that it does not know, and skips a rule with a value that it cannot read. So each
 //! new condition is stored as a new value of an old field, and `on` is always the state that applications follow.
 
+mod afterwards;
 mod auto_off;
 mod check;
 mod limit;
 mod matches;
 mod plan;
+mod quota;
 #[cfg(test)]
 mod tests;
 mod written;
@@ -16,6 +18,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+pub use afterwards::Afterwards;
 pub use auto_off::{AutoOff, Tripped};
 pub use check::{Allowance, Check};
 pub use limit::{Period, QUOTAS_TABLE, RateLimit, Sharing};
@@ -54,6 +57,12 @@ pub struct Rule {
     /// Limits the calls.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<RateLimit>,
+    /// Refuses writes while the rows of the tables in `matches` take more bytes than this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quota_bytes: Option<u64>,
+    /// The bytes of these rows, as the cluster has last stored them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub used_bytes: Option<u64>,
     /// The limit spreads calls evenly and delays each for up to this many milliseconds. 0: it refuses calls at once.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub wait_ms: u32,
@@ -72,6 +81,9 @@ pub struct Rule {
     /// The rule ends at this wall time, in milliseconds since 1970.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<u64>,
+    /// Lets a switch return to this state at `until_ms`, instead of ending.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub afterwards: Option<Afterwards>,
     /// Makes the rule a plan, which turns other rules while it is on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub plan: Option<Plan>,
@@ -114,12 +126,15 @@ impl Default for Rule {
             share_per_mille: all_users(),
             refuse: false,
             limit: None,
+            quota_bytes: None,
+            used_bytes: None,
             wait_ms: 0,
             class: None,
             fallback: false,
             observe: false,
             off_until_ms: None,
             until_ms: None,
+            afterwards: None,
             plan: None,
             planned: None,
             auto_off: None,
@@ -158,26 +173,25 @@ impl Rule {
     /// Whether the rule is on for an end user at this wall time. A rule for a part of the users is off for calls
     /// without a user.
     pub fn is_on_for(&self, name: &str, user: Option<&str>, now_ms: u64) -> bool {
-        let is_chosen = || {
-            is_all_users(&self.share_per_mille)
-                || user.is_some_and(|user| lot(name, user) < u32::from(self.share_per_mille))
-        };
+        let share = self.at(now_ms).share_per_mille;
+        let is_chosen = || is_all_users(&share) || user.is_some_and(|user| lot(name, user) < u32::from(share));
         self.is_on(now_ms) && is_chosen()
     }
 
     /// Whether the rule is on at this wall time, for some users at least.
     pub fn is_on(&self, now_ms: u64) -> bool {
-        self.on && !self.has_ended(now_ms) && self.off_until_ms.is_none_or(|until| until <= now_ms)
+        let rule = self.at(now_ms);
+        rule.on && !rule.has_ended(now_ms) && rule.off_until_ms.is_none_or(|until| until <= now_ms)
     }
 
-    /// Whether the time of the rule is over.
+    /// Whether the time of the rule is over, so that it counts as missing.
     pub fn has_ended(&self, now_ms: u64) -> bool {
-        self.until_ms.is_some_and(|until| until <= now_ms)
+        self.afterwards.is_none() && self.until_ms.is_some_and(|until| until <= now_ms)
     }
 
     /// Whether the rule does something to calls.
     pub fn has_effect(&self) -> bool {
-        self.refuse || self.limit.is_some() || self.class.is_some() || self.fallback
+        self.refuse || self.limit.is_some() || self.class.is_some() || self.fallback || self.quota_bytes.is_some()
     }
 
     /// Whether the rule decides about actions of the application, and not about calls to tables.
@@ -207,6 +221,10 @@ impl Rule {
 
     /// The feature level from which all nodes understand the rule.
     pub fn level(&self) -> Level {
+        if self.quota_bytes.is_some() {
+            return Level::QUOTAS;
+        }
+
         let has_ranges = !self.matches.network.is_empty() || !self.except.network.is_empty();
         let has_new_limit = self.has_daily_limit() || self.limit.is_some_and(|limit| limit.per == Sharing::Key);
         let is_turned = self.plan.is_some() || self.auto_off.is_some();
@@ -215,7 +233,10 @@ impl Rule {
 
     /// Checks that a cluster at this level can store the rule.
     pub fn require_level(&self, name: &str, level: Level) -> Result<()> {
-        let features = "address ranges, actions, limits per key or day, plans and `auto_off`";
+        let features = match self.quota_bytes {
+            Some(_) => "quotas",
+            None => "address ranges, actions, limits per key or day, plans and `auto_off`",
+        };
         level.require(self.level(), &format!("rule {name}: {features}"))
     }
 
@@ -247,6 +268,13 @@ impl Rule {
     /// This definition in the place of an older one. It keeps the state that a plan or `auto_off` has caused, so that
     /// applying a file again does not undo them.
     pub fn replacing(mut self, old: &Rule) -> Rule {
+        if self.quota_bytes.is_some() && self.matches == old.matches && self.except == old.except {
+            self.used_bytes = old.used_bytes;
+        }
+        if self.is_switch() && self.afterwards.is_none() && self.until_ms == old.until_ms {
+            self.afterwards.clone_from(&old.afterwards);
+        }
+
         if let Some(plan) = &mut self.plan {
             if let Some(before) = old.plan.as_ref().filter(|_| !self.on) {
                 (self.on, self.until_ms, plan.since_ms) = (old.on, old.until_ms, before.since_ms);
@@ -292,6 +320,14 @@ impl Rule {
         if self.wait_ms > 0 && self.has_daily_limit() {
             return invalid("`wait` cannot spread a limit per day: add a rule with a limit per second".to_owned());
         }
+        if self
+            .afterwards
+            .as_ref()
+            .is_some_and(|next| !self.is_switch() || !(1..=1_000).contains(&next.share_per_mille))
+        {
+            return invalid("the cluster writes `afterwards`: remove it, and use `trivet rule on --for`".to_owned());
+        }
+        self.check_quota().or_else(invalid)?;
         self.check_actions().and_then(|()| self.check_plan()).and_then(|()| self.check_auto_off()).or_else(invalid)
     }
 

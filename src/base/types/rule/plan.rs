@@ -76,11 +76,16 @@ impl Rule {
 }
 
 /// Turns the rules of the plans that a change has turned on, and restores those of the plans that it has turned off or
-/// dropped, or whose time is over. `before` has the rules before the change.
+/// dropped, or whose time is over. Switches whose time is over return to their earlier state. `before` has the rules before
+/// the change.
 ///
 /// Errors: `INVALID_REQUEST` if a plan names a missing rule or a plan, or is off only for a time.
 pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String, Rule>, now_ms: u64) -> Result<()> {
     rules.keys().try_for_each(|name| check_plan_members(name, rules))?;
+    for rule in rules.values_mut().filter(|rule| rule.is_due_to_return(now_ms)) {
+        *rule = rule.at(now_ms).into_owned();
+    }
+
     // The plans that are on, and whether each begins with this change.
     let mut in_force: BTreeMap<String, (Plan, bool)> = BTreeMap::new();
     for (name, rule) in rules.iter_mut() {

@@ -2,17 +2,19 @@
 
 use serde_json::{Map, Value};
 
+use super::quota::parse_size;
 use super::{Matches, Rule, Source};
 use crate::types::{Error, Result, check_table_name, parse_duration};
 
 /// The fields of a rule.
-const FIELDS: [&str; 14] = [
+const FIELDS: [&str; 15] = [
     "match",
     "except",
     "on",
     "share_per_mille",
     "refuse",
     "limit",
+    "quota_bytes",
     "wait_ms",
     "class",
     "fallback",
@@ -23,7 +25,7 @@ const FIELDS: [&str; 14] = [
     "auto_off",
 ];
 /// The fields that the cluster writes. Only JSON has them, as the form of lists and backups.
-const STATE_FIELDS: [&str; 3] = ["planned", "tripped", "overruled"];
+const STATE_FIELDS: [&str; 5] = ["planned", "tripped", "overruled", "afterwards", "used_bytes"];
 /// The fields of `auto_off`.
 const AUTO_OFF_FIELDS: [&str; 6] = ["table", "errors_per_mille", "latency_ms", "min_calls", "after_ms", "pause_ms"];
 /// The fields of `match` and `except`.
@@ -54,6 +56,7 @@ fn rule(value: Value, is_json: bool, until: &dyn Fn(&str) -> Result<u64, String>
         return Err("write a table for each rule, such as [crawlers]".to_owned());
     };
     convert(&mut fields, "share", "share_per_mille", per_mille)?;
+    convert(&mut fields, "quota", "quota_bytes", parse_size)?;
     convert(&mut fields, "wait", "wait_ms", millis)?;
     convert(&mut fields, "until", "until_ms", until)?;
     check_names(fields.keys().filter(|field| !(is_json && STATE_FIELDS.contains(&field.as_str()))), &FIELDS)?;
@@ -167,7 +170,7 @@ mod tests {
     fn every_stored_field_of_a_rule_is_known() {
         let lists = r#"{"table":"t","verb":"read","user":"u","class":"bulk","address":"::1","action":"a"}"#;
         let json = format!(
-            r#"{{"match":{lists},"except":{lists},"on":false,"share_per_mille":5,"refuse":true,"limit":"5/s","wait_ms":5,"class":"bulk","fallback":true,"observe":true,"off_until_ms":5,"until_ms":5,"plan":{{}},"auto_off":{{"errors_per_mille":1,"latency_ms":1}}}}"#
+            r#"{{"match":{lists},"except":{lists},"on":false,"share_per_mille":5,"refuse":true,"limit":"5/s","quota_bytes":5,"wait_ms":5,"class":"bulk","fallback":true,"observe":true,"off_until_ms":5,"until_ms":5,"plan":{{}},"auto_off":{{"errors_per_mille":1,"latency_ms":1}}}}"#
         );
         let stored = serde_json::to_value(serde_json::from_str::<Rule>(&json).expect("a rule")).expect("JSON");
         let fields = stored.as_object().expect("a rule is an object");

@@ -1,7 +1,7 @@
 // The JSON of a rule in words, for the page and for the preview of a change.
 
 import { h } from '../dom.js';
-import { capital, date, duration, number } from '../format.js';
+import { bytes, capital, date, duration, number } from '../format.js';
 import { badge } from '../parts.js';
 import { shorten, visible } from './bytes.js';
 
@@ -15,7 +15,7 @@ export const parseRules = ({ rules }) => rules.map(({ name, definition }) => ({ 
 
 export function kindOf(rule) {
   if (rule.plan) return 'plan';
-  return rule.refuse || rule.limit || rule.class || rule.fallback ? 'rule' : 'switch';
+  return rule.refuse || rule.limit || rule.class || rule.fallback || rule.quota_bytes ? 'rule' : 'switch';
 }
 
 const hasEnded = (rule, now) => rule.until_ms <= now;
@@ -55,6 +55,7 @@ export function effectOf(rule) {
   const effects = [
     rule.refuse && 'refuse',
     rule.limit && `limit to ${rule.limit}`,
+    rule.quota_bytes && `store up to ${bytes(rule.quota_bytes)} (${bytes(rule.used_bytes ?? 0)} used)`,
     rule.wait_ms && `delay by up to ${duration(rule.wait_ms)}`,
     rule.class && `give the class ${rule.class}`,
     rule.fallback && 'serve older answers',
