@@ -97,7 +97,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 /// Runs `order expire`.
 pub async fn expire(args: Expire, global: &Global) -> Ended {
     let client = global.connect().await?;
-    if !client.queue(TIMEOUTS)?.exists().await? {
+    if args.on_nodes != Some(OnNodes::Off) && !client.queue(TIMEOUTS)?.exists().await? {
         let message = format!("there is no queue {TIMEOUTS}: run `trivet order setup --checkout` first");
         return Err(Stop { exit: Exit::NotFound, message });
     }

@@ -103,10 +103,12 @@ impl fmt::Display for Status {
     }
 }
 
-/// The statuses that can follow `from`. `origin` is the status in which the current refund was requested.
+/// The statuses that can follow `from`. `origin` is the status in which the current refund was requested. If it is
+/// unknown, as in an imported order without a trace, each way back is allowed.
 pub fn allowed(from: Status, origin: Option<Status>) -> impl Iterator<Item = Status> {
-    let leads =
-        move |&(start, end, way): &(Status, Status, Way)| start == from && (way != Way::Back || origin == Some(end));
+    let leads = move |&(start, end, way): &(Status, Status, Way)| {
+        start == from && (way != Way::Back || origin.is_none_or(|origin| origin == end))
+    };
     EDGES.into_iter().filter(leads).map(|(_, end, _)| end)
 }
 
@@ -143,6 +145,7 @@ mod tests {
         for origin in [Paid, Shipped, Completed] {
             assert_eq!(names(Refunding, Some(origin)), format!("refunded, {origin}"));
         }
+        assert_eq!(names(Refunding, None), "refunded, paid, shipped, completed");
         assert_eq!((names(Cancelled, None), names(Refunded, None)), (String::new(), String::new()));
         for (at, edge) in EDGES.iter().enumerate() {
             assert!(!EDGES[..at].contains(edge), "{edge:?} is listed twice");

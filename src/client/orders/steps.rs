@@ -145,9 +145,10 @@ impl Steps {
         let Some(status) = self.status_of(to) else { return false };
         let is_edge = state::allowed(order.status, order.refund_origin()).any(|next| next == status);
         let is_listed = self.0.get(to).is_none_or(|rule| rule.after.contains(from));
+        let is_rejection = order.status == Status::Refunding && status != Status::Refunded;
         match Status::named(to) {
             // A refund can always be rejected.
-            Some(_) => is_edge && (is_listed || order.refund_origin() == Some(status)),
+            Some(_) => is_edge && (is_listed || is_rejection),
             None => is_listed && (is_edge || status == order.status),
         }
     }
