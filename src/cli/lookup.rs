@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal};
 use bytes::Bytes;
 use serde_json::value::RawValue;
 use trivet_base::types::{Comparison, FieldTest, Lookup, ScanRequest, ViewRow};
+use trivet_client::Table;
 
 use super::data::{PageAges, Reading};
 use super::render;
@@ -82,8 +83,9 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
     let cursor = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
     let view = args.reading.of(&global.connect().await?.table(&*args.view));
     let has_text = args.conditions.iter().any(|condition| condition.operand.starts_with(b"\""));
+    let asked = Lookup { partition: args.partition, conditions: args.conditions };
     let mut scan = view.scan_with(ScanRequest {
-        bounds: Lookup { partition: args.partition, conditions: args.conditions }.into(),
+        bounds: asked.clone().into(),
         reverse: args.reverse,
         rows_max: if args.count { 0 } else { PAGE_ROWS },
         cursor,
@@ -118,7 +120,11 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         eprintln!("there may be more rows; continue with --page {}", text::hex(cursor));
     }
     if count == 0 && scan.cursor().is_none() {
-        if has_text {
+        if !global.json()
+            && let Some(meant) = other_spelling(&view, &asked).await
+        {
+            eprintln!("no rows; numbers count as they are written: did you mean {meant}?");
+        } else if has_text {
             eprintln!("no rows; a text or a day matches no field that holds a number");
         } else if !args.count && !global.json() {
             eprintln!("no rows");
@@ -126,6 +132,24 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
     }
     ages.finish();
     Ok(Exit::Ok)
+}
+
+/// Another spelling of a whole number in the partition for which the lookup finds rows, such as `42.0` for `42`.
+async fn other_spelling(view: &Table, asked: &Lookup) -> Option<String> {
+    for (place, value) in asked.partition.iter().enumerate() {
+        let whole = value.strip_suffix(".0");
+        if whole.unwrap_or(value).parse::<i64>().is_err() {
+            continue;
+        }
+
+        let spelling = whole.map_or_else(|| format!("{value}.0"), str::to_owned);
+        let mut other = asked.clone();
+        other.partition[place].clone_from(&spelling);
+        if !view.lookup(other).limit(1).collect_view_rows().await.ok()?.is_empty() {
+            return Some(spelling);
+        }
+    }
+    None
 }
 
 /// A row as a line of JSON. The values of `order_by` keep all their digits.

@@ -64,7 +64,7 @@ impl Admin {
 
     /// Returns a handle whose operations have this timeout.
     pub fn within(&self, timeout: Duration) -> Admin {
-        Admin { timeout, ..self.clone() }
+        Admin { timeout: timeout.min(crate::options::TIMEOUT_MAX), ..self.clone() }
     }
 
     /// Returns the topology by which clients route requests, as one of the nodes knows it.
@@ -227,9 +227,16 @@ impl Admin {
         self.ask(None, |node, until| async move { node.describe_view(name, until).await }).await
     }
 
+    /// Says in a sentence how a view differs from a definition in TOML or JSON. The definition's name, its layout and
+    /// `shards` do not count. `None` if they are the same, or if the node is of version 0.4.0 and cannot compare them.
+    pub async fn view_difference(&self, name: &str, definition: &str) -> Result<Option<String>> {
+        self.ask(None, |node, until| async move { node.view_difference(name, definition, until).await }).await
+    }
+
     /// Creates a view. Returns when every shard has a leader and this client knows the view. The view then applies the
     /// existing content of its sources. Until it is ready, reads fail with `VIEW_BEHIND`, except those with the level
     /// `any` or `as_of`. [`Admin::view`] shows when it is ready. [`Admin::drop_table`] drops it.
+    /// [`ViewDetails::warnings`] has the findings about a sample of the sources.
     ///
     /// With [`NewView::replace`], the definition of an existing view is changed. The new view is built as `NAME.next`
     /// and takes over the name when it is ready. Until then, reads get the existing view. To cancel the change, drop

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::catalog::TableEntry;
-use trivet_base::types::TableId;
+use trivet_base::types::{Edition, TableId};
 use trivet_node::Node;
 use trivet_node::views::{SourceCensus, on_view_thread};
 use trivet_projection::{Census, Definition};
@@ -19,18 +19,18 @@ pub async fn documents_of(node: &Node, views: &[Arc<TableEntry>], time: Duration
     let reported = on_view_thread(move || {
         let of_view = |view: &Arc<TableEntry>| {
             let id = view.descriptor.id;
-            Some((id, documents_for_clients(view, found.get(&id)?)?))
+            let view = view.descriptor.view.as_ref()?;
+            // This node may be unable to read a definition that a newer release wrote.
+            let definition = Definition::parse_without_expressions(&view.definition).ok()?;
+            Some((id, documents_for_clients(&definition, view.edition, found.get(&id)?)))
         };
         Ok(views.iter().filter_map(of_view).collect::<HashMap<_, _>>())
     });
     reported.await.unwrap_or_default()
 }
 
-/// Converts the document counts of a view for clients. `None` if this node cannot read the view's definition,
-/// because a newer release wrote it.
-fn documents_for_clients(entry: &TableEntry, found: &[SourceCensus]) -> Option<ViewDocuments> {
-    let view = entry.descriptor.view.as_ref()?;
-    let definition = Definition::parse_without_expressions(&view.definition).ok()?;
+/// Converts the document counts of a view for clients. This parses expressions.
+pub fn documents_for_clients(definition: &Definition, edition: Edition, found: &[SourceCensus]) -> ViewDocuments {
     let censuses: Vec<&Census> = found.iter().map(|source| &source.census).collect();
     let name = |source: usize| definition.sources.get(source).map(|source| source.table.clone()).unwrap_or_default();
     let mut reported = ViewDocuments { complete: true, ..ViewDocuments::default() };
@@ -54,5 +54,6 @@ fn documents_for_clients(entry: &TableEntry, found: &[SourceCensus]) -> Option<V
     let lacking = definition.lacking(&censuses).unwrap_or_default().into_iter();
     reported.lacking =
         lacking.map(|(source, field, nearest)| LackingField { table: name(source), field, nearest }).collect();
-    Some(reported)
+    reported.remarks = definition.remarks(&censuses, edition);
+    reported
 }

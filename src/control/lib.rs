@@ -25,7 +25,7 @@
 //! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
 //!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
 //!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed;
-//!   `switches`: turns switches with `auto_off`, and ends plans.
+//!   `switches`: turns switches with `auto_off`, and ends plans. `quotas`: adds up the bytes that quotas count.
 //! - `problems`, `clocks` and `status`: the state of the cluster; `activity`: slow calls and table loads of all nodes.
 //! - `capacity`: what the nodes have left, and whether the cluster survives a loss.
 //! - `answers`: passes the requests of other nodes to the parts.
@@ -87,6 +87,7 @@ mod tables;
 #[cfg(test)]
 mod tests;
 mod turns;
+mod view_samples;
 mod views;
 mod writer;
 mod zones;
@@ -125,6 +126,7 @@ pub use conditions::{Conditions, is_done as step_is_done};
 pub use hot_keys::without_key;
 pub use issued::issued_at;
 pub use lag::{OwnLag, own as own_lag};
+pub use views::described_view;
 use writer::CatalogWriter;
 
 /// Changes the desired state of the cluster. Every node has one `Control`.
@@ -277,12 +279,19 @@ impl Control {
     /// Errors: `INVALID_REQUEST` for an invalid definition, `TABLE_EXISTS`, `UNKNOWN_TABLE` for a missing source or if
     /// there is no view to replace.
     pub fn create_view(&self, request: NewView) -> BoxFuture<'_, Result<ViewDetails>> {
-        Box::pin(views::create_view(&self.node, request, None))
+        Box::pin(views::create_view(&self.node, request, None, None))
+    }
+
+    /// Like [`Control::create_view`], with findings about a sample of the sources. They are left out if they would take
+    /// most of the call's `timeout`, because a late answer makes the creation undetermined.
+    pub fn create_sampled_view(&self, request: NewView, timeout: Duration) -> BoxFuture<'_, Result<ViewDetails>> {
+        let sample_deadline = self.node.clock().now() + timeout * 3 / 4;
+        Box::pin(views::create_view(&self.node, request, None, Some(sample_deadline)))
     }
 
     /// Like [`Control::create_view`], for a mirrored or restored view of this edition.
     pub fn copy_view(&self, request: NewView, edition: Edition) -> BoxFuture<'_, Result<ViewDetails>> {
-        Box::pin(views::create_view(&self.node, request, Some(edition)))
+        Box::pin(views::create_view(&self.node, request, Some(edition), None))
     }
 
     /// Describes a view: which of its sources it lags behind, and how many of their documents it uses or cannot use.

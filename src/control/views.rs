@@ -15,6 +15,7 @@ use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
 use trivet_base::catalog::change;
 use trivet_base::keyspace::Watermark;
+use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{
     Edition, Error, Level, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor,
 };
@@ -27,11 +28,14 @@ use trivet_wire::admin::{
     BadDocumentDetails, NewTable, NewView, RowDifference, TableDetails, ViewDetails, ViewLag, ViewState,
     ViewVerification,
 };
+use trivet_wire::proto::v1::DescribeViewRequest;
 
+use crate::conditions::Conditions;
 use crate::documents::documents_of;
 use crate::requests::{VERB_TIMEOUT, ask_leader};
 use crate::revisions::{wait_for_newest, wait_for_revision};
 use crate::tables::{CreateAsk, create_asked, table_details, tables};
+use crate::view_samples::{hidden_rows, sample_new_view};
 use crate::writer::CatalogWriter;
 
 /// Time limit for examining documents when one view is described.
@@ -51,8 +55,14 @@ struct VerifyOptions {
 /// The options of comparisons that no operator has requested.
 const BACKGROUND_REPAIR: VerifyOptions = VerifyOptions { repair: true, gently: true };
 
-/// Creates a view. A mirrored or restored view gets its `original` edition, whose rules may be less strict.
-pub async fn create_view(node: &Node, request: NewView, original: Option<Edition>) -> Result<ViewDetails> {
+/// Creates a view. A mirrored or restored view gets its `original` edition, whose rules may be less strict. The
+/// answer has findings about the sources if they are ready at `sample_deadline`.
+pub async fn create_view(
+    node: &Node,
+    request: NewView,
+    original: Option<Edition>,
+    sample_deadline: Option<Instant>,
+) -> Result<ViewDetails> {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     let directory = node.directory();
     crate::levels::once_known(&directory, definition.check_level(directory.level().level))?;
@@ -62,19 +72,20 @@ pub async fn create_view(node: &Node, request: NewView, original: Option<Edition
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
     // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
-    let edition = directory.edition();
+    let edition = original.unwrap_or_else(|| directory.edition());
+    let level = directory.level().level;
     let checked = on_view_thread(move || {
-        if let Some(original) = original {
-            // From this edition on, a restore needs no further right.
-            if original >= Edition::Fourth {
-                definition.check_literals(original)?;
-            }
-            return Projector::new(&definition, original).map(|_| definition);
-        }
-        if !is_known {
+        if original.is_none() && !is_known {
             definition.check_functions(edition)?;
         }
-        definition.check_literals(edition).map(|()| definition)
+        // From this edition on, a restore needs no further right.
+        if original.is_none_or(|original| original >= Edition::Fourth) {
+            definition.check_literals(edition)?;
+        }
+
+        let definition = definition.with_time_zones(edition)?;
+        definition.check_level(level)?;
+        Projector::new(&definition, edition).map(|_| definition)
     });
     let definition = crate::levels::once_known(&directory, checked.await)?;
     let name = definition.name.clone();
@@ -92,7 +103,25 @@ pub async fn create_view(node: &Node, request: NewView, original: Option<Edition
         }
         Error::new(Reason::TableExists, format!("the view {name} exists; `trivet view create --replace` changes it"))
     })?;
-    Ok(view_details(node, table, ViewState::Building))
+
+    let mut details = view_details(node, table, ViewState::Building);
+    // The answer to a step of a plan has no place for findings.
+    if let Some(deadline) = sample_deadline.filter(|_| Conditions::current().is_none()) {
+        let sample = timeout_at(deadline, sample_new_view(node, &definition, edition, view));
+        details.documents = sample.await.and_then(Result::ok);
+    }
+    Ok(details)
+}
+
+/// The name of the view that a request describes, and the definition to compare it with.
+pub fn described_view(request: &DescribeViewRequest) -> Result<(String, Option<Definition>)> {
+    if request.compare_with.is_empty() {
+        return Ok((request.name.clone(), None));
+    }
+
+    let given = Definition::parse_without_expressions(&request.compare_with)?;
+    let name = if request.name.is_empty() { &given.name } else { &request.name };
+    Ok((name.clone(), Some(given)))
 }
 
 /// Describes a view: which of its sources it lags behind, and how many of their documents it uses or cannot use.
@@ -109,6 +138,11 @@ pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
     }
     details.lags = Some(lags);
     details.documents = documents_of(node, &[entry], DOCUMENTS_TIME).await.into_values().next();
+
+    if let Some(documents) = &mut details.documents {
+        let definition = Definition::parse_without_expressions(&view.definition)?;
+        documents.remarks.extend(hidden_rows(node, &definition, view.edition).await?);
+    }
     Ok(details)
 }
 

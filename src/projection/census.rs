@@ -8,11 +8,12 @@ use trivet_base::types::{Edition, Result};
 
 use super::definition::{Definition, PATH_BYTES_MAX};
 use super::elements::{Fields, counter_document, counter_of, path_inside};
-use super::filter::Filter;
+use super::filter::{Filter, Place};
+use super::number_forms::NumberForms;
 use super::projector::Projector;
-use super::source::{PartitionValue, Source};
+use super::source::Source;
 
-/// Number of documents whose field names are remembered, to suggest the right name for a misspelt field.
+/// Number of documents that are examined closely: for the forms of numbers, and for names to suggest for misspelt ones.
 const REMEMBERED: u64 = 100;
 /// Maximum number of field names remembered.
 const NAMES_MAX: usize = 256;
@@ -40,6 +41,9 @@ pub struct Census {
     /// The names of those fields that hold a list.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub lists: BTreeSet<String>,
+    /// Warnings about the way in which documents write numbers. They contain no values.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub remarks: BTreeSet<String>,
 }
 
 /// Examines the documents of one source.
@@ -50,6 +54,9 @@ pub struct Surveyor {
     newest: Option<Projector>,
     is_counter: bool,
     for_each: Option<String>,
+    /// The fields that each calculation in an aggregate reads.
+    operands: BTreeMap<String, BTreeSet<String>>,
+    number_forms: NumberForms,
     census: Census,
 }
 
@@ -57,11 +64,13 @@ impl Surveyor {
     /// Starts without findings. The projector must have been compiled from this definition for this edition.
     pub fn new(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
         let newest = (edition != Edition::NEWEST).then(|| Projector::new(definition, Edition::NEWEST)).transpose()?;
-        let census = Census { lacking: definition.fields_of(source)?, ..Census::default() };
+        let operands = definition.operands_of(source, edition)?;
+        let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
         let declared = definition.sources.get(source);
         let is_counter = declared.is_some_and(|source| source.counter);
         let for_each = declared.and_then(|source| source.for_each.clone());
-        Ok(Surveyor { source, projector, newest, is_counter, for_each, census })
+        let number_forms = declared.map(|source| NumberForms::new(definition, source)).unwrap_or_default();
+        Ok(Surveyor { source, projector, newest, is_counter, for_each, operands, number_forms, census })
     }
 
     /// Examines a document.
@@ -71,6 +80,9 @@ impl Surveyor {
         match self.projector.contributions(self.source, key, value) {
             Ok(parts) => {
                 census.belonging += u64::from(!parts.is_empty());
+                if !parts.is_empty() && census.belonging <= REMEMBERED {
+                    self.number_forms.examine(value, &mut census.remarks);
+                }
                 let differs = |newest: &Projector| newest.contributions(self.source, key, value) != Ok(parts);
                 census.changed += u64::from(self.newest.as_ref().is_some_and(differs));
             }
@@ -87,6 +99,10 @@ impl Surveyor {
         {
             let elements = fields.elements().unwrap_or_default();
             census.lacking.retain(|path| !fields.has(path, &elements));
+            // A document with the field `km/h` needs neither `km` nor `h`.
+            for (_, operands) in self.operands.iter().filter(|(name, _)| fields.has(name, &elements)) {
+                census.lacking.retain(|path| !operands.contains(path));
+            }
         }
         if census.documents <= REMEMBERED
             && let Ok(Value::Object(fields)) = serde_json::from_slice(value)
@@ -152,6 +168,7 @@ impl Census {
         self.documents += other.documents;
         self.belonging += other.belonging;
         self.outdated += other.outdated;
+        self.remarks.extend(other.remarks);
         for (why, (documents, key)) in other.unfit {
             self.unfit.entry(why).or_insert((0, key)).0 += documents;
         }
@@ -225,10 +242,28 @@ impl Definition {
     }
 
     /// The fields that the definition names for a source, except those that `where` tests with `has`.
-    fn fields_of(&self, source: usize) -> Result<BTreeSet<String>> {
+    fn fields_of(&self, source: usize, operands: &BTreeMap<String, BTreeSet<String>>) -> Result<BTreeSet<String>> {
         let mut fields = self.own_fields_of(source)?;
-        fields.extend(self.functions()?.iter().filter_map(|aggregate| aggregate.function.path()).map(str::to_owned));
+        let Some(declared) = self.sources.get(source) else { return Ok(fields) };
+
+        let is_stored = |path: &String| !operands.contains_key(path) && !declared.fields.contains_key(path);
+        fields.extend(self.aggregated_paths().into_iter().filter(is_stored));
+        fields.extend(operands.values().flatten().cloned());
+        // The order service writes its own fields only where an order needs them.
+        fields.retain(|path| !path.starts_with("trivet_"));
         Ok(fields)
+    }
+
+    /// The fields of a source that each calculation in an aggregate reads.
+    fn operands_of(&self, source: usize, edition: Edition) -> Result<BTreeMap<String, BTreeSet<String>>> {
+        let mut operands = BTreeMap::new();
+        let Some(declared) = self.sources.get(source) else { return Ok(operands) };
+        for (expression, usage) in self.expressions_of(declared, edition) {
+            if let Place::Aggregate(calculation) = usage.place {
+                operands.insert(calculation, Filter::fields(&expression, declared.for_each.as_deref())?);
+            }
+        }
+        Ok(operands)
     }
 
     /// The fields that the definition names for this source alone.
@@ -236,14 +271,9 @@ impl Definition {
         let mut fields = BTreeSet::new();
         let Some(declared) = self.sources.get(source) else { return Ok(fields) };
         fields.extend(declared.for_each.clone());
-        fields.extend(declared.partition().iter().filter_map(|value| match value {
-            PartitionValue::Field(path) => Some(path.clone()),
-            PartitionValue::Computed { .. } => None,
-        }));
-        fields.extend(declared.order_by.iter().map(|order| order.path.clone()));
-        fields.extend(declared.include.iter().flatten().cloned());
+        fields.extend(declared.paths().into_iter().filter(|path| !declared.fields.contains_key(path)));
         for (expression, _) in declared.expressions() {
-            fields.extend(Filter::fields(expression)?);
+            fields.extend(Filter::fields(expression, declared.for_each.as_deref())?);
         }
         Ok(fields)
     }

@@ -2,20 +2,23 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::types::{self, Edition, percent_encoded};
 
 use super::average::counted;
+use super::computed::ComputedFields;
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
 use super::document::{Document, Scalar, scalar_of};
 use super::elements::{Element, Fields, counter_document, counter_of};
-use super::filter::{Filter, Run};
+use super::filter::{Filter, Place, Run};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::{ordering, sort_value};
 use super::source::{PartitionValue, Source};
 use super::spelling::Spelling;
+use super::time_zone::TimeZones;
 
 /// Memory reserved at once for the part of a key after its tag, in bytes.
 const REST_BYTES_USUAL: usize = 80;
@@ -46,6 +49,7 @@ pub(crate) struct Contributor {
     edition: Edition,
     functions: Vec<Function>,
     filter: Option<Filter>,
+    computed: ComputedFields,
     /// The name of each value of the tag, and its expression unless it is a field.
     partition: Vec<(String, Option<Filter>)>,
 }
@@ -62,17 +66,24 @@ struct Input<'a> {
 
 impl Contributor {
     /// Compiles source number `number` of a definition.
-    pub fn new(definition: &Definition, number: usize, edition: Edition) -> types::Result<Contributor> {
+    pub fn new(
+        definition: &Definition,
+        number: usize,
+        edition: Edition,
+        zones: &Arc<TimeZones>,
+    ) -> types::Result<Contributor> {
         let declared = definition.sources[number].clone();
-        let compile = |text: &str, is_partition| Filter::compile_for(text, declared.usage(is_partition), edition);
+        let compile = |text: &str, place| Filter::compile_for(text, declared.usage(place), edition, zones.clone());
         let mut partition = Vec::new();
         for value in declared.partition().iter() {
             partition.push(match value {
                 PartitionValue::Field(path) => (path.clone(), None),
-                PartitionValue::Computed { name, expression } => (name.clone(), Some(compile(expression, true)?)),
+                PartitionValue::Computed { name, expression } => {
+                    (name.clone(), Some(compile(expression, Place::Partition)?))
+                }
             });
         }
-        let filter = declared.filter.as_deref().map(|text| compile(text, false)).transpose()?;
+        let filter = declared.filter.as_deref().map(|text| compile(text, Place::Where)).transpose()?;
         Ok(Contributor {
             number,
             number_in_keys: if definition.sources.len() > 1 { format!("/{number}") } else { String::new() },
@@ -80,6 +91,7 @@ impl Contributor {
             edition,
             functions: definition.functions()?.into_iter().map(|aggregate| aggregate.function).collect(),
             filter,
+            computed: ComputedFields::new(definition, &declared, edition, zones)?,
             partition,
             declared,
         })
@@ -112,8 +124,13 @@ impl Contributor {
     }
 
     fn of_document<'a>(&'a self, key: &'a [u8], value: &'a [u8], document: &'a [u8]) -> Result<Vec<Contribution>> {
-        let input = Input { key, value, document, fields: Fields::parse(document, self.declared.for_each.as_deref())? };
-        let by_tag = self.elements_by_tag(&input)?;
+        let fields = Fields::parse(document, self.declared.for_each.as_deref())?;
+        let mut input = Input { key, value, document, fields };
+        let Some(elements) = self.passing_elements(&input)? else { return Ok(Vec::new()) };
+        let computed = self.computed.evaluate(key, &input.fields, &elements)?;
+        input.fields.computed = &computed;
+
+        let by_tag = self.elements_by_tag(&input, elements)?;
         let mut all = Vec::with_capacity(by_tag.len());
         for (tag, elements) in by_tag {
             let count = if self.declared.distinct { 1 } else { elements.len() as i64 };
@@ -133,25 +150,34 @@ impl Contributor {
         Ok(all)
     }
 
-    /// The elements that pass `where`, by their tags.
-    fn elements_by_tag<'a>(&'a self, input: &Input<'a>) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
+    /// The elements that pass `where`. `None` if it excludes the whole document.
+    fn passing_elements<'a>(&self, input: &Input<'a>) -> Result<Option<Vec<Element<'a>>>> {
+        let mut condition = match &self.filter {
+            Some(filter) if filter.uses_item() => filter.run_on(input.key, input.document)?,
+            Some(filter) if !filter.passes(input.key, input.document)? => return Ok(None),
+            _ => return input.fields.elements().map(Some),
+        };
+
+        let mut passing = Vec::new();
+        for element in input.fields.elements()? {
+            if condition.passes(element.raw)? {
+                passing.push(element);
+            }
+        }
+        Ok(Some(passing))
+    }
+
+    /// Groups elements by their tags.
+    fn elements_by_tag<'a>(
+        &'a self,
+        input: &Input<'a>,
+        elements: Vec<Element<'a>>,
+    ) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
         let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
         let run = |filter: &'a Filter| filter.run_on(input.key, input.document);
-        let mut condition = None;
-        match &self.filter {
-            Some(filter) if filter.uses_item() => condition = Some(run(filter)?),
-            Some(filter) if !filter.passes(input.key, input.document)? => return Ok(by_tag),
-            _ => {}
-        }
-        let elements = input.fields.elements()?;
         let runs = self.partition.iter().map(|(_, expression)| expression.as_ref().map(run).transpose());
         let mut runs: Vec<Option<Run<'a>>> = runs.collect::<Result<_>>()?;
         for element in elements {
-            if let Some(condition) = &mut condition
-                && !condition.passes(element.raw)?
-            {
-                continue;
-            }
             let mut values: Vec<Cow<'a, str>> = Vec::with_capacity(runs.len());
             for ((name, _), run) in self.partition.iter().zip(&mut runs) {
                 values.push(match run {
@@ -244,6 +270,9 @@ impl Contributor {
                     .ok_or_else(|| format!("the field {path} is too large to be added up, or has too many decimals"))?,
                 Scalar::Number(text) => {
                     Decimal::nearest(text).ok_or_else(|| format!("the field {path} is too large to be added up"))?
+                }
+                Scalar::Text(text) if Decimal::nearest(&text).is_some() => {
+                    return Err(format!("{}; convert its text with decimal(…)", not_a_number()));
                 }
                 _ => return Err(not_a_number()),
             };

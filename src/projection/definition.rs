@@ -1,18 +1,17 @@
 //! Definitions of views as their creators write them, in TOML or JSON. Parsing checks everything that can be checked
 //! without the sources.
 
-use std::fmt;
+use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 
-use serde::de::{Error as _, MapAccess, Visitor};
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use trivet_base::types::{Edition, Error, Level, Result, SHARDS_MAX, check_table_name};
 
 use super::elements::path_inside;
 use super::excerpt::{clipped, place, shortened};
 use super::filter::{self, Filter, Usage};
-use super::source::{PartitionValue, Source, last_step};
+use super::source::{PartitionValue, Source, each_name_once, last_step};
 
 /// Longest definition, in bytes.
 pub const DEFINITION_BYTES_MAX: usize = 64 << 10;
@@ -22,6 +21,8 @@ pub const SOURCES_MAX: usize = 8;
 const ORDER_MAX: usize = 8;
 /// Maximum number of fields in `include`.
 const INCLUDE_MAX: usize = 64;
+/// Maximum number of computed fields of a source.
+const COMPUTED_FIELDS_MAX: usize = 32;
 /// Maximum number of aggregates.
 pub const AGGREGATES_MAX: usize = 16;
 /// Longest path of a field, in bytes.
@@ -48,6 +49,9 @@ pub struct Definition {
     /// The values in each group's row: their names and functions, in the order of the row. Only for aggregate views.
     #[serde(default, skip_serializing_if = "serde_json::Map::is_empty", deserialize_with = "each_name_once")]
     pub aggregates: serde_json::Map<String, Value>,
+    /// The offsets of the time zones that the expressions name. The node that creates the view adds missing ones.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub time_zones: BTreeMap<String, String>,
 }
 
 /// Kinds of view rows.
@@ -141,32 +145,6 @@ impl FromStr for Function {
     }
 }
 
-/// Reads `aggregates` and refuses a name that occurs twice. The JSON parser would silently drop one of the two values.
-fn each_name_once<'de, D: Deserializer<'de>>(from: D) -> std::result::Result<serde_json::Map<String, Value>, D::Error> {
-    struct Named;
-
-    impl<'de> Visitor<'de> for Named {
-        type Value = serde_json::Map<String, Value>;
-
-        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a table of names and aggregates")
-        }
-
-        fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> std::result::Result<Self::Value, A::Error> {
-            let mut read = serde_json::Map::new();
-            while let Some((name, value)) = entries.next_entry::<String, Value>()? {
-                if read.contains_key(&name) {
-                    return Err(A::Error::custom(format!("the aggregate {} is named twice", shortened(&name))));
-                }
-                read.insert(name, value);
-            }
-            Ok(read)
-        }
-    }
-
-    from.deserialize_map(Named)
-}
-
 fn shards_default() -> u32 {
     SHARDS_DEFAULT
 }
@@ -180,7 +158,7 @@ impl Definition {
     /// Parses and checks a definition, TOML or JSON. `INVALID_REQUEST` says what is wrong with it.
     pub fn parse(text: &str) -> Result<Definition> {
         let definition = Definition::parse_without_expressions(text)?;
-        definition.expressions().try_for_each(|(text, usage)| Filter::check_syntax(text, usage))?;
+        definition.expressions().try_for_each(|(text, usage)| Filter::check_syntax(text, &usage))?;
         Ok(definition)
     }
 
@@ -214,8 +192,8 @@ impl Definition {
     /// view. Existing views with such functions are still maintained.
     pub fn check_functions(&self, edition: Edition) -> Result<()> {
         self.expressions().try_for_each(|(text, usage)| {
-            Filter::check_syntax(text, usage)?;
-            filter::check_functions(text, usage, edition).map_err(|error| usage.locate(error))
+            Filter::check_syntax(text, &usage)?;
+            filter::check_functions(text, &usage, edition).map_err(|error| usage.locate(error))
         })
     }
 
@@ -233,6 +211,10 @@ impl Definition {
     /// Checks that all nodes of a cluster at this feature level can maintain the view.
     pub fn check_level(&self, level: Level) -> Result<()> {
         let any = |has: fn(&Source) -> bool| self.sources.iter().any(has);
+        if any(|source| !source.fields.is_empty()) || !self.time_zones.is_empty() {
+            return level.require(Level::COMPUTED_FIELDS, "views with fields or the name of a time zone");
+        }
+
         let feature = if any(|source| source.for_each.is_some()) {
             "views with for_each"
         } else if any(|source| source.counter) {
@@ -285,19 +267,10 @@ impl Definition {
         self.aggregates.iter().map(read).collect()
     }
 
-    /// A warning for each aggregate whose path looks like a calculation. A field can have such a name, so the
-    /// definition is valid.
-    pub fn warnings(&self) -> Vec<String> {
-        let is_calculation = |path: &&str| path.contains(['*', '/', '+', '%', '(']) || path.contains(" - ");
-        let warning = |aggregate: &Aggregate| {
-            let path = aggregate.function.path().filter(is_calculation)?;
-            Some(format!(
-                "the aggregate {} reads a field named '{path}': aggregates take the path of a field and compute \
-                 nothing; store the result, such as a product, in the document and name that field",
-                aggregate.name
-            ))
-        };
-        self.functions().unwrap_or_default().iter().filter_map(warning).collect()
+    /// The arguments of the aggregates.
+    pub(crate) fn aggregated_paths(&self) -> BTreeSet<String> {
+        let functions = self.functions().unwrap_or_default();
+        functions.iter().filter_map(|aggregate| aggregate.function.path()).map(str::to_owned).collect()
     }
 
     fn check(&self) -> Result<()> {
@@ -374,6 +347,7 @@ impl Definition {
         check_table_name(of)?;
         self.check_partition(source)?;
         check_for_each(source)?;
+        check_computed_names(source)?;
         if !source.order_by.is_empty() && self.kind != Kind::Rekeyed {
             return Err(Error::invalid(
                 "order_by belongs to a view of kind = \"rekeyed\": others have one row for each tag",
@@ -446,6 +420,27 @@ fn check_for_each(source: &Source) -> Result<()> {
         ))),
         None => Ok(()),
     }
+}
+
+fn check_computed_names(source: &Source) -> Result<()> {
+    if source.fields.len() > COMPUTED_FIELDS_MAX {
+        let text = format!("a source has at most {COMPUTED_FIELDS_MAX} fields, not {}", source.fields.len());
+        return Err(Error::invalid(text));
+    }
+
+    for name in source.fields.keys() {
+        let is_word = name.chars().all(|sign| sign.is_alphanumeric() || sign == '_');
+        if !is_word || !(1..=PATH_BYTES_MAX).contains(&name.len()) {
+            return Err(Error::invalid(format!(
+                "a name in fields has 1 to {PATH_BYTES_MAX} bytes of letters, digits and _, unlike '{}'",
+                shortened(name)
+            )));
+        }
+        if source.for_each.as_ref().is_some_and(|list| path_inside(name, list).is_some()) {
+            return Err(Error::invalid(format!("fields.{name} would hide the list of for_each: give it another name")));
+        }
+    }
+    Ok(())
 }
 
 fn check_path(of: &str, path: &str) -> Result<()> {

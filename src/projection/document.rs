@@ -71,6 +71,11 @@ impl<'a> Document<'a> {
         self.fields.iter().rfind(|(known, _)| known.0 == name).map(|(_, value)| *value)
     }
 
+    /// The name and the text of each field.
+    pub fn entries(&self) -> impl Iterator<Item = (&str, &'a str)> {
+        self.fields.iter().map(|(name, value)| (&*name.0, value.get()))
+    }
+
     /// The text of the value at a path, as written; `None` if there is no such field.
     pub fn raw(&self, path: &str) -> Option<&'a str> {
         let mut steps = path.split('.');

@@ -35,6 +35,16 @@ impl<'a> Element<'a> {
     }
 }
 
+/// The values of a computed field for one document.
+pub struct ComputedValues<'a> {
+    /// The path that reads the field.
+    pub name: &'a str,
+    /// Whether the field depends on the element. If not, the last of the `texts` applies to all elements.
+    pub is_per_element: bool,
+    /// The JSON texts, by the index of the element.
+    pub texts: Vec<String>,
+}
+
 /// The fields of a document.
 pub struct Fields<'a> {
     document: Document<'a>,
@@ -43,12 +53,24 @@ pub struct Fields<'a> {
     /// The fields outside the list that were read. Finding one can take as long as parsing the document.
     known: RefCell<HashMap<&'a str, Option<&'a str>>>,
     produced: Cell<usize>,
+    /// The computed fields. They hide the document's fields of the same names.
+    pub computed: &'a [ComputedValues<'a>],
 }
 
 impl<'a> Fields<'a> {
     /// Parses a document; an error if it is not a JSON object. `list` is the path in `for_each`.
     pub fn parse(value: &'a [u8], list: Option<&'a str>) -> Result<Fields<'a>, String> {
-        Ok(Fields { document: Document::parse(value)?, list, known: RefCell::default(), produced: Cell::new(0) })
+        let document = Document::parse(value)?;
+        Ok(Fields { document, list, known: RefCell::default(), produced: Cell::new(0), computed: &[] })
+    }
+
+    /// The document, without computed fields.
+    pub fn document(&self) -> &Document<'a> {
+        &self.document
+    }
+
+    fn computed_at(&self, path: &str) -> Option<&'a ComputedValues<'a>> {
+        self.computed.iter().find(|values| values.name == path)
     }
 
     /// The elements; an error if the document has no such list, or if it is too long.
@@ -67,13 +89,16 @@ impl<'a> Fields<'a> {
         Ok(listed.into_iter().enumerate().map(element).collect())
     }
 
-    /// If a path leads through the list: the rest of the path, inside an element.
+    /// If a path leads through the list, or to a field that is computed from `item`: its path inside an element.
     pub fn in_element<'p>(&self, path: &'p str) -> Option<&'p str> {
-        path_inside(self.list?, path)
+        match self.computed_at(path) {
+            Some(values) => values.is_per_element.then_some(path),
+            None => path_inside(self.list?, path),
+        }
     }
 
     /// Whether the document, or one of these elements, has a field.
-    pub fn has(&self, path: &str, elements: &[Element<'a>]) -> bool {
+    pub fn has(&self, path: &str, elements: &[Element<'_>]) -> bool {
         match self.in_element(path).filter(|rest| !rest.is_empty()) {
             Some(rest) => elements.iter().any(|element| element.raw_at(rest).is_some()),
             None => self.document.raw(path).is_some(),
@@ -82,6 +107,10 @@ impl<'a> Fields<'a> {
 
     /// The text of the value at a path, as written; `None` if there is no such field.
     pub fn raw(&self, path: &'a str, element: &Element<'a>) -> Option<&'a str> {
+        if let Some(values) = self.computed_at(path) {
+            let text = if values.is_per_element { values.texts.get(element.index) } else { values.texts.last() };
+            return text.map(String::as_str);
+        }
         match self.in_element(path) {
             Some(rest) => element.raw_at(rest),
             None if self.list.is_none() => self.document.raw(path),
@@ -106,10 +135,10 @@ impl<'a> Fields<'a> {
 
     /// An object with only these fields, in which the list has only these elements.
     pub fn including_all(&self, paths: &'a [String], elements: &[Element<'a>]) -> String {
-        let inside: Vec<&str> = paths.iter().filter_map(|path| self.in_element(path)).collect();
+        let inside: Vec<_> = paths.iter().filter_map(|path| Some((path, self.in_element(path)?))).collect();
         let kept = elements.iter().map(|element| match inside[..] {
-            [""] => element.raw.to_owned(),
-            _ => object_of(inside.iter().filter_map(|path| Some((*path, element.raw_at(path)?)))),
+            [(_, "")] => element.raw.to_owned(),
+            _ => object_of(inside.iter().filter_map(|&(path, rest)| Some((rest, self.raw(path, element)?)))),
         });
         let list = format!("[{}]", kept.collect::<Vec<_>>().join(","));
         // Several paths into the list give the same field, and an object takes it once.

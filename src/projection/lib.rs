@@ -9,6 +9,7 @@
 //! does that for a sample of documents.
 //!
 //! A document makes one [`Contribution`] to each of its tags. With `for_each`, it has a tag for each element of a list.
+//! The steps are `for_each`, `where`, the `computed` fields, and then the tags and rows.
 //!
 //! Releases differ in how they read documents. The view's edition (`types::Edition`) says which rules apply.
 //!
@@ -26,26 +27,32 @@
 mod apply;
 mod average;
 mod census;
+mod computed;
 mod contribution;
 mod decimal;
 mod definition;
 mod document;
 mod effect;
 mod elements;
+mod exact_number;
 mod excerpt;
 mod filter;
 mod key;
 mod lookup;
+mod number_forms;
 mod order;
 mod preview;
 mod projector;
 mod recompute;
+mod replacement;
 mod source;
 mod spelling;
 #[cfg(test)]
 mod tests;
 mod time_order;
 mod time_text;
+mod time_zone;
+mod warnings;
 mod window;
 
 pub use apply::{Members, apply};
@@ -60,5 +67,6 @@ pub use lookup::KeyFormat;
 pub use preview::Preview;
 pub use projector::{Projected, Projector};
 pub use recompute::Recompute;
+pub use replacement::{ReplacementRisks, ReplacementSample};
 pub use source::{OrderBy, PartitionValue, Source};
 pub use window::{RowSum, Window, is_of_group};

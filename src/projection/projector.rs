@@ -36,7 +36,8 @@ pub struct Projected {
 impl Projector {
     /// Compiles a definition.
     pub fn new(definition: &Definition, edition: Edition) -> Result<Projector> {
-        let sources = (0..definition.sources.len()).map(|number| Contributor::new(definition, number, edition));
+        let zones = Arc::new(definition.zone_offsets(edition)?);
+        let sources = (0..definition.sources.len()).map(|number| Contributor::new(definition, number, edition, &zones));
         let sources = sources.collect::<Result<Vec<_>>>()?;
         let aggregates = definition.functions()?;
         let values = aggregates.iter().map(|aggregate| GroupValue {

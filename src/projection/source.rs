@@ -1,11 +1,15 @@
 //! The sources in a definition, and the forms in which `partition_by` can be written.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::fmt;
 
-use serde::{Deserialize, Serialize};
+use serde::de::{Error as _, MapAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-use super::filter::Usage;
+use super::excerpt::shortened;
+use super::filter::{Place, Usage};
 
 /// Maximum number of values in `partition_by`.
 pub const PARTITION_VALUES_MAX: usize = 8;
@@ -24,6 +28,8 @@ pub struct Source {
     pub for_each: Option<String>,
     /// Whether the elements of one document that have the same tag contribute together, as one document.
     pub distinct: bool,
+    /// The computed fields: names that paths can use, each with its CEL expression.
+    pub fields: BTreeMap<String, String>,
     /// The field whose value is the tag of the rows. Rows with the same tag are in the same shard. If there are
     /// `partition_values`, this is the path or the name of the first one.
     pub partition_by: String,
@@ -92,21 +98,39 @@ impl Source {
 
     /// Whether the tag is one field of the whole document.
     pub(crate) fn has_plain_tag(&self) -> bool {
-        !self.counter && self.for_each.is_none() && self.partition_values.is_empty()
+        let is_computed = self.fields.contains_key(&self.partition_by);
+        !self.counter && !is_computed && self.for_each.is_none() && self.partition_values.is_empty()
     }
 
-    /// How this source uses the expression in `where`, or one in `partition_by`.
-    pub(crate) fn usage(&self, is_partition: bool) -> Usage {
-        Usage { is_partition, has_item: self.for_each.is_some() }
+    /// How this source uses an expression at this place.
+    pub(crate) fn usage(&self, place: Place) -> Usage {
+        Usage { place, has_item: self.for_each.is_some() }
     }
 
-    /// The expressions in `where` and `partition_by`.
+    /// The expressions in `where`, `partition_by` and `fields`.
     pub(crate) fn expressions(&self) -> impl Iterator<Item = (&str, Usage)> {
         let computed = self.partition_values.iter().filter_map(|value| match value {
             PartitionValue::Field(_) => None,
-            PartitionValue::Computed { expression, .. } => Some((expression.as_str(), self.usage(true))),
+            PartitionValue::Computed { expression, .. } => Some((expression.as_str(), self.usage(Place::Partition))),
         });
-        self.filter.as_deref().map(|filter| (filter, self.usage(false))).into_iter().chain(computed)
+        let fields = self.fields.iter().map(|(name, text)| (text.as_str(), self.usage(Place::Field(name.clone()))));
+        let filter = self.filter.as_deref().map(|filter| (filter, self.usage(Place::Where)));
+        filter.into_iter().chain(computed).chain(fields)
+    }
+
+    /// The paths in `partition_by`.
+    pub(crate) fn partition_paths(&self) -> Vec<String> {
+        let values = self.partition();
+        let fields = values.iter().filter(|value| matches!(value, PartitionValue::Field(_)));
+        fields.map(|field| field.name().to_owned()).collect()
+    }
+
+    /// The paths in `partition_by`, `order_by` and `include`.
+    pub(crate) fn paths(&self) -> Vec<String> {
+        let mut paths = self.partition_paths();
+        paths.extend(self.order_by.iter().map(|order| order.path.clone()));
+        paths.extend(self.include.iter().flatten().cloned());
+        paths
     }
 }
 
@@ -152,6 +176,32 @@ pub fn last_step(path: &str) -> &str {
     path.rsplit('.').next().unwrap_or(path)
 }
 
+/// Reads `aggregates` or `fields`, and refuses a name that occurs twice. The JSON parser would silently drop one value.
+pub fn each_name_once<'de, D: Deserializer<'de>>(from: D) -> Result<serde_json::Map<String, Value>, D::Error> {
+    struct Named;
+
+    impl<'de> Visitor<'de> for Named {
+        type Value = serde_json::Map<String, Value>;
+
+        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+            f.write_str("a table of names and texts")
+        }
+
+        fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Self::Value, A::Error> {
+            let mut read = serde_json::Map::new();
+            while let Some((name, value)) = entries.next_entry::<String, Value>()? {
+                if read.contains_key(&name) {
+                    return Err(A::Error::custom(format!("{} is named twice", shortened(&name))));
+                }
+                read.insert(name, value);
+            }
+            Ok(read)
+        }
+    }
+
+    from.deserialize_map(Named)
+}
+
 /// A source as a definition contains it. Unused fields are left out, so older releases can read what they know.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a source")]
@@ -165,6 +215,8 @@ struct Written {
     for_each: Option<String>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     distinct: bool,
+    #[serde(default, skip_serializing_if = "serde_json::Map::is_empty", deserialize_with = "each_name_once")]
+    fields: serde_json::Map<String, Value>,
     partition_by: Value,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     order_by: Vec<OrderBy>,
@@ -178,7 +230,14 @@ impl TryFrom<Written> for Source {
     type Error = String;
 
     fn try_from(written: Written) -> Result<Source, String> {
-        let Written { table, counter, filter, for_each, distinct, partition_by, order_by, include, part } = written;
+        let Written { table, counter, filter, for_each, distinct, fields, partition_by, order_by, include, part } =
+            written;
+        let fields = fields.into_iter().map(|(name, expression)| match expression {
+            Value::String(expression) => Ok((name, expression)),
+            _ => Err(format!("fields.{} takes an expression in quotes, like \"doc.price * 2\"", shortened(&name))),
+        });
+        let fields = fields.collect::<Result<_, String>>()?;
+
         let listed = match partition_by {
             Value::Array(listed) => listed,
             one => vec![one],
@@ -201,6 +260,7 @@ impl TryFrom<Written> for Source {
             filter,
             for_each,
             distinct,
+            fields,
             partition_by,
             partition_values,
             order_by,
@@ -217,6 +277,7 @@ impl From<Source> for Written {
             several => Value::Array(several.iter().map(PartitionValue::written).collect()),
         };
         let Source { table, counter, filter, for_each, distinct, order_by, include, part, .. } = source;
-        Written { table, counter, filter, for_each, distinct, partition_by, order_by, include, part }
+        let fields = source.fields.into_iter().map(|(name, expression)| (name, Value::String(expression))).collect();
+        Written { table, counter, filter, for_each, distinct, fields, partition_by, order_by, include, part }
     }
 }

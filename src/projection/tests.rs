@@ -1,6 +1,7 @@
 //! Tests that a view has the rows that its definition derives from the sources, after any history and however changes
 //! are batched.
 
+mod computed;
 mod golden;
 mod history;
 mod lists;
@@ -379,7 +380,7 @@ fn errors_for_invalid_view_definitions_name_the_cause() {
     };
     assert!(json("", r#""n":"count""#).is_ok());
     for (fields, aggregates, says) in [
-        ("", r#""n":"count","n":"sum(x)""#, "the aggregate n is named twice"),
+        ("", r#""n":"count","n":"sum(x)""#, ": n is named twice"),
         (r#""name":"w","#, r#""n":"count""#, "duplicate field `name`"),
         (r#""colour":1,"#, r#""n":"count""#, "unknown field `colour`"),
         ("", "", "1 to 16 aggregates"),

@@ -47,10 +47,10 @@ async fn views_are_read_by_value_and_lose_their_rows_when_these_expire() {
         cluster.trivet(&["view", "create", &file.to_string_lossy(), "--wait"]).ok();
     }
     let file = cluster.root().join("product.toml");
-    let product = TOTALS.replace("totals", "product").replace("max(at)", "sum(price * qty)");
+    let product = TOTALS.replace("totals", "product").replace("max(at)", "sum(unit price * qty)");
     std::fs::write(&file, product).expect("a file is written");
     let planned = cluster.trivet(&["view", "create", &file.to_string_lossy(), "--dry-run"]);
-    assert!(planned.code == 0 && planned.err.contains("compute nothing"), "{planned:?}");
+    assert!(planned.code == 0 && planned.err.contains("computes nothing"), "{planned:?}");
     let mut token = None;
     for at in 1..=8 {
         let status = if at % 4 == 0 { "open" } else { "paid" };

@@ -85,6 +85,8 @@ found! {
     a_token_compared_with_versions_of_the_view_is_found: TokenOfTheView;
     a_view_that_stops_at_a_replaced_document_is_found: StopAtReplaced;
     a_group_that_misses_its_new_maximum_is_found: UnmovedExtreme;
+    a_product_in_floating_point_is_found: ProductThroughDouble;
+    a_time_zone_from_the_build_is_found: ZoneFromBuild;
     a_stale_group_in_the_cache_is_found: StaleGroup;
     a_node_that_follows_a_wrong_clock_is_found: ClockFollowedAnywhere;
     a_write_refused_after_it_was_sent_is_found: RefusedAfterSending;

@@ -198,6 +198,11 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::StopAtReplaced => plan.views(true),
         // An order must change only its time, and a read must come before the next change of its group.
         Bug::UnmovedExtreme => plan.views(false).fast(),
+        // This number of orders selects the view with computed fields.
+        Bug::ProductThroughDouble | Bug::ZoneFromBuild => {
+            let plan = plan.views(false);
+            Plan { views: plan.views.map(|views| ViewPlan { orders: 10, ..views }), ..plan }
+        }
         // A running replica of a view must miss more entries than the leader keeps, and apply more after the snapshot.
         Bug::StaleGroup => {
             let plan = Plan { storm: ms(8_000), ..plan }.views(false).fast().short_logs();

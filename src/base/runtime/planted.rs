@@ -135,6 +135,10 @@ pub enum Bug {
     SwitchWithoutLastRound,
     /// An incremental backup leaves out deletions.
     BackupWithoutDeletions,
+    /// A computed field of a view multiplies in floating point.
+    ProductThroughDouble,
+    /// A view takes the offsets of a time zone from the node's build, and not from its definition.
+    ZoneFromBuild,
 }
 
 impl Bug {
@@ -177,7 +181,7 @@ impl Bug {
     ];
 
     /// The other planted faults.
-    const OTHERS: [Bug; 24] = [
+    const OTHERS: [Bug; 26] = [
         Bug::CommitWithoutVote,
         Bug::CommitBeforePrepare,
         Bug::TransactionTwice,
@@ -202,6 +206,8 @@ impl Bug {
         Bug::FormerRequestsForgotten,
         Bug::SwitchWithoutLastRound,
         Bug::BackupWithoutDeletions,
+        Bug::ProductThroughDouble,
+        Bug::ZoneFromBuild,
     ];
 
     /// All planted faults.
@@ -270,6 +276,8 @@ impl Bug {
             Bug::FormerRequestsForgotten => "former-requests-forgotten",
             Bug::SwitchWithoutLastRound => "switch-without-last-round",
             Bug::BackupWithoutDeletions => "backup-without-deletions",
+            Bug::ProductThroughDouble => "product-through-double",
+            Bug::ZoneFromBuild => "zone-from-build",
         }
     }
 }

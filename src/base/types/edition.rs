@@ -24,8 +24,8 @@ pub enum Edition {
     /// Values with a time to live belong to views until they are deleted, which happens when they expire. Needs
     /// [`Level::TRANSACTIONS`].
     Fourth,
-    /// Texts that are times sort and compare by time. `date` and `timestamp` accept the times of SQL databases. Needs
-    /// [`Level::TIME_ORDER`].
+    /// Texts that are times sort and compare by time. `date` and `timestamp` accept the times of SQL databases. An
+    /// aggregate can hold a calculation. Needs [`Level::TIME_ORDER`].
     Fifth,
 }
 
@@ -56,6 +56,11 @@ impl Edition {
 
     /// Whether views read texts such as `2030-01-01T12:00:00Z` as times.
     pub fn reads_time_texts(self) -> bool {
+        self >= Edition::Fifth
+    }
+
+    /// Whether an aggregate such as `sum(price * quantity)` calculates.
+    pub fn calculates_in_aggregates(self) -> bool {
         self >= Edition::Fifth
     }
 

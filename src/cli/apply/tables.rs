@@ -6,7 +6,7 @@ use serde_json::Value;
 use trivet_base::catalog::change::{REPLICATION_DEFAULT, name_of_next};
 use trivet_base::types::Edition;
 use trivet_client::{Admin, Client};
-use trivet_projection::Definition;
+use trivet_projection::{Definition, Projector};
 use trivet_wire::admin::{table_definition, view_definition};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
@@ -15,7 +15,7 @@ use super::file::{Name, Table, View, history_ms};
 use super::plan::Plan;
 use crate::common::exit::Ended;
 use crate::common::{text, time};
-use crate::view::replacement::ReplacementRisks;
+use crate::view::replacement::assess_replacement;
 use crate::view::serving::{ServingView, read_definition, ttl_warnings};
 
 /// Creates and alters tables.
@@ -172,7 +172,8 @@ fn alter(
 
 /// Whether a view derives its rows by this definition. An older release may have stored it in another form.
 fn derives_alike(stored: &Value, definition: &Definition) -> bool {
-    read_definition(stored, &definition.name, definition.shards).is_some_and(|stored| stored == *definition)
+    read_definition(stored, &definition.name, definition.shards)
+        .is_some_and(|stored| stored.difference(definition).is_none())
 }
 
 fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, replace: bool) {
@@ -181,10 +182,16 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
         return plan.refuse(place, format!("{name} is a table: choose another name for the view"));
     }
     let checked = definition.check_level(plan.options.level).and_then(|()| definition.check_functions(Edition::NEWEST));
-    if let Err(error) = checked.and_then(|()| definition.check_literals(Edition::of_level(plan.options.level))) {
+    let edition = Edition::of_level(plan.options.level);
+    let stored = checked
+        .and_then(|()| definition.check_literals(edition))
+        .and_then(|()| definition.clone().with_time_zones(edition));
+    if let Err(error) =
+        stored.and_then(|stored| stored.check_level(plan.options.level).and(Projector::new(&stored, edition)))
+    {
         plan.refuse(place, format!("view {name}: {}", error.message));
     }
-    definition.warnings().into_iter().for_each(|warning| plan.warn(place, warning));
+    definition.remarks(&[], edition).into_iter().for_each(|warning| plan.warn(place, warning));
     let sources = definition.source_tables();
     let mut expected = vec![plan.change(ObjectKind::View, name, Some(desired))];
     expected.extend(sources.iter().map(|source| plan.need_table(place, source)));
@@ -214,7 +221,7 @@ async fn note_risks(plan: &mut Plan<'_>, place: &Name, old: &CatalogObject, new:
     let step = plan.steps.last_mut().filter(|step| plan.obstacles.is_empty() && !step.destroys);
     let Some((step, old)) = step.zip(ServingView::from_object(old)) else { return };
 
-    let risks = ReplacementRisks::assess(client, &old, new).await;
+    let risks = assess_replacement(client, &old, new).await;
     risks.losses.iter().for_each(|loss| step.loses(loss));
     risks.warnings.into_iter().for_each(|warning| plan.warn(place, warning));
 }

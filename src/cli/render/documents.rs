@@ -32,14 +32,14 @@ pub fn lines(view: &ViewDetails) -> String {
             text::count(found.changed_by_rebuild, "document")
         ));
     }
-    said.extend(warnings(found).into_iter().map(|warning| format!("  WARNING: {warning}\n")));
+    said.extend(found.mismatches().into_iter().map(|warning| format!("  WARNING: {warning}\n")));
     said
 }
 
 /// The findings about a sample of documents, for a view that does not exist yet.
 pub fn sample(found: &ViewDocuments) -> String {
     let mut said = format!("{}; {} would be in the view\n{}", count(found), found.belonging, reasons(found, "  "));
-    said.extend(warnings(found).into_iter().map(|warning| format!("WARNING: {warning}\n")));
+    said.extend(found.mismatches().into_iter().map(|warning| format!("WARNING: {warning}\n")));
     said
 }
 
@@ -65,7 +65,8 @@ pub fn line(view: &ViewDetails) -> Option<String> {
         let reasons: Vec<String> = reasons.map(|bad| format!("{} ({})", bad.why, bad.documents)).collect();
         said.push(format!("{}: {}", count(found), reasons.join(", ")));
     }
-    said.extend(warnings(found).into_iter().map(|warning| format!("WARNING: {warning}")));
+    said.extend(found.mismatches().into_iter().map(|warning| format!("WARNING: {warning}")));
+    said.extend(found.remarks.iter().map(|remark| format!("WARNING: {}", text::show(remark.as_bytes()))));
     (!said.is_empty()).then(|| format!("{}: {}\n", view.table.table.name, said.join("; ")))
 }
 
@@ -75,18 +76,6 @@ fn count(found: &ViewDocuments) -> String {
     let (all, are) = (text::count(found.documents, "document"), if bad == 1 { "is" } else { "are" });
     let of = if found.complete { all } else { format!("the first {all}") };
     format!("{bad} of {of} {are} bad")
-}
-
-fn warnings(found: &ViewDocuments) -> Vec<String> {
-    let lacking = found.lacking.iter().map(|lacking| {
-        // A line break in a name would pass for a line of the report.
-        let meant =
-            lacking.nearest.as_ref().map(|nearest| format!("; did you mean {}?", text::show(nearest.as_bytes())));
-        let field = text::show(lacking.field.as_bytes());
-        format!("no document of {} has the field {field}{}", lacking.table, meant.unwrap_or_default())
-    });
-    let left_out = found.left_out.iter().map(|table| format!("`where` excludes every document of {table}"));
-    lacking.chain(left_out).collect()
 }
 
 /// The report on the source documents as JSON.
@@ -113,5 +102,6 @@ pub fn json(found: &ViewDocuments) -> Value {
         "changed_by_rebuild": found.changed_by_rebuild,
         "fields_missing": lacking.collect::<Vec<_>>(),
         "left_out": found.left_out,
+        "remarks": found.remarks,
     })
 }

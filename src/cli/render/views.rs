@@ -25,9 +25,12 @@ fn parsed(view: &ViewDetails) -> Option<Value> {
     serde_json::from_str(&view.definition).ok()
 }
 
-/// The definition as TOML, the format in which people write it.
+/// The definition as TOML, the format in which people write it, without the offsets of time zones.
 fn definition(view: &ViewDetails) -> String {
-    let toml = parsed(view).and_then(|definition| toml::to_string(&definition).ok());
+    let toml = parsed(view).and_then(|mut definition| {
+        definition.as_object_mut()?.shift_remove("time_zones");
+        toml::to_string(&definition).ok()
+    });
     let mut text = toml.unwrap_or_else(|| view.definition.clone());
     if !text.ends_with('\n') {
         text.push('\n');
@@ -140,6 +143,7 @@ pub fn view_json(view: &ViewDetails) -> Value {
         "sources": view.sources,
         "lags": view.lags.as_ref().map(|lags| lags.iter().map(lag).collect::<Vec<_>>()),
         "documents": view.documents.as_ref().map(documents::json),
+        "warnings": view.warnings(),
         "definition": definition,
         "table": table_json(&view.table),
     })
@@ -345,6 +349,7 @@ mod tests {
             changed_by_rebuild: 2,
             lacking: vec![lacking("usr", Some("user")), lacking("colour", None)],
             left_out: vec!["returns".to_owned()],
+            remarks: vec![],
         }
     }
 

@@ -4,19 +4,19 @@ use std::path::Path;
 use std::time::Duration;
 
 use trivet_base::runtime::{Clock, sleep};
-use trivet_base::types::{Error, Kind, Reason};
+use trivet_base::types::{Edition, Error, Kind, Reason};
 use trivet_client::Client;
-use trivet_projection::Definition;
+use trivet_projection::{Definition, ReplacementRisks};
 use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, ViewDetails, ViewState};
 
-use super::hidden_rows;
 use super::preview::Sample;
 use super::progress::spinner;
-use super::replacement::ReplacementRisks;
+use super::replacement::assess_replacement;
 use super::serving::ServingView;
+use super::warnings::Warnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{files, output, text, time};
+use crate::common::{files, output, time};
 use crate::render;
 
 /// Poll interval while waiting for a view. It is long because each poll queries all shards of the view and of its
@@ -92,12 +92,6 @@ pub struct Rebuild {
 /// Runs `view create`.
 pub async fn create(args: &Create, global: &Global) -> Ended {
     let definition = files::read_text(Path::new(&args.file), DEFINITION_BYTES_MAX)?;
-    // The cluster reports the errors of an invalid definition.
-    if let Ok(parsed) = Definition::parse_without_expressions(&definition) {
-        for warning in parsed.warnings() {
-            eprintln!("warning: {}", text::show(warning.as_bytes()));
-        }
-    }
     let history_ms = args.history.map(|history| u64::try_from(history.as_millis()).unwrap_or(u64::MAX));
     let client = global.connect().await?;
     let request = NewView {
@@ -107,27 +101,29 @@ pub async fn create(args: &Create, global: &Global) -> Ended {
         replace: args.replace,
         ..NewView::of(&definition)
     };
+    let mut printed = Warnings::default();
     if args.replace {
-        check_replacement(&client, &request, args.yes).await?;
+        check_replacement(&client, &request, args.yes, &mut printed).await?;
     }
     if args.dry_run {
-        return dry_run(&client, request, args.sample, global).await;
+        return dry_run(&client, request, args.sample, printed, global).await;
     }
-    build(&client, request, args.wait, global).await
+    build(&client, request, args.wait, printed, global).await
 }
 
 /// Shows what would be created and where, and what the view would make of a sample of documents. A caller who may read
 /// the sources but not create the view gets only the sample.
-async fn dry_run(client: &Client, request: NewView, rows_max: u64, global: &Global) -> Ended {
+async fn dry_run(client: &Client, request: NewView, rows_max: u64, mut printed: Warnings, global: &Global) -> Ended {
     let definition = request.definition.clone();
     let planned = match client.admin().create_view(request).await {
         Err(error) if error.reason != Reason::PermissionDenied => return Err(error.into()),
         planned => planned,
     };
     if let Ok(view) = &planned {
-        hidden_rows::warn(client, view).await;
+        printed.print_remarks(view);
     }
     let sample = Sample::read(client, &definition, rows_max).await;
+    printed.print(sample.as_ref().map(Sample::remarks).unwrap_or_default());
     match (&planned, &sample) {
         (Ok(_), Ok(_)) => {}
         (Ok(_), Err(error)) => eprintln!("warning: the definition is valid, but there is no preview: {error}"),
@@ -140,6 +136,8 @@ async fn dry_run(client: &Client, request: NewView, rows_max: u64, global: &Glob
         say!("{said}");
         return Ok(Exit::Ok);
     }
+    // The sample reports on the documents.
+    let planned = planned.map(|view| ViewDetails { documents: None, ..view });
     let plan = planned.map(|view| format!("would create (--dry-run; nothing done) {}", render::view(&view)));
     let texts: Vec<String> = plan.into_iter().chain(sample.map(|sample| sample.text())).collect();
     say_text!("{}", texts.join("\n"));
@@ -150,36 +148,60 @@ async fn dry_run(client: &Client, request: NewView, rows_max: u64, global: &Glob
 pub async fn rebuild(args: &Rebuild, global: &Global) -> Ended {
     let client = global.connect().await?;
     // Settings that are not given here are copied from the existing view.
-    let definition = client.admin().view(&args.name).await?.definition;
+    let mut definition = client.admin().view(&args.name).await?.definition;
+    // The node adds the offsets that its build knows.
+    if let Ok(mut parsed) = Definition::parse_without_expressions(&definition) {
+        parsed.time_zones.clear();
+        definition = parsed.to_json();
+    }
+
     let request = NewView { dry_run: args.dry_run, replace: true, ..NewView::of(&definition) };
-    check_replacement(&client, &request, args.yes).await?;
-    build(&client, request, args.wait, global).await
+    let mut printed = Warnings::default();
+    check_replacement(&client, &request, args.yes, &mut printed).await?;
+    build(&client, request, args.wait, printed, global).await
 }
 
 /// Refuses a replacement that loses the rows of the view, unless it is confirmed or a dry run.
-async fn check_replacement(client: &Client, request: &NewView, is_confirmed: bool) -> Ended<()> {
+async fn check_replacement(
+    client: &Client,
+    request: &NewView,
+    is_confirmed: bool,
+    printed: &mut Warnings,
+) -> Ended<()> {
     // The cluster reports an invalid definition, and a view that does not exist.
     let Ok(new) = Definition::parse_without_expressions(&request.definition) else { return Ok(()) };
     let views = ServingView::list(client).await?;
     let Some(old) = views.into_iter().find(|view| view.definition.name == new.name) else { return Ok(()) };
-    let ReplacementRisks { losses, warnings } = ReplacementRisks::assess(client, &old, &new).await;
+    let ReplacementRisks { losses, warnings, .. } = assess_replacement(client, &old, &new).await;
 
     if !losses.is_empty() && !is_confirmed && !request.dry_run {
         // A confirmation would not help with a request that the cluster refuses.
         client.admin().create_view(NewView { dry_run: true, ..request.clone() }).await?;
         return Err(Stop::usage(format!("{}; check the definition, or add --yes to confirm", losses.join("; "))));
     }
-    losses.iter().chain(&warnings).for_each(|warning| eprintln!("warning: {warning}"));
+    printed.print(&[losses, warnings].concat());
     Ok(())
 }
 
 /// Requests the view, waits until it is ready if `wait` is given, and prints the result.
-async fn build(client: &Client, request: NewView, wait: Option<Duration>, global: &Global) -> Ended {
+async fn build(
+    client: &Client,
+    request: NewView,
+    wait: Option<Duration>,
+    mut printed: Warnings,
+    global: &Global,
+) -> Ended {
     let dry_run = request.dry_run;
     let mut view = client.admin().create_view(request).await?;
-    hidden_rows::warn(client, &view).await;
+    printed.print_remarks(&view);
+    // A node of version 0.4.0 sends no findings.
+    if let (None, Ok(parsed)) = (&view.documents, Definition::parse_without_expressions(&view.definition)) {
+        printed.print(&parsed.remarks(&[], Edition::of_level(client.level())));
+    }
+
     if let Some(timeout) = wait {
         view = wait_until_ready(client, view, timeout, global.deadline).await?;
+        printed.print_remarks(&view);
     }
     if global.json() {
         say!("{}", render::view_json(&view));

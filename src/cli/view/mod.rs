@@ -1,15 +1,15 @@
 //! The subcommands of `trivet view`: create, list, describe, verify, rebuild, pause, resume, drop.
 //!
 //! `create` builds views, with `preview` for a dry run. `verify` compares them with their sources. `replacement`
-//! compares a new definition with the one that is `serving`. `hidden_rows` warns of merged views that hide rows.
+//! compares a new definition with the one that is `serving`. `warnings` prints each finding once.
 
 mod create;
-mod hidden_rows;
 mod preview;
 mod progress;
 pub mod replacement;
 pub mod serving;
 mod verify;
+mod warnings;
 
 use clap::Subcommand;
 use trivet_base::types::{Error, Reason};
@@ -18,6 +18,7 @@ use trivet_wire::admin::TableDetails;
 
 use self::create::{Create, Rebuild, create, rebuild};
 use self::verify::{Verify, verify};
+use self::warnings::Warnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::render::{self, PauseAction};
@@ -115,10 +116,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                 say!("{}", render::view_json(&view));
             } else {
                 say_text!("{}", render::view(&view));
-                // The cluster reports on documents only to callers who may read the sources.
-                if view.documents.is_some() {
-                    hidden_rows::warn(&client, &view).await;
-                }
+                Warnings::default().print_remarks(&view);
             }
             Ok(Exit::Ok)
         }

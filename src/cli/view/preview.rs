@@ -55,8 +55,15 @@ impl Sample {
         {
             rows.push(row);
         }
-        let documents = ViewDocuments { complete, ..findings(&definition, &preview.censuses())? };
+        let censuses = preview.censuses();
+        let remarks = definition.remarks(&censuses.iter().collect::<Vec<_>>(), edition);
+        let documents = ViewDocuments { complete, remarks, ..findings(&definition, &censuses)? };
         Ok(Sample { kind: definition.kind, rows, documents })
+    }
+
+    /// The findings that [`Self::text`] omits.
+    pub fn remarks(&self) -> &[String] {
+        &self.documents.remarks
     }
 
     /// The sample as text.

@@ -413,8 +413,17 @@ impl Connection {
     pub async fn describe_view(&self, name: &str, deadline: Instant) -> Result<ViewDetails> {
         let (channel, timeout) = self.channel(deadline).await?;
         let mut views = views(channel);
-        let question = v1::DescribeViewRequest { name: name.to_owned() };
+        let question = v1::DescribeViewRequest { name: name.to_owned(), ..Default::default() };
         plain(views.describe(timed(question, timeout)).await, CallKind::Read)?.try_into()
+    }
+
+    /// Compares a view with a definition; see `Admin::view_difference`.
+    pub async fn view_difference(&self, name: &str, definition: &str, deadline: Instant) -> Result<Option<String>> {
+        let (channel, timeout) = self.channel(deadline).await?;
+        let mut views = views(channel);
+        let question = v1::DescribeViewRequest { name: name.to_owned(), compare_with: definition.to_owned() };
+        let answer = plain(views.describe(timed(question, timeout)).await, CallKind::Read)?;
+        Ok(answer.difference.filter(|difference| !difference.is_empty()))
     }
 
     /// Returns all views.

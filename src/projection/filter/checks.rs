@@ -1,6 +1,6 @@
 //! Checks the expression of a new view for parts that fail for every document: unknown functions, and invalid patterns,
-//! durations and other literals. It also refuses time zones by name: their rules change, so two builds could give
-//! different results.
+//! durations and other literals. It also refuses time zones by name outside `date`: the crate `cel` would take
+//! their rules from the build, so two builds could give different results.
 //!
 //! An existing view with such a part is still maintained. Documents for which the part is needed are bad documents.
 
@@ -10,7 +10,7 @@ use trivet_base::types::{Edition, Error, Result};
 
 use super::patterns::{self, Patterns};
 use super::syntax::{literal_text, parse, parts};
-use super::{ENVIRONMENT, Usage, tags, time_texts, times};
+use super::{ENVIRONMENT, Usage, exact, time_texts, times};
 use crate::excerpt::shortened;
 
 /// Functions that are called without an object, such as `size(doc.tags)`. `has` is not listed, because the parser
@@ -37,12 +37,10 @@ pub const METHODS_OF_TIMES: &[&str] = &[
 pub const TIMES: &[&str] = &["duration", "timestamp"];
 
 /// Refuses functions that do not exist in this edition, and time zones given by name.
-pub fn check_functions(expression: &str, usage: Usage, edition: Edition) -> Result<()> {
+pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Result<()> {
     parts(&mut parse(expression)?, &mut |part| {
+        usage.adapt(part, expression)?;
         let Expr::Call(call) = part else { return Ok(()) };
-        if usage.is_partition {
-            tags::replace(call)?;
-        }
         let name = call.func_name.as_str();
         // Operators are calls too, with names like `_+_`.
         if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_') {
@@ -54,13 +52,20 @@ pub fn check_functions(expression: &str, usage: Usage, edition: Edition) -> Resu
             );
             return Err(Error::invalid(text));
         }
+        if exact::NAMES.contains(&name) {
+            return Err(Error::invalid(format!(
+                "calls {name}, which only `fields` and aggregates have: name a computed field in partition_by, or \
+                 convert a text with double(TEXT) in where"
+            )));
+        }
         let of_a_time = call.target.is_some() && METHODS_OF_TIMES.contains(&name);
         let known = if call.target.is_some() { METHODS } else { FUNCTIONS };
         if !of_a_time && !known.contains(&name) {
             let name = shortened(name);
             let text = format!(
                 "calls {name}, which does not exist. There are has(FIELD), {}; on a value .exists(NAME, \
-                 CONDITION), .exists_one and .all in the same way, .{}; and on a timestamp .{}",
+                 CONDITION), .exists_one and .all in the same way, .{}; and on a timestamp .{}. `fields` also \
+                 have decimal, round, date, .split and .substring",
                 FUNCTIONS.join(", "),
                 METHODS.join(", ."),
                 METHODS_OF_TIMES.join(", .")
@@ -105,6 +110,7 @@ pub fn check_literals(expression: &str, edition: Edition) -> Result<()> {
             "timestamp" if fails(call, edition) => {
                 Some("write a time in RFC 3339, as in '2026-01-31T12:00:00Z'".to_owned())
             }
+            "decimal" if exact::parse_decimal(text).is_none() => Some("write a number, as in '24.90'".to_owned()),
             "bool" | "double" | "int" | "uint" if fails(call, edition) => Some(format!("the text is no {name}")),
             _ if METHODS_OF_TIMES.contains(&name) && !times::is_zone(text) => {
                 Some("give an offset from UTC between '-23:59' and '+23:59'".to_owned())

@@ -23,6 +23,7 @@ use trivet_base::types::Result;
 
 use super::evaluation::{Evaluated, Evaluation, declare_function};
 use super::syntax::{parts, wrap};
+use crate::exact_number::ExactNumber;
 
 /// Bytes of a text that count as one step.
 const BYTES_PER_STEP: usize = 64;
@@ -120,6 +121,8 @@ fn weight(value: &dyn Val) -> u64 {
         list.inner().iter().map(|item| weight(item.as_ref())).sum::<u64>()
     } else if let Some(map) = value.downcast_ref::<CelMap>() {
         map.inner().iter().map(|(name, field)| weight(name.inner()) + weight(field.as_ref())).sum::<u64>()
+    } else if let Some(number) = value.downcast_ref::<ExactNumber>() {
+        number.weight()
     } else {
         value.downcast_ref::<CelBytes>().map_or(0, |bytes| (bytes.inner().len() / BYTES_PER_STEP) as u64)
     }
@@ -147,7 +150,8 @@ fn size<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 /// Refuses a number that is no `int`, because the crate `cel` would copy the whole list into its error.
 fn index<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let real = values[0].downcast_ref::<CelDouble>().map(|number| *number.inner());
-    if real.is_some_and(|number| number.fract() != 0.0 || number.abs() >= i64::MAX as f64) {
+    let is_decimal = values[0].downcast_ref::<ExactNumber>().is_some();
+    if is_decimal || real.is_some_and(|number| number.fract() != 0.0 || number.abs() >= i64::MAX as f64) {
         return Err(ExecutionError::function_error("index", "it is no whole number"));
     }
     counted(values, weight)

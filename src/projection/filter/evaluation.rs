@@ -1,4 +1,4 @@
-//! The state of one evaluation: the steps that it has used, and its compiled patterns.
+//! The state of one evaluation: the steps that it has used, its compiled patterns and its time zones.
 //!
 //! The functions of the crate `cel` are plain function pointers. So a function that needs this state gets it as its
 //! last argument, from a variable whose name no expression can contain.
@@ -15,6 +15,7 @@ use cel::{Env, ExecutionError};
 pub use cel::common::functions::Function;
 
 use super::patterns::{LastPattern, Patterns};
+use crate::time_zone::TimeZones;
 
 /// The name of the variable that holds the [`Evaluation`].
 pub const EVALUATION: &str = "@evaluation";
@@ -39,12 +40,13 @@ struct State {
     steps: AtomicU64,
     patterns: Arc<Patterns>,
     last_pattern: LastPattern,
+    zones: Arc<TimeZones>,
 }
 
 impl Evaluation {
-    /// Begins an evaluation of the expression that has these patterns.
-    pub fn new(patterns: Arc<Patterns>) -> Evaluation {
-        Evaluation(Arc::new(State { steps: AtomicU64::new(0), patterns, last_pattern: LastPattern::default() }))
+    /// Begins an evaluation of the expression that has these patterns and time zones.
+    pub fn new(patterns: Arc<Patterns>, zones: Arc<TimeZones>) -> Evaluation {
+        Evaluation(Arc::new(State { steps: AtomicU64::new(0), patterns, last_pattern: LastPattern::default(), zones }))
     }
 
     /// The argument that passes the evaluation to a function.
@@ -69,6 +71,11 @@ impl Evaluation {
     /// Whether the evaluation has passed the limit.
     pub fn is_exhausted(&self) -> bool {
         self.0.steps.load(Ordering::Relaxed) > STEPS_MAX
+    }
+
+    /// The time zones that the definition names.
+    pub fn zones(&self) -> &TimeZones {
+        &self.0.zones
     }
 
     /// The literal patterns of the expression, and the last other pattern that this evaluation has compiled.

@@ -1,5 +1,5 @@
 //! `where`: a CEL expression over a document (<https://cel.dev>), true for the documents that belong to the view.
-//! Expressions in `partition_by` work the same way, and give a value of the tag.
+//! Expressions in `partition_by` work the same way, and give a value of the tag. So do computed fields.
 //!
 //! Expressions come from users, are stored in the catalog and run on the nodes that hold the sources. All nodes must
 //! get the same result for a document. The crate `cel` parses and evaluates them. [`Filter::compile`] replaces some of
@@ -14,14 +14,19 @@
 //! | `times` | times in UTC, and durations as CEL specifies them | from the third |
 //! | `time_texts` | comparisons, `timestamp` and `date` read the times of SQL databases | from the fifth |
 //! | `cost` | limits the steps of one evaluation | from the third |
-//! | `tags` | the functions that only `partition_by` has | all |
+//! | `tags` | the functions that `where` lacks | all |
+//! | `exact`, `exact_values` | the arithmetic and the numbers of computed fields | from the fifth |
+//! | `calculation` | translates `price * quantity` in an aggregate into CEL | from the fifth |
 //!
 //! `run` evaluates an expression for a document. `shortcut` evaluates simple conditions without the crate `cel`.
 //! `evaluation` holds the state of one evaluation, and `selection` parses the fields that an expression needs.
 
+mod calculation;
 mod checks;
 mod cost;
 mod evaluation;
+mod exact;
+mod exact_values;
 mod numbers;
 mod patterns;
 mod run;
@@ -35,12 +40,14 @@ mod time_texts;
 mod times;
 
 use std::collections::{BTreeSet, HashSet};
+use std::fmt;
 use std::sync::{Arc, LazyLock};
 
 use cel::common::ast::{Expr, IdedExpr, LiteralValue, operators};
 use cel::{Env, Value};
 use trivet_base::types::{Edition, Error, Result};
 
+pub use self::calculation::{calculation_in_cel, is_calculation};
 use self::checks::TIMES;
 pub use self::checks::{check_functions, check_literals};
 use self::evaluation::EVALUATION;
@@ -49,6 +56,8 @@ pub use self::run::Run;
 use self::selection::select;
 use self::shortcut::Shortcut;
 use self::syntax::{Uses, parse, parse_with_uses, parts};
+use crate::document::Document;
+use crate::time_zone::TimeZones;
 
 /// Replaces the names of [`TIMES`] in the first edition. No function has this name, so the call fails as unknown.
 const UNKNOWN: &str = "no function";
@@ -62,32 +71,80 @@ static ENVIRONMENT: LazyLock<Arc<Env>> = LazyLock::new(|| {
     time_texts::declare(&mut environment);
     cost::declare(&mut environment);
     tags::declare(&mut environment);
+    exact::declare(&mut environment);
     Arc::new(environment)
 });
 
+/// The place of an expression in a definition.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub enum Place {
+    /// `where`.
+    #[default]
+    Where,
+    /// A value of `partition_by`.
+    Partition,
+    /// The computed field of this name.
+    Field(String),
+    /// This argument of an aggregate. Like a path, it gives null if a field is missing.
+    Aggregate(String),
+}
+
+impl Place {
+    /// The name by which paths read the result, if the expression is a computed field.
+    pub fn computed_name(&self) -> Option<&str> {
+        match self {
+            Place::Where | Place::Partition => None,
+            Place::Field(name) | Place::Aggregate(name) => Some(name),
+        }
+    }
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Place::Where => f.write_str("`where`"),
+            Place::Partition => f.write_str("`partition_by`"),
+            Place::Field(name) => write!(f, "`fields.{name}`"),
+            Place::Aggregate(calculation) => write!(f, "`{calculation}`"),
+        }
+    }
+}
+
 /// How a definition uses an expression. The default is a `where` without `for_each`.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 pub struct Usage {
-    /// Whether the expression is in `partition_by`, and not in `where`.
-    pub is_partition: bool,
+    /// The place of the expression.
+    pub place: Place,
     /// Whether its source has `for_each`, so that the variable `item` exists.
     pub has_item: bool,
 }
 
 impl Usage {
-    fn place(self) -> &'static str {
-        if self.is_partition { "`partition_by`" } else { "`where`" }
-    }
-
     /// Completes an error of the parser or of the checks. Their sentences lack the subject: the place of the expression.
-    pub fn locate(self, error: Error) -> Error {
-        Error::new(error.reason, format!("{} {}", self.place(), error.message))
+    pub fn locate(&self, error: Error) -> Error {
+        Error::new(error.reason, format!("{} {}", self.place, error.message))
     }
 
-    fn parse(self, expression: &str) -> Result<(IdedExpr, Uses)> {
+    /// Gives a part of the `written` expression the functions and the numbers that this place has.
+    fn adapt(&self, part: &mut Expr, written: &str) -> Result<()> {
+        if matches!(self.place, Place::Aggregate(_)) {
+            exact::add_only_numbers(part);
+        }
+        match (&self.place, part) {
+            (Place::Partition, Expr::Call(call)) => tags::replace(call).map(|()| tags::require_exact(call)),
+            (Place::Where | Place::Partition, _) => Ok(()),
+            (_, Expr::Call(call)) => tags::replace(call).and_then(|()| exact::replace(call)),
+            (_, part) => {
+                exact::replace_has(part);
+                exact::replace_literal(part, written)
+            }
+        }
+    }
+
+    fn parse(&self, expression: &str) -> Result<(IdedExpr, Uses)> {
         let (expression, uses) = parse_with_uses(expression).map_err(|error| self.locate(error))?;
         if uses.item && !self.has_item {
-            let text = format!("{} uses the name 'item', which only a source with for_each has", self.place());
+            let text = format!("{} uses the name 'item', which only a source with for_each has", self.place);
             return Err(Error::invalid(text));
         }
         Ok((expression, uses))
@@ -106,6 +163,7 @@ pub struct Filter {
     selected: Option<Vec<String>>,
     /// The compiled patterns. `None` if the expression calls no function that needs an `Evaluation`.
     patterns: Option<Arc<Patterns>>,
+    zones: Arc<TimeZones>,
     /// The same condition in a form that needs no interpreter, if it has one.
     shortcut: Option<Shortcut>,
 }
@@ -114,12 +172,12 @@ impl Filter {
     /// Compiles a `where` of a source without `for_each`.
     #[cfg(test)]
     pub fn compile(expression: &str, edition: Edition) -> Result<Filter> {
-        Filter::compile_for(expression, Usage::default(), edition)
+        Filter::compile_for(expression, Usage::default(), edition, Arc::default())
     }
 
     /// Compiles an expression; an error says what is wrong with it.
-    pub fn compile_for(expression: &str, usage: Usage, edition: Edition) -> Result<Filter> {
-        let (mut expression, uses) = usage.parse(expression)?;
+    pub fn compile_for(written: &str, usage: Usage, edition: Edition, zones: Arc<TimeZones>) -> Result<Filter> {
+        let (mut expression, uses) = usage.parse(written)?;
         let shortcut = Shortcut::of(&expression);
         let mut fields = HashSet::new();
         let (mut selected, mut reads) = (Vec::new(), 0);
@@ -140,11 +198,8 @@ impl Filter {
         let (mut patterns, mut has_state) = (Patterns::new(edition), false);
         parts(&mut expression, &mut |part| {
             has_state |= matches!(part, Expr::Ident(name) if name == EVALUATION);
+            usage.adapt(part, written).map_err(|error| usage.locate(error))?;
             let Expr::Call(call) = part else { return Ok(()) };
-            if usage.is_partition {
-                tags::replace(call).map_err(|error| usage.locate(error))?;
-                tags::require_exact(call);
-            }
             patterns.replace(call);
             if edition >= Edition::Third {
                 times::replace(call);
@@ -163,23 +218,33 @@ impl Filter {
         })?;
         let selected = (selected.len() == reads).then_some(selected);
         let patterns = has_state.then(|| Arc::new(patterns));
-        Ok(Filter { expression, usage, uses, fields, selected, patterns, shortcut })
+        Ok(Filter { expression, usage, uses, fields, selected, patterns, zones, shortcut })
     }
 
     /// Checks the syntax of an expression, without compiling it.
-    pub fn check_syntax(expression: &str, usage: Usage) -> Result<()> {
-        let (mut expression, _) = usage.parse(expression)?;
-        parts(&mut expression, &mut |part| match part {
-            Expr::Call(call) if usage.is_partition => tags::replace(call).map_err(|error| usage.locate(error)),
-            _ => Ok(()),
-        })
+    pub fn check_syntax(written: &str, usage: &Usage) -> Result<()> {
+        let (mut expression, _) = usage.parse(written)?;
+        parts(&mut expression, &mut |part| usage.adapt(part, written).map_err(|error| usage.locate(error)))
     }
 
-    /// The fields of the document that an expression needs, except those that it tests with `has`.
-    pub fn fields(expression: &str) -> Result<BTreeSet<String>> {
+    /// The names of the time zones in the calls of `date`.
+    pub fn zone_names(expression: &str) -> Result<Vec<String>> {
+        let mut names = Vec::new();
+        parts(&mut parse(expression)?, &mut |part| {
+            if let Expr::Call(call) = part {
+                names.extend(tags::zone_named_in(call).map(str::to_owned));
+            }
+            Ok(())
+        })?;
+        Ok(names)
+    }
+
+    /// The fields of the document that an expression needs, except those that it tests with `has`. With the `list` of
+    /// `for_each`, these include the fields of `item`.
+    pub fn fields(expression: &str, list: Option<&str>) -> Result<BTreeSet<String>> {
         let (mut needed, mut asked_for) = (BTreeSet::new(), BTreeSet::new());
         parts(&mut parse(expression)?, &mut |part| {
-            if let Some((path, is_asked_for)) = path_of(part) {
+            if let Some((path, is_asked_for)) = path_of(part, list) {
                 (if is_asked_for { &mut asked_for } else { &mut needed }).insert(path);
             }
             Ok(())
@@ -213,6 +278,16 @@ impl Filter {
         Run::new(self, key, value)
     }
 
+    /// Like [`Self::run_on`], for a computed field.
+    pub fn run_exactly_on(&self, key: &[u8], document: &Document<'_>) -> std::result::Result<Run<'_>, String> {
+        Run::exact(self, key, document)
+    }
+
+    /// The place of the expression.
+    pub fn place(&self) -> &Place {
+        &self.usage.place
+    }
+
     /// Parses the part of a document that the expression needs. Converting a field to CEL values costs more than most
     /// expressions.
     fn read(&self, value: &[u8]) -> Option<serde_json::Value> {
@@ -244,10 +319,11 @@ fn value_of(json: serde_json::Value) -> Value {
 
 /// If this part of an expression is a field of the document: the field's path, and whether the expression only tests
 /// that the field exists.
-fn path_of(part: &Expr) -> Option<(String, bool)> {
+fn path_of(part: &Expr, list: Option<&str>) -> Option<(String, bool)> {
     let within = |operand: &IdedExpr, field: &str| match &operand.expr {
         Expr::Ident(name) if name == "doc" => Some(field.to_owned()),
-        operand => path_of(operand).map(|(path, _)| format!("{path}.{field}")),
+        Expr::Ident(name) if name == "item" => Some(format!("{}.{field}", list?)),
+        operand => path_of(operand, list).map(|(path, _)| format!("{path}.{field}")),
     };
     match part {
         Expr::Select(select) => Some((within(&select.operand, &select.field)?, select.test)),

@@ -17,6 +17,7 @@ use cel::{Env, ExecutionError};
 use trivet_base::types::Edition;
 
 use super::evaluation::{Evaluated, Function, declare_function};
+use super::exact_values::number_of;
 
 /// Replaces `+` from the third edition on.
 const STRICT_ADD: &str = "strict +";
@@ -167,12 +168,13 @@ fn add<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 }
 
 /// Adds only a list to a list. The crate `cel` would append the names of an object, in the order of a hash table.
-fn strict_add<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+pub fn strict_add<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let lists = values.iter().filter(|value| value.downcast_ref::<CelList>().is_some()).count();
     if lists == 1 { Err(undefined("+")) } else { add(values) }
 }
 
-fn subtract<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+/// Subtracts numbers, times or durations.
+pub fn subtract<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     match numbers(values) {
         Ok((one, other)) => Ok(sum(one, opposite(other)).into_value()),
         Err([one, other]) => {
@@ -279,7 +281,10 @@ fn unequal<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 pub fn order(values: Vec<CowVal<'_, '_>>) -> Result<Ordering, ExecutionError> {
     match numbers(values) {
         Ok((one, other)) => one.compare(other).ok_or_else(|| undefined("<")),
-        Err([one, other]) => one.as_comparer().ok_or_else(|| undefined("<"))?.compare(other.as_ref()),
+        Err([one, other]) => match number_of(one.as_ref()).zip(number_of(other.as_ref())) {
+            Some((one, other)) => Ok(one.compare(&other)),
+            None => one.as_comparer().ok_or_else(|| undefined("<"))?.compare(other.as_ref()),
+        },
     }
 }
 

@@ -4,7 +4,9 @@ use cel::{Context, ExecutionError, Value};
 
 use super::checks::TIMES;
 use super::evaluation::{EVALUATION, Evaluation, STEPS_MAX};
-use super::{ENVIRONMENT, Filter, tags, time_texts, value_of};
+use super::exact_values::{json_of, value_of_json, value_of_object};
+use super::{ENVIRONMENT, Filter, Place, exact, tags, time_texts, value_of};
+use crate::document::Document;
 
 /// An expression and the document that it reads. All elements share one limit of steps.
 ///
@@ -20,14 +22,26 @@ pub struct Run<'a> {
 impl<'a> Run<'a> {
     pub(super) fn new(filter: &'a Filter, key: &[u8], value: &[u8]) -> Result<Run<'a>, String> {
         let document = filter.read(value).ok_or_else(|| unreadable(filter))?;
+        let mut run = Run::without_document(filter, key)?;
+        run.context.add_variable_from_value("doc", value_of(document));
+        Ok(run)
+    }
+
+    pub(super) fn exact(filter: &'a Filter, key: &[u8], document: &Document<'_>) -> Result<Run<'a>, String> {
+        let document = value_of_object(document, filter.selected.as_deref(), 0).ok_or_else(|| unreadable(filter))?;
+        let mut run = Run::without_document(filter, key)?;
+        run.context.add_variable_as_val("doc", document);
+        Ok(run)
+    }
+
+    fn without_document(filter: &'a Filter, key: &[u8]) -> Result<Run<'a>, String> {
         // Replacement characters would give different keys the same tag.
-        if filter.usage.is_partition && filter.uses.key && std::str::from_utf8(key).is_err() {
-            return Err("its key, which `partition_by` needs, is not UTF-8".to_owned());
+        if *filter.place() != Place::Where && filter.uses.key && std::str::from_utf8(key).is_err() {
+            return Err(format!("its key, which {} needs, is not UTF-8", filter.place()));
         }
         let mut context = Context::with_env(ENVIRONMENT.clone());
-        context.add_variable_from_value("doc", value_of(document));
         context.add_variable_from_value("key", String::from_utf8_lossy(key).into_owned());
-        let evaluation = filter.patterns.clone().map(Evaluation::new);
+        let evaluation = filter.patterns.clone().map(|patterns| Evaluation::new(patterns, filter.zones.clone()));
         if let Some(evaluation) = &evaluation {
             context.add_variable_as_val(EVALUATION, Box::new(evaluation.clone()));
         }
@@ -67,14 +81,36 @@ impl<'a> Run<'a> {
         Ok(text)
     }
 
+    /// The JSON text of a computed field, for the element with this JSON text.
+    pub fn json(&mut self, item: &str) -> Result<String, String> {
+        let filter = self.filter;
+        if filter.uses.item {
+            self.context.add_variable_as_val("item", value_of_json(item, 0).ok_or_else(|| unreadable(filter))?);
+        }
+
+        let place = filter.place();
+        let result = match Value::resolve_val(&filter.expression, &self.context) {
+            Err(ExecutionError::NoSuchKey(_)) if matches!(place, Place::Aggregate(_)) => Ok(Some("null".to_owned())),
+            result => result.map(|value| json_of(value.as_ref())),
+        };
+        self.explain(result)?
+            .ok_or_else(|| format!("{place} gives neither a text nor a number nor true, false or null"))
+    }
+
     fn evaluate(&mut self, item: &str) -> Result<Value, String> {
         let filter = self.filter;
         if filter.uses.item {
             let item = serde_json::from_str(item).map_err(|_| unreadable(filter))?;
             self.context.add_variable_from_value("item", value_of(item));
         }
-        let place = filter.usage.place();
-        match Value::resolve(&filter.expression, &self.context) {
+        self.explain(Value::resolve(&filter.expression, &self.context))
+    }
+
+    /// Turns the failure of an evaluation into the reason why the document is bad.
+    fn explain<T>(&self, result: Result<T, ExecutionError>) -> Result<T, String> {
+        let filter = self.filter;
+        let place = filter.place();
+        match result {
             // `||`, `&&` and iterations can hide the error of the step that passed the limit.
             _ if self.evaluation.as_ref().is_some_and(Evaluation::is_exhausted) => Err(format!(
                 "{place} needs more than {STEPS_MAX} steps for the document: its lists or texts are too long for the \
@@ -106,7 +142,12 @@ impl<'a> Run<'a> {
                 Err(format!("{place} calls {function} with a value of another type, or out of range"))
             }
             // The error may contain user values.
-            Err(_) => {
+            Err(error) => {
+                if let ExecutionError::FunctionError { function, .. } = &error
+                    && let Some(cause) = exact::cause_of(function)
+                {
+                    return Err(format!("{place} {cause}"));
+                }
                 Err(format!("{place} cannot be evaluated for the document: a field may be missing or of another type"))
             }
         }
@@ -116,6 +157,6 @@ impl<'a> Run<'a> {
 /// The document is known to be JSON. Reading it fails only for a number beyond the floating-point range, or for deep
 /// nesting.
 fn unreadable(filter: &Filter) -> String {
-    let place = filter.usage.place();
+    let place = filter.place();
     format!("{place} cannot read the document: a number is too large, or the document is nested too deeply")
 }

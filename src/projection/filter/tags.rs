@@ -1,4 +1,4 @@
-//! The functions that only expressions in `partition_by` have: `date`, and `split` and `substring` on a text.
+//! The functions that `partition_by` and computed fields have: `date`, and `split` and `substring` on a text.
 
 use cel::common::ast::{CallExpr, IdedExpr};
 use cel::common::types::{CelDouble, CelInt, CelList, CelString, CelTimestamp};
@@ -25,8 +25,11 @@ pub const EXACT: &str = "exact number";
 pub const DATE: &str = "date in UTC";
 /// The function behind `date(TIME, OFFSET)`.
 pub const DATE_AT: &str = "date at an offset";
+/// The function behind `date(TIME, NAME OF A ZONE)`.
+pub const DATE_IN: &str = "date in a zone";
 const SPLIT: &str = "split a text";
-const SUBSTRING: &str = "part of a text";
+/// The function behind `TEXT.substring(START, END)`.
+pub const SUBSTRING: &str = "part of a text";
 
 /// Declares the functions, under names that no expression can contain.
 pub fn declare(env: &mut Env) {
@@ -43,13 +46,13 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
     let name = match (call.func_name.as_str(), call.target.is_some(), call.args.len()) {
         ("date", false, 1) => DATE,
         ("date", false, 2) if has_offset() => DATE_AT,
+        ("date", false, 2) if zone_named_in(call).is_some() => DATE_IN,
         ("split", true, 1) => SPLIT,
         ("substring", true, 2) => SUBSTRING,
         (name, ..) if NAMES.contains(&name) => {
             return Err(Error::invalid(format!(
                 "calls {name} with other arguments than it takes: write date(TIME), \
-                 date(TIME, '+02:00'), TEXT.split(SEPARATOR) or TEXT.substring(START, END); date needs an offset \
-                 instead of the name of a time zone"
+                 date(TIME, '+02:00'), date(TIME, 'Europe/Berlin'), TEXT.split(SEPARATOR) or TEXT.substring(START, END)"
             )));
         }
         _ => return Ok(()),
@@ -58,10 +61,16 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
     if let Some(target) = call.target.take() {
         call.args.insert(0, *target);
     }
-    if name == SPLIT {
+    if matches!(name, SPLIT | DATE_IN) {
         call.args.push(IdedExpr { id: 0, expr: Evaluation::argument() });
     }
     Ok(())
+}
+
+/// The name of the time zone, if this is a call such as `date(TIME, 'Europe/Berlin')`.
+pub fn zone_named_in(call: &CallExpr) -> Option<&str> {
+    let zone = call.args.get(1).filter(|_| call.func_name == "date").and_then(literal_text)?;
+    (zone.starts_with(|sign: char| sign.is_ascii_alphabetic()) && offset_of(zone).is_none()).then_some(zone)
 }
 
 /// Rewrites a call of `string(x)` so that it fails if `x` is a number that may have been rounded.
@@ -126,15 +135,20 @@ fn day_of(value: &CowVal<'_, '_>) -> Option<DateTime<Utc>> {
 fn date<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let day = day_of(&values[0]);
     // A plain day has no time, so an offset does not move it.
-    let zone = values.get(1).filter(|_| day.is_none());
+    let zone = if day.is_none() { &values[1..] } else { &[] };
     let time = day.or_else(|| time_of(&values[0])).filter(|time| (1..9999).contains(&time.year()));
     let day = time.and_then(|time| day_in_zone(time, zone)).ok_or_else(|| refused("date"))?;
     Ok(CowVal::owned(CelString::from(day)))
 }
 
-/// The day of a time in a zone, or in UTC without one.
-pub fn day_in_zone(time: DateTime<Utc>, zone: Option<&CowVal<'_, '_>>) -> Option<String> {
-    let local = time.with_timezone(&offset_of(zone.and_then(|zone| text_of(zone)).unwrap_or("UTC"))?);
+/// The day of a time in a zone, which the further arguments of `date` give.
+pub fn day_in_zone(time: DateTime<Utc>, zone: &[CowVal<'_, '_>]) -> Option<String> {
+    let offset = match zone {
+        [] => FixedOffset::east_opt(0)?,
+        [offset] => offset_of(text_of(offset)?)?,
+        [name, ..] => Evaluation::of(zone).zones().get(text_of(name)?)?.at(time.timestamp()),
+    };
+    let local = time.with_timezone(&offset);
     Some(format!("{:04}-{:02}-{:02}", local.year(), local.month(), local.day()))
 }
 
@@ -147,7 +161,7 @@ fn split<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 }
 
 /// The characters from a start position up to, but without, an end position.
-fn substring<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+pub fn substring<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let cut = || {
         let text = text_of(&values[0])?;
         let offset = |argument: usize| {

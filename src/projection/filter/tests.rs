@@ -127,7 +127,7 @@ fn where_expressions_can_mix_number_types_in_arithmetic() {
 #[test]
 fn errors_about_unknown_functions_name_the_function() {
     let refused = |edition: Edition, expression: &str| {
-        let checked = check_functions(expression, Usage::default(), edition);
+        let checked = check_functions(expression, &Usage::default(), edition);
         checked.err().map(|error| error.message).unwrap_or_default()
     };
     for (expression, says) in [
@@ -301,10 +301,10 @@ fn a_new_view_is_refused_if_a_literal_fails_for_every_document() {
     assert!(result_of("key.matches('(')").expect_err("invalid").contains("a pattern that is invalid"));
     let good = r"key.matches(r'^[\w.+-]{1,64}@[\w.-]+$') && timestamp(0).getHours('UTC') < int('3')";
     assert_eq!(
-        check_literals(good, Edition::NEWEST).and(check_functions(good, Usage::default(), Edition::NEWEST)),
+        check_literals(good, Edition::NEWEST).and(check_functions(good, &Usage::default(), Edition::NEWEST)),
         Ok(())
     );
-    let error = check_functions("key.matches('a', 'i')", Usage::default(), Edition::NEWEST).expect_err("no flags");
+    let error = check_functions("key.matches('a', 'i')", &Usage::default(), Edition::NEWEST).expect_err("no flags");
     assert!(error.message.contains("with 2 arguments, but it takes 1"), "{error}");
 }
 
@@ -319,7 +319,7 @@ fn a_syntax_error_names_the_column_and_the_correction() {
         ("true &&\n doc.a ==", "line 2, column 10: the expression is incomplete"),
         ("doc.a \u{1b}[2J", r"column 7: unexpected `\u{1b}[2J`"),
     ] {
-        let error = Filter::check_syntax(expression, Usage::default()).expect_err(expression);
+        let error = Filter::check_syntax(expression, &Usage::default()).expect_err(expression);
         assert!(error.message.contains(says), "{expression}: {error}");
     }
 }

@@ -17,20 +17,21 @@ use super::tags::{self, day_in_zone, refused, text_of, time_of};
 use crate::time_order::sort_text;
 use crate::time_text::{INFINITY, MINUS_INFINITY, TimeText};
 
-/// The function that replaces `date(TIME)`. Both forms of `date` fail under this name.
+/// The function that replaces `date(TIME)`. All forms of `date` fail under this name.
 pub const DATE: &str = "date of any time in UTC";
 const IN_RFC_3339: &str = "in RFC 3339";
 const FIRST_TIMESTAMP: &str = "0001-01-01T00:00:00Z";
 const LAST_TIMESTAMP: &str = "9999-12-31T23:59:59.999999999Z";
 
 /// For each replaced function: its name, the name of its replacement, the number of arguments, and the replacement.
-const REPLACEMENTS: [(&str, &str, usize, Function); 6] = [
+const REPLACEMENTS: [(&str, &str, usize, Function); 7] = [
     (operators::LESS, "< by time", 2, |values| compare(values, Ordering::is_lt)),
     (operators::LESS_EQUALS, "<= by time", 2, |values| compare(values, Ordering::is_le)),
     (operators::GREATER, "> by time", 2, |values| compare(values, Ordering::is_gt)),
     (operators::GREATER_EQUALS, ">= by time", 2, |values| compare(values, Ordering::is_ge)),
     (tags::DATE, DATE, 1, date),
     (tags::DATE_AT, "date of any time at an offset", 2, date),
+    (tags::DATE_IN, "date of any time in a zone", 3, date),
 ];
 
 /// Declares the replacement functions.
@@ -50,7 +51,8 @@ pub fn replace(call: &mut CallExpr) {
     }
 }
 
-fn compare<'b, 'v>(mut values: Vec<CowVal<'b, 'v>>, holds: fn(Ordering) -> bool) -> Evaluated<'b, 'v> {
+/// Whether the order of two values `holds`.
+pub fn compare<'b, 'v>(mut values: Vec<CowVal<'b, 'v>>, holds: fn(Ordering) -> bool) -> Evaluated<'b, 'v> {
     for value in &mut values {
         if let Some(sorted) = text_of(value).and_then(sort_text) {
             *value = CowVal::owned(CelString::from(sorted));
@@ -71,12 +73,13 @@ fn in_rfc_3339<'b, 'v>(mut values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     Ok(rewritten.map_or(value, |text| CowVal::owned(CelString::from(text))))
 }
 
-fn date<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    let day = day_of(&values[0], values.get(1)).ok_or_else(|| refused(DATE))?;
+/// All forms of `date`.
+pub fn date<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+    let day = day_of(&values[0], &values[1..]).ok_or_else(|| refused(DATE))?;
     Ok(CowVal::owned(CelString::from(day)))
 }
 
-fn day_of(value: &CowVal<'_, '_>, zone: Option<&CowVal<'_, '_>>) -> Option<String> {
+fn day_of(value: &CowVal<'_, '_>, zone: &[CowVal<'_, '_>]) -> Option<String> {
     let text = text_of(value);
     if let Some(infinity @ (INFINITY | MINUS_INFINITY)) = text {
         return Some(infinity.to_owned());
@@ -92,5 +95,6 @@ fn day_of(value: &CowVal<'_, '_>, zone: Option<&CowVal<'_, '_>>) -> Option<Strin
 
     let time = time_of(value).or_else(|| written?.instant()).filter(|time| (1..=9_999).contains(&time.year()))?;
     // A plain day has no time, so an offset does not move it.
-    day_in_zone(time, zone.filter(|_| written.is_none_or(|written| written.clock.is_some())))
+    let has_clock = written.is_none_or(|written| written.clock.is_some());
+    day_in_zone(time, if has_clock { zone } else { &[] })
 }

@@ -16,16 +16,16 @@ const ITEMS: &str = "for_each = 'items'\nwhere = 'doc.paid && item.n != 3'";
 const TOTALS: &str = "[aggregates]\nrows = 'count'\npieces = 'sum(items.n)'\nmean = 'avg(items.n)'\n\
                       least = 'min(items.n)'\nmost = 'max(items.n)'\nfees = 'sum(fee)'";
 
-fn text(kind: &str, rest: &str) -> String {
+pub fn text(kind: &str, rest: &str) -> String {
     format!("name = 'v'\nkind = '{kind}'\n[[sources]]\ntable = 'orders'\n{rest}")
 }
 
-fn definition(kind: &str, rest: &str) -> Definition {
+pub fn definition(kind: &str, rest: &str) -> Definition {
     Definition::parse(&text(kind, rest)).unwrap_or_else(|error| panic!("{rest}: {error}"))
 }
 
 /// The visible rows of a view, each as `KEY VALUE`.
-fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<String> {
+pub fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<String> {
     let mut computed = Recompute::new(definition, Edition::NEWEST).expect("compiled");
     for (source, key, value) in documents {
         computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory");
@@ -315,9 +315,8 @@ fn errors_for_invalid_lists_and_partitions_name_the_cause() {
         ("rekeyed", "partition_by = { '' = 'key' }", "name of an expression"),
         ("rekeyed", "partition_by = { a = 'key +' }", "`partition_by` is not a valid CEL"),
         ("rekeyed", "partition_by = { a = 'day(doc.at)' }", "`partition_by` calls day"),
-        ("rekeyed", "partition_by = { a = \"date(doc.at, 'CET')\" }", "date(TIME, '+02:00')"),
+        ("rekeyed", "partition_by = { a = \"date(doc.at, '+2')\" }", "date(TIME, '+02:00')"),
         ("rekeyed", "partition_by = 'a'\nwhere = \"date(doc.at) == ''\"", "`where` calls date"),
-        ("rekeyed", "partition_by = { a = \"date(doc.at, 'Europe/Rome')\" }", "instead of the name of a time zone"),
         ("rekeyed", "partition_by = 'a'\nwhere = 'item > 1'", "only a source with for_each"),
         ("rekeyed", "partition_by = 'a'\ndistinct = true", "distinct belongs to"),
         ("rekeyed", "partition_by = 'a'\nfor_each = ''", "for_each names a field"),
@@ -367,14 +366,6 @@ fn a_number_that_an_expression_may_have_rounded_gives_no_tag() {
         for id in ["18446744073709551615", "-12.5", "1234567890123.25"] {
             assert_eq!(of(partition, id), Ok(Some(id.to_owned())), "{partition}");
         }
-    }
-}
-
-#[test]
-fn an_aggregate_that_looks_like_a_calculation_gives_a_warning() {
-    for (path, count) in [("price * qty", 1), ("price*qty", 1), ("a - b", 1), ("unit-price", 0), ("net price", 0)] {
-        let rest = format!("partition_by = 'a'\n[aggregates]\nrows = 'count'\ntotal = 'sum({path})'");
-        assert_eq!(definition("aggregate", &rest).warnings().len(), count, "{path}");
     }
 }
 

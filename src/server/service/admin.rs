@@ -15,7 +15,8 @@ use trivet_base::catalog::NodeState;
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Error, LINKS_TABLE, Limits, NodeId, Reason, Result, ShardId, Timestamp};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
-use trivet_control::{Control, issued_at};
+use trivet_control::{Control, described_view, issued_at};
+use trivet_projection::Definition;
 use trivet_wire::REVISION_HEADER;
 use trivet_wire::admin::{NewTable, NewView, SlowFilter, SlowReport, SplitPoint};
 use trivet_wire::proto::v1::{self, cluster_server, table_server, view_server};
@@ -226,8 +227,11 @@ impl table_server::Table for Table {
 impl view_server::View for View {
     async fn create(&self, request: Request<v1::CreateViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
         let (metadata, _, message) = request.into_parts();
+        let timeout = deadline::asked(&metadata).map_or(DEADLINE_DEFAULT, |asked| asked.min(DEADLINE_DEFAULT));
         self.edge
-            .administer(&metadata, Effect::Change, async |control| control.create_view(NewView::decode(message)?).await)
+            .administer(&metadata, Effect::Change, async |control| {
+                control.create_sampled_view(NewView::decode(message)?, timeout).await
+            })
             .await
     }
 
@@ -236,7 +240,15 @@ impl view_server::View for View {
         let visible = Visible::to(&extensions);
         self.edge
             .administer(&metadata, Effect::None, async |control| {
-                Ok(visible.view(control.describe_view(&question.name).await?))
+                let (name, given) = described_view(&question)?;
+                let view = control.describe_view(&name).await?;
+
+                let mut difference = None;
+                if let Some(given) = given {
+                    let existing = Definition::parse_without_expressions(&view.definition)?;
+                    difference = Some(existing.difference(&given).unwrap_or_default());
+                }
+                Ok(v1::ViewInfo { difference, ..visible.view(view) })
             })
             .await
     }

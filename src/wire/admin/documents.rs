@@ -2,7 +2,12 @@
 //! called a bad document. The report says how many there are and why, and which fields of the definition occur in no
 //! document.
 
+use trivet_base::text;
+
 use crate::proto::v1;
+
+/// Maximum number of reasons for bad documents that a warning lists.
+const WARNED_REASONS_MAX: usize = 10;
 
 /// How the documents in a view's current sources match its definition.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,12 +29,55 @@ pub struct ViewDocuments {
     pub lacking: Vec<LackingField>,
     /// Sources whose documents are all excluded by the definition's `where`.
     pub left_out: Vec<String>,
+    /// Further findings, as sentences: for example rows that a merged view hides, or numbers that sort as texts.
+    pub remarks: Vec<String>,
 }
 
 impl ViewDocuments {
     /// Total number of bad documents.
     pub fn bad_documents(&self) -> u64 {
         self.unfit.iter().map(|bad| bad.documents).sum()
+    }
+
+    /// A sentence for each field that no document has, and for each source that `where` excludes.
+    pub fn mismatches(&self) -> Vec<String> {
+        let lacking = self.lacking.iter().map(|lacking| {
+            // A line break in a name would pass for a line of the report.
+            let meant =
+                lacking.nearest.as_ref().map(|nearest| format!("; did you mean {}?", text::show(nearest.as_bytes())));
+            let field = text::show(lacking.field.as_bytes());
+            format!("no document of {} has the field {field}{}", lacking.table, meant.unwrap_or_default())
+        });
+        let left_out = self.left_out.iter().map(|table| format!("`where` excludes every document of {table}"));
+        lacking.chain(left_out).collect()
+    }
+
+    /// All findings as sentences, for the view of this name.
+    pub(super) fn warnings(&self, name: &str) -> Vec<String> {
+        let mut warnings = Vec::new();
+        let examined = text::count(self.documents, "examined document");
+        if !self.unfit.is_empty() {
+            let reason = |bad: &BadDocumentGroup| {
+                format!("{} of {}: {} (for example {})", bad.documents, bad.table, bad.why, text::show(&bad.key))
+            };
+            let reasons: Vec<String> = self.unfit.iter().take(WARNED_REASONS_MAX).map(reason).collect();
+            let bad = text::count(self.bad_documents(), "bad document");
+            warnings.push(format!("the view {name} cannot use {bad} among {examined}: {}", reasons.join("; ")));
+        }
+
+        let outdated = self.unfit_until_rebuilt + self.changed_by_rebuild;
+        if outdated > 0 {
+            warnings.push(format!(
+                "the view {name} follows older rules, and the current ones give another result for {}; to use them, \
+                 run `trivet view rebuild {name}` at the newest feature level",
+                text::count(outdated, "document")
+            ));
+        }
+
+        let scope = if self.complete { String::new() } else { format!("among {examined}, ") };
+        warnings.extend(self.mismatches().into_iter().map(|mismatch| format!("{scope}{mismatch}")));
+        warnings.extend(self.remarks.iter().cloned());
+        warnings
     }
 }
 
@@ -79,6 +127,7 @@ impl From<ViewDocuments> for v1::ViewDocuments {
             changed_by_rebuild: found.changed_by_rebuild,
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
+            remarks: found.remarks,
         }
     }
 }
@@ -105,6 +154,7 @@ impl From<v1::ViewDocuments> for ViewDocuments {
             changed_by_rebuild: found.changed_by_rebuild,
             lacking: found.lacking.into_iter().map(lacking).collect(),
             left_out: found.left_out,
+            remarks: found.remarks,
         }
     }
 }
@@ -130,6 +180,7 @@ mod tests {
             changed_by_rebuild: 2,
             lacking: vec![lacking("usr", Some("user")), lacking("x", None)],
             left_out: vec!["returns".to_owned()],
+            remarks: vec!["a field is unused".to_owned()],
         };
         assert_eq!(found.bad_documents(), 5);
         assert_eq!(ViewDocuments::from(v1::ViewDocuments::from(found.clone())), found);

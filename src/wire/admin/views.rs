@@ -3,6 +3,7 @@
 //!
 //! A definition is plain text in this module. Only the components that maintain views interpret it.
 
+use trivet_base::text;
 use trivet_base::types::{Error, Result};
 
 use super::{TableDetails, ViewDocuments};
@@ -130,6 +131,23 @@ pub struct ViewDetails {
     pub documents: Option<ViewDocuments>,
 }
 
+impl ViewDetails {
+    /// Sentences about all that may be unintended: bad documents, unknown fields, hidden rows, a stopped view.
+    pub fn warnings(&self) -> Vec<String> {
+        let name = &self.table.table.name;
+        let mut warnings = self.documents.as_ref().map(|found| found.warnings(name)).unwrap_or_default();
+
+        for BadDocumentDetails { table, key, why } in self.lags.iter().flatten().flat_map(|lag| &lag.stopped_at) {
+            let key = text::show(key);
+            warnings.push(format!("the view {name} has stopped at {key} of {table}: {why}; correct or delete it"));
+        }
+        if self.state == ViewState::Paused {
+            warnings.push(format!("the view {name} is paused; `trivet view resume {name}` resumes it"));
+        }
+        warnings.iter().map(|warning| text::show(warning.as_bytes())).collect()
+    }
+}
+
 /// A source that a view lags behind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ViewLag {
@@ -251,6 +269,8 @@ impl From<v1::UnfitDocument> for BadDocumentDetails {
 impl From<ViewDetails> for v1::ViewInfo {
     fn from(view: ViewDetails) -> v1::ViewInfo {
         v1::ViewInfo {
+            warnings: view.warnings(),
+            difference: None,
             table: Some(view.table.into()),
             definition: view.definition,
             sources: view.sources,

@@ -92,3 +92,44 @@ async fn a_restored_view_keeps_the_rules_of_the_release_that_created_it() {
     serves_one_row(&east).await;
     serves_one_row(&west).await;
 }
+
+async fn serves_revenue(region: &Region, day: &str) {
+    eventually("the view has the revenue on this day", || async {
+        let found = region.run(&format!("lookup v {day}"));
+        if found.out.contains(r#"{"revenue":15.3}"#) { Ok(()) } else { Err(found) }
+    })
+    .await;
+    region.run("view verify v").ok();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_view_keeps_its_time_zone_in_mirrors_and_restores_until_it_is_rebuilt() {
+    let Pair { east, west } = Pair::mirrored(1).await;
+    east.run(r#"put t a {"at":"2026-03-01T12:00:00Z","price":"2.55","n":6}"#).ok();
+    let definition = view(
+        "fields.revenue = 'decimal(doc.price) * doc.n'\nfields.day = \"date(doc.at, 'Europe/Berlin')\"\n\
+         partition_by = 'day'\ninclude = ['revenue']",
+    );
+
+    // These offsets represent those of another build.
+    east.write("v.toml", &format!("{definition}[time_zones]\n'Europe/Berlin' = '43200'"));
+    assert!(east.run("view create v.toml --dry-run").ok().contains("{2026-03-02}"));
+    east.run("view create v.toml --wait").ok();
+    serves_revenue(&west, "2026-03-02").await;
+
+    east.run("backup place").ok();
+    east.run("view drop v").ok();
+    east.run("restore place --table v").ok();
+    serves_revenue(&east, "2026-03-02").await;
+
+    east.write("all.toml", &format!("[views.v]\n{}", definition.replace("[[sources]]", "[[views.v.sources]]")));
+    east.run("apply all.toml").ok();
+    let views = east.client.admin().views().await.expect("listed");
+    assert!(views.len() == 1 && views[0].definition.contains(r#""43200""#), "{views:?}");
+
+    east.run("view rebuild v --wait").ok();
+    serves_revenue(&east, "2026-03-01").await;
+    serves_revenue(&west, "2026-03-01").await;
+    west.run("mirror verify").ok();
+}

@@ -198,6 +198,9 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
     let archived = with!(orders::UserStatsRequest { with_archived: true });
     add(shop, "UserStats", archived, "read orders_by_user, read orders_archive_by_user");
     add(shop, "Transition", vec![], &format!("{both}, write orders"));
+    add(shop, "UpdateOrder", vec![], &format!("{both}, write orders"));
+    add(shop, "GetSteps", vec![], "read orders");
+    add(shop, "SetSteps", vec![], "read orders, write orders");
     add(shop, "GetOrder", with!(orders::GetOrderRequest { order_id: "o" }), both);
     add(shop, "ListUserOrders", vec![], "read orders_by_user");
     add(shop, "UserStats", vec![], "read user_stats");
@@ -208,7 +211,7 @@ pub fn calls() -> Vec<(String, Vec<u8>, String)> {
         let (job, read) = (with!(queue::JobRequest { queue: name }), format!("read queue.{name}"));
         add(
             "trivet.queue.v1.Queue",
-            "Put Take Receive Ack Fail Renew Cancel Revive Reschedule",
+            "Put Replace Take Receive Ack Fail Renew Cancel Revive Reschedule",
             job.clone(),
             &format!("{read}, write queue.{name}"),
         );

@@ -20,7 +20,7 @@ pub enum Extra {
         /// Whether an order has one row for each merchant.
         distinct: bool,
     },
-    /// Totals by merchant and day.
+    /// Totals by merchant and day, with computed fields. Its time zone is twelve hours ahead, unlike that of any build.
     Sales {
         /// Whether an order counts once for each merchant.
         distinct: bool,
@@ -62,7 +62,11 @@ impl Extra {
             ),
             Extra::Sales { distinct } => format!(
                 "kind = 'aggregate'\n{}\npartition_by = ['items.shop', {{ day = 'doc.placed / 5000' }}]\n\
-                 [aggregates]\nrows = 'count'\nmean = 'avg(items.n)'\nmost = 'max(items.n)'",
+                 fields.worth = \"item.n * decimal('1.000000000000000001')\"\n\
+                 fields.late = \"date(doc.placed % 24 * 3600000, 'Europe/London') == '1970-01-02' ? item.n : 0\"\n\
+                 [time_zones]\n'Europe/London' = '43200'\n\
+                 [aggregates]\nrows = 'count'\nmean = 'avg(items.n)'\nmost = 'max(items.n)'\n\
+                 worth = 'sum(worth)'\nlate = 'sum(late)'",
                 orders(distinct)
             ),
             Extra::Stock => format!(
@@ -105,25 +109,30 @@ fn item_rows(documents: &BTreeMap<&Bytes, &Bytes>, distinct: bool) -> Rows {
 fn sales(documents: &BTreeMap<&Bytes, &Bytes>, distinct: bool) -> Rows {
     const ONE: u128 = 1_000_000_000_000_000_000;
     let mut rows = Rows::new();
-    let mut groups: BTreeMap<(String, u64), (usize, Vec<u64>)> = BTreeMap::new();
+    let mut groups: BTreeMap<(String, u64), (usize, Vec<u64>, u64)> = BTreeMap::new();
     for (key, document) in documents {
         let Some(order) = naive::order(document) else { continue };
+        let is_late = order.placed % 24 >= 12;
         for (shop, items) in by_shop(document) {
             let (day, most) = (order.placed / 5_000, items.iter().map(|(_, n)| *n).max().expect("an item"));
             let (order, key) = (naive::ordering(most, false), String::from_utf8_lossy(key));
             rows.insert(format!("{{{shop},{day}}}\u{1}m2:{order}/{key}").into(), most.to_string().into());
-            let (count, numbers) = groups.entry((shop, day)).or_default();
+            let (count, numbers, late) = groups.entry((shop, day)).or_default();
+            *late += if is_late { items.iter().map(|(_, n)| *n).sum() } else { 0 };
             *count += if distinct { 1 } else { items.len() };
             numbers.extend(items.iter().map(|(_, n)| *n));
         }
     }
-    for ((shop, day), (count, numbers)) in groups {
+    for ((shop, day), (count, numbers, late)) in groups {
         let (sum, values) = (u128::from(numbers.iter().sum::<u64>()), numbers.len() as u128);
+        let worth = format!("{sum}.{sum:018}").trim_end_matches('0').to_owned();
         let units = (2 * sum * ONE + values) / (2 * values);
         let mean = format!("{}.{:018}", units / ONE, units % ONE);
         let (mean, most) = (mean.trim_end_matches('0').trim_end_matches('.'), numbers.iter().max().expect("an item"));
-        rows.insert(format!("{{{shop},{day}}}\u{1}t").into(), format!("{count} {sum} {values}").into());
-        let row = format!(r#"{{"shop":"{shop}","day":"{day}","rows":{count},"mean":{mean},"most":{most}}}"#);
+        rows.insert(format!("{{{shop},{day}}}\u{1}t").into(), format!("{count} {sum} {values} {worth} {late}").into());
+        let row = format!(
+            r#"{{"shop":"{shop}","day":"{day}","rows":{count},"mean":{mean},"most":{most},"worth":{worth},"late":{late}}}"#
+        );
         rows.insert(format!("{{{shop},{day}}}").into(), row.into());
     }
     rows

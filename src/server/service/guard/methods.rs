@@ -11,6 +11,7 @@ use trivet_base::types::{Edition, Error, Result, percent_encoded};
 use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, USER_BALANCES};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS, USER_STATS};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
+use trivet_control::described_view;
 use trivet_projection::Definition;
 use trivet_wire::access::AccessChange;
 use trivet_wire::proto::orders::v1 as orders;
@@ -85,7 +86,7 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Table/Describe", by!(v1::DescribeTableRequest, |scope, asked| scope.sees(&asked.name))),
     ("/trivet.v1.Table/List", Decision::Identity),
     ("/trivet.v1.View/Create", by!(v1::CreateViewRequest, create_view)),
-    ("/trivet.v1.View/Describe", by!(v1::DescribeViewRequest, |scope, asked| scope.sees(&asked.name))),
+    ("/trivet.v1.View/Describe", by!(v1::DescribeViewRequest, |scope, asked| scope.sees(&described_view(&asked)?.0))),
     ("/trivet.v1.View/List", Decision::Identity),
     ("/trivet.v1.View/Pause", by!(v1::PauseViewRequest, |scope, asked| scope.defines(&asked.name, &asked))),
     ("/trivet.v1.View/Verify", by!(v1::VerifyViewRequest, verify_view)),
@@ -147,6 +148,9 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.orders.v1.Orders/CreateOrder", by!(orders::CreateOrderRequest, create_order)),
     ("/trivet.orders.v1.Orders/Checkout", by!(orders::CheckoutRequest, checkout)),
     ("/trivet.orders.v1.Orders/Transition", by!(orders::TransitionRequest, transition)),
+    ("/trivet.orders.v1.Orders/UpdateOrder", by!(orders::UpdateOrderRequest, update_order)),
+    ("/trivet.orders.v1.Orders/GetSteps", by!((), |scope, ()| scope.reads(&[ORDERS]))),
+    ("/trivet.orders.v1.Orders/SetSteps", by!((), |scope, ()| scope.writes(&[ORDERS], Keys::ALL, ""))),
     ("/trivet.orders.v1.Orders/GetOrder", by!((), |scope, ()| scope.reads(&[ORDERS, ORDERS_ARCHIVE]))),
     (
         "/trivet.orders.v1.Orders/ListUserOrders",
@@ -159,6 +163,7 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ),
     ("/trivet.orders.v1.Orders/Archive", by!((), |scope, ()| scope.writes(&[ORDERS, ORDERS_ARCHIVE], Keys::ALL, ""))),
     ("/trivet.queue.v1.Queue/Put", by!(queue::PutRequest, |scope, job| scope.queues(&job.queue, &job.key))),
+    ("/trivet.queue.v1.Queue/Replace", by!(queue::PutRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/PutInTransaction", Decision::Rows),
     ("/trivet.queue.v1.Queue/Take", by!(queue::TakeRequest, |scope, asked| scope.queues(&asked.queue, ""))),
     ("/trivet.queue.v1.Queue/Ack", by!(queue::AckRequest, |scope, job| scope.queues(&job.queue, &job.key))),
@@ -384,13 +389,21 @@ fn user_stats(scope: &Scope<'_>, request: orders::UserStatsRequest) -> Checked {
     views.iter().try_fold(None, |_, view| scope.reads_tag(view, &request.user_id))
 }
 
+fn transition(scope: &Scope<'_>, request: orders::TransitionRequest) -> Checked {
+    change_order(scope, &request.order_id, request.to() == orders::OrderStatus::Cancelled)
+}
+
+fn update_order(scope: &Scope<'_>, request: orders::UpdateOrderRequest) -> Checked {
+    change_order(scope, &request.order_id, request.to() == trivet_client::orders::Status::Cancelled.as_str())
+}
+
 /// The request does not say whether a checkout has made the order. So every cancellation needs the rights to return stock
 /// and money, if the cluster has these tables.
-fn transition(scope: &Scope<'_>, request: orders::TransitionRequest) -> Checked {
+fn change_order(scope: &Scope<'_>, order_id: &str, cancels: bool) -> Checked {
     let mut tables = vec![ORDERS];
-    if request.to() == orders::OrderStatus::Cancelled {
+    if cancels {
         tables.extend([PRODUCT_STOCK, USER_BALANCES].into_iter().filter(|name| scope.directory.name_is_taken(name)));
     }
-    let recorded = scope.writes(&tables, Keys::ALL, &request.order_id)?;
+    let recorded = scope.writes(&tables, Keys::ALL, order_id)?;
     scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
 }

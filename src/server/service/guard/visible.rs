@@ -7,7 +7,7 @@ use trivet_base::access::{Keys, Need, Right};
 use trivet_base::types::{LINKS_TABLE, LinkReport, MirrorReport, MirrorSchema};
 use trivet_control::without_key;
 use trivet_node::security::Permit;
-use trivet_wire::admin::{BalanceReport, SlowEntry};
+use trivet_wire::admin::{BalanceReport, SlowEntry, ViewDetails};
 use trivet_wire::proto::v1;
 
 use crate::service::parts::Caller;
@@ -104,16 +104,15 @@ impl Visible {
     }
 
     /// Removes the keys and fields of documents from a description, unless the caller may read the view's sources.
-    pub fn view(&self, view: impl Into<v1::ViewInfo>) -> v1::ViewInfo {
-        let mut view = view.into();
+    pub fn view(&self, mut view: ViewDetails) -> v1::ViewInfo {
         if !view.sources.iter().all(|source| self.meets(Need::Table(Right::Read, source, Keys::ALL))) {
             view.documents = None;
-            for document in view.lags.iter_mut().flat_map(|lag| &mut lag.stopped_at) {
+            for document in view.lags.iter_mut().flatten().flat_map(|lag| &mut lag.stopped_at) {
                 (document.key, document.why) =
                     ("(hidden)".into(), "only callers that may read the source see why".into());
             }
         }
-        view
+        view.into()
     }
 
     /// Removes hot keys from notes, unless the caller may read all tables.

@@ -1,0 +1,77 @@
+//! Warnings about a valid definition that probably does not say what its author means.
+
+use serde_json::{Value, json};
+use trivet_base::types::Edition;
+
+use super::census::Census;
+use super::computed::expression_of_calculation;
+use super::definition::Definition;
+use super::excerpt::clipped;
+use super::filter::is_calculation;
+
+impl Definition {
+    /// The [remarks](Self::remarks) on a view of the newest edition, without a look at documents.
+    pub fn warnings(&self) -> Vec<String> {
+        self.remarks(&[], Edition::NEWEST)
+    }
+
+    /// Warns of calculations that a view of this edition does not compute, of unused computed fields, and of the forms
+    /// of numbers. `found` holds the findings about the sources. This parses expressions.
+    pub fn remarks(&self, found: &[&Census], edition: Edition) -> Vec<String> {
+        let aggregated = self.aggregated_paths();
+        let is_field = |path: &str| found.iter().any(|census| census.documents > 0 && !census.lacking.contains(path));
+        let mut remarks = Vec::new();
+
+        for path in aggregated.iter().filter(|path| is_calculation(path) && !is_field(path)) {
+            let cause = match self.sources.iter().find_map(|source| expression_of_calculation(source, path).err()) {
+                Some(error) => error.message,
+                None if edition.calculates_in_aggregates() => continue,
+                None => format!("run `trivet view rebuild {}` at the newest feature level", self.name),
+            };
+            remarks.push(format!("an aggregate reads a field named '{path}' and computes nothing: {cause}"));
+        }
+
+        for source in &self.sources {
+            let paths = source.paths();
+            for name in source.fields.keys().filter(|name| !paths.contains(*name) && !aggregated.contains(*name)) {
+                remarks.push(format!(
+                    "the computed field {name} of {} is unused: name it in include, order_by, partition_by or an \
+                     aggregate",
+                    source.table
+                ));
+            }
+        }
+
+        remarks.extend(found.iter().flat_map(|census| &census.remarks).cloned());
+        remarks
+    }
+
+    /// Names the first difference between this definition of an existing view and a `given` one. The name, the initial
+    /// shards and the offsets of time zones do not count.
+    pub fn difference(&self, given: &Definition) -> Option<String> {
+        let compared = |it: &Definition| {
+            let Definition { kind, on_bad_document, sources, aggregates, name: _, shards: _, time_zones: _ } = it;
+            json!({"kind": kind, "on_bad_document": on_bad_document, "sources": sources, "aggregates": aggregates})
+        };
+        let difference = first_difference("", &compared(self), &compared(given))?;
+        Some(format!(
+            "the view {} exists with another definition, which stays in use: {difference}; replace the view to change it",
+            self.name
+        ))
+    }
+}
+
+fn first_difference(path: &str, existing: &Value, given: &Value) -> Option<String> {
+    let shown = |value: &Value| if value.is_null() { "absent".to_owned() } else { clipped(&value.to_string()) };
+    match (existing, given) {
+        _ if existing == given => None,
+        (Value::Object(one), Value::Object(other)) => {
+            let mut names = one.keys().chain(other.keys());
+            names.find_map(|name| first_difference(&format!("{path}.{name}"), &existing[name], &given[name]))
+        }
+        (Value::Array(one), Value::Array(other)) if one.len() == other.len() => {
+            (0..one.len()).find_map(|index| first_difference(&format!("{path}[{index}]"), &one[index], &other[index]))
+        }
+        _ => Some(format!("{} is {}, not {}", clipped(path.trim_start_matches('.')), shown(existing), shown(given))),
+    }
+}
