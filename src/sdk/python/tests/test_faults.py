@@ -217,3 +217,102 @@ def test_the_fixture_gives_an_empty_cluster(trivet_db):
     trivet_db.create_table("only").put("k", 1)
     with trivet.connect() as db:
         assert {table.name for table in db.tables()} - {"system"} == {"only"}
+
+
+def test_a_write_that_finds_no_connection_had_no_effect(remote, proxy):
+    proxy.cut("refuse")
+    # The client still trusts the node, and the read lets gRPC notice the end of the connection.
+    cores = remote._cores
+    (core,) = [core for _, core in getattr(cores, "_inner", cores)._cores.values()]
+    core.nodes.suspect = lambda node: None
+    with pytest.raises(trivet.Unavailable):
+        remote.within(0.5).get("k")
+    with pytest.raises(trivet.Unavailable):
+        remote.within(0.5).put("k", 1)
+
+
+def test_get_many_has_the_fallbacks_of_get(remote, proxy, table):
+    table.put("k", "stored")
+    remote.get_many(["k", "absent"], max_age=600)
+    proxy.cut("refuse")
+    quick = remote.within(0.2)
+    assert [row and row.degraded for row in quick.get_many(["k", "absent"], max_age=600)] == [False, None]
+    rows = quick.or_older(600).or_value("default").get_many(["k", "absent", "other"])
+    assert [row and (row.text, row.degraded) for row in rows] == [("stored", True), None, ("default", True)]
+    with pytest.raises(trivet.Unavailable):
+        quick.or_older(600).get_many(["k", "other"])
+
+
+def test_get_many_degrades_only_the_keys_of_a_failed_shard(admin, endpoint, name):
+    admin.create_table(name, "range", split_points=["m"]).put("a", "stored")
+    with trivet.connect(endpoint, timeout=TIMEOUT) as db:
+        db.table(name).get("a")
+        core = db._cores.current()
+
+        def call(method, request, *rest, healthy=core.call, **options):
+            if b"z" in request.keys:
+                raise trivet.Unavailable("the shard is down", "NO_QUORUM")
+            return healthy(method, request, *rest, **options)
+
+        core.call = call
+        assert [row.text for row in db.table(name).or_value("default").get_many(["z", "a"])] == ["default", "stored"]
+
+
+def test_only_get_or_load_keeps_expiring_rows_in_the_near_cache(remote, proxy, table):
+    table.get_or_load("loaded key", lambda: 1, ttl=600)
+    cached = remote.at(max_age=600)
+    assert cached.get_or_load("loaded key", lambda: 2, ttl=600).json == 1
+    table.delete("loaded key")
+    assert cached.get_or_load("loaded key", lambda: 2, ttl=600).json == 1 and cached.get("loaded key") is None
+
+
+@pytest.mark.parametrize("size", [1_100_000, 20 << 20, 65 << 20])
+def test_get_or_load_returns_a_value_that_is_too_large(table, caplog, size):
+    assert len(table.get_or_load("k", lambda: bytes(size), ttl=60).value) == size
+    assert "too large" in caplog.text and table.get("k") is None
+
+
+def test_a_creation_with_exist_ok_survives_a_lost_answer(connect, proxy, admin, name):
+    db = connect(proxy.endpoint)
+    db.tables()
+    with ThreadPoolExecutor() as pool:
+        proxy.mode = "mute"
+        created = pool.submit(db.create_table, name, exist_ok=True)
+        eventually(lambda: name in [table.name for table in admin.tables()])
+        proxy.cut("pass")
+        assert created.result().name == name
+
+
+def test_only_a_task_that_a_loader_has_started_may_wait_for_it(endpoint, name):
+    async def main():
+        async with trivet.aio.connect(endpoint, timeout=TIMEOUT) as db:
+            table, started = await db.create_table(name), []
+
+            def load(key, other):
+                return table.get_or_load(key, lambda: load(other, key), ttl=60)
+
+            async def prefetch():
+                started.append(asyncio.create_task(load("k", "k")))
+                with pytest.raises(RuntimeError, match="its own key"):
+                    await load("other", "k")
+                return "loaded"
+
+            assert (await table.get_or_load("k", prefetch, ttl=60)).text == (await started[0]).text == "loaded"
+
+    asyncio.run(main())
+
+
+def test_a_loader_fails_if_it_needs_itself_or_is_cancelled(admin, name):
+    table = admin.create_table(name)
+
+    def load(key, other):
+        return table.get_or_load(key, lambda: load(other, key), ttl=60)
+
+    def cancelled():
+        raise asyncio.CancelledError
+
+    with pytest.raises(RuntimeError, match="its own key"):
+        load("a", "b")
+    with pytest.raises(RuntimeError, match="was cancelled"):
+        table.get_or_load("a", loader=cancelled, ttl=60)
+    assert table.count() == 0

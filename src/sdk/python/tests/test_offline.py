@@ -1,5 +1,7 @@
 """Checks of input, and the decisions that need no cluster."""
 
+import json
+import marshal
 import math
 import random
 import re
@@ -10,10 +12,11 @@ import pytest
 from grpc import StatusCode
 
 import trivet
-from trivet._core import decode, failures
+from trivet._core import decode, documents, failures, spellings
 from trivet._core.near import ENTRY_BYTES, NearCache
 from trivet._core.retry import RETRY_BURST, Attempts, Budget
 from trivet._core.routing import ShardMap
+from trivet._core.switches import Switches
 from trivet._proto import kv, queue
 
 BAD_CALLS = """
@@ -31,7 +34,16 @@ ValueError table.put("k", bytes(65 << 20))
 TypeError  table.put("k", {1, 2})
 ValueError table.put("k", {"price": math.nan})
 ValueError table.put("k", 1, ttl=0)
-ValueError table.put("k", 1, ttl=math.inf)
+ValueError table.put("k", 1, ttl=-math.inf)
+TypeError  table.put("k", 1, where=None)
+TypeError  table.increment("k", if_version=None)
+TypeError  table.get_unless("k", None)
+ValueError table.history("k", cursor="abcd")
+TypeError  db.transact(run=lambda tx: (yield))
+TypeError  db.queue("q").work(handler=lambda job: (yield))
+TypeError  db.queue("q").put_many([NewJob("a"), "b"])
+ValueError db.queue("q").put_many([NewJob("a"), NewJob("a")])
+ValueError db.queue("q").put_many([NewJob("a"), NewJob("b", bytes(1 << 20))])
 TypeError  table.put("k", 1, ttl="1h")
 TypeError  table.put("k", 1, if_version="1")
 ValueError table.put("k", 1, if_version=1, if_absent=True)
@@ -83,6 +95,7 @@ ValueError db.queue("q").work(print, concurrency=0)
 TypeError  db.queue("q").ack("key")
 ValueError db.queue("q").put("k", priority=10)
 ValueError db.queue("q").reschedule("k")
+ValueError db.queue("q").counts(limit=0)
 ValueError db.check("login", cost=0)
 ValueError db.leases.acquire("l", ttl=0)
 ValueError db.create_table("t", "tree")
@@ -91,7 +104,7 @@ ValueError db.create_table("t", "tree")
 
 def test_bad_arguments_fail_before_a_connection_is_made(connect, proxy):
     db = connect(proxy.endpoint, timeout=0.1)
-    names = {"db": db, "table": db.table("t"), "math": math, "datetime": datetime}
+    names = {"db": db, "table": db.table("t"), "math": math, "NewJob": trivet.NewJob, "datetime": datetime}
     for line in BAD_CALLS.strip().splitlines():
         kind, call = line.split(maxsplit=1)
         with pytest.raises(eval(kind)):
@@ -179,6 +192,28 @@ def test_a_write_that_may_have_taken_effect_never_ends_with_a_definite_error():
                 assert now < 1.0 and not (effect == "once" and undetermined in sent)
         is_open = effect != "none" and undetermined in sent and sent[-1] != "NOT_AN_INTEGER"
         assert isinstance(raised.value, trivet.Undetermined) == is_open, (effect, sent)
+
+
+def test_a_switch_returns_to_its_earlier_state_without_the_cluster():
+    def states(**rule):
+        switches, rules = Switches(), kv.RuleSet()
+        rules.rules.add(name="new-cart", definition=json.dumps({"until_ms": 10, **rule}))
+        switches.learn(rules)
+        return [switches.state("new-cart", "user-1", now_ms) for now_ms in (9, 10, 20)]
+
+    assert states() == [True, None, None]
+    assert states(afterwards={"on": False}) == [True, False, False]
+    assert states(afterwards={"on": True, "share_per_mille": 100}) == [True, False, False]
+    assert states(afterwards={"on": True, "off_until_ms": 20}) == [True, False, True]
+
+
+def test_plain_numbers_keep_their_digits_in_bounded_memory():
+    stored = '{"a":12.50,"b":[12.5,0.00000000]}'
+    plain, exact = documents.parse(stored), documents.parse_decimals(stored.encode())
+    for _ in range(10 * spellings.SWEEP_AFTER):
+        assert documents.to_json(documents.parse("[1.10]")) == "[1.10]"
+    assert documents.to_json({**plain}) == documents.to_json(exact) == stored
+    assert marshal.loads(marshal.dumps(plain)) == plain and len(spellings.KNOWN) < 2 * spellings.SWEEP_AFTER
 
 
 def test_the_budget_allows_a_retry_for_ten_calls():

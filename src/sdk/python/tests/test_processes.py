@@ -1,4 +1,4 @@
-"""Forked processes, several event loops, and the end of a program. Each test runs a program of its own."""
+"""Forked processes, several event loops, gevent, frozen clocks, and the end of a program. Each test runs a program of its own."""
 
 import subprocess
 import sys
@@ -83,8 +83,90 @@ while any(thread.name == "trivet" for thread in threading.enumerate()):
 """
 
 
-@pytest.mark.parametrize("program", ["FORK", "FORK_ASYNCIO", "NEVER_CLOSED", "DROPPED"])
-def test_program(program, endpoint, name):
-    command = [sys.executable, "-c", START + globals()[program], endpoint, name]
+FROZEN_TIME = """
+import freezegun, socket
+silent = socket.create_server(("127.0.0.1", 0))
+for day in ("2001-01-01", "2101-01-01"):
+    with freezegun.freeze_time(day, real_asyncio=True):
+        table = trivet.connect(endpoint, timeout=30).create_table(name, exist_ok=True)
+        table.put("k", day)
+        assert table.get("k").text == day
+        assert asyncio.run(trivet.aio.connect(endpoint, timeout=30).queue(name).put(day))
+        try:
+            trivet.connect(f"127.0.0.1:{silent.getsockname()[1]}", timeout=0.2).table(name).get("k")
+        except trivet.Unavailable:
+            continue
+        raise AssertionError
+"""
+
+PATCH = """
+import gevent.monkey
+gevent.monkey.patch_all()
+"""
+
+# As gunicorn with --preload: the parent uses a client, and only its child patches.
+PRELOAD = """
+trivet.connect(endpoint, timeout=30).tables()
+if child := os.fork():
+    sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+"""
+
+GREENLETS = """
+import subprocess
+clients = [trivet.connect(endpoint, timeout=30) for _ in range(12)]
+assert all(db.is_on("unknown") for db in clients)
+table, jobs, stop = clients[0].create_table(name), clients[0].queue(name), threading.Event()
+worker = gevent.spawn(jobs.work, lambda job: table.increment("jobs") == 3 and stop.set(), concurrency=2, stop=stop)
+
+gevent.joinall([gevent.spawn(table.increment, "n") for _ in range(300)], raise_error=True)
+with table.watch(prefix="none") as watch, gevent.Timeout(0.05, False):
+    watch.next()
+if tuple(map(int, grpc.__version__.split(".")[:2])) >= (1, 86):
+    subprocess.run(["true"], check=True)
+assert jobs.put_many(map(trivet.NewJob, "abc")) == [True] * 3
+worker.get()
+assert table.get("n").json == 300
+"""
+
+# As gunicorn's hook post_fork: the process uses a client before it patches.
+EARLY_CALL = """
+db = trivet.connect(endpoint, timeout=30)
+table = db.create_table(name)
+"""
+
+POOL_AND_TIMEOUT = """
+assert db.is_on("unknown")
+starts = [gevent.spawn, gevent.get_hub().threadpool.spawn] * 20
+assert sorted(call.get() for call in [start(table.increment, "n") for start in starts]) == list(range(1, 41))
+
+def handle(job):
+    if job.attempts == 1:
+        with gevent.Timeout(0.01):
+            gevent.sleep(60)
+
+import logging
+logging.disable()
+db.queue(name).put("slow")
+db.queue(name).work(handle, until_empty=True, retry_after=0.01)
+assert db.queue(name).get("slow").attempts == 2
+"""
+
+
+def run(program, endpoint, name):
+    command = [sys.executable, "-c", program, endpoint, name]
     ended = subprocess.run(command, capture_output=True, text=True, timeout=90, check=False)
     assert ended.returncode == 0 and "Traceback" not in ended.stderr, ended.stderr
+
+
+@pytest.mark.parametrize("program", ["FORK", "FORK_ASYNCIO", "NEVER_CLOSED", "DROPPED", "FROZEN_TIME"])
+def test_program(program, endpoint, name):
+    run(START + globals()[program], endpoint, name)
+
+
+@pytest.mark.parametrize("start", [PATCH + START, START + PRELOAD + PATCH], ids=["patched first", "preloaded"])
+def test_program_under_gevent(start, endpoint, name):
+    run(start + GREENLETS, endpoint, name)
+
+
+def test_gevent_with_a_late_patch_native_threads_and_timeouts(endpoint, name):
+    run(START + EARLY_CALL + PATCH + POOL_AND_TIMEOUT, endpoint, name)

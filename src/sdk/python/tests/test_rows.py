@@ -1,9 +1,11 @@
 """Rows, batches, transactions, lists and views."""
 
 import dataclasses
+import enum
 import math
 import pickle
 import random
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 from copy import deepcopy
 from datetime import datetime, timedelta, timezone
@@ -306,3 +308,128 @@ def test_a_value_beyond_the_limit_fails_alone(table):
     with pytest.raises(trivet.Invalid, match="VALUE_TOO_LARGE"):
         table.put("k", bytes(2 << 20))
     assert table.get("k") is None
+
+
+def test_a_change_of_json_is_stored_and_reaches_no_other_row(connect, table, name):
+    def pay(tx):
+        wallet = tx.get(name, "k")
+        wallet.json["balance"] -= 30
+        wallet.json["fees"].reverse()
+        assert tx.get(name, "k").json["balance"] == 100
+        tx.put(name, "k", wallet.json)
+
+    db = connect(near_cache_bytes=1 << 20)
+    table.put("k", '{"balance":100,"limit":19.90,"fees":[1.50,1.5,0.00001,{"a":2.00}]}')
+    db.transact(pay)
+    assert table.get("k").text == '{"balance":70,"limit":19.90,"fees":[{"a":2.00},0.00001,1.5,1.50]}'
+
+    cached = db.table(name).at(max_age=600)
+    for row in [cached.get("k"), cached.get("k"), *cached.get_many(["k", "k"]), *table.history("k", limit=1)]:
+        assert row.json.pop("balance") == row.exact_json.pop("balance") == 70
+        assert "balance" not in {**row.json, **row.exact_json} and pickle.loads(pickle.dumps(row)) == row
+
+
+def test_values_may_be_dataclasses_dates_and_uuids(table):
+    line = dataclasses.make_dataclass("Line", ["id", "at", "price", "size", "by_day"])
+    at, size = datetime(2024, 3, 1, 7, tzinfo=timezone.utc), enum.Enum("Size", {"SMALL": "s"}).SMALL
+    table.put("k", line(uuid.UUID(int=1), at, Decimal("19.90"), size, {at.date(): at.time()}))
+    assert table.update("k", lambda old: {**old, "price": old["price"] + Decimal("0.2")}, exact=True).text == (
+        '{"id":"00000000-0000-0000-0000-000000000001","at":"2024-03-01T07:00:00+00:00","price":20.10,"size":"s",'
+        '"by_day":{"2024-03-01":"07:00:00"}}'
+    )
+
+
+def test_a_row_can_escape_the_default_ttl(db, name):
+    table = db.create_table(name, default_ttl=600)
+    assert table.update("k", lambda _: 1).expires == table.get("k").expires is not None
+    assert table.update("k", lambda _: 2, ttl=math.inf).expires is table.get("k").expires is None
+    with pytest.raises(trivet.OutOfBounds) as raised, db.batch() as batch:
+        batch.put(name, "other", 1, ttl=math.inf)
+        batch.increment(name, "k", at_most=0)
+    assert raised.value.operation == 1
+    assert db.alter_table(name, default_ttl=0.0001).default_ttl == 0.001
+
+
+@pytest.mark.parametrize("level", [0, 3, 4])
+def test_an_update_keeps_a_row_without_expiry_at_each_feature_level(admin, name, level, monkeypatch):
+    table, shards = admin.create_table(name, default_ttl=600), admin._cores.current().map
+    table.put("k", 1)
+    table.expire("k", None)
+    monkeypatch.setattr(shards, "learn", lambda topology: None)
+    monkeypatch.setattr(shards, "level", level)
+    assert table.update("k", lambda _: 2).expires is table.get("k").expires is None
+
+
+def test_each_write_takes_each_condition(table):
+    version = table.put("k", 1)
+    calls = [
+        lambda key, **tests: table.put(key, 2, **tests),
+        lambda key, **tests: table.increment(key, at_least=0, **tests),
+        lambda key, **tests: table.patch(key, set={"n": 1}, **tests),
+        lambda key, **tests: table.expire(key, 60, **tests),
+        lambda key, **tests: table.rollback(key, version, **tests),
+        table.delete,
+    ]
+    failing = [{"if_version": 1}, {"if_value": 3}, {"if_present": True}, {"where": [("n", "==", 1)]}]
+    for call in calls:
+        for key, tests in [("k", {"if_absent": True}), *(("absent", tests) for tests in failing)]:
+            with pytest.raises(trivet.Conflict):
+                call(key, **tests)
+    assert table.get_unless("k", version) == "unchanged"
+    assert table.get_unless("absent", version) is None
+    assert table.get_unless("k", 0).json == 1
+
+
+def test_zero_and_empty_bounds_select_nothing(db, name):
+    table = db.create_table(name, "range")
+    first = table.put("k", 1)
+    table.put("k", 2)
+    assert table.scan(end="").all() == table.history("k", before=0).all() == db.queues(limit=0).all() == []
+    assert table.get_many(["k"], as_of=first)[0].json == 1
+    assert [old.json for old in table.history("k", cursor=table.history("k", limit=1).page().cursor)] == [1]
+
+
+def test_exist_ok_warns_of_other_settings(db, name, caplog):
+    for _ in range(2):
+        db.create_table(name, default_ttl=60, history=120, exist_ok=True)
+    db.create_table(name, default_ttl=60, exist_ok=True)
+    assert name not in caplog.text
+    db.create_table(name, "range", exist_ok=True)
+    assert "partitioning is 'hash', not 'range'; default_ttl is 60.0, not None" in caplog.text
+
+
+def test_a_view_warns_of_another_definition_and_of_bad_documents(db, table, name, caplog):
+    table.put("sale", {"user": "ana"})
+    source = {"table": name, "partition_by": "user"}
+    definition = {"name": f"{name}_view", "kind": "rekeyed", "shards": 1, "sources": [source]}
+    for _ in range(2):
+        view = db.create_view(definition, exist_ok=True, history=120)
+    assert view.name not in caplog.text and db.describe_table(view.name).history == 120
+    assert view.get("ana") is view.get("ben") is None and caplog.text.count("tag in braces") == 1
+
+    source["partition_by"] = "buyer"
+    for way in ("exist_ok", "replace"):
+        caplog.clear()
+        db.create_view(definition, **{way: True})
+        assert "buyer" in caplog.text
+    info = db.describe_view(view.name)
+    assert info.warnings and [bad.key for bad in info.documents.unfit] == [b"sale"]
+    assert view.name in [listed.name for listed in db.views()]
+
+
+def test_a_forgotten_batch_warns(admin, caplog):
+    admin.batch().put("t", "k", 1)
+    assert "never committed" in caplog.text
+
+
+def test_a_changed_json_as_its_own_condition_means_the_value_that_was_read(db, name):
+    table = db.create_table(name)
+    table.put("k", {"n": 1})
+    row = table.get("k")
+    changed = row.json
+    changed["n"] += 1
+
+    table.put("k", changed, if_value=row.json)
+    with pytest.raises(trivet.Conflict):
+        table.put("k", changed, if_value=row.json)
+    table.put("k", {"n": 3}, if_value=changed)

@@ -84,6 +84,33 @@ def test_orders(db, shop, name):
     assert orders.product(name).base["name"] == "Tea"
 
 
+def test_an_order_has_named_steps_refunds_later_fields_and_credit_notes(db, shop, name):
+    orders, steps = db.orders, {"packed": trivet.StepRule(status="paid", after=["paid"])}
+    orders.set_steps(steps)
+    assert orders.steps() == steps
+
+    db.table("product_stock").increment(name, 2)
+    items = [trivet.Item(name), trivet.Item(name, fields={"merchant": "acme"})]
+    order = orders.checkout(key=name, user=name, amount="14.0000", items=items, fields={"gift": True})
+    notices = [orders.transition(order.id, "paid", who="bank", request_id="payment") for _ in range(2)]
+    assert [notice.repeated for notice in notices] == [False, True]
+
+    change = {"who": "desk", "to": "packed", "refund": "4.10", "fields": {"tracking": "JD1", "gift": None}}
+    with pytest.raises(ValueError, match="request_id"):
+        orders.update(order.id, **change)
+    for _ in range(2):
+        order = orders.update(order.id, request_id="return", **change)
+    assert (order.step, order.amount, order.refunded) == ("packed", Decimal("9.90"), Decimal("4.10"))
+    assert (order.items, order.fields) == (items, {"tracking": "JD1"})
+    assert [(made.to, made.fields) for made in order.changes] == [("packed", change["fields"])]
+    with pytest.raises(trivet.Conflict):
+        orders.update(order.id, who="desk", refund="9.91", request_id="more")
+
+    note = orders.create_credit_note(key=f"{name}-note", user=name, amount=10)
+    stats = orders.stats(name)
+    assert (note.credit, stats.spent, stats.credited, stats.net) == (10, Decimal("9.90"), 10, Decimal("-0.10"))
+
+
 def test_a_checkout_takes_everything_or_nothing(db, shop, name):
     db.table("product_stock").increment(name, 3)
     db.table("user_balances").increment(name, 1000)
@@ -331,3 +358,79 @@ def test_closing_the_client_ends_its_watches(db, table):
         db.close()
         assert rest.result(TIMEOUT) == []
     assert list(idle.pages()) == [] and idle.next() is None
+
+
+def test_a_job_is_replaced_unless_a_worker_has_it(db, name):
+    queue = db.queue(name)
+    assert queue.replace("k", "old", delay=3600).state == "waiting"
+    queue.cancel("k")
+    assert not queue.put("k", "new") and queue.replace("k", "new", priority=2).priority == 2
+    (job,) = queue.take(wait=TIMEOUT, lease=600)
+    with pytest.raises(trivet.Conflict):
+        queue.replace("k", "newer")
+    assert job.text == "new" and not job.lost
+
+
+def test_put_many_answers_in_the_order_of_the_jobs(db, name):
+    queue = db.queue(name)
+    assert not queue.exists() and queue.put("7") and queue.exists()
+    assert queue.put_many(trivet.NewJob(str(n), n, delay=600) for n in range(50)) == [n != 7 for n in range(50)]
+    assert queue.counts().delayed == 49 and queue.get("49").json == 49 and queue.put_many([]) == []
+    with pytest.raises(trivet.Invalid):
+        db.queue("no name").put_many([trivet.NewJob("k")])
+
+
+def test_a_handler_is_cancelled_while_no_node_answers(proxy, admin, name):
+    async def main():
+        stop = asyncio.Event()
+
+        async def handle(job):
+            proxy.cut("refuse")
+            stop.set()
+            await asyncio.Event().wait()
+
+        async with trivet.aio.connect(proxy.endpoint, timeout=TIMEOUT) as db:
+            await asyncio.wait_for(db.queue(name).work(handle, lease=0.5, stop=stop), TIMEOUT)
+
+    admin.queue(name).put("k")
+    asyncio.run(main())
+
+
+@pytest.mark.parametrize("notices", [True, False])
+def test_the_result_of_a_lost_job_counts_unless_its_handler_has_noticed(proxy, admin, name, notices, caplog):
+    def handle(job):
+        if job.attempts == 1:
+            proxy.cut("refuse")
+            eventually(lambda: job.lost if notices else "has lost job" in caplog.text)
+            proxy.cut("pass")
+
+    admin.queue(name).put("k")
+    with trivet.connect(proxy.endpoint, timeout=TIMEOUT) as db:
+        db.queue(name).work(handle, lease=0.5, until_empty=True)
+    assert admin.queue(name).get("k").attempts == 1 + notices
+
+
+def test_a_cancelled_subtask_fails_its_attempt_and_a_cancelled_worker_ends(endpoint, admin, name):
+    async def main():
+        second = asyncio.Event()
+
+        async def handle(job):
+            subtask = asyncio.create_task(asyncio.Event().wait())
+            (subtask.cancel if job.key == "first" else second.set)()
+            await subtask
+
+        worker = asyncio.create_task(trivet.aio.connect(endpoint, timeout=TIMEOUT).queue(name).work(handle))
+        await asyncio.wait_for(second.wait(), TIMEOUT)
+        assert not worker.done()
+
+    queue = admin.queue(name)
+    queue.put("first", attempts=1, priority=9)
+    queue.put("second", attempts=1)
+    asyncio.run(main())
+    assert (queue.get("first").state, queue.get("second").state) == ("dead", "leased")
+
+
+def test_a_lease_can_be_read(db, name):
+    assert db.leases.get(name) is None
+    lease = db.leases.acquire(name, ttl=600)
+    assert db.leases.get(name) == lease and db.leases.renew(lease, 600) == db.leases.get(name)

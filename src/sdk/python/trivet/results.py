@@ -1,19 +1,36 @@
 """The results of calls. Durations are seconds, and times are `datetime` objects in UTC."""
 
-from dataclasses import dataclass
-from datetime import datetime
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
 from decimal import Decimal
 from typing import Any, Generic, Literal, TypeVar
 
 from trivet._core import documents
+from trivet._core.tenure import Tenure
 
 T = TypeVar("T")
 
 OrderStatus = Literal["awaiting_payment", "paid", "shipped", "completed", "cancelled", "refunding", "refunded"]
 
 
+class _Document:
+    """Keeps the parsed forms of a value. They are no fields, so copies and comparisons ignore them."""
+
+    __slots__ = ("_exact_json", "_json")
+
+    def _parsed(self, slot: str, parse: Callable[[bytes], Any], value: bytes | None) -> Any:
+        parsed = getattr(self, slot, None)
+        if parsed is not None:
+            documents.REREAD.set((parsed, value))
+        elif value is not None:
+            parsed = parse(value)
+            object.__setattr__(self, slot, parsed)
+        return parsed
+
+
 @dataclass(frozen=True, slots=True)
-class Row:
+class Row(_Document):
     """A key with its value."""
 
     key: bytes
@@ -35,13 +52,13 @@ class Row:
 
     @property
     def json(self) -> Any:
-        """The value, parsed as JSON. Each use parses it again."""
-        return documents.parse(self.value)
+        """The value, parsed as JSON. Each use gives the same object, so a caller can change it and put it."""
+        return self._parsed("_json", documents.parse, self.value)
 
     @property
     def exact_json(self) -> Any:
         """Like `json`, with a `Decimal` in place of each `float`."""
-        return documents.parse_decimals(self.value)
+        return self._parsed("_exact_json", documents.parse_decimals, self.value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +74,7 @@ class ViewRow(Row):
     """The index of the row's element in the list of `for_each`."""
 
 
-class _OptionalValue:
+class _OptionalValue(_Document):
     __slots__ = ()
     value: bytes | None
 
@@ -69,12 +86,12 @@ class _OptionalValue:
     @property
     def json(self) -> Any:
         """The value, parsed as JSON. `None` without a value."""
-        return None if self.value is None else documents.parse(self.value)
+        return self._parsed("_json", documents.parse, self.value)
 
     @property
     def exact_json(self) -> Any:
         """Like `json`, with a `Decimal` in place of each `float`."""
-        return None if self.value is None else documents.parse_decimals(self.value)
+        return self._parsed("_exact_json", documents.parse_decimals, self.value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,6 +167,70 @@ class TableInfo:
     history: float
     default_ttl: float | None
     is_view: bool
+    group_delimiter: str | None = None
+    read_replicas: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class UnfitDocument:
+    """A bad document, which a view cannot use."""
+
+    table: str
+    key: bytes
+    why: str
+
+
+@dataclass(frozen=True, slots=True)
+class UnfitDocuments:
+    """The bad documents of one source with the same reason."""
+
+    table: str
+    why: str
+    documents: int
+    key: bytes
+    """The key of one of them."""
+
+
+@dataclass(frozen=True, slots=True)
+class LackingField:
+    """A field that a definition names, and that no document of a source has."""
+
+    table: str
+    field: str
+    nearest: str
+    """What was probably meant. Empty without a guess."""
+
+
+@dataclass(frozen=True, slots=True)
+class ViewLag:
+    """A source that a view lags behind."""
+
+    table: str
+    building: bool
+    """The view still applies the content that the source had at its creation."""
+    stopped_at: list[UnfitDocument]
+    """Some of the bad documents at which the view has stopped."""
+
+
+@dataclass(frozen=True, slots=True)
+class ViewDocuments:
+    """How the documents of a view's sources match its definition."""
+
+    documents: int
+    """The number of examined documents."""
+    complete: bool
+    """These are all documents."""
+    belonging: int
+    """How many of them belong to the view."""
+    unfit: list[UnfitDocuments]
+    """The bad documents, largest group first."""
+    unfit_until_rebuilt: int
+    """How many of the bad documents a rebuild would accept."""
+    lacking: list[LackingField]
+    left_out: list[str]
+    """The sources of which `where` excludes every document."""
+    changed_by_rebuild: int
+    """How many other documents a rebuild would add, remove or sort differently."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,10 +242,28 @@ class ViewInfo:
     """`building`, `ready`, `rebuilding` or `paused`."""
     definition: Any
     sources: list[str]
+    warnings: list[str] = field(default_factory=list)
+    """Sentences about all that may be unintended, such as bad documents and unknown fields."""
+    lags: list[ViewLag] | None = None
+    """The sources that the view lags behind. `None` if the node could not determine them."""
+    documents: ViewDocuments | None = None
+    """`None` if the node has not examined the documents."""
+
+
+class _Leased(_Document):
+    """Knows how long this process holds a job."""
+
+    __slots__ = ("_held",)
+
+    def _tenure(self) -> Tenure | None:
+        return getattr(self, "_held", None)
+
+    def _hold(self, tenure: Tenure) -> None:
+        object.__setattr__(self, "_held", tenure)
 
 
 @dataclass(frozen=True, slots=True)
-class Job:
+class Job(_Leased):
     """A job of a queue."""
 
     key: str
@@ -189,12 +288,29 @@ class Job:
     @property
     def json(self) -> Any:
         """The body, parsed as JSON."""
-        return documents.parse(self.body)
+        return self._parsed("_json", documents.parse, self.body)
 
     @property
     def exact_json(self) -> Any:
         """Like `json`, with a `Decimal` in place of each `float`."""
-        return documents.parse_decimals(self.body)
+        return self._parsed("_exact_json", documents.parse_decimals, self.body)
+
+    @property
+    def lost(self) -> bool:
+        """Whether the lease of a job from `work` or `take` may have ended, so that the work on it must stop."""
+        tenure = self._tenure()
+        return tenure is not None and tenure.notice()
+
+
+@dataclass(frozen=True, slots=True)
+class NewJob:
+    """A job for `Queue.put_many`. The fields are the arguments of `Queue.put`."""
+
+    key: str
+    body: object = b""
+    delay: float | timedelta = 0
+    attempts: int = 16
+    priority: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -261,6 +377,8 @@ class Item:
     quantity: int = 1
     price: Decimal | str | int | None = None
     """The price of one piece. Orders from the cluster have a `Decimal`."""
+    fields: dict[str, Any] = field(default_factory=dict, hash=False)
+    """Fields of your own, such as a merchant."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -275,6 +393,30 @@ class Step:
 
 
 @dataclass(frozen=True, slots=True)
+class StepRule:
+    """A named step of the shop, or a restriction of the ways into a status."""
+
+    after: list[str]
+    """The steps and statuses that it can follow. A status stands for its orders without a named step."""
+    status: str | None = None
+    """The status that the step lies within. `None` in the rule of a status."""
+
+
+@dataclass(frozen=True, slots=True)
+class OrderChange:
+    """A named step, a partial refund or a change of own fields, as the order records it."""
+
+    at: datetime
+    who: str
+    note: str
+    to: str | None
+    """The status or named step that the order moved to."""
+    refund: Decimal | None
+    fields: dict[str, Any]
+    """The own fields that were set."""
+
+
+@dataclass(frozen=True, slots=True)
 class Order:
     """An order."""
 
@@ -285,6 +427,7 @@ class Order:
     status: str
     """One of `OrderStatus`."""
     amount: Decimal
+    """Partial refunds lower it. It is 0 for a credit note."""
     items: list[Item]
     fields: dict[str, Any]
     created: datetime
@@ -296,6 +439,16 @@ class Order:
     duplicate: bool = False
     """Another request had already submitted the order with this business key."""
     archived: bool = False
+    credit: Decimal | None = None
+    """The amount of a credit note. `None` for any other order."""
+    refunded: Decimal = Decimal("0.00")
+    """The sum of the partial refunds."""
+    step: str | None = None
+    """The named step within the status."""
+    changes: list[OrderChange] = field(default_factory=list)
+    """Named steps, partial refunds and changes of own fields, oldest first. Empty in lists."""
+    repeated: bool = field(default=False, compare=False)
+    """From `transition` and `update`: an earlier attempt with this request id had already made the change."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -306,6 +459,10 @@ class UserStats:
     spent: Decimal
     first: datetime | None
     last: datetime | None
+    credited: Decimal | None = field(default=None, compare=False)
+    """The sum of the credit notes. `None` if 0.4 or an older release has created the view `user_stats`."""
+    net: Decimal | None = field(default=None, compare=False)
+    """`spent` minus `credited`."""
 
 
 @dataclass(frozen=True, slots=True)

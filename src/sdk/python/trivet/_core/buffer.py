@@ -19,6 +19,8 @@ class Buffer:
         self.operations: list[tuple[str, kv.Operation]] = []
         self.jobs: list[queue.PutRequest] = []
         self.ended = False
+        self._implied: list[int] = []
+        """The indexes of the operations that the caller does not count."""
 
     def check_open(self) -> None:
         """Refuses writes that would be lost."""
@@ -32,10 +34,18 @@ class Buffer:
             raise ValueError("name a condition: version, value, absent, present or where")
         self.conditions += [(inputs.text("the name of the table", table), test) for test in tests]
 
-    def add(self, table: str, operation: kv.Operation) -> None:
-        """Adds an operation."""
+    def add(self, table: str, *operations: kv.Operation) -> None:
+        """Adds the operations of one write."""
         self.check_open()
-        self.operations.append((inputs.text("the name of the table", table), operation))
+        inputs.text("the name of the table", table)
+        first = len(self.operations)
+        self.operations += [(table, operation) for operation in operations]
+        self._implied += range(first + 1, len(self.operations))
+
+    def renumber(self, conflict: Conflict) -> None:
+        """Gives a failed operation the index that it has among the caller's writes."""
+        if (failed := conflict.operation) is not None:
+            conflict.operation = failed - sum(index <= failed for index in self._implied)
 
     def own_operations(self, table: str, key: bytes) -> tuple[list[kv.Operation], bool]:
         """The operations that determine the state of a key, and whether its stored value matters too."""
@@ -89,7 +99,7 @@ class TableWrites:
 
     def put(self, key: Key, value: object, *, ttl: Seconds | None = None) -> None:
         """Sets a key."""
-        self._buffer.add(self._name, writes.put(key, value, ttl))
+        self._buffer.add(self._name, *writes.put(key, value, ttl))
 
     def delete(self, key: Key) -> None:
         """Removes a key."""
@@ -145,7 +155,7 @@ class Writes:
 
     def put(self, table: str, key: Key, value: object, *, ttl: Seconds | None = None) -> None:
         """Sets a key."""
-        self._buffer.add(table, writes.put(key, value, ttl))
+        self._buffer.add(table, *writes.put(key, value, ttl))
 
     def delete(self, table: str, key: Key) -> None:
         """Removes a key."""

@@ -1,10 +1,9 @@
 """Converts messages to the results that users see. Values of enums that a later release adds become `unknown`."""
 
 import json
-import time
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
-from typing import get_args
+from typing import Any, get_args
 
 from trivet import results
 from trivet._core import documents
@@ -15,13 +14,10 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 # The end of the year 9999, which is the end of `datetime`.
 _MILLIS_MAX = 253_402_300_799_999
 ORDER_STATUSES: tuple[str, ...] = get_args(results.OrderStatus)
+# Nodes list these among the own fields of an order, for older libraries.
+_SERVICE_FIELDS = ("trivet_credit", "trivet_refunded", "trivet_steps")
 _JOB_STATES = ("waiting", "leased", "dead", "done", "cancelled")
 _VIEW_STATES = ("building", "ready", "rebuilding", "paused")
-
-
-def now_ms() -> int:
-    """The wall time in milliseconds since 1970."""
-    return time.time_ns() // 1_000_000
 
 
 def moment(millis: int) -> datetime:
@@ -102,13 +98,46 @@ def table(info: admin.TableInfo) -> results.TableInfo:
         history=info.history_ms / 1000,
         default_ttl=info.default_ttl_ms / 1000 or None,
         is_view=info.view,
+        group_delimiter=info.group_delimiter or None,
+        read_replicas=info.read_replicas,
     )
 
 
 def view(info: admin.ViewInfo) -> results.ViewInfo:
     """The state of a view."""
-    state = _name(_VIEW_STATES, info.state)
-    return results.ViewInfo(info.table.name, state, json.loads(info.definition), list(info.sources))
+    return results.ViewInfo(
+        name=info.table.name,
+        state=_name(_VIEW_STATES, info.state),
+        definition=json.loads(info.definition),
+        sources=list(info.sources),
+        warnings=view_warnings(info),
+        lags=list(map(_lag, info.lags)) if info.lags_known else None,
+        documents=_view_documents(info.documents) if info.HasField("documents") else None,
+    )
+
+
+def view_warnings(info: admin.ViewInfo) -> list[str]:
+    """The warnings about a view. A node of 0.4.0 sends only the numbers of bad documents."""
+    unfit = info.documents.unfit
+    return list(info.warnings) or [f"{bad.documents} bad documents in {bad.table}: {bad.why}" for bad in unfit]
+
+
+def _lag(lag: admin.ViewLag) -> results.ViewLag:
+    stopped_at = [results.UnfitDocument(bad.table, bad.key, bad.why) for bad in lag.stopped_at]
+    return results.ViewLag(lag.table, lag.building, stopped_at)
+
+
+def _view_documents(found: admin.ViewDocuments) -> results.ViewDocuments:
+    return results.ViewDocuments(
+        documents=found.documents,
+        complete=found.complete,
+        belonging=found.belonging,
+        unfit=[results.UnfitDocuments(bad.table, bad.why, bad.documents, bad.key) for bad in found.unfit],
+        unfit_until_rebuilt=found.unfit_until_rebuilt,
+        lacking=[results.LackingField(lack.table, lack.field, lack.nearest) for lack in found.lacking],
+        left_out=list(found.left_out),
+        changed_by_rebuild=found.changed_by_rebuild,
+    )
 
 
 def job(found: queue.Job) -> results.Job:
@@ -154,22 +183,53 @@ def lease(found: queue.Lease) -> results.Lease:
     return results.Lease(found.name, found.holder, found.token, moment(found.expires_ms))
 
 
-def order(found: orders.Order, version: int, duplicate: bool = False, archived: bool = False) -> results.Order:
+def order(
+    found: orders.Order, version: int, duplicate: bool = False, archived: bool = False, repeated: bool = False
+) -> results.Order:
     """An order."""
+    fields = _fields(found.fields)
+    for name in _SERVICE_FIELDS:
+        fields.pop(name, None)
+
     return results.Order(
         id=found.order_id,
         key=found.business_key,
         user=found.user_id,
         status=_name(ORDER_STATUSES, found.status),
         amount=Decimal(found.amount),
-        items=[results.Item(i.product_id, i.quantity, Decimal(i.price) if i.price else None) for i in found.items],
-        fields=documents.parse(found.fields or "{}"),
+        items=[results.Item(i.product_id, i.quantity, amount(i.price), _fields(i.fields)) for i in found.items],
+        fields=fields,
         created=moment(found.created_ms),
         updated=moment(found.updated_ms),
         trace=[_step(step) for step in found.trace],
         version=version,
         duplicate=duplicate,
         archived=archived,
+        credit=amount(found.credit),
+        refunded=Decimal(found.refunded or "0.00"),
+        step=found.step or None,
+        changes=[_order_change(change) for change in found.changes],
+        repeated=repeated,
+    )
+
+
+def amount(digits: str) -> Decimal | None:
+    """An amount that a message may lack."""
+    return Decimal(digits) if digits else None
+
+
+def step_rule(rule: orders.StepRule) -> results.StepRule:
+    """The rule of a named step."""
+    return results.StepRule(list(rule.after), _name(ORDER_STATUSES, rule.status) if rule.status else None)
+
+
+def _fields(document: str) -> dict[str, Any]:
+    return documents.parse(document) if document else {}
+
+
+def _order_change(change: orders.OrderChange) -> results.OrderChange:
+    return results.OrderChange(
+        moment(change.at_ms), change.who, change.note, change.to or None, amount(change.refund), _fields(change.fields)
     )
 
 

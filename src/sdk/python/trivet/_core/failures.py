@@ -93,7 +93,9 @@ def of_status(code: StatusCode, message: str | None, trailers: Iterable[tuple[st
         return errors.Unsupported(f"the node lacks this call; upgrade the cluster: {message}")
     if reason:
         return error_of(reason, message or "", code, pause)
-    return NoAnswer(message or code.name, timed_out=code == StatusCode.DEADLINE_EXCEEDED)
+    # gRPC has no code for a call that found no connection. With any other text, the call counts as sent.
+    unsent = code == StatusCode.UNAVAILABLE and (message or "").startswith("failed to connect to all addresses")
+    return NoAnswer(message or code.name, timed_out=code == StatusCode.DEADLINE_EXCEEDED, sent=not unsent)
 
 
 def is_verdict(error: Error) -> bool:

@@ -1,6 +1,7 @@
 """Checks the arguments of calls, and converts them to their form on the wire."""
 
 import base64
+import inspect
 import json
 import math
 import re
@@ -93,19 +94,25 @@ def function(name: str, given: object) -> None:
     """Checks a callback."""
     if not callable(given):
         raise wrong_type(name, "a function", given)
+    if inspect.isgeneratorfunction(given) or inspect.isasyncgenfunction(given):
+        raise TypeError(f"{name} is a generator, so a call would not run its body: remove `yield`")
+
+
+def encoded(given: object) -> bytes:
+    """Bytes as they are, a text as UTF-8, and anything else as JSON."""
+    if isinstance(given, (bytes, bytearray, memoryview)):
+        return bytes(given)
+    return (given if isinstance(given, str) else to_json(given)).encode()
 
 
 def value(given: object) -> bytes:
-    """A value: bytes as they are, a text as UTF-8, and anything else as JSON."""
+    """A value that fits into a message."""
     if given is None:
         raise TypeError("the value is None: use delete() to remove a key")
-    if isinstance(given, (bytes, bytearray, memoryview)):
-        encoded = bytes(given)
-    else:
-        encoded = (given if isinstance(given, str) else to_json(given)).encode()
-    if len(encoded) > MESSAGE_BYTES_MAX:
-        raise ValueError(f"the value has {len(encoded)} bytes, more than any node accepts: split it")
-    return encoded
+    stored = encoded(given)
+    if len(stored) > MESSAGE_BYTES_MAX:
+        raise ValueError(f"the value has {len(stored)} bytes, more than any node accepts: split it")
+    return stored
 
 
 def integer(name: str, given: object, least: int = 0, most: int = UINT64_MAX) -> int:
@@ -134,8 +141,9 @@ def seconds(name: str, given: object, least: float = 0.0, most: float = SECONDS_
 
 
 def millis(name: str, given: object, least: float = 0.0, most: float = SECONDS_MAX) -> int:
-    """A duration in milliseconds."""
-    return round(seconds(name, given, least, most) * 1000)
+    """A duration in milliseconds. Only 0 gives 0, which often has a meaning of its own."""
+    duration = seconds(name, given, least, most)
+    return max(1, round(duration * 1000)) if duration else 0
 
 
 def ttl(given: object) -> int | None:

@@ -23,6 +23,8 @@ class Method(Generic[R]):
     """The method's fields in `Call` and `Answer`."""
     attempt: float = 1.0
     """Timeout of the first attempts. A healthy node responds much faster."""
+    urgent: bool = False
+    """The call never waits behind a burst of other calls, because a lease or a switch depends on it."""
 
 
 _V1, _ORDERS = "/trivet.v1.", "/trivet.orders.v1.Orders/"
@@ -32,7 +34,7 @@ _SLOW = 3.0
 
 HEALTH = Method("/grpc.health.v1.Health/Check", Empty)
 TOPOLOGY = Method(_V1 + "Cluster/Topology", admin.TopologyResponse)
-LIST_RULES = Method(_V1 + "Rule/List", kv.RuleSet)
+LIST_RULES = Method(_V1 + "Rule/List", kv.RuleSet, urgent=True)
 # A repeat after a lost answer may count twice, which never allows too much.
 CHECK = Method(_V1 + "Rule/Check", admin.CheckResponse, attempt=_SLOW)
 PIPELINE = _V1 + "Kv/Pipeline"
@@ -56,22 +58,27 @@ TRUNCATE_TABLE = Method(_V1 + "Table/Truncate", admin.TableInfo, "once")
 DESCRIBE_TABLE = Method(_V1 + "Table/Describe", admin.TableInfo, attempt=_SLOW)
 LIST_TABLES = Method(_V1 + "Table/List", admin.ListTablesResponse, attempt=_SLOW)
 CREATE_VIEW = Method(_V1 + "View/Create", admin.ViewInfo, "once")
+LIST_VIEWS = Method(_V1 + "View/List", admin.ListViewsResponse, attempt=10.0)
 DESCRIBE_VIEW = Method(_V1 + "View/Describe", admin.ViewInfo, attempt=10.0)
 
 CREATE_ORDER = Method(_ORDERS + "CreateOrder", orders.CreateOrderResponse, "repeatable")
 CHECKOUT = Method(_ORDERS + "Checkout", orders.CheckoutResponse, "repeatable")
 TRANSITION = Method(_ORDERS + "Transition", orders.TransitionResponse, "repeatable")
+UPDATE_ORDER = Method(_ORDERS + "UpdateOrder", orders.UpdateOrderResponse, "repeatable")
+GET_STEPS = Method(_ORDERS + "GetSteps", orders.StepsResponse)
+SET_STEPS = Method(_ORDERS + "SetSteps", orders.StepsResponse, "repeatable")
 GET_ORDER = Method(_ORDERS + "GetOrder", orders.GetOrderResponse)
 LIST_ORDERS = Method(_ORDERS + "ListUserOrders", orders.ListUserOrdersResponse)
 USER_STATS = Method(_ORDERS + "UserStats", orders.UserStatsResponse)
 GET_PRODUCT = Method(_ORDERS + "GetProduct", orders.GetProductResponse)
 
 PUT_JOB = Method(_QUEUE + "Put", queue.PutResponse, "repeatable")
+REPLACE_JOB = Method(_QUEUE + "Replace", queue.Job, "once")
 TRANSACT_WITH_JOBS = Method(_QUEUE + "PutInTransaction", kv.WriteResponse, "repeatable")
 TAKE = Method(_QUEUE + "Take", queue.TakeResponse, attempt=_SLOW)
-ACK = Method(_QUEUE + "Ack", queue.Job, "repeatable")
-FAIL = Method(_QUEUE + "Fail", queue.Job, "repeatable")
-RENEW_JOB = Method(_QUEUE + "Renew", queue.Job, "repeatable")
+ACK = Method(_QUEUE + "Ack", queue.Job, "repeatable", urgent=True)
+FAIL = Method(_QUEUE + "Fail", queue.Job, "repeatable", urgent=True)
+RENEW_JOB = Method(_QUEUE + "Renew", queue.Job, "repeatable", urgent=True)
 GET_JOB = Method(_QUEUE + "Get", queue.Job)
 CANCEL = Method(_QUEUE + "Cancel", queue.Job, "repeatable")
 REVIVE = Method(_QUEUE + "Revive", queue.Job, "repeatable")
@@ -82,5 +89,5 @@ COUNT_JOBS = Method(_QUEUE + "Count", queue.CountResponse, attempt=_SLOW)
 LIST_DEAD = Method(_QUEUE + "ListDead", queue.ListDeadResponse, attempt=_SLOW)
 
 ACQUIRE = Method(_LEASES + "Acquire", queue.AcquireResponse, "repeatable")
-RENEW_LEASE = Method(_LEASES + "Renew", queue.Lease, "repeatable")
-RELEASE = Method(_LEASES + "Release", queue.ReleaseResponse, "repeatable")
+RENEW_LEASE = Method(_LEASES + "Renew", queue.Lease, "repeatable", urgent=True)
+RELEASE = Method(_LEASES + "Release", queue.ReleaseResponse, "repeatable", urgent=True)

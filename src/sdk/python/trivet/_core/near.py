@@ -2,6 +2,9 @@
 
 An entry contains every write that was acknowledged before a known time: the time at which its read was sent, minus
 the age in the answer. So it answers `max_age` reads while it is young enough, and nothing needs to invalidate it.
+
+A row with a time to live could return after its expiry. So only calls with `expiring` store and find such rows: those
+of `get_or_load`, whose values contain their own expiry.
 """
 
 import random
@@ -46,7 +49,7 @@ class Copy:
     def aged(self, now: float, *, degraded: bool = False) -> Row | None:
         """The row with its present age."""
         row, source_age = self.row, None if self.source_time is None else now - self.source_time
-        return row and Row(row.key, row.value, row.version, None, now - self.proven, degraded, source_age)
+        return row and Row(row.key, row.value, row.version, row.expires, now - self.proven, degraded, source_age)
 
 
 class NearCache:
@@ -58,11 +61,15 @@ class NearCache:
         self._table_forgotten = float("-inf")
         self._lock = threading.Lock()
 
-    def find(self, name: Name, max_age: float, now: float, max_source_age: float | None = None) -> Copy | None:
+    def find(
+        self, name: Name, max_age: float, now: float, max_source_age: float | None = None, expiring: bool = False
+    ) -> Copy | None:
         """A copy that is at most this old."""
         with self._lock:
             entry = self._entries.get(name)
             if not isinstance(entry, Copy) or now - entry.proven > max_age:
+                return None
+            if entry.row and entry.row.expires and not expiring:
                 return None
             if max_source_age is not None and (entry.source_time is None or now - entry.source_time > max_source_age):
                 return None
@@ -82,15 +89,14 @@ class NearCache:
         entry = self._entries.get(name)
         return isinstance(entry, float) and now < entry
 
-    def store(self, name: Name, answer: kv.GetResponse, asked: float, now: float) -> None:
+    def store(self, name: Name, answer: kv.GetResponse, asked: float, now: float, expiring: bool = False) -> None:
         """Stores the answer to a read that was sent at `asked`, unless the cache knows better."""
         age, source_age = age_of(answer.header), source_age_of(answer.header)
         with self._lock:
             old = self._entries.get(name)
             if answer.header.degraded or asked <= self._table_forgotten or (isinstance(old, float) and asked < old):
                 return
-            # A value with a time to live could return after its expiry.
-            if age is None or answer.found.HasField("expires_ms"):
+            if age is None or (answer.found.HasField("expires_ms") and not expiring):
                 self._put(name, now + BYPASS_UNCACHEABLE)
                 return
             row, source_time = found_row(name[1], answer), None if source_age is None else asked - source_age

@@ -3,7 +3,6 @@
 import math
 import os
 import re
-import time
 import zlib
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -15,7 +14,7 @@ from urllib.parse import quote
 
 import grpc
 
-from trivet._core import inputs
+from trivet._core import clock, inputs
 from trivet._proto import kv
 
 Class = Literal["bulk", "normal", "critical"]
@@ -140,7 +139,7 @@ class Origin:
         if self.user is None:
             lot = drawn * 79
         else:
-            lot = zlib.crc32((int(time.time()) // SAME_RANK).to_bytes(8, "little") + self.user.encode()) >> 16
+            lot = zlib.crc32((clock.now_ms() // 1000 // SAME_RANK).to_bytes(8, "little") + self.user.encode()) >> 16
         return 1 + RANKS_PER_CLASS * CLASSES.index(self.call_class or default) + lot % RANKS_PER_CLASS
 
 

@@ -48,6 +48,14 @@ class ShardMap:
         self._views = frozenset(table.name for table in topology.tables if table.view)
         self.leaders = {s.id: s.leader for table in topology.tables for s in table.shards if s.HasField("leader")}
 
+    def add_view(self, name: str) -> None:
+        """Records a view that may be newer than the map."""
+        self._views |= {name}
+
+    def is_view(self, table: str) -> bool:
+        """Whether the map knows this name as that of a view."""
+        return table in self._views
+
     def locate(self, table: str, key: bytes | None) -> Place:
         """The place of a key. Without a key: that of the whole table."""
         entry = self._tables.get(table)

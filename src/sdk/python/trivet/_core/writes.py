@@ -1,5 +1,6 @@
 """Builds the conditions and operations of writes, and interprets their outcomes."""
 
+import math
 from collections.abc import Iterable, Mapping, Sequence
 from decimal import Decimal
 
@@ -19,6 +20,9 @@ def conditions(
     key: Key, version: int | Omitted, absent: bool, value: object = OMITTED, present: bool = False, where: Where = ()
 ) -> list[kv.Condition]:
     """The conditions on one key."""
+    if version is OMITTED and value is OMITTED and absent is False and present is False and where == ():
+        return []
+
     stored, found = inputs.key(key), []
     for name, flag in (("absent", absent), ("present", present)):
         if not isinstance(flag, bool):
@@ -36,9 +40,11 @@ def conditions(
     return [kv.Condition(key=stored, if_absent=True)] if absent else found
 
 
-def put(key: Key, value: object, ttl: Seconds | None) -> kv.Operation:
-    """Sets a key."""
-    return kv.Operation(key=inputs.key(key), put=kv.Put(value=inputs.value(value), ttl_ms=inputs.ttl(ttl)))
+def put(key: Key, value: object, ttl: Seconds | None) -> list[kv.Operation]:
+    """Sets a key. With an infinite time to live, a second operation removes the default of the table."""
+    if ttl == math.inf:
+        return [*put(key, value, None), expire(key, None)]
+    return [kv.Operation(key=inputs.key(key), put=kv.Put(value=inputs.value(value), ttl_ms=inputs.ttl(ttl)))]
 
 
 def delete(key: Key) -> kv.Operation:
@@ -82,11 +88,13 @@ def _path(given: object) -> str:
 
 def expire(key: Key, ttl: Seconds | None) -> kv.Operation:
     """Changes the time to live of a key."""
-    return kv.Operation(key=inputs.key(key), expire=kv.Expire(ttl_ms=inputs.ttl(ttl)))
+    return kv.Operation(key=inputs.key(key), expire=kv.Expire(ttl_ms=None if ttl == math.inf else inputs.ttl(ttl)))
 
 
 def job(name: str, key: str, body: object, delay: Seconds, attempts: int, priority: int) -> queue.PutRequest:
     """A new job."""
+    if body is None:
+        raise TypeError("the body of the job is None: omit it for an empty body")
     return queue.PutRequest(
         queue=inputs.text("the name of the queue", name),
         key=inputs.text("the key of the job", key),

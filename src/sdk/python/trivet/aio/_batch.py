@@ -1,20 +1,21 @@
 """Atomic writes of several keys: batches, and transactions that read."""
 
+import copy
 from collections.abc import Awaitable, Callable
-from time import monotonic
 from typing import TypeVar
 
 from typing_extensions import Self
 
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.buffer import Buffer, TableWrites, Writes, row_after
+from trivet._core.clock import monotonic
 from trivet._core.failures import is_verdict
 from trivet._core.inputs import OMITTED, Key
 from trivet._core.options import Origin
 from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
 from trivet._proto import kv, queue
-from trivet.aio._core import Core, Cores
+from trivet.aio._core import LOG, Core, Cores
 from trivet.errors import Conflict, Error, Invalid
 from trivet.results import Row, Written
 
@@ -84,7 +85,15 @@ class _Committing:
         self._buffer.ended = True
         if not (self._buffer.conditions or self._buffer.operations or self._buffer.jobs):
             return Written(0, [])
-        return await self._send()
+        try:
+            return await self._send()
+        except Conflict as conflict:
+            self._buffer.renumber(conflict)
+            raise
+
+    def __del__(self) -> None:
+        if not self._buffer.ended and (self._buffer.operations or self._buffer.jobs):
+            LOG.warning("a batch was never committed, so its writes had no effect: use `with`, or call commit()")
 
     async def _send(self) -> Written:
         raise NotImplementedError
@@ -139,7 +148,8 @@ class Transaction(Writes):
             request, place = kv.GetRequest(table=table, key=name[1]), self._core.map.locate(*name)
             answer = await self._core.call(methods.GET, request, self._origin, place, deadline=self._deadline)
             self._read.setdefault(name, decode.found_row(name[1], answer))
-        row = self._read.get(name)
+        # The caller may have changed the `json` of an earlier result.
+        row = copy.copy(self._read.get(name))
         for operation in self._buffer.own_operations(*name)[0]:
             row = row_after(row, operation)
         return row
@@ -174,6 +184,8 @@ class Transaction(Writes):
                 if error.condition < len(self._read):
                     return False
                 error.condition -= len(self._read)
+            elif isinstance(error, Conflict):
+                own.renumber(error)
             # One shard may refuse a write that the function chose because of outdated reads in another.
             if (isinstance(error, Conflict) or is_verdict(error)) and not await self._is_consistent():
                 return False

@@ -1,11 +1,15 @@
 """The client, and the definitions of tables and views."""
 
+import contextlib
 import json
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from time import monotonic
 from typing import Literal, TypeVar
 
+from google.protobuf.message import Message
+
 from trivet._core import decode, inputs, methods, options
+from trivet._core.clock import monotonic, now_ms
+from trivet._core.definitions import differences
 from trivet._core.documents import to_json
 from trivet._core.failures import is_temporary
 from trivet._core.inputs import Key, Seconds
@@ -14,20 +18,22 @@ from trivet._core.retry import Backoff
 from trivet._io.aio import runtime
 from trivet._proto import admin, kv, queue
 from trivet.aio._batch import Batch, Transaction, transact
-from trivet.aio._core import Cores
+from trivet.aio._core import LOG, Cores
 from trivet.aio._handle import Handle
 from trivet.aio._leases import Leases
 from trivet.aio._orders import Orders
 from trivet.aio._pages import Pages
 from trivet.aio._queue import Queue
 from trivet.aio._table import Table
-from trivet.errors import AlreadyExists, Error, NotFound, Unavailable
+from trivet.errors import AlreadyExists, Error, NotFound, Unavailable, Undetermined
 from trivet.results import Decision, QueueInfo, TableInfo, ViewInfo
 
 T = TypeVar("T")
 
 # Least timeout of a change of tables and views, which waits for elections.
 DEFINE_TIMEOUT = 30.0
+# Attempts to create a table or view that may exist. Concurrent creations can interrupt each other.
+CREATIONS_MAX = 3
 QUEUES_PER_PAGE = 100
 
 
@@ -52,7 +58,10 @@ def connect(
     `near_cache_bytes` is the memory for recent answers, which serve reads with `max_age`.
     """
     origin = Origin(inputs.seconds("timeout", timeout, 0.001, options.TIMEOUT_MAX))
-    return Client(Cores(options.settings(endpoints, ca, cert, token, server_name, near_cache_bytes)), origin)
+    settings = options.settings(endpoints, ca, cert, token, server_name, near_cache_bytes)
+    if settings.ca is None and server_name != "node.trivet":
+        LOG.warning("server_name has no effect, and the client connects without TLS: also pass ca")
+    return Client(Cores(settings), origin)
 
 
 class Client(Handle):
@@ -77,15 +86,15 @@ class Client(Handle):
         """Returns a handle to a queue, without a request."""
         return Queue(self._cores, self._origin, name)
 
-    def queues(self) -> Pages[QueueInfo]:
+    def queues(self, *, limit: int | None = None, cursor: str | None = None) -> Pages[QueueInfo]:
         """Lists the queues that the caller may read, by name and with their counts."""
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[QueueInfo], bytes | None]:
-            request = queue.ListRequest(after=cursor.decode() or None, limit=QUEUES_PER_PAGE)
+            request = queue.ListRequest(after=cursor.decode() or None, limit=min(limit, QUEUES_PER_PAGE))
             page = await self._cores.current().call(methods.LIST_QUEUES, request, self._origin)
             return [decode.queue_info(found) for found in page.queues], page.next.encode() or None
 
-        return Pages(fetch, None)
+        return Pages(fetch, limit, cursor)
 
     @property
     def orders(self) -> Orders:
@@ -122,10 +131,10 @@ class Client(Handle):
         """
         inputs.text("the name of the switch", name)
         switches = await self._cores.current().switches(self._origin.timeout)
-        return switches.state(name, self._origin.user, decode.now_ms())
+        return switches.state(name, self._origin.user, now_ms())
 
     async def is_on(self, name: str, default: bool = True) -> bool:
-        """Like `switch`, with a default."""
+        """Like `switch`. The default applies if there is no such rule, or no node was ever reached."""
         state = await self.switch(name)
         return default if state is None else state
 
@@ -167,7 +176,11 @@ class Client(Handle):
         history: Seconds | None = None,
         default_ttl: Seconds | None = None,
     ) -> Table:
-        """Creates a table, and returns a handle to it. With `exist_ok`, an existing table stays as it is."""
+        """Creates a table, and returns a handle to it.
+
+        `default_ttl` is the time to live of puts that name none. With `exist_ok`, an existing table stays as it is, and
+        a warning names the settings that differ.
+        """
         table = self.table(name)
         if partitioning not in ("hash", "range"):
             raise ValueError(f"partitioning must be 'hash' or 'range', not {partitioning!r}")
@@ -183,11 +196,22 @@ class Client(Handle):
             default_ttl_ms=None if default_ttl is None else inputs.millis("default_ttl", default_ttl, 0.001),
         )
         try:
-            await self._cores.current().call(methods.CREATE_TABLE, request, self._defining())
+            await self._create(methods.CREATE_TABLE, request, repeatable=exist_ok)
         except AlreadyExists:
             if not exist_ok:
                 raise
+            await self._compare_table(request)
         return table
+
+    async def _compare_table(self, wanted: admin.CreateTableRequest) -> None:
+        request = admin.DescribeTableRequest(name=wanted.name)
+        try:
+            found = await self._cores.current().call(methods.DESCRIBE_TABLE, request, self._origin)
+        except Error as error:
+            LOG.warning("the table %s exists, but its settings cannot be compared: %s", wanted.name, error)
+            return
+        if different := "; ".join(differences(wanted, found)):
+            LOG.warning("the table %s exists and stays as it is: %s; alter it or drop it", wanted.name, different)
 
     async def alter_table(
         self,
@@ -253,50 +277,107 @@ class Client(Handle):
         exist_ok: bool = False,
         replace: bool = False,
         wait: Seconds | None = 60,
+        replication: int | None = None,
+        history: Seconds | None = None,
     ) -> Table:
-        """Creates a view from a dictionary, TOML or JSON, and returns a handle to it.
+        """Creates a view from a dictionary, TOML or JSON, and returns a handle to it. Logs the warnings of the node.
 
-        With `exist_ok`, an existing view stays as it is. With `replace`, the new view takes its place once it is ready.
+        With `exist_ok`, an existing view stays as it is, and a warning says how its definition differs. With `replace`,
+        the new view takes its place once it is ready.
         Raises `Unavailable` if the view is still being built after `wait`; `None` does not wait.
         """
         text = to_json(definition) if isinstance(definition, Mapping) else inputs.text("definition", definition)
         until = None if wait is None else monotonic() + inputs.seconds("wait", wait)
-        request, made = admin.CreateViewRequest(definition=text, replace=replace), None
+        request = admin.CreateViewRequest(
+            definition=text,
+            replace=replace,
+            replication=_count("replication", replication),
+            history_ms=None if history is None else inputs.millis("history", history),
+        )
+
+        made = None
         try:
-            made = await self._cores.current().call(methods.CREATE_VIEW, request, self._defining())
+            made = await self._create(methods.CREATE_VIEW, request, repeatable=exist_ok and not replace)
             name = json.loads(made.definition)["name"].removesuffix(".next" if replace else "")
         except AlreadyExists:
             if not exist_ok:
                 raise
             name = inputs.name_of_view(text)
-        pauses = Backoff(0.02, 0.5)
-        while until is not None and not await self._is_ready(name, made.table.id if made else None):
-            if monotonic() >= until:
-                raise Unavailable(
-                    f"the view {name} exists, but is not ready: see `trivet view describe`", "VIEW_BEHIND"
-                )
-            await runtime.sleep(pauses.next())
+            await self._compare_view(name, request)
+
+        self._cores.current().map.add_view(name)
+        warned = _warn_of_view(name, made)
+        if until is not None:
+            view, is_ready = await self._wait_for_view(name, made.table.id if made else None, until)
+            if not warned:
+                _warn_of_view(name, view)
+            if not is_ready:
+                raise Unavailable(f"the view {name} exists, but is not ready: see describe_view()", "VIEW_BEHIND")
         return self.table(name)
 
     async def describe_view(self, name: str) -> ViewInfo:
-        """Returns the definition and the state of a view."""
+        """Returns the definition and the state of a view, with its lags, bad documents and warnings."""
         return decode.view(await self._describe_view(name))
 
-    async def _describe_view(self, name: str) -> admin.ViewInfo:
-        request = admin.DescribeViewRequest(name=self.table(name).name)
+    async def views(self) -> list[ViewInfo]:
+        """Lists the views that the caller may see."""
+        found: list[admin.ViewInfo] = []
+        while True:
+            request = admin.ListViewsRequest(partial=True, after=found[-1].table.id if found else 0)
+            answer = await self._cores.current().call(methods.LIST_VIEWS, request, self._origin)
+            found += answer.views
+            if not answer.more or not answer.views:
+                return [decode.view(view) for view in found]
+
+    async def _describe_view(self, name: str, compare_with: str = "") -> admin.ViewInfo:
+        request = admin.DescribeViewRequest(name=self.table(name).name, compare_with=compare_with)
         return await self._cores.current().call(methods.DESCRIBE_VIEW, request, self._origin)
 
-    async def _is_ready(self, name: str, table_id: int | None) -> bool:
+    async def _compare_view(self, name: str, wanted: admin.CreateViewRequest) -> None:
         try:
-            view = await self._describe_view(name)
+            found = await self._describe_view(name, wanted.definition)
         except Error as error:
-            if not is_temporary(error):
-                raise
-            return False
-        return view.state == admin.VIEW_STATE_READY and table_id in (None, view.table.id)
+            LOG.warning("%s exists, but its definition cannot be compared: %s", name, error)
+            return
+
+        if not found.HasField("difference"):
+            LOG.warning("the view %s exists, but the node cannot compare definitions: upgrade it", name)
+        elif found.difference:
+            LOG.warning("view %s: %s", name, found.difference)
+        if different := "; ".join(differences(wanted, found.table)):
+            LOG.warning("the view %s exists and stays as it is: %s; use alter_table()", name, different)
+
+    async def _wait_for_view(self, name: str, table_id: int | None, until: float) -> tuple[admin.ViewInfo | None, bool]:
+        """Returns the newest description of the view with this id, and whether the view is ready."""
+        newest, pauses = None, Backoff(0.02, 0.5)
+        while True:
+            try:
+                view = await self._describe_view(name)
+                newest = view if table_id in (None, view.table.id) else newest
+            except Error as error:
+                if not is_temporary(error):
+                    raise
+            is_ready = newest is not None and newest.state == admin.VIEW_STATE_READY
+            if is_ready or monotonic() >= until:
+                return newest, is_ready
+            await runtime.sleep(pauses.next())
+
+    async def _create(self, method: methods.Method[methods.R], request: Message, *, repeatable: bool) -> methods.R:
+        for _ in range(CREATIONS_MAX - 1 if repeatable else 0):
+            with contextlib.suppress(Undetermined):
+                return await self._cores.current().call(method, request, self._defining())
+        return await self._cores.current().call(method, request, self._defining())
 
     def _defining(self) -> Origin:
         return self.within(max(self._origin.timeout, DEFINE_TIMEOUT))._origin
+
+
+def _warn_of_view(name: str, view: admin.ViewInfo | None) -> bool:
+    """Logs the warnings about a view. True if there are any."""
+    warnings = decode.view_warnings(view) if view else []
+    for warning in warnings:
+        LOG.warning("view %s: %s", name, warning)
+    return bool(warnings)
 
 
 def _count(name: str, given: int | None) -> int:

@@ -8,13 +8,12 @@ import os
 import secrets
 import weakref
 from collections.abc import Hashable, Iterable
-from time import monotonic
 from typing import TYPE_CHECKING
 
 from google.protobuf.message import Message
 
 from trivet._core import methods
-from trivet._core.decode import now_ms
+from trivet._core.clock import monotonic, now_ms
 from trivet._core.failures import NoAnswer, is_temporary, is_verdict
 from trivet._core.methods import Method, R
 from trivet._core.near import Name, NearCache
@@ -23,9 +22,11 @@ from trivet._core.retry import REFUSED_RETRIES_PER_SECOND, RETRY_BURST, Attempts
 from trivet._core.routing import Outages, Place
 from trivet._core.switches import Switches
 from trivet._io.aio import runtime
+from trivet._io.aio.link import ROW_CALLS_MAX
 from trivet._proto import admin, kv
 from trivet.aio._nodes import PROBE_TIMEOUT, PROBER, Node, Nodes
-from trivet.errors import Error
+from trivet.aio._window import Window
+from trivet.errors import Error, Unavailable
 
 if TYPE_CHECKING:
     from trivet.aio._loading import Flight
@@ -33,6 +34,8 @@ if TYPE_CHECKING:
 LOG = logging.getLogger("trivet")
 # Longest time that a write waits until a new watch of its table knows its position.
 BEGIN_MAX = 1.0
+# Calls of one method of queues, orders or another service that a client has in progress.
+SERVICE_CALLS_MAX = 64
 
 
 class Core:
@@ -51,7 +54,11 @@ class Core:
         self.flights: dict[Name, Flight] = {}
         self.beginnings: dict[runtime.Event, str] = {}
         """The watches that do not know their position yet, with their tables."""
+        self._explained: set[str] = set()
+        """The views for which the client has explained the form of the keys."""
         self.closed = False
+        self._windows: dict[str, Window] = {}
+        """Each method has its own, so that a burst of jobs delays no checkout."""
         self._seen = 0
         self._client, self._sequence = secrets.randbits(64), itertools.count(1)
         self._budget = Budget(RETRY_BURST, now)
@@ -86,11 +93,19 @@ class Core:
         writes = method.effect != "none"
         attempts: Attempts | None = None
         node: Node | None = None
+        window = None if wait or method.urgent else self._windows.get(method.path) or self._new_window(method)
         while True:
+            if window and not window.try_enter():
+                if not await window.enter(origin.call_class or "normal", begun, deadline):
+                    raise _held_back(attempts)
+                now = monotonic()
             if self.closed:
+                if window:
+                    window.leave()
                 if attempts:
                     attempts.check_settled("the client is closed")
                 raise RuntimeError("the client is closed")
+
             span = method.attempt * (attempts.stretch() if attempts else 1) + wait
             try:
                 leader = None if place is None else self.map.leaders.get(place)
@@ -123,6 +138,10 @@ class Core:
                     if place is not None:
                         self.map.note(place, header)
                 return response
+            finally:
+                if window:
+                    window.leave()
+
             attempts = attempts or Attempts(method.effect, len(self.nodes.all), begun, deadline)
             await runtime.sleep(attempts.judge(error, monotonic()))
             budget = refused if attempts.refused else self._budget
@@ -130,6 +149,9 @@ class Core:
                 await runtime.sleep(min(attempts.throttled(), attempts.last_call - now))
             if now >= attempts.last_call:
                 raise attempts.give_up(error)
+
+    def _new_window(self, method: Method[R]) -> Window:
+        return self._windows.setdefault(method.path, Window(ROW_CALLS_MAX if method.pipelined else SERVICE_CALLS_MAX))
 
     async def write(
         self,
@@ -155,6 +177,12 @@ class Core:
         finally:
             if changed:
                 self.forget(keys)
+
+    def explain_miss(self, table: str, key: bytes) -> None:
+        """Warns once if the table is a view, and no view can have this key."""
+        if self.map.is_view(table) and not key.startswith(b"{") and table not in self._explained:
+            self._explained.add(table)
+            LOG.warning("the keys of the view %s begin with a tag in braces: read '{TAG}', or use lookup()", table)
 
     def forget(self, keys: Iterable[Name]) -> None:
         """Removes keys from the near cache."""
@@ -215,6 +243,14 @@ class Core:
             node.link.close()
 
 
+def _held_back(attempts: Attempts | None) -> Error:
+    error = Unavailable(
+        "too many other calls of this client were in progress: make fewer at a time, or allow a longer timeout",
+        "DEADLINE_EXCEEDED",
+    )
+    return attempts.give_up(error) if attempts else error
+
+
 class Cores:
     """Gives each process and each event loop a `Core` of its own.
 
@@ -250,6 +286,8 @@ def _close(cores: dict[Hashable, tuple[int, Core]], contexts: Iterable[Hashable]
         # The channels of a parent were closed before the fork, and its event loop is not for this process.
         if (found := cores.pop(context, None)) and found[0] == os.getpid():
             found[1].close()
+        elif found:
+            found[1].closed = True
 
 
 def _close_later(cores: dict[Hashable, tuple[int, Core]]) -> None:

@@ -4,23 +4,25 @@ import os
 import secrets
 import socket
 from collections.abc import AsyncGenerator
-from contextlib import asynccontextmanager
-from time import monotonic
+from contextlib import asynccontextmanager, suppress
 
 from trivet._core import decode, inputs, methods
+from trivet._core.clock import monotonic
 from trivet._core.failures import is_temporary, may_pass
 from trivet._core.inputs import Seconds
+from trivet._core.tenure import MARGIN
 from trivet._io.aio import runtime
 from trivet._proto import queue
 from trivet.aio._core import LOG
 from trivet.aio._handle import Handle
 from trivet.aio._queue import LEASE_MAX, LEASE_MIN, WAIT
+from trivet.aio._table import Table
 from trivet.aio._worker import RENEWALS
-from trivet.errors import Conflict, Error, LeaseBusy, LeaseLost
+from trivet.errors import Conflict, Error, Invalid, LeaseBusy, LeaseLost, NotFound
 from trivet.results import Lease
 
-# Work stops this share of a lease before its end. The margin allows for the clocks of other machines.
-MARGIN = 0.1
+# The name of this table and the form of its rows are part of the stored format (docs/internals/formats.md).
+LEASES_TABLE = "trivet.leases"
 
 
 class HeldLease:
@@ -94,6 +96,21 @@ class Leases(Handle):
         `holder` describes the caller for people, by default with its host and process id. It gets a random suffix.
         """
         return (await self._acquire(name, _ttl_ms(ttl) / 1000, wait, holder))[0]
+
+    async def get(self, name: str) -> Lease | None:
+        """Reads a lease. `None` if it is free."""
+        try:
+            row = await Table(self._cores, self._origin, LEASES_TABLE).get(inputs.text("the name of the lease", name))
+        except NotFound:
+            return None
+        if row is None:
+            return None
+
+        with suppress(ValueError, TypeError, KeyError):
+            if row.expires:
+                # Until the first renewal, the version of the row is the token.
+                return Lease(name, row.json["holder"], row.json.get("token", row.version), row.expires)
+        raise Invalid(f"the key {name} of table {LEASES_TABLE} holds no lease: delete it")
 
     async def renew(self, lease: Lease, ttl: Seconds = 30) -> Lease:
         """Lets a lease last for this time from now. Raises `LeaseLost` if it has ended."""

@@ -3,14 +3,15 @@
 The result is stored only if the row still has the claim's version. So a slow loader never undoes an invalidation.
 """
 
+from asyncio import CancelledError
 from collections.abc import Callable
+from contextvars import ContextVar
 from functools import partial
-from time import monotonic
 from typing import TYPE_CHECKING
 
 from trivet._core import inputs
 from trivet._core.cache_entry import Entry, Policy
-from trivet._core.decode import now_ms
+from trivet._core.clock import monotonic, now_ms
 from trivet._core.failures import is_temporary
 from trivet._core.options import LINEARIZABLE, Level
 from trivet._core.retry import Backoff
@@ -23,6 +24,10 @@ if TYPE_CHECKING:
     from trivet.aio._table import Table
 
 CLAIMS_MAX = 8
+TOO_LARGE = ("VALUE_TOO_LARGE", "BATCH_TOO_LARGE")
+
+# The task of a loader, and the flights that wait for it.
+_LOADING: ContextVar[tuple[object, tuple["Flight", ...]]] = ContextVar("trivet_loading", default=(None, ()))
 
 
 async def get_or_load(table: "Table", key: bytes, loader: Callable[[], object], policy: Policy) -> Loaded:
@@ -41,6 +46,8 @@ async def get_or_load(table: "Table", key: bytes, loader: Callable[[], object], 
                 own.leave()
                 raise
             await own.ended.wait()
+        elif flight in own.dependents:
+            raise RuntimeError(f"the loader of the key {key!r} asks for its own key: let it read the other system")
         elif not await flight.ended.wait(2 * flight.policy.load_timeout / 1000 + 3 * table._origin.timeout):
             flight.leave()
             if entry and entry.left(now_ms(), policy.stale_if_error):
@@ -51,13 +58,14 @@ async def get_or_load(table: "Table", key: bytes, loader: Callable[[], object], 
         if flight.result is not None and (flight is own or flight.shareable or joined >= 2):
             if isinstance(flight.result, Exception):
                 raise flight.result
-            return flight.result
+            # Each caller may change the `json` of its result.
+            return Loaded(flight.result.value, flight.result.source)
 
 
 async def _read(table: "Table", key: bytes, level: Level) -> Entry | None:
     """The entry of a key. `None` during an outage."""
     try:
-        return Entry.of(await table._get(table.name, key, level, None))
+        return Entry.of(await table._get(table.name, key, level, None, expiring=True))
     except Error as error:
         if not is_temporary(error):
             raise
@@ -69,6 +77,9 @@ class Flight:
 
     def __init__(self, core: Core, table: "Table", key: bytes, policy: Policy) -> None:
         self._core, self._table, self._key, self.policy = core, table, key, policy
+        task, flights = _LOADING.get()
+        self.dependents = flights if task is runtime.current_task() else ()
+        """The flights that wait for this one. A loader need not wait for a task that it has started."""
         self.ended = runtime.Event()
         self.result: Loaded | Exception | None = None
         """`None` if the flight was interrupted."""
@@ -97,8 +108,7 @@ class Flight:
             self.shareable = False
             return Loaded(old.value, "cache")
         try:
-            loaded = await runtime.call_back(loader, timeout=self.policy.load_timeout / 1000)
-            value = None if loaded is None else inputs.value(loaded)
+            value = await self._call(loader)
         except BaseException as error:
             self.leave()
             still_valid = await self._release(old, claim)
@@ -107,18 +117,49 @@ class Flight:
                 return Loaded(old.value, "stale")
             raise
         self.leave()
-        if claim is not None:
-            life = max(self.policy.life(value), int(value is not None or self.policy.absent_ttl > 0))
-            new = Entry(b"absent" if value is None else b"value", now_ms() + life, 0, value)
-            try:
-                await self._replace(claim, new, life and life + self.policy.stale_if_error)
-            except Conflict:
-                self.shareable = False
-            except Error as error:
-                if not is_temporary(error):
-                    await self._release(old, claim)
-                    raise
+        if claim is not None and not await self._store(old, claim, value):
+            LOG.warning(
+                "a loader of table %s has returned %d bytes, which is too large to be cached: split or compress them",
+                self._table.name,
+                len(value or b""),
+            )
+            self.shareable = await self._release(Entry(), claim)
         return Loaded(value, "loader")
+
+    async def _call(self, loader: Callable[[], object]) -> bytes | None:
+        try:
+            loaded = await runtime.call_back(self._call_marked, loader, timeout=self.policy.load_timeout / 1000)
+        except CancelledError as error:
+            if self._core.closed:
+                raise
+            raise RuntimeError("the loader was cancelled, or has awaited a cancelled task") from error
+        return None if loaded is None else inputs.encoded(loaded)
+
+    async def _call_marked(self, loader: Callable[[], object]) -> object:
+        outer = _LOADING.set((runtime.current_task(), (*self.dependents, self)))
+        try:
+            return await runtime.call_back(loader)
+        finally:
+            _LOADING.reset(outer)
+
+    async def _store(self, old: Entry, claim: int, value: bytes | None) -> bool:
+        """Replaces the claim by a loaded value. False if the value is too large."""
+        life = max(self.policy.life(value), int(value is not None or self.policy.absent_ttl > 0))
+        new = Entry(b"absent" if value is None else b"value", now_ms() + life, 0, value)
+        if len(new.encode()) > inputs.MESSAGE_BYTES_MAX:
+            return False
+
+        try:
+            await self._replace(claim, new, life and life + self.policy.stale_if_error)
+        except Conflict:
+            self.shareable = False
+        except Error as error:
+            if error.reason in TOO_LARGE:
+                return False
+            if not is_temporary(error):
+                await self._release(old, claim)
+                raise
+        return True
 
     async def _claim(self, entry: Entry | None) -> tuple[Entry, int | None]:
         """Returns the newest entry, and the version of the claim. A fresh entry or an outage gives no claim."""
@@ -140,6 +181,10 @@ class Flight:
             except Conflict as conflict:
                 entry, refused = Entry.of(conflict.current), refused + 1
             except Error as error:
+                if error.reason in TOO_LARGE and old.value:
+                    # The old value leaves no space for the claim.
+                    entry = Entry(version=version)
+                    continue
                 if not is_temporary(error):
                     raise
                 break

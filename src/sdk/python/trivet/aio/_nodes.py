@@ -7,9 +7,9 @@ that it has already received, and a write to a cluster that is down fails with a
 import itertools
 import threading
 from functools import partial
-from time import monotonic
 
 from trivet._core import methods
+from trivet._core.clock import monotonic
 from trivet._core.failures import NoAnswer
 from trivet._core.options import Origin, Settings
 from trivet._core.routing import ShardMap

@@ -9,10 +9,11 @@ from functools import partial
 from trivet._core import decode, documents, inputs, methods
 from trivet._core.inputs import OMITTED, Money, Omitted, Seconds
 from trivet._proto import orders
+from trivet.aio._core import LOG
 from trivet.aio._pages import Pages
 from trivet.aio._reading import Reader
 from trivet.errors import Conflict, LowBalance, NotFound, OutOfStock
-from trivet.results import Item, Order, OrderStatus, Product, UserStats
+from trivet.results import Item, Order, OrderStatus, Product, StepRule, UserStats
 
 PAGE_MAX = 500
 
@@ -31,15 +32,31 @@ class Orders(Reader):
         items: Items = (),
         fields: Mapping[str, object] | None = None,
         created: datetime | None = None,
+        request_id: str | None = None,
     ) -> Order:
         """Submits an order, once for each business key. A second submission returns that order with `duplicate`.
 
         `items` is a list of `Item`, or maps products to quantities. Raises `AlreadyExists` if the key belongs to an
-        order with other content.
+        order with other content. `request_id` identifies the request across processes.
         """
-        request = _submission(key, user, amount, items, fields, created)
-        answer = await self._cores.current().call(methods.CREATE_ORDER, request, self._origin)
-        return decode.order(answer.order, answer.version, answer.duplicate, answer.archived)
+        request = _submission(key, user, amount, items, fields, created, request_id)
+        return _placed(request, await self._cores.current().call(methods.CREATE_ORDER, request, self._origin))
+
+    async def create_credit_note(
+        self,
+        *,
+        key: str,
+        user: str,
+        amount: Money,
+        items: Items = (),
+        fields: Mapping[str, object] | None = None,
+        created: datetime | None = None,
+        request_id: str | None = None,
+    ) -> Order:
+        """Like `create`, but the shop owes the amount to the user. The order has it as its `credit`."""
+        request = _submission(key, user, amount, items, fields, created, request_id)
+        request.credit, request.amount = request.amount, ""
+        return _placed(request, await self._cores.current().call(methods.CREATE_ORDER, request, self._origin))
 
     async def checkout(
         self,
@@ -53,6 +70,8 @@ class Orders(Reader):
         pay_within: Seconds | None = None,
         jobs: Mapping[str, object] | None = None,
         job_delays: Mapping[str, Seconds] | None = None,
+        created: datetime | None = None,
+        request_id: str | None = None,
     ) -> Order:
         """Takes the stock, debits the user's balance, creates the order and puts its jobs, together or not at all.
 
@@ -63,7 +82,7 @@ class Orders(Reader):
         if not delays.keys() <= bodies.keys():
             raise ValueError("job_delays names a queue that is not in jobs")
         request = orders.CheckoutRequest(
-            order=_submission(key, user, amount, items, fields, None),
+            order=_submission(key, user, amount, items, fields, created, request_id),
             debit="" if debit is None else inputs.money("debit", debit),
             pay_within_ms=None if pay_within is None else inputs.millis("pay_within", pay_within, 0.001),
         )
@@ -77,7 +96,7 @@ class Orders(Reader):
             core.forget([("product_stock", item.product_id.encode()) for item in request.order.items])
             core.forget([("user_balances", user.encode())])
         if answer.HasField("order"):
-            return decode.order(answer.order, answer.version, answer.duplicate, answer.archived)
+            return _placed(request.order, answer)
         if answer.HasField("shortage"):
             short = answer.shortage
             error = OutOfStock(f"{short.product_id} is short: {short.wanted} wanted, {short.available} in stock")
@@ -90,19 +109,84 @@ class Orders(Reader):
         raise Conflict("the checkout was refused, and nothing has changed")
 
     async def transition(
-        self, order_id: str, to: OrderStatus, *, who: str, note: str = "", if_version: int | Omitted = OMITTED
+        self,
+        order_id: str,
+        to: OrderStatus,
+        *,
+        who: str,
+        note: str = "",
+        if_version: int | Omitted = OMITTED,
+        request_id: str | None = None,
     ) -> Order:
-        """Changes the status of an order. Raises `Conflict` if its status or version does not allow the step."""
+        """Changes the status of an order. Raises `Conflict` if its status or version does not allow the step.
+
+        A repeat with the same `request_id`, such as the id of a payment, has no second effect. For a named step, use
+        `update`.
+        """
         request = orders.TransitionRequest(
             order_id=inputs.text("the id of the order", order_id),
             to=_status(to),
             who=inputs.text("who", who),
             note=inputs.text("note", note, empty=True),
             if_version=None if if_version is OMITTED else inputs.integer("if_version", if_version),
-            request_id=uuid.uuid4().hex,
+            request_id=_request_id(request_id),
         )
         answer = await self._cores.current().call(methods.TRANSITION, request, self._origin)
-        return decode.order(answer.order, answer.version)
+        return decode.order(answer.order, answer.version, repeated=answer.repeated)
+
+    async def update(
+        self,
+        order_id: str,
+        *,
+        who: str,
+        to: str | None = None,
+        refund: Money | None = None,
+        fields: Mapping[str, object] | None = None,
+        note: str = "",
+        if_version: int | Omitted = OMITTED,
+        request_id: str | None = None,
+    ) -> Order:
+        """Moves an order to a status or named step, refunds a part of it, and sets own fields, together or not at all.
+
+        A field with the value `None` is removed. A refund needs a `request_id`, and is made once for each. Raises
+        `Conflict` if the order does not allow the step or the refund.
+        """
+        if refund is not None and request_id is None:
+            raise ValueError("a refund needs a request_id, such as the number of the return, so that a repeat is safe")
+
+        request = orders.UpdateOrderRequest(
+            order_id=inputs.text("the id of the order", order_id),
+            who=inputs.text("who", who),
+            to=None if to is None else inputs.text("to", to),
+            refund=None if refund is None else inputs.money("refund", refund),
+            fields=_fields(fields),
+            note=inputs.text("note", note, empty=True),
+            if_version=None if if_version is OMITTED else inputs.integer("if_version", if_version),
+            request_id=_request_id(request_id),
+        )
+        answer = await self._cores.current().call(methods.UPDATE_ORDER, request, self._origin)
+        return decode.order(answer.order, answer.version, archived=answer.archived, repeated=answer.repeated)
+
+    async def steps(self) -> dict[str, StepRule]:
+        """Returns the shop's named steps and restricted statuses, by name."""
+        answer = await self._cores.current().call(methods.GET_STEPS, orders.GetStepsRequest(), self._origin)
+        return {rule.name: decode.step_rule(rule) for rule in answer.steps}
+
+    async def set_steps(self, steps: Mapping[str, StepRule]) -> None:
+        """Replaces the shop's named steps, such as `{"packed": StepRule(status="paid", after=["paid"])}`."""
+        if not isinstance(steps, Mapping):
+            raise inputs.wrong_type("steps", "a dict", steps)
+
+        request = orders.SetStepsRequest()
+        for name, rule in steps.items():
+            if not isinstance(rule, StepRule):
+                raise inputs.wrong_type("a step", "a trivet.StepRule", rule)
+            request.steps.add(
+                name=inputs.text("the name of a step", name),
+                status=None if rule.status is None else _status(rule.status),
+                after=[inputs.text("a name in after", place) for place in inputs.many("after", rule.after)],
+            )
+        await self._cores.current().call(methods.SET_STEPS, request, self._origin)
 
     async def get(self, order_id: str) -> Order | None:
         """Reads an order with its trace, also from the archive. `None` if there is none."""
@@ -147,7 +231,8 @@ class Orders(Reader):
         answer = await self._read(self._cores.current(), methods.USER_STATS, build, self._level)
         first = decode.moment(answer.first_ms) if answer.HasField("first_ms") else None
         last = decode.moment(answer.last_ms) if answer.HasField("last_ms") else None
-        return UserStats(answer.orders, Decimal(answer.spent or 0), first, last)
+        credited, net = decode.amount(answer.credited), decode.amount(answer.net)
+        return UserStats(answer.orders, Decimal(answer.spent or 0), first, last, credited, net)
 
     async def product(self, product_id: str) -> Product | None:
         """Reads a product from the view `products`. `None` if there is none."""
@@ -168,17 +253,38 @@ def _status(name: str) -> str:
     return f"ORDER_STATUS_{name.upper()}"
 
 
-def _submission(
-    key: str, user: str, amount: Money, items: Items, fields: Mapping[str, object] | None, created: datetime | None
-) -> orders.CreateOrderRequest:
+def _request_id(given: str | None) -> str:
+    return uuid.uuid4().hex if given is None else inputs.text("request_id", given)
+
+
+def _fields(fields: Mapping[str, object] | None) -> str:
     if fields is not None and not isinstance(fields, Mapping):
         raise inputs.wrong_type("fields", "a dict", fields)
+    return documents.to_json(fields) if fields else ""
+
+
+def _placed(request: orders.CreateOrderRequest, answer: orders.CreateOrderResponse | orders.CheckoutResponse) -> Order:
+    order = decode.order(answer.order, answer.version, answer.duplicate, answer.archived)
+    if any(item.fields for item in request.items) and not any(item.fields for item in order.items):
+        LOG.warning("order %s lacks the fields of its items: they need nodes of 0.5 or later", order.id)
+    return order
+
+
+def _submission(
+    key: str,
+    user: str,
+    amount: Money,
+    items: Items,
+    fields: Mapping[str, object] | None,
+    created: datetime | None,
+    request_id: str | None,
+) -> orders.CreateOrderRequest:
     request = orders.CreateOrderRequest(
-        request_id=uuid.uuid4().hex,
+        request_id=_request_id(request_id),
         business_key=inputs.text("the business key", key),
         user_id=inputs.text("the user", user),
         amount=inputs.money("amount", amount),
-        fields=documents.to_json(fields) if fields else "",
+        fields=_fields(fields),
         created_ms=None if created is None else inputs.moment("created", created),
     )
     listed = [Item(*pair) for pair in items.items()] if isinstance(items, Mapping) else inputs.many("items", items)
@@ -189,5 +295,6 @@ def _submission(
             product_id=inputs.text("the product", item.product),
             quantity=inputs.integer("the quantity", item.quantity, 1, inputs.UINT32_MAX),
             price="" if item.price is None else inputs.money("the price", item.price),
+            fields=_fields(item.fields),
         )
     return request

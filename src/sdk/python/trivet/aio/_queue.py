@@ -1,23 +1,26 @@
 """Queues of jobs."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from datetime import datetime
-from time import monotonic
 
 from trivet._core import decode, inputs, methods, writes
+from trivet._core.clock import monotonic
 from trivet._core.inputs import Seconds
 from trivet._core.options import Origin
+from trivet._core.tenure import Tenure
 from trivet._io.aio import runtime
 from trivet._proto import kv, queue
 from trivet.aio._core import Cores
 from trivet.aio._handle import Handle
 from trivet.aio._pages import Pages
+from trivet.aio._parallel import call_each
 from trivet.aio._table import Table
 from trivet.aio._worker import TAKE_MAX, Flag, Worker
-from trivet.errors import NotFound
-from trivet.results import Job, QueueCounts
+from trivet.errors import Conflict, NotFound
+from trivet.results import Job, NewJob, QueueCounts
 
 DEAD_PAGE_MAX = 100
+KEY_BYTES_MAX, BODY_BYTES_MAX = 512, 256 << 10
 LEASE_MIN, LEASE_MAX = 0.1, 86_400
 ERROR_CHARACTERS_MAX = 1_024
 # Longest wait of one request for a job.
@@ -42,10 +45,44 @@ class Queue(Handle):
         """Adds a job. The body is encoded like the value of a row. Workers get priority 9 first, and 0 last.
 
         Returns false if the queue already knew the key, which it does until a day after the job has ended. That can
-        also be the effect of this call's own first attempt.
+        also be the effect of this call's own first attempt. `replace` uses a key again.
         """
         request = writes.job(self.name, key, body, delay, attempts, priority)
         return (await self._cores.current().call(methods.PUT_JOB, request, self._origin)).created
+
+    async def put_many(self, jobs: Iterable[NewJob]) -> list[bool]:
+        """Adds jobs, several at a time, and returns the result of `put` for each. Each put has the whole timeout.
+
+        The call is not atomic: after an error, some jobs may have been added. A repeat adds only the others.
+        """
+        requests: dict[str, queue.PutRequest] = {}
+        for job in inputs.many("jobs", jobs):
+            if not isinstance(job, NewJob):
+                raise inputs.wrong_type("each job", "a NewJob", job)
+            request = writes.job(self.name, job.key, job.body, job.delay, job.attempts, job.priority)
+            if requests.setdefault(job.key, request) is not request:
+                raise ValueError(f"two jobs have the key {job.key!r}: give each a key of its own")
+            _check_size(request)
+
+        async def put(request: queue.PutRequest) -> bool:
+            return (await self._cores.current().call(methods.PUT_JOB, request, self._origin)).created
+
+        created = []
+        for outcome in await call_each(put, list(requests.values())):
+            if isinstance(outcome, Exception):
+                raise outcome
+            created.append(outcome)
+        return created
+
+    async def replace(
+        self, key: str, body: object = b"", *, delay: Seconds = 0, attempts: int = 16, priority: int = 0
+    ) -> Job:
+        """Like `put`, but the job takes the place of a waiting, dead, cancelled or done job with this key.
+
+        Raises `Conflict` if a worker has taken that job. A repeat after `Undetermined` can make the job run twice.
+        """
+        request = writes.job(self.name, key, body, delay, attempts, priority)
+        return decode.job(await self._cores.current().call(methods.REPLACE_JOB, request, self._origin))
 
     async def work(
         self,
@@ -62,6 +99,9 @@ class Queue(Handle):
         A return acknowledges the job. After an exception the job is due again after `retry_after`, by default after a
         pause that doubles from a second to an hour. The worker waits for the end of an outage. It finishes its jobs and
         returns when the event `stop` is set, or with `until_empty` when no job is ready, leased or delayed.
+
+        If no renewal succeeds in time, `job.lost` becomes true, and asyncio cancels the handler. The job then runs
+        again, unless the handler has finished without noticing either.
         """
         runtime.check_callback("handler", handler)
         if stop is not None:
@@ -87,7 +127,12 @@ class Queue(Handle):
                     raise
                 continue
             if answer.jobs or monotonic() + 0.001 >= until:
-                return [decode.job(job) for job in answer.jobs]
+                break
+
+        jobs = [decode.job(job) for job in answer.jobs]
+        for job in jobs:
+            job._hold(Tenure(monotonic(), request.lease_ms / 1000))
+        return jobs
 
     async def ack(self, job: Job) -> Job:
         """Marks a job as done. Like `fail` and `renew`, raises `Conflict` if the caller no longer holds the job."""
@@ -108,7 +153,18 @@ class Queue(Handle):
     async def renew(self, job: Job, lease: Seconds = 30) -> Job:
         """Lets the lease of a job last for this time from now."""
         request = queue.RenewRequest(queue=self.name, key=_held(job).key, token=job.token, lease_ms=_lease_ms(lease))
-        return decode.job(await self._cores.current().call(methods.RENEW_JOB, request, self._origin))
+        asked, lasts = monotonic(), request.lease_ms / 1000
+        tenure = job._tenure() or Tenure(asked, lasts)
+        try:
+            renewed = decode.job(await self._cores.current().call(methods.RENEW_JOB, request, self._origin))
+        except Conflict as error:
+            if error.reason == "PRECONDITION_FAILED":
+                tenure.end()
+            raise
+
+        tenure.extend(asked, lasts)
+        renewed._hold(tenure)
+        return renewed
 
     async def get(self, key: str) -> Job | None:
         """Reads a job. `None` if the queue does not know the key."""
@@ -142,10 +198,19 @@ class Queue(Handle):
         )
         return decode.job(await self._cores.current().call(methods.RESCHEDULE, request, self._origin))
 
-    async def counts(self) -> QueueCounts:
-        """Counts the jobs by state."""
-        request = queue.CountRequest(queue=self.name)
+    async def counts(self, *, limit: int = 65_536) -> QueueCounts:
+        """Counts the jobs by state. Stops after about `limit` due jobs, later jobs and dead letters each."""
+        request = queue.CountRequest(queue=self.name, limit=inputs.integer("limit", limit, 1))
         return decode.counts(await self._cores.current().call(methods.COUNT_JOBS, request, self._origin))
+
+    async def exists(self) -> bool:
+        """Whether the queue has been created, as by its first `put`."""
+        request = queue.CountRequest(queue=self.name, limit=1)
+        try:
+            await self._cores.current().call(methods.COUNT_JOBS, request, self._origin)
+        except NotFound:
+            return False
+        return True
 
     async def is_empty(self) -> bool:
         """Whether no job is ready, leased or delayed. Unlike `counts`, this reads all lanes at one version."""
@@ -175,6 +240,14 @@ class Queue(Handle):
     async def _step(self, method: methods.Method[queue.Job], key: str) -> Job:
         request = queue.JobRequest(queue=self.name, key=inputs.text("the key of the job", key))
         return decode.job(await self._cores.current().call(method, request, self._origin))
+
+
+def _check_size(job: queue.PutRequest) -> None:
+    """The node checks the same, but only after it has added the jobs before this one."""
+    if len(job.key.encode()) > KEY_BYTES_MAX:
+        raise ValueError(f"the key of a job has more than {KEY_BYTES_MAX} bytes: shorten it")
+    if len(job.body) > BODY_BYTES_MAX:
+        raise ValueError(f"the body of job {job.key!r} has more than {BODY_BYTES_MAX} bytes: store it in a table")
 
 
 def _lease_ms(lease: object) -> int:

@@ -4,13 +4,13 @@ import math
 from collections.abc import Callable
 from datetime import datetime
 from functools import partial
-from time import monotonic
 from typing import TypeVar
 
 from google.protobuf.message import Message
 from typing_extensions import Self
 
 from trivet._core import decode, inputs, methods
+from trivet._core.clock import monotonic
 from trivet._core.failures import error_of, is_outage
 from trivet._core.inputs import Seconds
 from trivet._core.methods import Method, R
@@ -123,7 +123,9 @@ class Reader(Handle):
                     core.outages.note(place, step, reason, now, monotonic())
         raise failure
 
-    async def _get(self, table: str, key: bytes, level: Level, default: bytes | None) -> Row | None:
+    async def _get(
+        self, table: str, key: bytes, level: Level, default: bytes | None, expiring: bool = False
+    ) -> Row | None:
         """Reads one key: from the near cache, the cluster, an older copy, or else returns the default value."""
         core, name = self._cores.current(), (table, key)
         near, older, bound = core.near, self._older_than(level), self._source_age
@@ -131,31 +133,36 @@ class Reader(Handle):
         deadline, ended = None, None
         if near and level.max_age is not None and level.max_age >= AGE_MIN:
             now = monotonic()
-            copy = near.find(name, level.max_age, now, bound)
+            copy = near.find(name, level.max_age, now, bound, expiring)
             if copy is None and not near.bypasses(name, now):
                 ended, deadline = runtime.Event(), now + self._origin.timeout
                 if (other := core.reading.setdefault(name, ended)) is not ended:
                     ended = None
                     await other.wait(min(SHARED_MAX, self._origin.timeout / 4))
-                    copy = near.find(name, level.max_age, now := monotonic(), bound)
+                    copy = near.find(name, level.max_age, now := monotonic(), bound, expiring)
             if copy is not None:
                 if len(core.renewing) < RENEWALS_MAX and near.claim_renewal(copy, level.max_age, now):
                     core.renewing.add(name)
-                    core.tasks.spawn(partial(_renew, core, near, name, level.max_age, self._origin.timeout))
+                    core.tasks.spawn(partial(_renew, core, near, name, level.max_age, self._origin.timeout, expiring))
                 return copy.aged(now)
         accepted = older.max_age if older and near else None
         asked = monotonic()
         try:
-            has_answer = default is not None or bool(near and accepted and near.find(name, accepted, asked, bound))
+            has_answer = default is not None or bool(
+                near and accepted and near.find(name, accepted, asked, bound, expiring)
+            )
             build, place = partial(kv.GetRequest, table=table, key=key), core.map.locate(table, key)
             answer = await self._read(core, methods.GET, build, level, place, has_answer=has_answer, deadline=deadline)
             if near and ended:
-                near.store(name, answer, asked, monotonic())
-            return decode.found_row(key, answer)
+                near.store(name, answer, asked, monotonic(), expiring)
+            row = decode.found_row(key, answer)
+            if row is None:
+                core.explain_miss(table, key)
+            return row
         except Error as error:
             if not is_outage(error):
                 raise
-            if near and accepted and (copy := near.find(name, accepted, now := monotonic(), bound)):
+            if near and accepted and (copy := near.find(name, accepted, now := monotonic(), bound, expiring)):
                 return copy.aged(now, degraded=True)
             if default is None:
                 raise
@@ -166,11 +173,13 @@ class Reader(Handle):
                 ended.set()
 
 
-async def _renew(core: Core, near: NearCache, name: tuple[str, bytes], max_age: float, timeout: float) -> None:
+async def _renew(
+    core: Core, near: NearCache, name: tuple[str, bytes], max_age: float, timeout: float, expiring: bool
+) -> None:
     asked = monotonic()
     request = kv.GetRequest(table=name[0], key=name[1], level=Level(max_age=max_age / 4).message)
     try:
-        near.store(name, await core.call(methods.GET, request, Origin(timeout)), asked, monotonic())
+        near.store(name, await core.call(methods.GET, request, Origin(timeout)), asked, monotonic(), expiring)
     except (Error, RuntimeError) as error:
         LOG.debug("cannot renew an entry of the near cache: %s", error)
     finally:

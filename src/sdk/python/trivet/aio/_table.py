@@ -1,14 +1,18 @@
 """Reads and writes the rows of one table."""
 
+import contextlib
+import math
 from collections.abc import Callable, Iterable, Mapping
-from datetime import datetime, timezone
+from datetime import date, datetime
+from enum import Enum
 from functools import partial
-from time import monotonic
 from typing import Any, Literal
+from uuid import UUID
 
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.cache_entry import Policy
-from trivet._core.documents import parse_verbatim, to_json
+from trivet._core.clock import monotonic, now_ms
+from trivet._core.documents import as_read, parse_decimals, parse_verbatim, simplified, to_json
 from trivet._core.inputs import OMITTED, Key, Omitted, Seconds, Where
 from trivet._core.options import Origin
 from trivet._core.retry import Backoff
@@ -18,16 +22,18 @@ from trivet._proto import kv
 from trivet.aio._batch import TableBatch, pause_after_conflict, write
 from trivet.aio._core import Cores
 from trivet.aio._loading import get_or_load
+from trivet.aio._many import ManyKeys
 from trivet.aio._pages import Pages
 from trivet.aio._reading import Reader
 from trivet.aio._watch import Watch
-from trivet.errors import Conflict, Internal, Invalid
+from trivet.errors import Conflict, Error, Invalid
 from trivet.results import Loaded, Row, Version, ViewRow, Written
 
-KEYS_PER_CALL = 256
 HISTORY_PAGE = 1_024
 # The feature level from which increments with bounds are operations of a batch.
 LEVEL_OF_BOUNDS = 3
+# The feature level from which a table can have a default time to live.
+LEVEL_OF_DEFAULT_TTL = 3
 # The feature level from which a new value can keep the expiry of its key.
 LEVEL_OF_REPLACING = 4
 
@@ -36,6 +42,10 @@ class Table(Reader):
     """A table or a view.
 
     A key is a text or bytes. A value is stored as it is if it is bytes, as UTF-8 if it is a text, and else as JSON.
+
+    A write raises `Conflict` unless the key passes all its conditions: `if_version`, `if_absent`, `if_present`,
+    `if_value` and `where`. `where` lists tests of JSON fields such as `("status", "==", "paid")`, with `==`, `!=`, `<`,
+    `<=`, `>`, `>=` or `exists`.
     """
 
     _default: bytes | None = None
@@ -48,7 +58,7 @@ class Table(Reader):
         return f"<trivet table {self.name}>"
 
     def or_value(self, value: object) -> "Table":
-        """Lets `get` return this value if no replica answers. The row says `degraded`, and has version 0."""
+        """Lets `get` and `get_many` return this value if no replica answers, as a `degraded` row with version 0."""
         return self._with(_default=inputs.value(value))
 
     async def get(
@@ -64,20 +74,32 @@ class Table(Reader):
             self.name, inputs.key(key), self._level.replaced(max_age, at_least, as_of), self._default
         )
 
-    async def get_many(self, keys: Iterable[Key], *, max_age: Seconds | None = None) -> list[Row | None]:
-        """Reads keys of any shards, in their order. They are one snapshot only at the level `as_of`."""
+    async def get_many(
+        self,
+        keys: Iterable[Key],
+        *,
+        max_age: Seconds | None = None,
+        at_least: int | None = None,
+        as_of: int | datetime | None = None,
+    ) -> list[Row | None]:
+        """Reads keys of any shards as `get` does, in their order. They are one snapshot only at the level `as_of`."""
         wanted = [inputs.key(key) for key in inputs.many("keys", keys)]
-        core, level = self._cores.current(), self._level.replaced(max_age)
-        rows: list[Row | None] = []
-        while part := wanted[len(rows) : len(rows) + KEYS_PER_CALL]:
-            build = partial(kv.BatchGetRequest, table=self.name, keys=part, partial=True)
-            answers = (
-                await self._read(core, methods.BATCH_GET, build, level, core.map.locate(self.name, None))
-            ).answers
-            if not answers:
-                raise Internal("the node has answered none of the keys")
-            rows += map(decode.found_row, part, answers)
+        rows = await ManyKeys(self, self._level.replaced(max_age, at_least, as_of)).read(wanted)
+        if rows and rows[0] is None:
+            self._cores.current().explain_miss(self.name, wanted[0])
         return rows
+
+    async def get_unless(self, key: Key, version: int) -> Row | Literal["unchanged"] | None:
+        """Reads a key at the handle's level, but returns `"unchanged"` if the key still has this version.
+
+        The node then sends no value. The read always goes to the cluster, and accepts no older answer or default value.
+        """
+        stored, known = inputs.key(key), inputs.integer("version", version)
+        core, strict = self._cores.current(), self._with(_older=None)
+        build = partial(kv.GetRequest, table=self.name, key=stored, unless_version=known)
+        answer = await strict._read(core, methods.GET, build, self._level, core.map.locate(self.name, stored))
+        row = decode.found_row(stored, answer)
+        return "unchanged" if row and row.version == known else row
 
     async def put(
         self,
@@ -87,15 +109,32 @@ class Table(Reader):
         ttl: Seconds | None = None,
         if_version: int | Omitted = OMITTED,
         if_absent: bool = False,
+        if_present: bool = False,
         if_value: object = OMITTED,
+        where: Where = (),
     ) -> int:
-        """Sets a key, and returns its new version. Raises `Conflict` if a condition does not hold."""
-        tests = writes.conditions(key, if_version, if_absent, if_value)
+        """Sets a key, and returns its new version.
+
+        Without `ttl`, the key gets the default time to live of the table, if any. With `math.inf`, it never expires.
+        """
+        if if_value is value:
+            if_value = as_read(value)
+        tests = writes.conditions(key, if_version, if_absent, if_value, if_present, where)
         return (await self._write(tests, writes.put(key, value, ttl))).version
 
-    async def delete(self, key: Key, *, if_version: int | Omitted = OMITTED, if_value: object = OMITTED) -> int:
-        """Removes a key if it exists, and returns the version. Raises `Conflict` if a condition does not hold."""
-        return (await self._write(writes.conditions(key, if_version, False, if_value), writes.delete(key))).version
+    async def delete(
+        self,
+        key: Key,
+        *,
+        if_version: int | Omitted = OMITTED,
+        if_absent: bool = False,
+        if_present: bool = False,
+        if_value: object = OMITTED,
+        where: Where = (),
+    ) -> int:
+        """Removes a key if it exists, and returns the version."""
+        tests = writes.conditions(key, if_version, if_absent, if_value, if_present, where)
+        return (await self._write(tests, [writes.delete(key)])).version
 
     async def increment(
         self,
@@ -105,14 +144,20 @@ class Table(Reader):
         at_least: int | None = None,
         at_most: int | None = None,
         ttl: Seconds | None = None,
+        if_version: int | Omitted = OMITTED,
+        if_absent: bool = False,
+        if_present: bool = False,
+        if_value: object = OMITTED,
+        where: Where = (),
     ) -> int:
         """Adds to an integer, and returns the sum. Raises `OutOfBounds` if the sum would lie outside the bounds.
 
         An absent key counts as 0, and gets the time to live. An existing key keeps its expiry.
         """
         operation, core = writes.increment(key, by, at_least, at_most, ttl), self._cores.current()
-        if at_least is None or at_most is not None or ttl is not None or core.map.level >= LEVEL_OF_BOUNDS:
-            return (await self._write([], operation)).sums[0]
+        tests = writes.conditions(key, if_version, if_absent, if_value, if_present, where)
+        if tests or at_least is None or at_most is not None or ttl is not None or core.map.level >= LEVEL_OF_BOUNDS:
+            return (await self._write(tests, [operation])).sums[0]
         stored = operation.key
         request = kv.IncrementAtLeastRequest(
             table=self.name, key=stored, delta=by, min=at_least, request=core.request_id()
@@ -127,78 +172,134 @@ class Table(Reader):
         set: Mapping[str, object] | None = None,
         add: Mapping[str, Number] | None = None,
         remove: Iterable[str] = (),
-        where: Where = (),
         if_version: int | Omitted = OMITTED,
+        if_absent: bool = False,
+        if_present: bool = False,
+        if_value: object = OMITTED,
+        where: Where = (),
     ) -> int:
         """Changes fields of a JSON object without a read, and returns the new version.
 
-        Fields are paths such as `address.city`. `where` lists tests such as `("status", "==", "paid")`, with `==`,
-        `!=`, `<`, `<=`, `>`, `>=` or `exists`. Raises `Conflict` if one fails.
+        Fields are paths such as `address.city`.
         """
-        tests = writes.conditions(key, if_version, False, where=where)
-        return (await self._write(tests, writes.patch(key, set, add, remove))).version
+        tests = writes.conditions(key, if_version, if_absent, if_value, if_present, where)
+        return (await self._write(tests, [writes.patch(key, set, add, remove)])).version
 
-    async def expire(self, key: Key, ttl: Seconds | None) -> bool:
+    async def expire(
+        self,
+        key: Key,
+        ttl: Seconds | None,
+        *,
+        if_version: int | Omitted = OMITTED,
+        if_absent: bool = False,
+        if_present: bool = False,
+        if_value: object = OMITTED,
+        where: Where = (),
+    ) -> bool:
         """Gives a key a time to live from now, or with `None` removes its expiry. False if the key is absent."""
+        tests = writes.conditions(key, if_version, if_absent, if_value, if_present, where)
         try:
-            await self._write([], writes.expire(key, ttl))
+            await self._write(tests, [writes.expire(key, ttl)])
         except Conflict as conflict:
             if conflict.operation is None:
                 raise
             return False
         return True
 
-    async def rollback(self, key: Key, to: int | datetime) -> int:
+    async def rollback(
+        self,
+        key: Key,
+        to: int | datetime,
+        *,
+        if_version: int | Omitted = OMITTED,
+        if_absent: bool = False,
+        if_present: bool = False,
+        if_value: object = OMITTED,
+        where: Where = (),
+    ) -> int:
         """Restores the state that a key had at a version or time, and returns the new version."""
-        return (await self._write([], kv.Operation(key=inputs.key(key), rollback_to=inputs.version("to", to)))).version
+        tests = writes.conditions(key, if_version, if_absent, if_value, if_present, where)
+        operation = kv.Operation(key=inputs.key(key), rollback_to=inputs.version("to", to))
+        return (await self._write(tests, [operation])).version
 
     async def update(
-        self, key: Key, change: Callable[[Any], object], *, default: object = None, ttl: Seconds | None = None
+        self,
+        key: Key,
+        change: Callable[[Any], object],
+        *,
+        default: object = None,
+        ttl: Seconds | None = None,
+        exact: bool = False,
     ) -> Row:
         """Replaces a JSON value by `change(value)`, and returns the new row.
 
         An absent key has the value `default`. If another client writes the key meanwhile, `change` runs again. Numbers
-        that it leaves alone keep their digits. Without `ttl`, the key keeps its expiry.
+        that it leaves alone keep their digits. With `exact`, it gets a `Decimal` in place of each `float`. Without
+        `ttl`, the key keeps its expiry; `math.inf` removes it.
         Raises `Conflict` if the conflicts last until the timeout.
         """
         stored, absent = inputs.key(key), to_json(default).encode()
         runtime.check_callback("change", change)
-        inputs.ttl(ttl)
+        if ttl != math.inf:
+            inputs.ttl(ttl)
+        parse = parse_decimals if exact else parse_verbatim
+
         deadline, pauses = monotonic() + self._origin.timeout, Backoff(0.001, 0.1)
-        core, request = self._cores.current(), kv.GetRequest(table=self.name, key=stored)
         while True:
-            place = core.map.locate(self.name, stored)
-            row = decode.found_row(
-                stored, await core.call(methods.GET, request, self._origin, place, deadline=deadline)
-            )
-            new = await runtime.call_back(change, parse_verbatim(row.value if row else absent))
+            row = await self._get_directly(stored, None, deadline)
+            new = await runtime.call_back(change, parse(row.value if row else absent))
             if new is None:
                 raise TypeError("the function of update() has returned None: return the new value")
+            value = to_json(new).encode()
             try:
-                return await self._overwrite(stored, row, to_json(new).encode(), ttl, deadline)
+                if row and ttl is None:
+                    return await self._keep_expiry(row, value, deadline)
+                return await self._overwrite(stored, row, value, ttl, deadline)
             except Conflict:
                 await pause_after_conflict(pauses, deadline, self._origin)
 
+    async def _get_directly(self, key: bytes, level: kv.ReadLevel | None, deadline: float) -> Row | None:
+        core, request = self._cores.current(), kv.GetRequest(table=self.name, key=key, level=level)
+        place = core.map.locate(self.name, key)
+        return decode.found_row(key, await core.call(methods.GET, request, self._origin, place, deadline=deadline))
+
     async def _overwrite(self, key: bytes, old: Row | None, value: bytes, ttl: Seconds | None, deadline: float) -> Row:
-        """Writes a value if its key is still in the state `old`."""
+        """Puts a value if its key is still in the state `old`."""
         tests = writes.conditions(key, old.version if old else OMITTED, old is None)
-        level = self._cores.current().map.level
-        if ttl is None and old and not 0 < level < LEVEL_OF_REPLACING:
+        operations = writes.put(key, value, ttl)
+        version = (await self._write(tests, operations, deadline)).version
+
+        expires = _expiry(operations[0], version)
+        if ttl is None:
+            # Only the shard knows whether a default time to live applies. The write has succeeded in any case.
+            with contextlib.suppress(Error):
+                stored = await self._get_directly(key, kv.ReadLevel(as_of=version), deadline)
+                expires = stored.expires if stored else None
+        return Row(key, value, version, expires)
+
+    async def _keep_expiry(self, old: Row, value: bytes, deadline: float) -> Row:
+        """Changes only the value of a key that is still in the state `old`."""
+        key, level = old.key, self._cores.current().map.level
+        tests = writes.conditions(key, old.version, False)
+        ways = {LEVEL_OF_REPLACING: [kv.Operation(key=key, replace=value)]}
+        if old.expires is None and level < LEVEL_OF_REPLACING:
+            ways[LEVEL_OF_DEFAULT_TTL] = writes.put(key, value, math.inf)
+        for needed, operations in ways.items():
+            if 0 < level < needed:
+                continue
             try:
-                written = await self._write(tests, kv.Operation(key=key, replace=value), deadline)
-                return Row(key, value, written.version, old.expires)
+                return Row(key, value, (await self._write(tests, operations, deadline)).version, old.expires)
             except Invalid as error:
-                # A cluster of an unknown level may lack this operation.
+                # A cluster of an unknown level may lack these operations.
                 if level or error.reason != "INVALID_REQUEST":
                     raise
 
-        operation = writes.put(key, value, ttl)
-        if ttl is None and old and old.expires:
+        (operation,) = writes.put(key, value, None)
+        if old.expires:
             # Another client may have set a longer time than the argument `ttl` accepts.
-            operation.put.ttl_ms = max(1, round((old.expires - datetime.now(timezone.utc)).total_seconds() * 1000))
-        version = (await self._write(tests, operation, deadline)).version
-        life_ms = operation.put.ttl_ms
-        return Row(key, value, version, decode.moment((version >> 16) + life_ms) if life_ms else None)
+            operation.put.ttl_ms = max(1, round(old.expires.timestamp() * 1000) - now_ms())
+        version = (await self._write(tests, [operation], deadline)).version
+        return Row(key, value, version, _expiry(operation, version))
 
     def batch(self) -> TableBatch:
         """Begins an atomic batch. Its keys must have the same tag, as `{42}:cart` and `{42}:total` do."""
@@ -220,7 +321,8 @@ class Table(Reader):
         All callers in all processes share one load. The loader returns a value, or `None` if there is none. A value is
         fresh for `ttl`, and an absence for `absent_ttl` (by default at most 30 s); both are shortened at random by up
         to the share `spread`. If the loader fails, the old value answers for another `stale_if_error` (by default
-        `ttl`). During an outage of the cluster, the loader answers.
+        `ttl`). During an outage of the cluster, the loader answers. A value that is too large for a row is returned
+        unstored, with a warning.
         """
         runtime.check_callback("loader", loader)
         stored, policy = inputs.key(key), Policy.of(ttl, absent_ttl, stale_if_error, load_timeout, spread)
@@ -271,7 +373,7 @@ class Table(Reader):
 
     def lookup(
         self,
-        *partition: str | Number,
+        *partition: str | Number | date | UUID | Enum,
         where: Where = (),
         reverse: bool = False,
         limit: int | None = None,
@@ -283,10 +385,11 @@ class Table(Reader):
         """
         if not partition:
             raise ValueError("give a value for each part of the view's partition_by")
-        for part in partition:
+        parts = list(map(simplified, partition))
+        for part in parts:
             if not isinstance(part, str | Number):
-                raise inputs.wrong_type("a value of the partition", "a str or a number", part)
-        values = [inputs.text("the value", v, empty=True) if isinstance(v, str) else to_json(v) for v in partition]
+                raise inputs.wrong_type("a value of the partition", "a str, number, date or UUID", part)
+        values = [inputs.text("the value", v, empty=True) if isinstance(v, str) else to_json(v) for v in parts]
         request = kv.LookupRequest(
             table=self.name, partition=values, conditions=inputs.field_tests(where), reverse=reverse
         )
@@ -297,9 +400,13 @@ class Table(Reader):
 
         return Pages(fetch, limit, cursor)
 
-    def history(self, key: Key, *, before: int | datetime | None = None, limit: int | None = None) -> Pages[Version]:
+    def history(
+        self, key: Key, *, before: int | datetime | None = None, limit: int | None = None, cursor: str | None = None
+    ) -> Pages[Version]:
         """Lists the versions of a key within the table's history window, newest first."""
         stored, first = inputs.key(key), None if before is None else inputs.version("before", before)
+        if cursor is not None and not inputs.cursor_bytes(cursor).isdigit():
+            raise ValueError("the cursor is not that of a history: pass it exactly as the client has returned it")
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[Version], bytes | None]:
             core, limit = self._cores.current(), min(limit or HISTORY_PAGE, HISTORY_PAGE)
@@ -309,7 +416,7 @@ class Table(Reader):
             more = page.rows and (page.HasField("cursor") or len(page.rows) == limit)
             return [decode.version(row) for row in page.rows], b"%d" % page.rows[-1].version if more else None
 
-        return Pages(fetch, limit)
+        return Pages(fetch, limit, cursor)
 
     def watch(
         self,
@@ -335,9 +442,9 @@ class Table(Reader):
         return Watch(self._cores, self._origin, request, cursor, after)
 
     async def _write(
-        self, tests: list[kv.Condition], operation: kv.Operation, deadline: float | None = None
+        self, tests: list[kv.Condition], operations: list[kv.Operation], deadline: float | None = None
     ) -> Written:
-        return await write(self._cores.current(), self._origin, self.name, tests, [operation], deadline)
+        return await write(self._cores.current(), self._origin, self.name, tests, operations, deadline)
 
     async def _page(
         self, method: methods.Method[methods.R], request: kv.ScanRequest | kv.LookupRequest, cursor: bytes, limit: int
@@ -349,3 +456,9 @@ class Table(Reader):
 
         core = self._cores.current()
         return await self._read(core, method, build, self._level, core.map.locate(self.name, None))
+
+
+def _expiry(operation: kv.Operation, version: int) -> datetime | None:
+    """The end of the time to live that a put names."""
+    life_ms = operation.put.ttl_ms
+    return decode.moment((version >> 16) + life_ms) if life_ms else None

@@ -5,9 +5,9 @@ from collections import deque
 from collections.abc import AsyncIterator
 from datetime import datetime
 from functools import partial
-from time import monotonic
 
 from trivet._core import decode, inputs, methods
+from trivet._core.clock import monotonic
 from trivet._core.failures import is_temporary
 from trivet._core.inputs import Seconds
 from trivet._core.options import Origin

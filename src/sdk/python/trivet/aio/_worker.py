@@ -1,13 +1,16 @@
 """The loop of a worker: takes jobs, renews their leases while the handler runs, and reports the results."""
 
+from asyncio import CancelledError
 from collections.abc import Callable
 from functools import partial
-from time import monotonic
 from typing import TYPE_CHECKING, Protocol
 
 from trivet._core import decode, methods
+from trivet._core.clock import monotonic
 from trivet._core.failures import CoroutineRefused, NoAnswer, may_pass
 from trivet._core.retry import Backoff
+from trivet._core.tenure import Tenure
+from trivet._io import green
 from trivet._io.aio import runtime
 from trivet._io.aio.link import Stream
 from trivet._proto import queue as messages
@@ -38,10 +41,13 @@ class Flag(Protocol):
 
 
 class _Delivery:
-    def __init__(self, job: Job, renew_at: float) -> None:
-        self.job, self.renew_at = job, renew_at
+    def __init__(self, job: Job, lease: float) -> None:
+        now = monotonic()
+        self.job, self.renew_at = job, now + lease / RENEWALS
+        self.tenure = Tenure(now, lease)
+        job._hold(self.tenure)
         self.block = runtime.Interruptible()
-        self.lost = self.handled = False
+        self.handled = self.warned = False
 
 
 class _Inbox:
@@ -68,7 +74,7 @@ class Worker:
         self._retry_after, self._until_empty, self._stop = retry_after, until_empty, stop
         self._core = queue._cores.current()
         self._held: set[_Delivery] = set()
-        self._due: runtime.Fifo[_Delivery | None] = runtime.Fifo()
+        self._due: runtime.Fifo[_Delivery | None] = runtime.fifo()
         self._handlers: list[runtime.Task] = []
         self._finished, self._ended = runtime.Event(), runtime.Event()
         self._stopping = self._warned = False
@@ -119,6 +125,7 @@ class Worker:
                 streams = False
             except NotFound:
                 if self._until_empty:
+                    LOG.warning("there is no queue %s, so its worker ends", self._queue.name)
                     return
                 self._warn_of_missing_queue()
             except (Error, NoAnswer) as error:
@@ -199,7 +206,7 @@ class Worker:
     def _begin(self, job: Job) -> None:
         if self._ended.is_set():
             return
-        delivery = _Delivery(job, monotonic() + self._lease / RENEWALS)
+        delivery = _Delivery(job, self._lease)
         self._held.add(delivery)
         if len(self._handlers) < min(len(self._held), self._places):
             self._handlers.append(self._core.tasks.spawn(self._handle_all))
@@ -224,7 +231,15 @@ class Worker:
         try:
             with delivery.block:
                 await runtime.call_back(self._handler, job)
-        except Exception as error:  # The job fails, and the worker continues.
+        except BaseException as error:  # The job fails, and the worker continues.
+            if not isinstance(error, (Exception, CancelledError, *green.timeouts())):
+                raise
+            if isinstance(error, CancelledError):
+                delivery.handled = True
+                # The end of an event loop cancels all tasks in any order. The pause lets `run` notice that first.
+                await runtime.sleep(0)
+                if self._ended.is_set() or self._core.closed:
+                    raise
             if isinstance(error, CoroutineRefused) and error.function is self._handler:
                 # Each further attempt would fail too.
                 raise
@@ -234,7 +249,8 @@ class Worker:
             failure = f"{type(error).__name__}: {error}".encode(errors="replace").decode()
         delivery.handled = True
         until, left, pauses = monotonic() + REPORT_TIMEOUT, REPORTS_WHILE_STOPPING_MAX, Backoff(0.05, 1.0)
-        while not delivery.lost and not self._core.closed:
+        # A handler that has learned of the loss may have returned early, so its result does not count.
+        while not delivery.tenure.noticed and not self._core.closed:
             try:
                 if failure is None:
                     await self._queue.ack(job)
@@ -252,9 +268,20 @@ class Worker:
         while not self._core.closed and (self._held or not self._ended.is_set()):
             await runtime.sleep(min(self._lease / RENEWALS / 4, LOOK_EVERY))
             for delivery in self._held.copy():
-                if not delivery.handled and monotonic() >= delivery.renew_at:
+                if delivery.handled:
+                    continue
+                if delivery.tenure.has_ended():
+                    self._interrupt(delivery, "its lease was not renewed in time")
+                if not delivery.tenure.noticed and monotonic() >= delivery.renew_at:
                     delivery.renew_at = float("inf")
                     self._core.tasks.spawn(partial(self._renew, delivery))
+
+    def _interrupt(self, delivery: _Delivery, why: object) -> None:
+        if not delivery.warned:
+            delivery.warned = True
+            LOG.warning("the worker of queue %s has lost job %s: %s", self._queue.name, delivery.job.key, why)
+        if delivery.block.interrupt():
+            delivery.tenure.end()
 
     async def _renew(self, delivery: _Delivery) -> None:
         asked = monotonic()
@@ -265,8 +292,7 @@ class Worker:
             if may_pass(error):
                 delivery.renew_at = monotonic()
             elif not delivery.handled:
-                LOG.warning("the worker of queue %s has lost job %s: %s", self._queue.name, delivery.job.key, error)
-                delivery.lost = True
-                delivery.block.interrupt()
+                delivery.tenure.end()
+                self._interrupt(delivery, error)
         except RuntimeError as error:
             LOG.debug("cannot renew the lease of a job: %s", error)

@@ -10,10 +10,13 @@ from trivet._core.options import Origin, Settings
 from trivet._io.aio.pipeline import MESSAGE_BYTES, Pipeline
 from trivet._io.aio.runtime import Event, Tasks
 from trivet._io.aio.stream import Stream, notify
-from trivet._io.channel import Channel, failure_of
+from trivet._io.channel import Channel, result_of
 from trivet._proto import kv
 
-__all__ = ["Link", "Stream"]
+__all__ = ["ROW_CALLS_MAX", "Link", "Stream"]
+
+# Calls of one method on rows that a client has in progress. They share messages, so they are cheap.
+ROW_CALLS_MAX = 1_024
 
 
 class Link:
@@ -35,12 +38,10 @@ class Link:
         loop, ended = asyncio.get_running_loop(), Event()
         call.add_done_callback(lambda _: notify(loop, ended.set))
         try:
-            await ended.wait()
+            await ended.wait(timeout)
         finally:
             call.cancel()
-        if error := call.exception():
-            raise failure_of(error)
-        return cast(R, call.result())
+        return cast(R, result_of(call))
 
     def stream(self, path: str, response: type[R], origin: Origin) -> Stream[R]:
         """Opens a stream in both directions."""

@@ -102,6 +102,7 @@ class Pipeline:
 
     async def _read(self) -> None:
         why, refusal, accepted = "the stream has ended", None, False
+        opened = True
         try:
             while (response := await self._stream.receive()) is not None:
                 accepted = True
@@ -118,6 +119,7 @@ class Pipeline:
                     self._write_soon()
         except (Error, NoAnswer) as error:
             why = str(error)
+            opened = not isinstance(error, NoAnswer) or error.sent
             # A node that refuses the stream itself has read none of its calls.
             refusal = error if isinstance(error, Denied) and not accepted else None
         finally:
@@ -125,7 +127,8 @@ class Pipeline:
             self._stream.cancel()
             for call in [*self._sent.values(), *(entry[2] for entry in self._waiting)]:
                 if not call.future.done():
-                    failure = error_of(refusal.reason, refusal.message) if refusal else NoAnswer(why, sent=call.sent)
+                    sent = opened and call.sent
+                    failure = error_of(refusal.reason, refusal.message) if refusal else NoAnswer(why, sent=sent)
                     call.future.set_exception(failure)
 
 

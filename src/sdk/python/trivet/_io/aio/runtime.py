@@ -9,7 +9,9 @@ from collections.abc import Callable, Coroutine, Hashable
 from trivet._core import inputs
 
 check_callback = inputs.function
+current_task = asyncio.current_task
 Fifo = asyncio.Queue
+fifo = asyncio.Queue
 run_blocking = asyncio.to_thread
 sleep = asyncio.sleep
 Task = asyncio.Task[object]
@@ -40,6 +42,11 @@ async def call_back(function: Callable[..., object], *arguments: object, timeout
     if not inspect.isawaitable(result):
         return result
     return await (result if timeout is None else asyncio.wait_for(result, timeout))
+
+
+async def run_copies(work: Callable[[], Coroutine[object, None, object]], count: int) -> None:
+    """Runs work several times side by side, and waits for the end of all."""
+    await asyncio.gather(*(work() for _ in range(count)))
 
 
 class Event:
@@ -101,11 +108,12 @@ class Interruptible:
         others = getattr(task, "uncancel", lambda: 0)()
         return kind is asyncio.CancelledError and not others
 
-    def interrupt(self) -> None:
-        """Cancels the block, if it runs."""
+    def interrupt(self) -> bool:
+        """Cancels the block, if it runs. True if it has been cancelled."""
         if self._task and not self._interrupted:
             self._interrupted = True
             self._task.cancel()
+        return self._interrupted
 
 
 class Tasks:

@@ -15,12 +15,26 @@ T = TypeVar("T")
 
 Event = threading.Event
 Fifo = queue.SimpleQueue
-sleep = time.sleep
+
+
+def fifo() -> "Fifo[T]":
+    """A new queue. gevent may replace its class after the import of this module."""
+    return queue.SimpleQueue()
+
+
+def sleep(seconds: float) -> None:
+    """Pauses the thread. gevent may replace `time.sleep` after the import of this module."""
+    time.sleep(seconds)
 
 
 def context() -> Hashable:
     """Identifies the callers that can share connections: the threads of one process."""
     return os.getpid()
+
+
+def current_task() -> object:
+    """Distinguishes work that has inherited its context variables. A new thread inherits none."""
+    return None
 
 
 def has_ended(other: Hashable) -> bool:
@@ -36,6 +50,16 @@ def is_running() -> bool:
 def run_blocking(function: Callable[[], T]) -> T:
     """Calls a function that blocks."""
     return function()
+
+
+def run_copies(work: Callable[[], object], count: int) -> None:
+    """Runs work several times side by side, and waits for the end of all."""
+    others = [threading.Thread(target=work, name="trivet", daemon=True) for _ in range(count - 1)]
+    for thread in others:
+        thread.start()
+    work()
+    for thread in others:
+        thread.join()
 
 
 def check_callback(name: str, function: object) -> None:
@@ -69,8 +93,9 @@ class Interruptible:
     def __exit__(self, kind: type[BaseException] | None, *rest: object) -> None:
         pass
 
-    def interrupt(self) -> None:
-        """Has no effect."""
+    def interrupt(self) -> bool:
+        """Has no effect, and returns false."""
+        return False
 
 
 class Task:

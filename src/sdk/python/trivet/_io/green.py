@@ -1,0 +1,31 @@
+"""Lets gRPC cooperate with gevent, which turns threads into greenlets. A wait inside gRPC would stop all of them."""
+
+import importlib
+import sys
+
+# The default size of gevent's pool of threads, which also resolves host names, and one thread for gRPC's callbacks.
+OTHER_THREADS = 11
+
+
+def is_patched() -> bool:
+    """Whether threads are greenlets. gunicorn with `--preload` patches them after it has imported the application."""
+    monkey = sys.modules.get("gevent.monkey")
+    return monkey is not None and bool(monkey.is_module_patched("threading"))
+
+
+def is_cooperative() -> bool:
+    """Whether the caller is a greenlet of the main thread. A thread of a pool runs no greenlets between its tasks."""
+    return is_patched() and bool(sys.modules["gevent"].get_hub().main_hub)
+
+
+def timeouts() -> tuple[type[BaseException], ...]:
+    """`gevent.Timeout`, which is no `Exception`, if the program has imported it."""
+    module = sys.modules.get("gevent.timeout")
+    return (module.Timeout,) if module else ()
+
+
+def prepare(channels: int) -> None:
+    """Makes gRPC wait in gevent's pool of threads. Each channel with a call in progress occupies one thread."""
+    importlib.import_module("grpc.experimental.gevent").init_gevent()
+    pool = importlib.import_module("gevent").get_hub().threadpool
+    pool.maxsize = max(pool.maxsize, OTHER_THREADS + channels)
