@@ -24,6 +24,7 @@ use super::origin::Origin;
 use super::replicas::{Requirements, choose};
 use super::retry::{Next, Trouble};
 use super::topologies::Topologies;
+use super::window::UnaryWindow;
 use super::{Caller, Connection, Options, ReadFrom, metrics};
 
 /// Retries per 100 calls that the retry budget allows in the long run. So a failing cluster receives little more load
@@ -47,6 +48,7 @@ pub(super) struct Core {
     pub(super) near: Option<Near>,
     pub(super) hot: Hot,
     pub(super) flights: Flights,
+    pub(super) window: UnaryWindow,
     client: u64,
     sequence: AtomicU64,
     /// Number of calls without a user.
@@ -58,7 +60,7 @@ pub(super) struct Core {
 }
 
 trivet_base::thread_safe!(
-    Core: topologies, options, clock, beginnings, near, hot, flights, client, sequence, drawn, budget, refused
+    Core: topologies, options, clock, beginnings, near, hot, flights, window, client, sequence, drawn, budget, refused
 );
 
 /// The node and shard that an attempt is sent to.
@@ -90,7 +92,22 @@ impl Core {
         let near =
             Some(options.near_cache_bytes).filter(|bytes| *bytes > 0).map(|bytes| Near::new(bytes, clock.clone()));
         let (beginnings, hot, flights) = (Arc::default(), Hot::new(), Flights::default());
-        Core { topologies, options, clock, beginnings, near, hot, flights, client, sequence, drawn, budget, refused }
+        let window = UnaryWindow::new();
+        Core {
+            topologies,
+            options,
+            clock,
+            beginnings,
+            near,
+            hot,
+            flights,
+            window,
+            client,
+            sequence,
+            drawn,
+            budget,
+            refused,
+        }
     }
 
     /// A unique id for a write. Its time comes from this machine's wall clock, which must be correct to within minutes:
@@ -168,7 +185,19 @@ impl Core {
         refused.lock().earn(now);
         let mut trouble = Trouble::new(repeatable, now, deadline);
         let mut is_first = true;
+        // Unary calls cannot read beyond the cut.
+        let is_pipelined = self.options.pipelined || origin.beyond_cut;
+        // A request for changes waits in the node, where it would keep its place from other calls.
+        let needs_place = !is_pipelined
+            && !matches!(request, Request::Changes(_))
+            && origin.class_of(request, ruled) != Class::Critical;
         loop {
+            let mut place = None;
+            if needs_place {
+                place =
+                    Some(Box::pin(self.window.enter(now, deadline)).await.map_err(|error| trouble.last_word(error))?);
+                now = self.clock.now();
+            }
             let requirements = Requirements { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
             let mut target = match self.target(table, anchor, requirements, &trouble)? {
                 Some(target) => target,
@@ -186,8 +215,7 @@ impl Core {
                 last_node.store(target.node.0, Ordering::Relaxed);
             }
             let until = trouble.attempt_until(now, deadline);
-            // Unary calls cannot read beyond the cut.
-            let result = if self.options.pipelined || origin.beyond_cut {
+            let result = if is_pipelined {
                 let table = TableRef { name: table, id: Some(target.table) };
                 let rank = |class| origin.rank(request, class, &self.drawn, || self.clock.wall_ms());
                 let caller = Caller {
@@ -207,6 +235,7 @@ impl Core {
                 // Boxed, so that this large future does not enlarge that of every pipelined call.
                 Box::pin(target.connection.call_unary_for(origin, table, request, until)).await
             };
+            drop(place);
             // A shard's verdict, such as "too little is left", shows free capacity as well as a success does.
             if trouble.was_refused() && result.as_ref().err().is_none_or(|error| error.reason.is_verdict()) {
                 refused.lock().refund();

@@ -10,7 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Answer, Error, Header, NodeId, ReadLevel, Reason, Request, Response, Result, Role, Timestamp, Versioned,
+    Answer, Error, Header, NodeId, Read, ReadLevel, Reason, Request, Response, Result, Role, Timestamp, Versioned,
 };
 
 use super::Table;
@@ -35,16 +35,15 @@ impl Table {
         self.with_fallback(Fallback { older: Some(age), ..self.fallback.clone() })
     }
 
-    /// Returns a handle whose [`Table::get`] returns this value if no replica answers. The header then says `degraded`,
-    /// and the version is 0.
+    /// Returns a handle whose [`Table::get`] and [`Table::batch_get`] return this value if no replica answers. The
+    /// header then says `degraded`, and the version is 0.
     pub fn or_value(&self, value: impl Into<Bytes>) -> Table {
         self.with_fallback(Fallback { value: Some(value.into()), ..self.fallback.clone() })
     }
 
-    /// Returns a handle whose reads return no default value. `None` if this one has none.
-    pub(super) fn without_default(&self) -> Option<Table> {
-        self.fallback.value.as_ref()?;
-        Some(self.with_fallback(Fallback { value: None, ..self.fallback.clone() }))
+    /// Returns a handle whose reads return no default value.
+    pub(super) fn without_default(&self) -> Table {
+        self.with_fallback(Fallback { value: None, ..self.fallback.clone() })
     }
 
     /// Returns a handle whose reads accept nothing but what they ask for.
@@ -77,7 +76,7 @@ impl Table {
         let deadline = now + self.timeout;
         let older = self.fallback.older.and_then(|age| request.older(age));
         let has_default = self.fallback.value.is_some() && matches!(request, Request::Read(_));
-        let copy = || self.copy_for(older.as_ref()?, self.fallback.older?);
+        let copies = || self.copies_for(older.as_ref()?, self.fallback.older?);
         let prefers_older = older.is_some() && self.core.manner(&self.name, request, &self.origin).fallback;
         let mut last = None;
         if !prefers_older && (self.may_try(level, anchor, now) || (older.is_none() && !has_default)) {
@@ -89,15 +88,15 @@ impl Table {
         }
         if let Some(older) = &older
             && let Some(accepted) = older.level()
-            && (self.may_try(accepted, anchor, now) || (!has_default && copy().is_none()))
+            && (self.may_try(accepted, anchor, now) || (!has_default && copies().is_none()))
         {
             match self.attempt(older, accepted, anchor, deadline).await {
                 Err(error) if error.is_outage() => last = Some(error),
                 done => return done.map(|response| response.degraded(level)),
             }
         }
-        if let Some(copy) = copy() {
-            return Ok(Response::Values(vec![copy]).degraded(level));
+        if let Some(copies) = copies() {
+            return Ok(Response::Values(copies).degraded(level));
         }
         Err(last.unwrap_or_else(|| {
             Error::new(Reason::NoQuorum, "the shard has just failed to answer other reads; try again in a second")
@@ -142,6 +141,23 @@ impl Table {
     pub(super) async fn read_alone(&self, request: &Request, key: &[u8], deadline: Instant) -> Result<Response> {
         let read = self.core.execute(&self.name, request, Anchor::Key(key), self.read_from, &self.origin, deadline);
         read.await?.within_source_age(&self.name, self.max_source_age)
+    }
+
+    /// The answer for one key of a read of several keys that has failed: its copy in the near cache, or the default.
+    pub(super) fn substitute_for(
+        &self,
+        key: &Bytes,
+        level: ReadLevel,
+        error: &Error,
+    ) -> Option<Answer<Option<Versioned>>> {
+        let copy = || {
+            let age = self.fallback.older.filter(|_| error.is_outage())?;
+            let older = Request::Read(Read { keys: vec![key.clone()], level, any_replica: true }).older(age)?;
+            let mut copy = self.copies_for(&older, age)?.pop()?;
+            copy.header.degraded = true;
+            copy.header.is_within_source_age(self.max_source_age).then_some(copy)
+        };
+        copy().or_else(|| self.default_for(key, level, error))
     }
 
     /// The default value of the handle, if it has one and this error of a read at this level allows it.

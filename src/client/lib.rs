@@ -61,6 +61,7 @@ mod changes;
 mod channel;
 mod commit;
 mod core;
+mod definitions;
 mod edits;
 mod fallback;
 mod feed;
@@ -94,6 +95,7 @@ mod tests;
 mod topologies;
 mod transact;
 mod whole;
+mod window;
 mod zones;
 
 use std::net::IpAddr;
@@ -127,6 +129,7 @@ use trivet_base::types::{Allowance, Check, Class, ClusterId, Epoch, Level, NodeI
 use trivet_wire::Credentials;
 
 use self::core::Core;
+use self::options::TIMEOUT_MAX;
 use self::origin::Origin;
 use topologies::Topologies;
 pub use trivet_wire::{AccessToken, Tls};
@@ -162,7 +165,12 @@ impl Client {
         clock: Clock,
         timeout: Duration,
     ) -> Result<Client> {
-        let deadline = clock.now() + timeout;
+        let options = Options {
+            deadline: options.deadline.min(TIMEOUT_MAX),
+            admin_deadline: options.admin_deadline.min(TIMEOUT_MAX),
+            ..options
+        };
+        let deadline = clock.now() + timeout.min(TIMEOUT_MAX);
         let credentials = Credentials::new(options.tls.clone(), options.token.clone())?;
         let topologies = Topologies::connect(endpoints, credentials, clock.clone(), deadline).await?;
         Ok(Client { core: Arc::new(Core::new(topologies, options, clock)), origin: Origin::default() })
@@ -172,6 +180,12 @@ impl Client {
     /// fails.
     pub fn table(&self, name: impl Into<Arc<str>>) -> Table {
         Table::new(self.core.clone(), name.into(), None, self.origin.clone())
+    }
+
+    /// Returns a client whose calls have this timeout, including all retries. The handles made from it have it too.
+    pub fn within(&self, timeout: Duration) -> Client {
+        let timeout = Some(timeout.min(TIMEOUT_MAX));
+        Client { core: self.core.clone(), origin: Origin { timeout, ..self.origin.clone() } }
     }
 
     /// Returns a client whose tables and sessions have this class: see [`Table::class`].
@@ -218,7 +232,12 @@ impl Client {
 
     /// The default timeout of a data call.
     pub(crate) fn deadline(&self) -> Duration {
-        self.core.options.deadline
+        self.origin.timeout.unwrap_or(self.core.options.deadline)
+    }
+
+    /// The default timeout of an administrative operation or a snapshot.
+    pub(crate) fn admin_deadline(&self) -> Duration {
+        self.origin.timeout.unwrap_or(self.core.options.admin_deadline)
     }
 
     /// Returns a client with this class and user, where this one has none.
@@ -256,8 +275,12 @@ impl Client {
     pub async fn check(&self, check: impl Into<Check>) -> Result<Allowance> {
         let (check, origin): (&Check, _) = (&check.into(), &self.origin);
         check.validate()?;
+
+        let deadline = self.clock().now() + self.deadline();
+        let _place = self.core.window.enter(self.clock().now(), deadline).await?;
+        let left = deadline.saturating_duration_since(self.clock().now());
         let ask = |node: Connection, until| async move { node.check(origin, check.clone(), until).await };
-        self.admin().within(self.deadline()).ask(Some(admin::QUESTION_MAX), ask).await
+        self.admin().within(left).ask(Some(admin::QUESTION_MAX), ask).await
     }
 
     /// Starts a session. Its reads see its own writes and never go back in time.
@@ -267,7 +290,7 @@ impl Client {
 
     /// Returns a handle to the administrative operations of the cluster.
     pub fn admin(&self) -> Admin {
-        Admin::new(self.core.clone())
+        Admin::new(self.core.clone()).within(self.admin_deadline())
     }
 
     /// The id of the cluster that the client is connected to.

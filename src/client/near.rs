@@ -10,7 +10,7 @@
 //!   many entries do not expire together.
 //! - The cache also stores that a key has no value.
 //! - It does not store answers without a proven age, degraded answers, or values with a time to live. Otherwise an
-//!   expired value could return.
+//!   expired value could return. Only `get_or_load` uses such values, because its entries state how long they are fresh.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -155,10 +155,8 @@ impl Near {
 
     /// Stores the answer to a read that was sent at this time, unless the cache knows better.
     fn store(&self, key: &Key, answer: &Found, asked: Instant) {
-        let has_ttl = answer.body.as_ref().is_some_and(|found| found.expires_ms.is_some());
-        let age = answer.header.age.filter(|_| !has_ttl);
         let now = self.clock.now();
-        let new = match age.and_then(|age| asked.checked_sub(age)) {
+        let new = match answer.header.age.and_then(|age| asked.checked_sub(age)) {
             _ if answer.header.degraded => return,
             None => Entry::PassedBy(now + PASSED_BY),
             Some(proven) => {
@@ -243,7 +241,7 @@ impl Table {
         match near.start(&place) {
             Start::First(_reading) => {
                 let answer = self.get_from_cluster(key, level).await?;
-                near.store(&place, &answer, begun);
+                self.store_near(near, &place, &answer, begun);
                 return Ok(answer);
             }
             Start::Join(ended) => {
@@ -258,32 +256,72 @@ impl Table {
         self.within(rest).get_from_cluster(key, level).await
     }
 
+    /// Reads many keys, given in their stored form. Asks the cluster only for those without a young enough entry.
+    pub(super) async fn batch_get_near(&self, keys: &[Bytes], age_max: Duration) -> Result<Vec<Found>> {
+        let near = self.core.near.as_ref().filter(|_| age_max >= AGE_MIN);
+        let (Some(near), Some(table)) = (near, self.core.table_id(&self.name)) else {
+            return self.batch_get_from_cluster(keys).await;
+        };
+        let copies: Vec<_> = keys.iter().map(|key| self.find_near(near, &(table, key.clone()), age_max)).collect();
+        let missing = keys.iter().zip(&copies).filter(|(_, copy)| copy.is_none());
+        let missing: Vec<Bytes> = missing.map(|(key, _)| key.clone()).collect();
+        ::metrics::counter!(metrics::NEAR, "result" => "miss").increment(missing.len() as u64);
+
+        let asked = self.core.clock.now();
+        let starts: Vec<_> = missing.iter().map(|key| near.start(&(table, key.clone()))).collect();
+        let answers = self.batch_get_from_cluster(&missing).await?;
+        for (start, answer) in starts.iter().zip(&answers) {
+            if let Start::First(reading) = start {
+                self.store_near(near, &reading.key, answer, asked);
+            }
+        }
+
+        let mut answers = answers.into_iter();
+        Ok(copies.into_iter().filter_map(|copy| copy.or_else(|| answers.next())).collect())
+    }
+
     /// Returns a copy that is at most this old. If it is due, reads the key again in the background.
     fn find_near(&self, near: &Near, place: &Key, age_max: Duration) -> Option<Found> {
         let (answer, renew) = near.find(place, age_max)?;
-        if !answer.header.is_within_source_age(self.max_source_age) {
+        if !answer.header.is_within_source_age(self.max_source_age) || !self.may_copy(&answer) {
             return None;
         }
         ::metrics::counter!(metrics::NEAR, "result" => "hit").increment(1);
         self.note(&answer.header);
         if renew {
             // Not on behalf of this caller: it asks for nothing.
-            let table = Table::new(self.core.clone(), self.name.clone(), None, Origin::default());
+            let mut table = Table::new(self.core.clone(), self.name.clone(), None, Origin::default());
+            table.checks_expiry_itself = self.checks_expiry_itself;
             let place = place.clone();
             runtime::spawn(async move { table.renew_near(place, age_max).await });
         }
         Some(answer)
     }
 
-    /// Returns a copy that is at most this old, for a read of one key that no replica answers.
-    pub(super) fn copy_for(&self, request: &Request, age_max: Duration) -> Option<Found> {
+    /// Returns copies that are at most this old, for a read that no replica answers. `None` unless each key has one.
+    pub(super) fn copies_for(&self, request: &Request, age_max: Duration) -> Option<Vec<Found>> {
         let (Some(near), Request::Read(Read { keys, .. })) = (&self.core.near, request) else { return None };
-        let [key] = keys.as_slice() else { return None };
-        let Entry::Stored(stored) = near.cache.get(&(self.core.table_id(&self.name)?, key.clone()))? else {
-            return None;
+        let table = self.core.table_id(&self.name)?;
+        let copy = |key: &Bytes| {
+            let Entry::Stored(stored) = near.cache.get(&(table, key.clone()))? else { return None };
+            let age = stored.age(near.clock.now());
+            (age <= age_max && self.may_copy(&stored.answer)).then(|| stored.aged(age))
         };
-        let age = stored.age(near.clock.now());
-        (age <= age_max).then(|| stored.aged(age))
+        keys.iter().map(copy).collect()
+    }
+
+    /// Whether this handle stores and accepts copies of this answer.
+    fn may_copy(&self, answer: &Found) -> bool {
+        self.checks_expiry_itself || answer.body.as_ref().is_none_or(|found| found.expires_ms.is_none())
+    }
+
+    fn store_near(&self, near: &Near, place: &Key, answer: &Found, asked: Instant) {
+        if self.may_copy(answer) {
+            near.store(place, answer, asked);
+        } else {
+            let key = (place.0, Bytes::copy_from_slice(&place.1));
+            near.cache.insert(key, Entry::PassedBy(near.clock.now() + PASSED_BY));
+        }
     }
 
     async fn renew_near(&self, place: Key, age_max: Duration) {
@@ -293,7 +331,7 @@ impl Table {
         if let Ok(answer) = self.get_from_cluster(place.1.clone(), level).await
             && let Some(near) = &self.core.near
         {
-            near.store(&place, &answer, asked);
+            self.store_near(near, &place, &answer, asked);
         }
     }
 
@@ -314,9 +352,12 @@ impl Table {
 
 #[cfg(test)]
 mod tests {
-    use trivet_base::types::{ClusterId, Epoch, Header, NodeId, Role, ShardId, Timestamp};
+    use trivet_base::types::{ClusterId, Epoch, Header, NodeId, Response, Role, ShardId, Timestamp};
 
     use super::*;
+    use crate::fake::{Act, FakeNode};
+    use crate::tests::one_shard;
+    use crate::{Caching, Client, Options};
 
     const AGE: Duration = Duration::from_secs(10);
 
@@ -400,11 +441,28 @@ mod tests {
         drop(reading);
         assert!(ended.is_cancelled(), "also if the first caller gives up");
         assert!(matches!(near.start(&key()), Start::First(_)));
-        for uncacheable in [found(1, None, None), found(1, Some(0), Some(5))] {
-            let near = Near::new(1 << 20, Clock::system());
-            near.store(&key(), &uncacheable, near.clock.now());
-            assert!(version(&near).is_none() && matches!(near.start(&key()), Start::Alone));
+        near.store(&key(), &found(1, None, None), near.clock.now());
+        assert!(version(&near).is_none() && matches!(near.start(&key()), Start::Alone));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_get_or_load_uses_copies_of_values_with_a_time_to_live() {
+        let mut answer = found(1, Some(0), Some(5));
+        answer.body.as_mut().expect("a value").value = "trivet-cache/1 value 9000000000000 0\nv".into();
+        let node = FakeNode::start(move |_| Act::Answer(Ok(Response::Values(vec![answer.clone()]))));
+        node.set_topology(one_shard(&[&node]));
+        let options = Options { near_cache_bytes: 1 << 20, deadline: Duration::MAX, ..Options::default() };
+        let client = Client::connect(std::slice::from_ref(&node.address), options).await.expect("connected");
+        let table = client.table("t").within(Duration::MAX).at(ReadLevel::MaxAge(AGE));
+
+        for _ in 0..3 {
+            table.get_or_load("k", Caching::new(AGE), async { Err("not needed") }).await.expect("a hit");
         }
+        assert_eq!(node.seen().len(), 1);
+
+        table.batch_get(&["k".into()]).await.expect("read");
+        table.get("k").await.expect("read");
+        assert_eq!(node.seen().len(), 3);
     }
 
     #[tokio::test(start_paused = true)]

@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
+use std::time::Duration;
 
 use trivet_base::types::{Class, Rank, Request, Timestamp, TraceParent};
 
@@ -17,6 +18,8 @@ pub(super) struct Origin {
     pub(super) address: Option<IpAddr>,
     /// The span within which the calls are made.
     pub(super) trace: Option<TraceParent>,
+    /// The timeout that replaces those of the client's options.
+    pub(super) timeout: Option<Duration>,
     /// The version whose value the caller has. A read of one key that finds this version may get an empty value.
     pub(super) unless_version: Option<Timestamp>,
     /// Whether reads want the stored rows, whatever the role of the cluster.

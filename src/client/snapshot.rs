@@ -71,7 +71,7 @@ impl Client {
     pub async fn snapshot(&self, tables: &[&str]) -> Result<Timestamp> {
         let names: Vec<String> = tables.iter().map(|&name| name.to_owned()).collect();
         let clock = self.core.clock.clone();
-        let until = clock.now() + self.core.options.admin_deadline;
+        let until = clock.now() + self.admin_deadline();
         let (asked, beyond_cut) = (&names, self.origin.beyond_cut);
         let chosen = self
             .ask_with_growing_attempts(|node, until| async move { node.snapshot(asked, beyond_cut, until).await })

@@ -14,6 +14,7 @@ use trivet_base::types::{
 use super::core::Core;
 use super::fallback::Fallback;
 use super::map::Anchor;
+use super::options::TIMEOUT_MAX;
 use super::origin::Origin;
 use super::scan::Scan;
 use super::session::Seen;
@@ -38,14 +39,27 @@ pub struct Table {
     pub(super) origin: Origin,
     pub(super) fallback: Fallback,
     pub(super) max_source_age: Option<Duration>,
+    /// Whether the near cache may answer with values that have a time to live, although they may have expired.
+    pub(super) checks_expiry_itself: bool,
 }
 
 impl Table {
     pub(super) fn new(core: Arc<Core>, name: Arc<str>, session: Option<Arc<Seen>>, origin: Origin) -> Table {
-        let timeout = core.options.deadline;
+        let timeout = origin.timeout.unwrap_or(core.options.deadline);
         let read_from = core.options.read_from;
         let (level, fallback) = (ReadLevel::default(), Fallback::default());
-        Table { core, name, session, timeout, level, read_from, origin, fallback, max_source_age: None }
+        Table {
+            core,
+            name,
+            session,
+            timeout,
+            level,
+            read_from,
+            origin,
+            fallback,
+            max_source_age: None,
+            checks_expiry_itself: false,
+        }
     }
 
     /// The table's name.
@@ -55,7 +69,7 @@ impl Table {
 
     /// Returns a handle whose calls have this timeout, including all retries. Each page of a scan counts as a call.
     pub fn within(&self, timeout: Duration) -> Table {
-        Table { timeout, ..self.clone() }
+        Table { timeout: timeout.min(TIMEOUT_MAX), ..self.clone() }
     }
 
     /// Returns a handle whose reads have this level. In a session, the default level (`Linearizable`) only requires a
@@ -164,12 +178,20 @@ impl Table {
     }
 
     /// Reads many keys, which may lie in different shards. The answers come in the order of the keys, each with its own
-    /// header. Shards are read concurrently, so the answers do not form a consistent snapshot.
+    /// header. Shards are read concurrently, so the answers do not form a consistent snapshot. Each key has the
+    /// fallbacks of [`Table::get`].
     pub async fn batch_get(&self, keys: &[Bytes]) -> Result<Vec<Answer<Option<Versioned>>>> {
-        if let Some(table) = self.without_default() {
-            return Box::pin(table.batch_get(keys)).await;
-        }
         let keys: Vec<Bytes> = keys.iter().map(|key| self.stored(key.clone())).collect();
+        match self.level {
+            ReadLevel::MaxAge(age) if self.core.near.is_some() && !self.origin.beyond_cut => {
+                Box::pin(self.batch_get_near(&keys, age)).await
+            }
+            _ => self.batch_get_from_cluster(&keys).await,
+        }
+    }
+
+    /// Reads many keys, given in their stored form. Only an outage makes it use the near cache.
+    pub(super) async fn batch_get_from_cluster(&self, keys: &[Bytes]) -> Result<Vec<Answer<Option<Versioned>>>> {
         let mut groups: Vec<(Option<ShardId>, Vec<usize>)> = Vec::new();
         for (at, key) in keys.iter().enumerate() {
             let shard = self.core.shard_of(&self.name, key).map(|(shard, _)| shard);
@@ -178,7 +200,6 @@ impl Table {
                 None => groups.push((shard, vec![at])),
             }
         }
-        let keys = &keys;
         let asked = groups.iter().map(|(_, group)| async move {
             let mut values = Vec::with_capacity(group.len());
             // If the values do not fit in one message, the node returns only those of the first keys. Request the rest
@@ -188,7 +209,14 @@ impl Table {
                 let anchor = wanted[0].clone();
                 let (level, any_replica) = (self.level_for(&anchor), self.any_replica());
                 let request = Request::Read(Read { keys: wanted, level, any_replica });
-                values.extend(self.values(&request, &anchor).await?);
+                match self.values(&request, &anchor).await {
+                    Ok(found) => values.extend(found),
+                    Err(error) => {
+                        for &at in &group[values.len()..] {
+                            values.push(self.substitute_for(&keys[at], level, &error).ok_or_else(|| error.clone())?);
+                        }
+                    }
+                }
             }
             Ok::<_, Error>(values)
         });

@@ -69,6 +69,9 @@ impl Topologies {
             let text = format!("the endpoint '{}' has no port: name a node as host:port", seeds[0]);
             return Err(Error::invalid(text));
         }
+        for seed in seeds.iter().filter(|seed| !has_port(seed)) {
+            tracing::warn!("the endpoint '{seed}' has no port, so it cannot replace the others: name it as host:port");
+        }
         let clock = clock.with_seen_versions();
         let topologies = Arc::new(Topologies {
             seeds: seeds.to_vec(),

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use futures::future::try_join_all;
 use serde_json::json;
 use trivet::client::{Client, Counter, Options, Refreshed, Table};
-use trivet::types::{FieldChange, FieldEdit, ReadLevel, ScanBounds, Timestamp};
+use trivet::types::{FieldChange, FieldEdit, ReadLevel, Reason, ScanBounds, Test, Timestamp};
 use trivet::wire::proto::v1::GetRequest;
 
 use crate::harness::{Cluster, Finished, client_options, get};
@@ -236,4 +236,27 @@ async fn a_patch_that_makes_a_value_too_large_changes_nothing() {
     let refusal = table.patch("doc", vec![FieldChange { path: "x".into(), edit: huge }], Vec::new()).await.unwrap_err();
     assert_eq!(refusal.reason.as_str(), "VALUE_TOO_LARGE");
     assert_eq!(content(&table).await, before);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_closure_writes_only_if_its_required_tests_pass() {
+    let cluster = Cluster::with_table(1).await;
+    let client = connect(&cluster).await.within(Duration::MAX);
+    let count_if = |test: Test| {
+        client.transact(move |tx| {
+            tx.require("t", "open", test.clone());
+            let counter = Counter { ttl: Some(Duration::from_millis(HOUR_MS)), ..Counter::default() };
+            tx.increment_with("t", "visits", 1, counter);
+            async move { tx.get("t", "other").await }
+        })
+    };
+
+    assert_eq!(count_if(Test::Present).await.unwrap_err().reason, Reason::PreconditionFailed);
+    count_if(Test::Absent).await.unwrap();
+
+    let table = client.table("t");
+    assert_eq!(ttl_ms(&table, "visits").await, Some(HOUR_MS));
+    assert_eq!(table.update_ttl("visits", None, |old| Ok(old.unwrap())).await.unwrap().value, "1");
+    assert_eq!(ttl_ms(&table, "visits").await, None);
+    assert_eq!(client.queues().await, Ok(Vec::new()));
 }

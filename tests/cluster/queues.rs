@@ -145,7 +145,7 @@ async fn a_new_job_wakes_a_waiting_worker() {
 #[ignore = "slice timing"]
 async fn a_worker_renews_its_lease_and_drops_a_cancelled_job() {
     let (_cluster, _, queue) = start(1).await;
-    let work = Work { concurrency: 1, lease: Duration::from_millis(300), ..Work::default() };
+    let work = Work { concurrency: 1, lease: Duration::from_secs(2), ..Work::default() };
     let (sender, mut started) = tokio::sync::mpsc::unbounded_channel();
     let worker = queue.work(&work, |job| {
         sender.send(job).expect("the test listens");
@@ -157,7 +157,7 @@ async fn a_worker_renews_its_lease_and_drops_a_cancelled_job() {
         work.stop.cancel();
         eventually("the worker renews the lease", || async {
             let job = queue.get("k").await.expect("read");
-            if job.token == taken.token && job.due_ms > taken.due_ms + 600 { Ok(()) } else { Err(job) }
+            if job.token == taken.token && job.due_ms > taken.due_ms + 2_500 { Ok(()) } else { Err(job) }
         })
         .await;
         queue.cancel("k").await.expect("cancelled");

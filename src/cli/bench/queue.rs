@@ -16,7 +16,6 @@ use super::view::Spread;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
-use crate::queue::emptied;
 
 /// The body of each job.
 const BODY: &[u8] = &[b'x'; 100];
@@ -101,7 +100,7 @@ async fn work(queue: &Queue, journal: &Path, args: &Args) -> Ended<u64> {
     };
     tokio::select! {
         worked = queue.work(&work, &handle) => worked?,
-        () = emptied(queue) => {}
+        emptied = queue.until_empty() => emptied?,
     }
     Ok(jobs.into_inner())
 }

@@ -17,8 +17,6 @@ use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::{text, time};
 
-pub use work::emptied;
-
 /// Puts jobs into queues, and works on them.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Verb {

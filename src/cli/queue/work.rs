@@ -6,10 +6,9 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rustix::process::Signal;
 use tokio::io::AsyncWriteExt;
-use trivet_base::runtime::{sleep, timeout};
-use trivet_base::types::Reason;
+use trivet_base::runtime::timeout;
 use trivet_client::Client;
-use trivet_client::queue::{Expiry, Handled, Job, Queue, Work};
+use trivet_client::queue::{Expiry, Handled, Job, Work};
 
 use crate::common::child::{Event, Supervised};
 use crate::common::exit::{Ended, Exit, Stop};
@@ -17,9 +16,6 @@ use crate::common::output::ErrorWriter;
 use crate::common::signals::{Signals, is_request_to_end};
 use crate::common::supervisor::End;
 use crate::common::time;
-
-/// How often `--until-empty` looks at the queue.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// Runs a command for each due job.
 ///
@@ -93,7 +89,7 @@ pub async fn run(client: &Client, args: Args) -> Ended {
     let killed = async {
         tokio::select! {
             _ = signals.next() => {}
-            () = emptied(&queue), if args.until_empty => {}
+            Ok(()) = queue.until_empty(), if args.until_empty => {}
         }
         work.stop.cancel();
         // A terminal that closes may send SIGHUP twice.
@@ -141,12 +137,5 @@ async fn ended(command: &mut Supervised, work: &Work) -> End {
             Event::Signal(signal) if is_request_to_end(signal) => work.stop.cancel(),
             Event::Signal(_) => {}
         }
-    }
-}
-
-/// Waits until a queue is missing, or has no job that a worker will get.
-pub async fn emptied(queue: &Queue) {
-    while !queue.is_empty().await.unwrap_or_else(|error| error.reason == Reason::UnknownTable) {
-        sleep(LOOK_EVERY).await;
     }
 }

@@ -124,6 +124,13 @@ impl Load {
         match self.write(Test::Version(version), new).await {
             Ok(outcome) => Ended { result, is_shareable: outcome.applied },
             Err(error) if is_outage(&error) => Ended { result, is_shareable: true },
+            Err(error) if matches!(error.reason, Reason::ValueTooLarge | Reason::BatchTooLarge) => {
+                let table = self.table.name();
+                tracing::warn!(table, %error, "a loaded value is too large to be cached: split or compress it");
+                // The old value is outdated now. After an error, the claim ends by its time.
+                let removed = self.write(Test::Version(version), None).await;
+                Ended { result, is_shareable: !removed.is_ok_and(|outcome| !outcome.applied) }
+            }
             Err(error) => {
                 self.release(claim, old).await;
                 Ended { result: Err(error.into()), is_shareable: true }

@@ -13,6 +13,7 @@
 mod entry;
 pub(super) mod flights;
 mod load;
+mod nesting;
 mod options;
 mod outcome;
 #[cfg(test)]
@@ -36,7 +37,8 @@ impl Table {
     ///
     /// All clients that miss the key at the same time share one load. The load continues if its callers are cancelled.
     /// If the loader fails, an expired value is returned as far as [`Caching::stale_if_error`] allows it. If the cluster
-    /// does not answer, the loader's value is returned without being stored. [`Table::delete`] invalidates a key.
+    /// does not answer, the loader's value is returned without being stored. So is a value that is too large for a row,
+    /// with a warning in the log. [`Table::delete`] invalidates a key.
     ///
     /// ```no_run
     /// # use std::time::Duration;
@@ -47,8 +49,8 @@ impl Table {
     /// # Ok(()) }
     /// ```
     ///
-    /// Errors: the loader's; `INVALID_REQUEST` for invalid options, and if the key holds a value that this method has
-    /// not written; those of [`Table::get`] and [`Table::put`] that are no outage.
+    /// Errors: the loader's; `INVALID_REQUEST` for invalid options, in a loader of the same key, and if the key holds
+    /// a value that this method has not written; those of [`Table::get`] and [`Table::put`] that are no outage.
     pub async fn get_or_load<E>(
         &self,
         key: impl Into<Bytes>,
@@ -63,8 +65,10 @@ impl Table {
 
     async fn get_or_load_boxed(&self, key: Bytes, caching: Caching, loader: Loader) -> Result<Loaded, LoadError> {
         caching.check()?;
-        let without_default = self.without_default();
-        let reader = without_default.as_ref().unwrap_or(self);
+        let loader = nesting::guard(self, &key, loader)?;
+        let mut reader = self.without_default();
+        reader.checks_expiry_itself = true;
+
         let mut has_waited = false;
         loop {
             let stored = match reader.get(key.clone()).await {
@@ -75,6 +79,8 @@ impl Table {
             if let Some(hit) = stored.as_ref().and_then(|stored| stored.entry.hit(self.core.clock.wall_ms())) {
                 return Ok(hit);
             }
+            // A copy of a claim would send later callers to the cluster for as long as it is young enough.
+            self.forget_near(self.core.table_id(&self.name).map(|table| (table, key.clone())).as_slice());
             match self.core.flights.join(&self.name, &key)? {
                 Joined::First(flight, waiter) => {
                     let load = Load { table: self.strict(), key, caching };

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use tokio::sync::watch;
-use trivet_base::runtime::Instant;
+use trivet_base::runtime::{Instant, sleep_until};
 
 /// Work stops this fraction of a lease before its end. The margin allows for the clocks of other machines.
 const MARGIN_DIVISOR: u32 = 10;
@@ -24,6 +24,17 @@ impl Expiry {
     pub async fn renewed(&mut self) {
         if self.0.changed().await.is_err() {
             std::future::pending::<()>().await;
+        }
+    }
+
+    /// Waits until the time limit has passed without a renewal.
+    pub(super) async fn passed(self) {
+        loop {
+            let limit = self.at();
+            sleep_until(limit).await;
+            if self.at() <= limit {
+                return;
+            }
         }
     }
 }

@@ -51,6 +51,15 @@ impl Client {
             held: Arc::default(),
         })
     }
+
+    /// Returns the sorted names of the queues that this client may see.
+    pub async fn queues(&self) -> Result<Vec<String>> {
+        let tables = self.admin().tables().await?;
+        let names = tables.iter().filter_map(|details| queue_of_table(&details.table.name));
+        let mut names: Vec<String> = names.map(str::to_owned).collect();
+        names.sort();
+        Ok(names)
+    }
 }
 
 /// The name of the table that stores a queue.

@@ -4,16 +4,20 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::try_join_all;
+use trivet_base::runtime::sleep;
 use trivet_base::types::{Error, Reason, Result, ScanBounds};
 
 use super::handle::Queue;
 use super::job::{Job, State};
 use super::rows::{self, LANES, Lane, NEVER_MS, Position, Summary};
+use super::table::is_temporary;
 
 /// Maximum number of jobs in one page of dead letters.
 pub const DEAD_PAGE_MAX: usize = 100;
 /// A page of dead letters ends after the job with which the bodies reach this many bytes.
 const DEAD_PAGE_BYTES_MAX: usize = 1 << 20;
+/// How often [`Queue::until_empty`] looks at the queue.
+const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// The jobs of a queue by state. The lanes are counted at slightly different times.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -62,6 +66,19 @@ impl Queue {
     pub async fn is_empty(&self) -> Result<bool> {
         // Most calls find a job, and need no snapshot.
         Ok(self.are_lanes_empty().await? && self.at_snapshot().await?.are_lanes_empty().await?)
+    }
+
+    /// Waits until the queue is missing or [empty](Queue::is_empty), also through an outage. To end a worker then,
+    /// cancel its [`stop`](super::Work::stop).
+    pub async fn until_empty(&self) -> Result<()> {
+        loop {
+            match self.is_empty().await {
+                Ok(true) => return Ok(()),
+                Err(error) if error.reason == Reason::UnknownTable => return Ok(()),
+                Err(error) if !is_temporary(&error) => return Err(error),
+                _ => sleep(LOOK_EVERY).await,
+            }
+        }
     }
 
     /// Whether the queue exists.

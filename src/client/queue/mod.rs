@@ -14,7 +14,7 @@
 //! | file | job |
 //! |---|---|
 //! | `job`, `rows` | the states of a job, and how they are stored |
-//! | `steps` | put, acknowledge, fail, renew, cancel, revive, reschedule |
+//! | `steps`, `put_many` | put, acknowledge, fail, renew, cancel, revive, reschedule |
 //! | `transact` | put jobs as a part of a transaction |
 //! | `take` | chooses the lanes from which a worker takes jobs |
 //! | `visit`, `head` | find and lease the due jobs of a lane, without reading the deleted rows of past jobs |
@@ -51,6 +51,7 @@ mod inspect;
 mod job;
 mod lease;
 mod priority;
+mod put_many;
 mod receive;
 mod rehearsal;
 mod rows;

@@ -37,7 +37,8 @@ impl OwnTable {
     }
 
     pub(super) fn within(&self, timeout: Duration) -> OwnTable {
-        OwnTable { client: self.client.clone(), table: self.table.within(timeout), timeout }
+        let client = self.client.within(timeout);
+        OwnTable { table: self.table.within(timeout), timeout: client.deadline(), client }
     }
 
     pub(super) fn called_by(&self, class: Option<Class>, user: Option<&str>) -> OwnTable {

@@ -1,6 +1,7 @@
 //! The loop of a worker: takes jobs, renews their leases while a handler runs, and reports the results.
 
 use std::fmt::Display;
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -64,8 +65,8 @@ impl Default for Work {
 
 impl Queue {
     /// Calls `handler` for each due job, until [`Work::stop`] fires. `Ok` acknowledges the job, and `Err` reports a
-    /// failed attempt. If the worker finds that it has lost a job, it drops the future of the handler. All handlers run
-    /// on the caller's task, so they must not block.
+    /// failed attempt, as does a panic. The worker drops the future of a handler when it finds that it has lost the job,
+    /// and before a lease ends that it could not renew. All handlers run on the caller's task, so they must not block.
     ///
     /// The worker waits for the end of an outage, and then reports the results that it has. It returns an error only if
     /// no retry can help.
@@ -74,12 +75,11 @@ impl Queue {
         F: Future<Output = Result<(), E>> + Send,
         E: Display,
     {
-        let handled =
-            |result: Result<(), E>| result.map_or_else(|error| Handled::Failed(error.to_string()), |()| Handled::Done);
-        self.work_with_expiry(work, |job, _| handler(job).map(handled)).await
+        let handler = &handler;
+        self.work_with_expiry(work, |job, expiry| attempt(async move { handler(job).await }, expiry)).await
     }
 
-    /// Like [`Queue::work`], for a handler that stops its work when the lease cannot be renewed in time, or that may
+    /// Like [`Queue::work`], for a handler that stops by itself when the lease cannot be renewed in time, or that may
     /// return a job without an attempt.
     pub async fn work_with_expiry<F>(&self, work: &Work, handler: impl Fn(Job, Expiry) -> F + Sync) -> Result<()>
     where
@@ -197,6 +197,24 @@ impl Queue {
     /// The time limit for work under a lease that ends at `due_ms`.
     fn limit(&self, due_ms: u64, lease: Duration) -> Instant {
         expiry::limit(self.rows.clock().now(), self.left(due_ms, lease), lease)
+    }
+}
+
+/// Runs a handler until it ends or its lease may end.
+async fn attempt<E: Display>(handler: impl Future<Output = Result<(), E>>, expiry: Expiry) -> Handled {
+    let ended = AssertUnwindSafe(handler).catch_unwind().map(|ended| match ended {
+        Ok(Ok(())) => Handled::Done,
+        Ok(Err(error)) => Handled::Failed(error.to_string()),
+        Err(_) => Handled::Failed("the handler has panicked".to_owned()),
+    });
+    tokio::select! {
+        biased;
+        () = expiry.passed() => {
+            let why = "the handler was cancelled, because its lease was not renewed in time";
+            tracing::warn!("{why}");
+            Handled::Failed(why.to_owned())
+        }
+        handled = ended => handled,
     }
 }
 

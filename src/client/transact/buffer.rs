@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use trivet_base::document;
 use trivet_base::types::{
-    Action, Error, Operation, Reason, Result, TRANSACTION_BYTES_MAX, Test, Timestamp, Transaction, Versioned,
+    Action, Condition, Error, Operation, Reason, Result, TRANSACTION_BYTES_MAX, Test, Timestamp, Transaction, Versioned,
 };
 
 use crate::queue::{NewJob, Queue};
@@ -17,6 +17,7 @@ pub(super) struct Buffer {
     read: BTreeMap<(String, Bytes), Option<Versioned>>,
     /// The version at which the latest read was answered.
     pub(super) read_at: Timestamp,
+    pub(super) required: Vec<(String, Condition)>,
     pub(super) operations: Vec<(String, Operation)>,
     pub(super) jobs: Vec<(Queue, NewJob)>,
 }
@@ -27,8 +28,8 @@ impl Buffer {
         self.read.len()
     }
 
-    pub(super) fn has_writes(&self) -> bool {
-        !self.operations.is_empty() || !self.jobs.is_empty()
+    pub(super) fn needs_commit(&self) -> bool {
+        !self.operations.is_empty() || !self.jobs.is_empty() || !self.required.is_empty()
     }
 
     /// Remembers the answer to a read. Of two concurrent reads of a key, the first counts.

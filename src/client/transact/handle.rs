@@ -8,11 +8,12 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{
-    Action, Error, FieldChange, Operation, Reason, Result, TRANSACTION_OPERATIONS_MAX, Versioned,
+    Action, Condition, Error, FieldChange, Operation, Reason, Result, TRANSACTION_OPERATIONS_MAX, Test, Versioned,
 };
 
 use super::buffer::Buffer;
 use crate::Client;
+use crate::edits::{Counter, millis};
 use crate::queue::{NewJob, Queue};
 
 /// One run of the closure of [`Client::transact`]. Clones belong to the same run. Writes take effect at the commit, in
@@ -73,6 +74,12 @@ impl Tx {
         })
     }
 
+    /// Makes the transaction fail with `PRECONDITION_FAILED` unless the stored key passes a test. This is no read, so
+    /// other changes of the key cause no conflict.
+    pub fn require(&self, table: &str, key: impl Into<Bytes>, test: Test) {
+        self.with(|buffer| buffer.required.push((table.to_owned(), Condition { key: key.into(), test })));
+    }
+
     /// Sets a key.
     pub fn put(&self, table: &str, key: impl Into<Bytes>, value: impl Into<Bytes>) {
         self.push(table, key.into(), Action::Put { value: value.into(), ttl_ms: None });
@@ -101,7 +108,13 @@ impl Tx {
             Bound::Unbounded => None,
         };
         let (min, max) = (limit(bounds.start_bound(), 1), limit(bounds.end_bound(), -1));
-        self.push(table, key.into(), Action::Add { delta, min, max, ttl_ms: None });
+        self.increment_with(table, key, delta, Counter { min, max, ttl: None });
+    }
+
+    /// Like [`Tx::increment_within`], with the bounds and the time to live of a counter.
+    pub fn increment_with(&self, table: &str, key: impl Into<Bytes>, delta: i64, counter: Counter) {
+        let Counter { min, max, ttl } = counter;
+        self.push(table, key.into(), Action::Add { delta, min, max, ttl_ms: ttl.map(millis) });
     }
 
     /// Changes fields of a JSON object, without a read.
@@ -122,8 +135,4 @@ impl Tx {
     fn push(&self, table: &str, key: Bytes, action: Action) {
         self.with(|buffer| buffer.operations.push((table.to_owned(), Operation { key, action })));
     }
-}
-
-fn millis(ttl: Duration) -> u64 {
-    u64::try_from(ttl.as_millis()).unwrap_or(u64::MAX)
 }

@@ -8,26 +8,19 @@
 //! returns a value or an error, it checks that all versions were current at one moment.
 
 mod buffer;
+mod contention;
 mod handle;
+mod update;
 
-use std::time::Duration;
-
-use trivet_base::runtime::{self, Instant};
+use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, Failed, Outcome, Reason, Result, Timestamp, Transaction};
 
 use self::buffer::{Buffer, impossible};
+use self::contention::Contention;
 pub use self::handle::Tx;
 use super::Client;
-use super::backoff::Backoff;
 
-/// First and longest pause before the closure runs again.
-const PAUSE_FIRST: Duration = Duration::from_millis(1);
-const PAUSE_LONGEST: Duration = Duration::from_millis(100);
-/// No run begins in the last part of the timeout, which is one divided by this number. Its commit would probably get no
-/// response in time, and a definite failure would become an undetermined one.
-const LAST_PART: u32 = 10;
-
-/// The result of [`Client::transact`].
+/// The result of [`Client::transact`] and [`Table::update`](crate::Table::update).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Committed<T> {
     /// The value that the last run of the closure returned.
@@ -64,36 +57,28 @@ impl Client {
     where
         F: Future<Output = Result<T>>,
     {
-        let deadline = self.clock().now() + self.deadline();
-        let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
-        let mut runs = 0_u32;
+        let mut contention = Contention::new(self.clock(), self.deadline());
+        let deadline = contention.deadline;
         loop {
             let tx = Tx::new(self.clone(), deadline);
             let result = run(tx.clone()).await;
-            runs += 1;
             let buffer = tx.end();
             let version = match &result {
-                Ok(_) if buffer.has_writes() => self.write_back(&buffer, deadline).await?,
+                Ok(_) if buffer.needs_commit() => self.write_back(&buffer, deadline).await?,
                 _ => self.validate(&buffer, deadline).await?,
             };
             if let Some(version) = version {
                 return result.map(|value| Committed { value, version });
             }
-            let pause = pauses.next();
-            if self.clock().now() + pause + self.deadline() / LAST_PART >= deadline {
-                let text = format!(
-                    "other clients changed the keys that the transaction had read, in each of {runs} runs: retry it, or \
-                     use increments and patches, which need no read"
-                );
-                return Err(Error::new(Reason::Conflict, text));
-            }
-            runtime::sleep(pause).await;
+            contention.pause().await?;
         }
     }
 
     /// Commits the writes of a run, and returns their version. `None` if a key that was read has changed.
     async fn write_back(&self, buffer: &Buffer, deadline: Instant) -> Result<Option<Timestamp>> {
-        let transaction = Transaction { operations: buffer.operations.clone(), ..buffer.validation() };
+        let mut transaction = Transaction { operations: buffer.operations.clone(), ..buffer.validation() };
+        transaction.conditions.extend_from_slice(&buffer.required);
+        let conditions = transaction.conditions.len();
         let Outcome { timestamp, observed, .. } =
             match self.commit_with_jobs_until(transaction, &buffer.jobs, deadline).await {
                 Ok(answer) => answer.body,
@@ -104,7 +89,17 @@ impl Client {
                 Err(error) => return Err(error),
             };
         let Some(observed) = observed else { return Ok(Some(timestamp)) };
-        let Failed::Operation(at) = Failed::of(&observed, buffer.reads()) else { return Ok(None) };
+        let at = match Failed::of(&observed, conditions) {
+            Failed::Operation(at) => at,
+            Failed::Condition(at) if at < buffer.reads() => return Ok(None),
+            Failed::Condition(at) => {
+                let (table, condition) = &buffer.required[at - buffer.reads()];
+                let key = String::from_utf8_lossy(&condition.key);
+                let text = format!("the key {key:?} of {table} fails a required test; nothing was written");
+                let error = Error::new(Reason::PreconditionFailed, text);
+                return self.validate(buffer, deadline).await?.map_or(Ok(None), |_| Err(error));
+            }
+        };
         Err(match buffer.operations.get(at) {
             Some((table, operation)) => impossible(table, operation),
             None => {

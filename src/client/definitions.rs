@@ -1,0 +1,109 @@
+//! Creates the tables and views that an application needs at its start, unless they exist.
+
+use std::time::Duration;
+
+use trivet_base::runtime::sleep;
+use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
+use trivet_wire::admin::{NewTable, NewView, ViewDetails, ViewState};
+
+use super::Admin;
+use super::backoff::Backoff;
+use super::edits::millis;
+use super::options::TIMEOUT_MAX;
+
+/// First and longest pause between two requests for the state of a view.
+const PAUSE_FIRST: Duration = Duration::from_millis(20);
+const PAUSE_LONGEST: Duration = Duration::from_millis(500);
+/// Maximum number of attempts of a creation whose outcome stays unknown.
+const CREATIONS_MAX: usize = 3;
+
+impl Admin {
+    /// Like [`Admin::create_table_with_ttl`], but an existing table stays as it is. Returns and logs a warning if that
+    /// table has another kind or default time to live.
+    pub async fn ensure_table(&self, table: NewTable, ttl: Option<Duration>) -> Result<Vec<String>> {
+        match settled(|| self.create_table_with_ttl(table.clone(), ttl)).await {
+            Err(error) if error.reason == Reason::TableExists => {
+                let found = self.table(&table.name).await?.table;
+                Ok(logged(Vec::from_iter(difference(&found, &table.partitioning, ttl.map(millis)))))
+            }
+            created => created.map(|_| Vec::new()),
+        }
+    }
+
+    /// Like [`Admin::create_view`], but an existing view stays as it is, unless [`NewView::replace`] is set. Returns and
+    /// logs the node's warnings about a new view, or the difference between an existing view and this definition.
+    pub async fn ensure_view(&self, view: NewView) -> Result<Vec<String>> {
+        let create = || self.create_view(view.clone());
+        let created = if view.replace { create().await } else { settled(create).await };
+        let warnings = match created {
+            Err(error) if error.reason == Reason::TableExists && !view.replace => {
+                Vec::from_iter(self.view_difference("", &view.definition).await?)
+            }
+            created => created?.warnings(),
+        };
+        Ok(logged(warnings))
+    }
+
+    /// Waits until the view with this name is ready. While it is being replaced, waits for the new view.
+    ///
+    /// Errors: those of [`Admin::view`]; `VIEW_BEHIND` if the view is not ready after `wait`.
+    pub async fn wait_for_view(&self, name: &str, wait: Duration) -> Result<ViewDetails> {
+        let until = self.core.clock.now() + wait.min(TIMEOUT_MAX);
+        let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
+        loop {
+            // In the other order, the old view could be returned just after its replacement.
+            let is_being_replaced =
+                self.views().await?.iter().any(|view| view.table.table.name.strip_suffix(".next") == Some(name));
+            let view = self.view(name).await?;
+            if view.state == ViewState::Ready && !is_being_replaced {
+                return Ok(view);
+            }
+            if self.core.clock.now() >= until {
+                let text = format!("the view {name} exists, but is not ready: see `trivet view describe {name}`");
+                return Err(Error::new(Reason::ViewBehind, text));
+            }
+            sleep(pauses.next()).await;
+        }
+    }
+}
+
+/// Repeats a creation whose outcome is unknown. If it has taken effect, the repeat fails with `TABLE_EXISTS`.
+async fn settled<T, F: Future<Output = Result<T>>>(create: impl Fn() -> F) -> Result<T> {
+    for _ in 1..CREATIONS_MAX {
+        match create().await {
+            Err(error) if error.reason == Reason::ResultUndetermined => {}
+            result => return result,
+        }
+    }
+    create().await
+}
+
+fn logged(warnings: Vec<String>) -> Vec<String> {
+    for warning in &warnings {
+        tracing::warn!("{warning}");
+    }
+    warnings
+}
+
+/// A warning, if an existing table is not the desired one.
+fn difference(found: &TableDescriptor, partitioning: &Partitioning, ttl_ms: Option<u64>) -> Option<String> {
+    let actual = match found.view {
+        Some(_) => "a view".to_owned(),
+        None if found.partitioning == *partitioning && found.default_ttl_ms == ttl_ms => return None,
+        None => describe(&found.partitioning, found.default_ttl_ms),
+    };
+    let desired = describe(partitioning, ttl_ms);
+    Some(format!("{} exists as {actual}, not as {desired}: alter or drop it, or use another name", found.name))
+}
+
+fn describe(partitioning: &Partitioning, ttl_ms: Option<u64>) -> String {
+    let kind = match partitioning {
+        Partitioning::Hash => "a hash table".to_owned(),
+        Partitioning::Range { group_delimiter: None } => "a range table".to_owned(),
+        Partitioning::Range { group_delimiter: Some(delimiter) } => format!("a range table grouped by {delimiter:?}"),
+    };
+    match ttl_ms {
+        Some(ttl_ms) => format!("{kind} with a default time to live of {:?}", Duration::from_millis(ttl_ms)),
+        None => format!("{kind} without a default time to live"),
+    }
+}
