@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from expectation import Mismatch, matches
 
 HERE = Path(__file__).resolve().parent
-NAMES = ("rust", "python", "asyncio", "typescript")
+NAMES = ("rust", "python", "asyncio", "gevent", "typescript")
 # Longer than the deadline of any call, so that only a hung library reaches it.
 ANSWER_SECONDS = 90
 EXIT_SECONDS = 10
@@ -27,7 +27,7 @@ def command_of(name: str, binary: Path, directory: Path) -> list[str]:
         return [os.environ.get("TRIVET_RUST_DRIVER") or str(binary.with_name("client-driver"))]
     if name == "typescript":
         return ["node", os.environ.get("TRIVET_TYPESCRIPT_DRIVER") or str(_package(name, directory) / "driver.mjs")]
-    script = HERE / "drivers" / ("python_sync.py" if name == "python" else "python_asyncio.py")
+    script = HERE / "drivers" / ("python_sync.py" if name == "python" else f"python_{name}.py")
     return [os.environ.get("TRIVET_PYTHON") or str(_package("python", directory) / "bin/python"), "-B", str(script)]
 
 

@@ -17,6 +17,12 @@ def matches(pattern: Any, found: Any, captured: dict[str, str]) -> bool:
             return any(matches(option, found, captured) for option in options)
         case {"all": element, "count": count}:
             return matches([element] * count, found, captured)
+        case {"all": element}:
+            return isinstance(found, list) and matches([element] * len(found), found, captured)
+        case {"including": elements}:
+            return isinstance(found, list) and all(
+                any(matches(element, candidate, captured) for candidate in found) for element in elements
+            )
         case {"unordered": elements}:
             return isinstance(found, list) and _matches_unordered(elements, list(found), captured)
         case dict():

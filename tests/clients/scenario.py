@@ -11,7 +11,7 @@ from typing import Any
 
 from driver import Driver, together
 from expectation import Mismatch, matches
-from secured_cluster import WAIT_SECONDS, Cluster
+from secured_cluster import NODES, WAIT_SECONDS, Cluster
 
 CALL = re.compile(r"(?:(eventually|each|start|repeat \d+) )?(\w+) (\{.*\}) -> (?:error ([A-Z_|]+)|(.*))")
 POLL_SECONDS = 0.05
@@ -111,6 +111,9 @@ class Scenario:
                 cluster.kill(await cluster.leader(table))
             case ["freeze", "leader", table]:
                 cluster.freeze(await cluster.leader(table))
+            case ["freeze", "all"]:
+                for node in NODES:
+                    cluster.freeze(node)
             case ["heal"]:
                 await cluster.heal()
             case ["mute"]:

@@ -13,6 +13,8 @@ class Patterns(unittest.TestCase):
             ({"unordered": [1, 2, 1]}, [2, 1, 1]),
             ({"all": {"a": None}, "count": 2}, [{"a": None}, {"a": None}]),
             ({"one_of": ["x", "y"]}, "y"),
+            ({"all": 1}, [1, 1]),
+            ({"including": [3, 1]}, [1, 2, 3]),
         ]:
             self.assertTrue(matches(pattern, found, {}), pattern)
 
@@ -29,6 +31,8 @@ class Patterns(unittest.TestCase):
             ({"unordered": [1]}, [1, 1]),
             ({"all": 1, "count": 2}, [1]),
             ({"one_of": ["x", "y"]}, "z"),
+            ({"all": 1}, [1, 2]),
+            ({"including": [1, 3]}, [1, 2]),
         ]:
             self.assertFalse(matches(pattern, found, {}), pattern)
 

@@ -1,6 +1,6 @@
 //! Executes the requests of the protocol.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -10,21 +10,23 @@ use futures::future::{BoxFuture, join_all};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 use trivet::client::{AccessToken, Caching, Client, Counter, Followed, LoadError, Options, Source, Table, Tls};
-use trivet::queue::{NewJob, Work};
-use trivet::runtime::sleep;
-use trivet::types::{Action, Error, Operation, ReadLevel, Result, ScanBounds, Transaction, Versioned, Write};
+use trivet::runtime::{sleep, timeout};
+use trivet::types::{Action, Answer, Error, Operation, ReadLevel, Result, ScanBounds, Transaction, Versioned, Write};
 
 use crate::fields::{
     bytes, condition, duration, from_hex, list, operation, optional_bytes, row, show, text, to_hex, version,
 };
+use crate::queues::{self, Workers};
+use crate::{documents, schema, warnings};
 
 const NEAR_CACHE_BYTES: usize = 1 << 20;
 
-/// The clients and watches that requests have opened, by their names.
+/// The clients, watches and workers that requests have opened, by their names.
 #[derive(Clone, Default)]
 pub struct Driver {
     clients: Arc<Mutex<HashMap<String, Client>>>,
     watches: Arc<Mutex<HashMap<String, Watch>>>,
+    workers: Workers,
 }
 
 struct Watch {
@@ -50,7 +52,24 @@ impl Driver {
                     self.watches.lock().remove(text(&request["name"]));
                     Ok(Value::Null)
                 }
-                "queue_put" | "queue_work" => use_queue(&self.client(&request), &request).await,
+                "update" => documents::update(&self.table(&request), &request).await,
+                "edit" => documents::edit(&self.client(&request), &request).await,
+                "exact" => documents::exact(&self.table(&request), &request).await,
+                "create_table" => schema::create_table(&self.client(&request).admin(), &request).await,
+                "create_view" => schema::create_view(&self.client(&request).admin(), &request).await,
+                op if op.starts_with("queue_") => queues::call(&self.client(&request), &request).await,
+                "worker_start" => self.workers.start(&self.client(&request), &request),
+                "worker_events" => Ok(self.workers.events(text(&request["name"]))),
+                "worker_stop" => self.workers.stop(text(&request["name"])).await,
+                "burst" => Ok(self.burst(&request).await),
+                "abandon" => {
+                    timeout(duration(&request["after_ms"]).expect("a time"), self.call(request["call"].clone())).await;
+                    Ok(Value::Null)
+                }
+                "is_on" => {
+                    let state = self.client(&request).switch(text(&request["name"]));
+                    Ok(json!(state.unwrap_or(request["default"] == true)))
+                }
                 "switch" => Ok(json!(self.client(&request).switch(text(&request["name"])))),
                 "get_or_load" => Ok(self.get_or_load(&request).await),
                 other => panic!("the protocol has no request {other}"),
@@ -75,15 +94,30 @@ impl Driver {
     }
 
     fn client(&self, request: &Value) -> Client {
-        self.clients.lock()[client_name(request)].called_by(None, request["user"].as_str())
+        let client = self.clients.lock()[client_name(request)].called_by(None, request["user"].as_str());
+        duration(&request["timeout_ms"]).map(|timeout| client.within(timeout)).unwrap_or(client)
     }
 
     fn table(&self, request: &Value) -> Table {
         let mut table = self.client(request).table(text(&request["table"]));
-        if let Some(timeout) = duration(&request["timeout_ms"]) {
-            table = table.within(timeout);
+        if let Some(age) = duration(&request["or_older_ms"]) {
+            table = table.or_older(age);
+        }
+        if let Some(value) = optional_bytes(&request["or_value"]) {
+            table = table.or_value(value);
         }
         table.at(duration(&request["max_age_ms"]).map_or(ReadLevel::Linearizable, ReadLevel::MaxAge))
+    }
+
+    async fn burst(&self, request: &Value) -> Value {
+        let calls = (0..request["count"].as_u64().expect("a count")).map(|index| {
+            let mut call = request["call"].clone();
+            call["key"] = text(&call["key"]).replace('#', &index.to_string()).into();
+            self.call(call)
+        });
+        let results = join_all(calls).await;
+        let errors: BTreeSet<_> = results.iter().filter_map(|it| Some(it.as_ref().err()?.reason.as_str())).collect();
+        json!({ "ok": results.iter().flatten().count(), "errors": errors })
     }
 
     fn watch(&self, request: &Value) -> Value {
@@ -125,7 +159,7 @@ impl Driver {
         };
         let (table, loads) = (self.table(request), Arc::new(AtomicUsize::new(0)));
         let calls = (0..request["callers"].as_u64().unwrap_or(1)).map(|_| {
-            let loader = self.clone().load(request["loader"].clone(), loads.clone());
+            let loader = self.clone().load(request.clone(), caching, loads.clone());
             table.get_or_load(bytes(&request["key"]), caching, loader)
         });
         let results = join_all(calls).await.into_iter().map(|result| match result {
@@ -140,11 +174,18 @@ impl Driver {
             Err(LoadError::Loader(error)) => json!({ "error": "LOADER", "message": error.to_string() }),
             Err(LoadError::Trivet(error)) => json!({ "error": error.reason.as_str(), "message": error.message }),
         });
-        json!({ "loads": loads.load(Ordering::SeqCst), "results": results.collect::<Vec<_>>() })
+        json!({ "loads": loads.load(Ordering::SeqCst), "results": Value::from_iter(results), "warnings": warnings::take() })
     }
 
-    async fn load(self, loader: Value, loads: Arc<AtomicUsize>) -> Result<Option<Bytes>> {
+    async fn load(self, request: Value, caching: Caching, loads: Arc<AtomicUsize>) -> Result<Option<Bytes>> {
         loads.fetch_add(1, Ordering::SeqCst);
+        let loader = &request["loader"];
+        if loader["own_key"] == true {
+            let inner = async { Ok::<_, Error>(Some("inner".into())) };
+            let loaded = self.table(&request).get_or_load(bytes(&request["key"]), caching, inner).await;
+            return Ok(loaded.map_or(Some("refused".into()), |loaded| loaded.value));
+        }
+
         for request in list(&loader["calls"]) {
             self.call(request.clone()).await?;
         }
@@ -161,16 +202,20 @@ fn client_name(request: &Value) -> &str {
 }
 
 async fn read(table: &Table, request: &Value) -> Result<Value> {
-    let found = |key: &[u8], found: Option<Versioned>| {
-        found.map_or(Value::Null, |found| row(key, Some(&found.value), found.timestamp))
+    let found = |key: &[u8], answer: Answer<Option<Versioned>>| {
+        let Some(found) = answer.body else { return Value::Null };
+        let mut shown = row(key, Some(&found.value), found.timestamp);
+        shown["degraded"] = answer.header.degraded.into();
+        shown["expires"] = found.expires_ms.is_some().into();
+        shown
     };
     if let Some(key) = optional_bytes(&request["key"]) {
-        return Ok(found(&key, table.get(key.clone()).await?.body));
+        return Ok(found(&key, table.get(key.clone()).await?));
     }
     if let Some(keys) = request.get("keys") {
         let keys: Vec<Bytes> = list(keys).iter().map(bytes).collect();
         let answers = table.batch_get(&keys).await?;
-        return Ok(keys.iter().zip(answers).map(|(key, answer)| found(key, answer.body)).collect());
+        return Ok(keys.iter().zip(answers).map(|(key, answer)| found(key, answer)).collect());
     }
     let tag = optional_bytes(&request["tag"]).map(ScanBounds::Tag);
     let mut scan = table.scan(tag.or(optional_bytes(&request["prefix"]).map(ScanBounds::Prefix)).unwrap_or_default());
@@ -195,7 +240,11 @@ async fn write(table: &Table, request: &Value) -> Result<Value> {
             list(&request["operations"]).iter().map(operation).collect(),
         ),
     };
-    let outcome = table.batch(Write { request: None, conditions, operations }).await?.body;
+    let outcome = if request["forever"] == true {
+        table.put_without_ttl(bytes(&request["key"]), bytes(&request["value"])).await?.body
+    } else {
+        table.batch(Write { request: None, conditions, operations }).await?.body
+    };
     Ok(json!({ "applied": outcome.applied, "version": outcome.timestamp.0.to_string() }))
 }
 
@@ -215,23 +264,4 @@ async fn transact(client: &Client, request: &Value) -> Result<Value> {
         operations: list(&request["operations"]).iter().map(|it| (table(it), operation(it))).collect(),
     };
     Ok(json!({ "applied": client.commit(transaction).await?.body.applied }))
-}
-
-async fn use_queue(client: &Client, request: &Value) -> Result<Value> {
-    let queue = client.queue(text(&request["queue"]))?;
-    let Some(count) = request["count"].as_u64() else {
-        queue.put(NewJob::new(text(&request["key"]), bytes(&request["body"]))).await?;
-        return Ok(Value::Null);
-    };
-    let (work, bodies) = (Work::default(), Mutex::new(Vec::new()));
-    let worked = queue.work(&work, |job| {
-        let mut bodies = bodies.lock();
-        bodies.push(show(&job.body));
-        if bodies.len() as u64 == count {
-            work.stop.cancel();
-        }
-        async { Ok::<(), Error>(()) }
-    });
-    worked.await?;
-    Ok(bodies.into_inner().into())
 }

@@ -6,6 +6,9 @@ use bytes::Bytes;
 use serde_json::{Value, json};
 use trivet::types::{Action, Condition, Operation, Test, Timestamp};
 
+/// An answer shows only the length of a longer value.
+const SHOWN_BYTES_MAX: usize = 10_000;
+
 pub fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_else(|| panic!("{value} is no text"))
 }
@@ -27,6 +30,9 @@ pub fn optional_bytes(value: &Value) -> Option<Bytes> {
 }
 
 pub fn bytes(value: &Value) -> Bytes {
+    if let Some(count) = value["repeat"].as_u64() {
+        return vec![b'x'; count as usize].into();
+    }
     match (value.get("hex"), value.get("json")) {
         (Some(digits), _) => from_hex(text(digits)),
         (_, Some(document)) => document.to_string().into(),
@@ -43,6 +49,9 @@ pub fn to_hex(bytes: &[u8]) -> String {
 }
 
 pub fn show(bytes: &[u8]) -> Value {
+    if bytes.len() > SHOWN_BYTES_MAX {
+        return json!({ "bytes": bytes.len() });
+    }
     str::from_utf8(bytes).map_or_else(|_| json!({ "hex": to_hex(bytes) }), Value::from)
 }
 
