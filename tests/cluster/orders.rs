@@ -355,7 +355,7 @@ async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_view
     let first = run(&format!("order import {flawed}"));
     assert!(first.code == 1 && first.out.starts_with("imported 300 orders"), "{first:?}");
     assert!(
-        ["line 1: not a valid order", "line 302", "rejected 2"].iter().all(|said| first.err.contains(said)),
+        ["line 1: user_id is missing", "line 302", "rejected 2"].iter().all(|said| first.err.contains(said)),
         "{first:?}"
     );
     run("order transition x-7 shipped").ok();
@@ -402,38 +402,4 @@ async fn order_commands_import_orders_finish_under_a_limit_and_notice_wrong_view
         let refused = run(line);
         assert!(refused.code != 0 && refused.err.contains("orders_by_user has another definition"), "{refused:?}");
     }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice cluster"]
-async fn an_order_import_names_the_field_with_a_wrong_unit_or_type() {
-    const ORDER: &str = r#"{"order_id":"a","business_key":"c","user_id":"42","status":"paid","amount":9.90,
-        "items":[{"product_id":"p","quantity":2}],"created_ms":1700000001000,"updated_ms":1700000002000,
-        "trace":[{"to":"paid","at_ms":1700000003000,"who":"w","request_id":"r"}]}"#;
-    let cluster = Cluster::of(1).await;
-    cluster.trivet(&["order", "setup", "--shards", "1"]).ok();
-    let import = |text: String| {
-        let path = cluster.root().join("orders.json");
-        std::fs::write(&path, text).expect("written");
-        cluster.trivet(&["order", "import", &path.display().to_string()])
-    };
-
-    for (right, wrong, words) in [
-        ("1700000001000", "1700000001", "created_ms is 1700000001, which is in 1970"),
-        ("1700000002000", "1700000002", "updated_ms is 1700000002, which is in 1970"),
-        ("1700000002000", "1700000002000000", "microseconds"),
-        ("1700000003000", "1700000003000000000", "at_ms in the trace"),
-        ("1700000001000", "1700000001.5", "created_ms: write milliseconds"),
-        ("9.90", "\"9.90\"", "amount: write a number without quotes"),
-        ("9.90", "1.2099E+03", "amount: write the number without an exponent"),
-        ("\"42\"", "42", "user_id: write a text in quotes"),
-        (":2}", ":2.0}", "items: element 1: quantity: write a whole number"),
-    ] {
-        let ended = import(ORDER.replace(right, wrong));
-        assert!(ended.code == 1 && ended.err.contains(words), "{wrong}: {ended:?}");
-    }
-    assert_eq!(cluster.trivet(&["scan", "order_keys", "--count"]).ok().trim(), "0");
-
-    let dated = import(ORDER.replace("1700000001000", "20231114"));
-    assert!(dated.code == 0 && dated.err.contains("before 1980 in 1 order"), "{dated:?}");
 }

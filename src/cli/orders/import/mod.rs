@@ -1,0 +1,247 @@
+//! `trivet order import`: reads orders from a file, and imports them in groups, several groups at a time.
+//!
+//! The reader of `trivet import` turns the file into rows. `source` collects the rows of each order, and `convert`
+//! builds its document as `mapping` says, with `numbers` and `times` for single values. An import never changes an
+//! order, so a wrong guess would stay. A value with two meanings therefore rejects its order.
+
+mod convert;
+mod mapping;
+mod numbers;
+mod record;
+mod report;
+mod source;
+#[cfg(test)]
+mod tests;
+mod times;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use futures::{StreamExt, stream};
+use serde_json::json;
+use tokio::sync::mpsc;
+use trivet_base::runtime::{Clock, Task, spawn_blocking};
+use trivet_base::types::{Action, Operation, Template, Write};
+use trivet_client::orders::schema::{ORDER_KEYS, ORDERS};
+use trivet_client::orders::{CheckedImport, IMPORT_DOCUMENTS_MAX, Orders};
+
+use self::mapping::{Mapping, MappingOptions};
+use self::report::Report;
+use self::source::Source;
+use crate::common::exit::{Ended, Stop};
+use crate::common::global::Global;
+use crate::common::limits::DryRun;
+use crate::common::{rights, text};
+use crate::import::options::FileOptions;
+use crate::import::repeats::SeenKeys;
+use crate::import::rows::{Format, LINE_FIELD, Rows, Shape};
+
+/// Number of groups that are imported at the same time, and that are read ahead.
+const GROUPS_AT_ONCE: usize = 4;
+/// A group ends when its documents have this many bytes.
+const GROUP_BYTES_MAX: usize = 1 << 20;
+/// Orders shown by `--dry-run`.
+const SAMPLE_ORDERS: u64 = 3;
+
+/// Imports existing orders from a file, and reserves their business keys.
+///
+/// The file is CSV with one line for each item, or JSON, and may be gzipped. An order needs order_id, user_id, status
+/// and created_ms, and may have business_key, amount and updated_ms. An item needs product_id and quantity, and may have
+/// price or items.total. In JSON, items is the list of an order's items. All other columns become own fields.
+///
+/// Orders that exist stay unchanged, so you can run the command again. An order that is invalid, or whose id or business
+/// key belongs to another order, is rejected whole: the command imports the others and exits with 1.
+#[derive(Clone, Debug, clap::Args)]
+#[command(after_help = "\
+Examples:
+  trivet order import orders.jsonl.gz
+  trivet order import sales.csv --map order_id=Invoice,user_id=Customer,created_ms=Date \\
+    --map product_id=Article,quantity=Pieces,price=Price \\
+    --default status=completed --time-zone Europe/London --dry-run")]
+pub struct Import {
+    /// File with the orders; '-' reads the standard input
+    file: PathBuf,
+    #[command(flatten)]
+    mapping: MappingOptions,
+    /// Check the whole file and show the first orders; write nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Show every rejected or different order, and not only the first 20
+    #[arg(long)]
+    all_errors: bool,
+    #[command(flatten)]
+    reading: FileOptions,
+}
+
+impl Import {
+    fn open(&self) -> Ended<Source> {
+        let mapping = Mapping::new(self.mapping.clone()).map_err(Stop::usage)?;
+        // JSON is recognized under any file name.
+        let named = Format::of(&self.file).filter(|format| *format == Format::Jsonl);
+        let key = Template::parse(&format!("{{{LINE_FIELD}}}")).map_err(Stop::error)?;
+        let shape = mapping.shape(Shape { key: Some(key), may_be_empty: true, ..self.reading.shape(named) });
+        let verbatim = shape.text.clone();
+
+        let path = if self.file == Path::new("-") { Path::new("/dev/stdin") } else { &self.file };
+        let rows =
+            Rows::open(path, shape, Arc::default()).map_err(|error| Stop::error(error).about(self.file.display()))?;
+        Ok(Source::new(rows, mapping, verbatim))
+    }
+}
+
+/// Consecutive orders of the file.
+#[derive(Default)]
+struct Group {
+    orders: Vec<CheckedImport>,
+    /// The first line of each order.
+    lines: Vec<u64>,
+    /// The reasons for the invalid orders.
+    rejections: Vec<String>,
+    bytes: usize,
+}
+
+impl Group {
+    /// Rejects the orders that no node would store. Their business keys would stay reserved.
+    async fn reject_too_large(&mut self, global: &Global) {
+        if self.bytes < GROUP_BYTES_MAX {
+            return;
+        }
+        let mut limits = DryRun::new(global);
+        for index in (0..self.orders.len()).rev() {
+            let id = &self.orders[index].order().order_id;
+            let action = Action::Put { value: self.orders[index].document().clone(), ttl_ms: None };
+            let write = Write { operations: vec![Operation { key: id.clone().into(), action }], ..Write::default() };
+            if let Err(stop) = limits.check(write).await {
+                let line = self.lines.remove(index);
+                self.rejections.push(format!("line {line}: {}; --omit leaves out fields (order {id})", stop.message));
+                self.orders.remove(index);
+            }
+        }
+    }
+}
+
+/// Reads the file on another thread, so that a slow pipe does not delay the calls in progress.
+struct Reader {
+    groups: mpsc::Receiver<Group>,
+    thread: Task<Result<Vec<String>, String>>,
+}
+
+impl Reader {
+    fn start(source: Source) -> Reader {
+        let (sender, groups) = mpsc::channel(GROUPS_AT_ONCE);
+        let thread = spawn_blocking(move || {
+            let mut group = Group::default();
+            let notes = source.read(|candidate| {
+                match candidate {
+                    Ok((line, order)) => {
+                        group.bytes += order.document().len();
+                        group.lines.push(line);
+                        group.orders.push(order);
+                    }
+                    Err(why) => group.rejections.push(why),
+                }
+                let count = group.orders.len() + group.rejections.len();
+                let is_full = count >= IMPORT_DOCUMENTS_MAX || group.bytes >= GROUP_BYTES_MAX;
+                !is_full || sender.blocking_send(std::mem::take(&mut group)).is_ok()
+            })?;
+            // The receiver is gone only if the import has failed.
+            let _ = sender.blocking_send(group);
+            Ok(notes)
+        });
+        Reader { groups, thread }
+    }
+
+    /// The notes about the file, or the error that ended the reading.
+    async fn notes(self, file: &Path) -> Ended<Vec<String>> {
+        let read = self.thread.await.unwrap_or_else(|_| Err("the reader has failed: run the command again".to_owned()));
+        read.map_err(|error| Stop::error(error).about(file.display()))
+    }
+}
+
+/// Runs `order import`.
+pub async fn run(args: Import, global: &Global) -> Ended {
+    if args.dry_run {
+        return dry_run(&args, global).await;
+    }
+    let client = global.connect_for_bulk().await?;
+    rights::require_writes(&client, &[ORDER_KEYS, ORDERS]).await?;
+
+    let orders = &Orders::new(client);
+    let mut reader = Reader::start(args.open()?);
+    let import = |mut group: Group| async move {
+        group.reject_too_large(global).await;
+        (orders.import_checked(&group.orders).await, group)
+    };
+    let mut imported = stream::poll_fn(|context| reader.groups.poll_recv(context)).map(import).buffered(GROUPS_AT_ONCE);
+
+    let mut report = Report::new(args.all_errors);
+    let clock = Clock::system();
+    let start = clock.now();
+    while let Some((outcomes, group)) = imported.next().await {
+        let outcomes = outcomes.map_err(|error| {
+            let stop = Stop::from(error);
+            Stop { message: format!("{}; run the same command again to import the rest", stop.message), ..stop }
+        })?;
+        group.rejections.iter().for_each(|why| report.reject(why));
+        for ((line, checked), outcome) in group.lines.into_iter().zip(&group.orders).zip(outcomes) {
+            report.add(line, checked.order(), outcome);
+        }
+        report.show_progress();
+    }
+    drop(imported);
+    report.finish(&reader.notes(&args.file).await?);
+
+    let Report { written, present, different, rejected, .. } = report;
+    let seconds = (clock.now() - start).as_millis() as f64 / 1e3;
+    if global.json() {
+        say!(
+            "{}",
+            json!({"imported": written, "present": present, "different": different, "rejected": rejected, "seconds": seconds})
+        );
+    } else {
+        let present = if present > 0 { format!("; {present} existed already") } else { String::new() };
+        say!("imported {} in {seconds:.1} s{present}", text::count(written, "order"));
+    }
+    report.exit()
+}
+
+async fn dry_run(args: &Import, global: &Global) -> Ended {
+    let mut reader = Reader::start(args.open()?);
+    let mut report = Report::new(args.all_errors);
+    let (mut ids, mut business_keys) = (SeenKeys::default(), SeenKeys::default());
+    let mut samples = Vec::new();
+    let mut items = 0;
+    while let Some(mut group) = reader.groups.recv().await {
+        group.reject_too_large(global).await;
+        group.rejections.iter().for_each(|why| report.reject(why));
+        for (line, checked) in group.lines.into_iter().zip(&group.orders) {
+            let order = checked.order();
+            ids.add(order.order_id.as_bytes(), line);
+            business_keys.add(order.business_key.as_bytes(), line);
+            items += order.items.len();
+            report.write(order);
+            if report.written <= SAMPLE_ORDERS {
+                samples.push(checked.document().clone());
+            }
+        }
+        report.show_progress();
+    }
+
+    report.finish(&reader.notes(&args.file).await?);
+    for (field, keys) in [("order_id", ids), ("business_key", business_keys)] {
+        if let Some(repeats) = keys.repeats().filter(|repeats| repeats.rows > 0) {
+            let orders = text::count(repeats.rows, "order");
+            eprintln!("warning: an import would leave out {orders} with a repeated {field}, first {}", repeats.example);
+        }
+    }
+    if global.json() {
+        say!("{}", json!({"orders": report.written, "items": items, "rejected": report.rejected}));
+    } else {
+        for sample in &samples {
+            say!("{}", text::show(sample));
+        }
+        let orders = text::count(report.written, "valid order");
+        say!("{orders} with {}; nothing written (--dry-run)", text::count(items, "item"));
+    }
+    report.exit()
+}

@@ -1,0 +1,144 @@
+//! A row of a file as named values. Each value knows its line and its column, for errors.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::fmt;
+
+use serde::de::{Deserializer, Error as _, MapAccess, Visitor};
+use serde_json::value::RawValue;
+
+use super::mapping::Origin;
+use crate::common::text;
+
+/// Maximum length of a value in a message, in characters.
+const VALUE_WIDTH: usize = 60;
+/// Maximum length of a list of names in a message, in characters.
+const NAMES_WIDTH: usize = 200;
+/// How databases, data frames and spreadsheets write a missing value into a CSV file.
+const MISSING_CELLS: [&str; 7] = ["", "NULL", "null", "\\N", "NaN", "N/A", "#N/A"];
+
+/// A CSV line, a JSON document, or an item in a document.
+pub struct Record<'a> {
+    /// The line on which the row starts.
+    pub line: u64,
+    /// The values as JSON, by name.
+    pub fields: BTreeMap<String, &'a str>,
+}
+
+/// The value for a field of an order or item.
+#[derive(Clone, Copy)]
+pub struct Value<'a> {
+    /// The value as JSON.
+    pub json: &'a str,
+    /// The line of its row.
+    pub line: u64,
+    /// The field that it is for.
+    pub field: &'a str,
+    /// The column that it is from; `None` for a default.
+    pub column: Option<&'a str>,
+}
+
+impl<'a> Record<'a> {
+    /// Parses a JSON object.
+    pub fn parse(json: &'a [u8], line: u64) -> Result<Record<'a>, String> {
+        let record = Record { line, fields: BTreeMap::new() };
+        let parsed = serde_json::Deserializer::from_slice(json).deserialize_map(record);
+        parsed.map_err(|_| format!("line {line}: write each order and item as a JSON object that has no field twice"))
+    }
+
+    /// The value in the column of a field, even if it is empty.
+    pub fn value(&self, field: &'a str, origin: &'a Origin) -> Option<Value<'a>> {
+        let column = origin.column.as_deref()?;
+        Some(Value { json: self.find(column)?, line: self.line, field, column: Some(column) })
+    }
+
+    /// Looks up a name, or a path such as `customer.id`.
+    fn find(&self, path: &str) -> Option<&'a str> {
+        self.fields.get(path).copied().or_else(|| {
+            let (name, rest) = path.split_once('.')?;
+            Record::parse(self.fields.get(name)?.as_bytes(), self.line).ok()?.find(rest)
+        })
+    }
+
+    /// The error for a required field without a value.
+    pub fn lacks(&self, field: &str, origin: &Origin) -> String {
+        let default = match field {
+            "order_id" | "business_key" => String::new(),
+            "items" => ", or --map product_id=COLUMN for a line for each item, or --default 'items=[]'".to_owned(),
+            _ => format!(", or give --default {field}=VALUE"),
+        };
+        if let Some(value) = self.value(field, origin) {
+            return format!("{} is empty: fill it in{default}", value.place());
+        }
+
+        let names = self.fields.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
+        let names = text::show_within(names.as_bytes(), Some(NAMES_WIDTH));
+        let place =
+            Value { json: "", line: self.line, field, column: origin.column.as_deref().or(Some(field)) }.place();
+        format!("{place} is missing among [{names}]: give --map {field}=COLUMN{default}")
+    }
+}
+
+impl<'a> Visitor<'a> for Record<'a> {
+    type Value = Record<'a>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a JSON object")
+    }
+
+    fn visit_map<A: MapAccess<'a>>(mut self, mut entries: A) -> Result<Record<'a>, A::Error> {
+        while let Some((name, value)) = entries.next_entry::<String, &RawValue>()? {
+            if self.fields.insert(name, value.get()).is_some() {
+                return Err(A::Error::custom("a field occurs twice"));
+            }
+        }
+        Ok(self)
+    }
+}
+
+impl<'a> Value<'a> {
+    /// A text without its quotes, or the digits of a number; `None` for other types.
+    fn text(&self) -> Option<Cow<'a, str>> {
+        match self.json.as_bytes().first()? {
+            b'"' if !self.json.contains('\\') => Some(self.json.trim_matches('"').into()),
+            b'"' => serde_json::from_str(self.json).ok().map(Cow::Owned),
+            b'-' | b'0'..=b'9' => Some(self.json.into()),
+            _ => None,
+        }
+    }
+
+    /// Whether the file means "no value".
+    pub fn is_empty(&self, is_cell: bool) -> bool {
+        matches!(self.json, "null" | "\"\"")
+            || (is_cell && self.text().is_some_and(|text| MISSING_CELLS.contains(&text.trim())))
+    }
+
+    /// Converts the text. The error of `convert` continues a sentence that begins with the value.
+    pub fn read<T>(&self, convert: impl FnOnce(&str) -> Result<T, String>) -> Result<T, String> {
+        let text = self.text().ok_or_else(|| {
+            format!(
+                "{} is neither a text nor a number: choose one with --map, also by a path such as a.b",
+                self.place()
+            )
+        })?;
+        convert(&text).map_err(|why| self.error(&why))
+    }
+
+    /// A message with the line, the field and the value.
+    pub fn error(&self, why: &str) -> String {
+        format!("{}: {} {why}", self.place(), self.shown())
+    }
+
+    /// The value for a message.
+    pub fn shown(&self) -> String {
+        format!("'{}'", text::show_within(self.text().unwrap_or(self.json.into()).as_bytes(), Some(VALUE_WIDTH)))
+    }
+
+    /// The line and the field, for a message.
+    pub fn place(&self) -> String {
+        match self.column.unwrap_or("--default") {
+            column if column == self.field => format!("line {}: {column}", self.line),
+            column => format!("line {}: {} ({column})", self.line, self.field),
+        }
+    }
+}

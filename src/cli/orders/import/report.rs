@@ -1,0 +1,108 @@
+//! Counts what an order import has done, and prints its rejections and warnings.
+
+use std::io::IsTerminal;
+
+use indicatif::ProgressBar;
+use trivet_client::orders::{ImportOutcome, Imported, Order, PLAUSIBLE_TIMES_MS};
+
+use crate::common::exit::{Ended, Exit, Stop};
+use crate::common::text;
+
+/// Maximum number of rejected orders, and of different ones, that are shown without `--all-errors`.
+const SHOWN_MAX: u64 = 20;
+
+/// Numbers of orders, by what the import has done with them.
+pub struct Report {
+    /// Written orders; in a dry run, valid ones.
+    pub written: u64,
+    /// Orders that existed.
+    pub present: u64,
+    /// Orders that existed with other content.
+    pub different: u64,
+    /// Orders that are invalid, or whose id or business key is taken.
+    pub rejected: u64,
+    /// Written orders with a time before 1980.
+    ancient: u64,
+    shown_max: u64,
+    progress: ProgressBar,
+}
+
+impl Report {
+    /// An empty report.
+    pub fn new(shows_all: bool) -> Report {
+        let progress = if std::io::stderr().is_terminal() { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
+        let shown_max = if shows_all { u64::MAX } else { SHOWN_MAX };
+        Report { written: 0, present: 0, different: 0, rejected: 0, ancient: 0, shown_max, progress }
+    }
+
+    /// Counts an order that was sent to the cluster.
+    pub fn add(&mut self, line: u64, order: &Order, outcome: ImportOutcome) {
+        match outcome.imported {
+            Imported::Written => self.write(order),
+            Imported::Present => self.present += 1,
+            Imported::Rejected(why) => self.reject(&format!("line {line}: {why}")),
+        }
+        if !outcome.differences.is_empty() {
+            self.different += 1;
+            let fields = text::show(outcome.differences.join(", ").as_bytes()).to_string();
+            self.show(
+                self.different,
+                &format!("line {line}: order {} exists, and differs in {fields}", order.order_id),
+            );
+        }
+    }
+
+    /// Counts a written order. A placeholder is a valid time, but a date such as 20261231 looks the same.
+    pub fn write(&mut self, order: &Order) {
+        self.written += 1;
+        self.ancient += u64::from(order.created_ms.min(order.updated_ms) < PLAUSIBLE_TIMES_MS.start);
+    }
+
+    /// Counts a rejected order.
+    pub fn reject(&mut self, why: &str) {
+        self.rejected += 1;
+        self.show(self.rejected, why);
+    }
+
+    fn show(&self, number: u64, text: &str) {
+        if number <= self.shown_max {
+            self.progress.suspend(|| eprintln!("{text}"));
+        }
+    }
+
+    /// Updates the progress on a terminal.
+    pub fn show_progress(&self) {
+        self.progress.set_message(text::count(self.written + self.present, "order"));
+    }
+
+    /// Prints the notes and warnings about the whole file.
+    pub fn finish(&self, notes: &[String]) {
+        self.progress.finish_and_clear();
+        if self.rejected.max(self.different) > self.shown_max {
+            eprintln!("note: only the first {SHOWN_MAX} orders are shown; --all-errors shows all");
+        }
+        notes.iter().for_each(|note| eprintln!("note: {note}"));
+        if self.ancient > 0 {
+            eprintln!(
+                "warning: created_ms or updated_ms lies before 1980 in {}: check that they are milliseconds since 1970 \
+                 before you run `trivet order archive`",
+                text::count(self.ancient, "order")
+            );
+        }
+        if self.different > 0 {
+            let orders = text::count(self.different, "existing order");
+            eprintln!(
+                "warning: the file has other content for {orders}, and an import changes none: compare with `trivet order get`"
+            );
+        }
+    }
+
+    /// Fails if an order was rejected.
+    pub fn exit(&self) -> Ended {
+        if self.rejected == 0 {
+            return Ok(Exit::Ok);
+        }
+        let rejected = text::count(self.rejected, "order");
+        Err(Stop::error(format!("rejected {rejected}: correct the file or the options, and run the command again")))
+    }
+}

@@ -1,0 +1,189 @@
+//! Finds the orders of a file, and checks them.
+//!
+//! A file of whole JSON orders is read as a stream. Lines are first sorted by their order id, because the last line of
+//! the file may belong to the first order. If `--time-format` could confuse day and month, the orders also wait for the
+//! end of the file, because only a day after the 12th shows that.
+
+use bytes::Bytes;
+use trivet_base::runtime::Clock;
+use trivet_client::orders::{CheckedImport, ITEMS_MAX};
+
+use super::convert::Converter;
+use super::mapping::Mapping;
+use super::record::Record;
+use crate::common::text;
+use crate::import::rows::{Format, Row, Rows};
+use crate::import::sorter::{Entry, SORT_BYTES_MAX, Sorter, describe_failure};
+
+/// Maximum size of the lines of one order. It is far above the size limit of a value.
+const ORDER_BYTES_MAX: usize = 16 << 20;
+/// Maximum length of an order id in a message, in characters.
+const ID_WIDTH: usize = 60;
+
+/// A valid order with its first line, or the reason for rejecting an order.
+pub type Candidate = Result<(u64, CheckedImport), String>;
+
+/// The orders of a file.
+pub struct Source {
+    rows: Rows,
+    converter: Converter,
+    clock: Clock,
+}
+
+impl Source {
+    /// `verbatim` has the columns of `--text`.
+    pub fn new(rows: Rows, mapping: Mapping, verbatim: Vec<String>) -> Source {
+        let converter = Converter::new(mapping, rows.format() == Format::Csv, verbatim);
+        Source { rows, converter, clock: Clock::system() }
+    }
+
+    /// Passes each order to `accept` until that returns false. Returns notes for the user.
+    pub fn read(mut self, accept: impl FnMut(Candidate) -> bool) -> Result<Vec<String>, String> {
+        match self.converter.mapping.times.exchanged_format() {
+            Some(_) => self.read_after_all_times(accept)?,
+            None => self.read_at_once(accept)?,
+        }
+        Ok([self.rows.notes(), self.converter.into_notes()].concat())
+    }
+
+    /// Holds the valid orders back until no time can contradict `--time-format` any more.
+    fn read_after_all_times(&mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<(), String> {
+        let mut held = Sorter::new(SORT_BYTES_MAX);
+        let mut position = 0_u64;
+        let mut goes_on = Ok(true);
+        self.read_at_once(|candidate| {
+            position += 1;
+            goes_on = match candidate {
+                Ok((line, order)) => {
+                    let entry =
+                        Entry { key: position.to_be_bytes()[..].into(), line, value: order.document()[..].into() };
+                    held.add(entry).map(|()| true)
+                }
+                rejected => Ok(accept(rejected)),
+            };
+            matches!(goes_on, Ok(true))
+        })?;
+        if !goes_on.map_err(describe_failure)? {
+            return Ok(());
+        }
+
+        self.converter.check_time_format()?;
+        for entry in held.sorted().map_err(describe_failure)? {
+            let entry = entry.map_err(describe_failure)?;
+            if !accept(self.check(entry.value.into(), entry.line)) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn read_at_once(&mut self, mut accept: impl FnMut(Candidate) -> bool) -> Result<(), String> {
+        let is_csv = self.rows.format() == Format::Csv;
+        let mut has_orders = false;
+        let mut first_error = None;
+        while let Some(row) = self.rows.next() {
+            // The first order or item shows what the file consists of.
+            let is_item =
+                |row: &Row| Record::parse(&row.value, row.line).is_ok_and(|record| self.converter.is_item(&record));
+            let are_items = !has_orders && row.as_ref().is_ok_and(is_item);
+            if is_csv || are_items {
+                let lines = self.sort(first_error.map_or(row, Err))?;
+                self.read_sorted(lines, are_items, accept).map_err(describe_failure)?;
+                break;
+            }
+
+            let candidate = row.and_then(|row| self.of_document(row));
+            has_orders |= candidate.is_ok();
+            first_error = first_error.or_else(|| candidate.as_ref().err().cloned());
+            if !accept(candidate) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn of_document(&self, row: Row) -> Candidate {
+        if self.converter.mapping.keeps_valid_orders
+            && let Ok(valid) = self.check(row.value.clone(), row.line)
+        {
+            return Ok(valid);
+        }
+        let mut record = Record::parse(&row.value, row.line)?;
+        if record.fields.len() == 1
+            && let Some(wrapped) = record.fields.get("order").copied()
+            && self.converter.order_id(&record).is_err()
+        {
+            record = Record::parse(wrapped.as_bytes(), row.line)?;
+        }
+
+        let id = self.converter.order_id(&record)?;
+        let document = self.converter.order(&[record], false);
+        document.and_then(|json| self.check(json.into(), row.line)).map_err(|why| about_order(&why, id.as_bytes()))
+    }
+
+    /// Reads the rest of the file. An import never changes an order, so a line that was left out would stay missing.
+    fn sort(&mut self, first: Result<Row, String>) -> Result<Sorter, String> {
+        let mut lines = Sorter::new(SORT_BYTES_MAX);
+        for row in std::iter::once(first).chain(std::iter::from_fn(|| self.rows.next())) {
+            let entry = row.and_then(|row| {
+                let id = self.converter.order_id(&Record::parse(&row.value, row.line)?)?;
+                Ok(Entry { key: id.as_bytes().into(), line: row.line, value: row.value[..].into() })
+            });
+            let entry = entry
+                .map_err(|why| format!("{why}\nnothing was imported, because this line may belong to any order"))?;
+            lines.add(entry).map_err(describe_failure)?;
+        }
+        Ok(lines)
+    }
+
+    fn read_sorted(
+        &self,
+        lines: Sorter,
+        are_items: bool,
+        mut accept: impl FnMut(Candidate) -> bool,
+    ) -> std::io::Result<()> {
+        let mut sorted = lines.sorted()?;
+        let mut next = sorted.next().transpose()?;
+        while let Some((id, line)) = next.as_ref().map(|first| (first.key.clone(), first.line)) {
+            let (mut kept, mut count, mut bytes) = (Vec::new(), 0, 0);
+            while let Some(entry) = next.take_if(|entry| entry.key == id) {
+                count += 1;
+                bytes += entry.value.len();
+                if count <= ITEMS_MAX && bytes <= ORDER_BYTES_MAX {
+                    kept.push(entry);
+                }
+                next = sorted.next().transpose()?;
+            }
+
+            let candidate = if count > ITEMS_MAX {
+                Err(format!("line {line}: the order has {count} items; at most {ITEMS_MAX} are allowed: split it"))
+            } else if bytes > ORDER_BYTES_MAX {
+                Err(format!(
+                    "line {line}: the lines of the order have {bytes} bytes: remove large columns from the file"
+                ))
+            } else {
+                self.of_lines(&kept, are_items)
+            };
+            if !accept(candidate.map_err(|why| about_order(&why, &id))) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn of_lines(&self, lines: &[Entry], are_items: bool) -> Candidate {
+        let records = lines.iter().map(|entry| Record::parse(&entry.value, entry.line));
+        let document = self.converter.order(&records.collect::<Result<Vec<_>, _>>()?, are_items)?;
+        self.check(document.into(), lines[0].line)
+    }
+
+    fn check(&self, document: Bytes, line: u64) -> Candidate {
+        let checked =
+            CheckedImport::new(document, self.clock.wall_ms()).map_err(|why| format!("line {line}: {why}"))?;
+        Ok((line, checked))
+    }
+}
+
+fn about_order(why: &str, id: &[u8]) -> String {
+    format!("{why} (order {})", text::show_within(id, Some(ID_WIDTH)))
+}

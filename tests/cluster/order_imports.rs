@@ -1,0 +1,67 @@
+//! Imports the files of shops as orders, with the command line. Unit tests cover the conversion of single values.
+
+use crate::harness::Cluster;
+
+const SALES: &str = "\
+Invoice,Customer,Date,product_id,quantity,price,name
+1,17850.0,2010-12-01 08:26:00,tea,2,2.55,Tea
+2,,2010-12-01 09:00:00,tea,1,2.55,Tea
+C3,17850.0,2010-12-02 10:00:00,tea,-1,2.55,Tea
+1,17850.0,2010-12-01 08:26:00,cup,1,14.0000,Cup
+2,,2010-12-01 09:00:00,cup,two,14,Cup
+";
+const OPTIONS: &str = "--map order_id=Invoice,user_id=Customer,created_ms=Date --default status=paid,user_id=guest \
+                       --time-zone UTC";
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn an_order_import_stores_whole_orders_once_and_reports_other_content() {
+    let cluster = Cluster::of(1).await;
+    let run = |line: &str| cluster.trivet(&line.split_whitespace().collect::<Vec<_>>());
+    let import = |text: &str, options: &str| {
+        let path = cluster.root().join("sales");
+        std::fs::write(&path, text).expect("written");
+        run(&format!("order import {} {options}", path.display()))
+    };
+    let stored = || ["orders", "order_keys"].map(|table| run(&format!("scan {table} -o jsonl")).ok());
+    let counts = || stored().map(|rows| rows.lines().count());
+    run("order setup --shards 1").ok();
+
+    let dry = import(SALES, &format!("{OPTIONS} --dry-run"));
+    assert!(dry.code == 1 && dry.out.contains("2 valid orders with 3 items"), "{dry:?}");
+    let cut_off = import(&format!("{SALES}1,178"), OPTIONS);
+    assert!(cut_off.code == 1 && cut_off.err.contains("line 7"), "{cut_off:?}");
+    assert_eq!(counts(), [0, 0]);
+
+    let first = import(SALES, OPTIONS);
+    assert!(first.code == 1 && first.err.contains("line 6: quantity: 'two'"), "{first:?}");
+    assert_eq!(first.err, dry.err);
+    let large = import(&SALES.replace("two,14,Cup", &format!("2,14,{}", "x".repeat(1 << 20))), OPTIONS);
+    assert!(large.code == 1 && large.err.contains("--omit"), "{large:?}");
+    assert_eq!(counts(), [2, 2]);
+
+    let corrected = SALES.replace("two", "2");
+    assert!(import(&corrected, OPTIONS).ok().starts_with("imported 1 order"));
+    run("order transition 1 shipped").ok();
+    run("order update 2 --refund 1.50").ok();
+    let before = stored();
+    assert_eq!(import(&corrected, &format!("{OPTIONS} -o json")).json()["different"], 0);
+    for (old, new, fields) in [("14.0000", "15", "amount, items"), ("Cup", "Mug", "items"), ("17850", "7", "user_id")] {
+        let changed = import(&corrected.replace(old, new), OPTIONS);
+        let expected = format!("line 2: order 1 exists, and differs in {fields}\n");
+        assert!(changed.code == 0 && changed.err.contains(&expected), "{changed:?}");
+    }
+    assert_eq!(stored(), before);
+
+    let refunded = r#"{"order_id":"r","user_id":"bo","status":"paid","amount":3,"items":[],"created_ms":1700000000,
+        "trivet_refunded":2,"tracking":"A"}"#;
+    import(refunded, "").ok();
+    assert!(run("order create --user bo --key r --amount 5").ok().starts_with("submitted before"));
+    run("order update r --field tracking=B").ok();
+    assert_eq!(import(refunded, "-o json").json()["different"], 0);
+
+    let dated = r#"{"order_id":"a","user_id":42,"status":"paid","amount":"9.90","items":[],"created_ms":20231114}"#;
+    assert!(import(&dated.repeat(2), "--dry-run").err.contains("1 order with a repeated order_id"));
+    let dated = import(dated, "");
+    assert!(dated.code == 0 && dated.err.contains("before 1980 in 1 order"), "{dated:?}");
+}
