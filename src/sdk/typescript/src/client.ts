@@ -1,7 +1,7 @@
 // The entry point of the library.
 
 import * as check from "./check.js";
-import { KvService, RuleService } from "./generated/messages.js";
+import { KvService } from "./generated/messages.js";
 import { CALL, type CallOptions, narrow, type Scope } from "./options.js";
 import { Orders } from "./orders/orders.js";
 import { PAGE, type PageOptions, type Pages } from "./pages.js";
@@ -11,6 +11,7 @@ import type { Store } from "./rows/store.js";
 import { Table, type Written } from "./rows/table.js";
 import { commit, type MultiTableBatch, transact, type Transaction } from "./rows/transaction.js";
 import { checkAction, type CheckOptions, type Verdict } from "./rules/check.js";
+import { readSwitch, type SwitchOptions } from "./rules/switch.js";
 import { Schema } from "./schema.js";
 import type { Core } from "./transport/core.js";
 
@@ -43,11 +44,13 @@ export class Client extends Schema {
 
   /** Returns the handle of a table or view, without a call. `T` is the type of its JSON values. */
   table<T = unknown>(name: string): Table<T> {
+    if (arguments.length === 2) this.core.warnOnce("table takes no options: pass them to with");
     return new Table(this.store, name, this.scope);
   }
 
   /** Returns the handle of a queue, without a call. `T` is the type of its JSON bodies. */
   queue<T = unknown>(name: string): Queue<T> {
+    if (arguments.length === 2) this.core.warnOnce("queue takes no options: pass them to its methods");
     return new Queue(this.core, name, this.scope);
   }
 
@@ -79,19 +82,18 @@ export class Client extends Schema {
   }
 
   /**
-   * Whether a switch is on for the end user, or `null` if there is no such rule. Nodes push the rules to the client, so
-   * only the first call can make a request. During an outage, the client keeps the rules that it knows.
+   * Whether a switch is on for the end user. `null` if there is no such rule, or if no node has been reached yet. Nodes
+   * push the rules to the client, so only the first call waits. During an outage, the client keeps the rules that it knows.
    */
   async switch(name: string, options?: CallOptions): Promise<boolean | null> {
-    const [scope, { rules }] = [narrow(this.scope, options, CALL), this.core];
-    check.name("the name of a switch", name);
-    if (!rules.areKnown) rules.learn(await this.core.unary(scope, RuleService.List, {}, { effect: "read" }));
-    return rules.switch(name, scope.user);
+    return readSwitch(this.core, narrow(this.scope, options, CALL), name);
   }
 
-  /** Like `switch`, but a feature without a rule is on. */
-  async isOn(name: string, options?: CallOptions): Promise<boolean> {
-    return (await this.switch(name, options)) ?? true;
+  /** Like `switch`, but returns `default` in place of `null`. */
+  async isOn(name: string, options?: SwitchOptions): Promise<boolean> {
+    const scope = narrow(this.scope, options, [...CALL, "default"]);
+    const otherwise = check.optional(check.flag, "default", options?.default) ?? true;
+    return (await readSwitch(this.core, scope, name)) ?? otherwise;
   }
 
   /** Asks whether the rules allow an action of an end user now, and counts it. A refusal is an answer, not an error. */

@@ -33,7 +33,7 @@ export interface ConnectOptions extends CallOptions {
   token?: string | undefined;
   /** Memory for a near cache, which answers `get` with `maxAgeMs`. The default is 0: no cache. */
   nearCacheBytes?: number | undefined;
-  /** Receives the errors that no caller waits for, such as those of a worker. The default is `process.emitWarning`. */
+  /** Receives warnings, and the errors that no caller waits for. The default is `process.emitWarning`. */
   onWarning?: ((warning: Error) => void) | undefined;
 }
 

@@ -8,6 +8,7 @@
 export { Loaded, type Loader, type LoadOptions } from "./cache/load.js";
 export { Client } from "./client.js";
 export { connect, type ConnectOptions, type TlsOptions } from "./connect.js";
+export type { TableInfo, ViewDocuments, ViewInfo, ViewLag } from "./descriptions.js";
 export {
   AlreadyExists,
   Conflict,
@@ -32,10 +33,12 @@ export {
   LowBalance,
   type NewOrder,
   type Order,
+  type OrderChange,
   type OrderStatus,
   OutOfStock,
   type PlacedOrder,
   type Step,
+  type StepRule,
 } from "./orders/order.js";
 export {
   type Checkout,
@@ -43,13 +46,15 @@ export {
   Orders,
   type Product,
   type TransitionOptions,
+  type UpdateOrderOptions,
   type UserStats,
 } from "./orders/orders.js";
 export { type Page, type PageOptions, Pages } from "./pages.js";
-export { Job, type JobOptions, type JobState, type NewJob, type Receipt } from "./queues/job.js";
-export { Lease, type LeaseOptions, Leases } from "./queues/lease.js";
+export { Job, type JobOptions, type JobState, type JobToPut, type NewJob, type Receipt } from "./queues/job.js";
+export { Lease, type LeaseInfo, type LeaseOptions, Leases } from "./queues/lease.js";
 export { type JobCounts, Queue, type QueueInfo, type Schedule, type TakeOptions } from "./queues/queue.js";
 export type { Handler, WorkOptions } from "./queues/worker.js";
+export { Decimal, type DecimalLike } from "./rows/decimal.js";
 export { type Revision, Row, ViewRow } from "./rows/row.js";
 export type { KeyRange, LookupOptions, Partition, ScanOptions } from "./rows/scan.js";
 export {
@@ -62,8 +67,9 @@ export {
   type Written,
 } from "./rows/table.js";
 export type { MultiTableBatch, Transaction, TransactionTable } from "./rows/transaction.js";
-export type { Key, Value } from "./rows/values.js";
+export type { Exact, Key, Value } from "./rows/values.js";
 export { type Change, type ChangePage, Watch, type WatchOptions } from "./rows/watch.js";
 export type { Bounds, Condition, FieldTest, Operation, Patch, Tests } from "./rows/writes.js";
 export type { CheckOptions, Verdict } from "./rules/check.js";
-export type { CreateTableOptions, CreateViewOptions, TableInfo, TableSettings, ViewInfo } from "./schema.js";
+export type { SwitchOptions } from "./rules/switch.js";
+export type { CreateTableOptions, CreateViewOptions, TableSettings } from "./schema.js";

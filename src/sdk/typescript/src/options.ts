@@ -64,6 +64,8 @@ export interface Scope {
   readonly level: ReadLevelInit | undefined;
   readonly orOlderMs: number | undefined;
   readonly maxSourceAgeMs: number | undefined;
+  /** Whether the read is one of `getOrLoad`, which accepts a near copy of a row with a time to live. */
+  readonly readsEntry?: boolean;
 }
 
 /** @internal */

@@ -3,8 +3,10 @@
 // These calls have no request id. The client repeats them only after a failure that proves that they had no effect.
 
 import * as check from "./check.js";
-import { failure, hasReason, required } from "./errors.js";
+import { PARTITIONINGS, type TableInfo, tableOf, type ViewInfo, viewOf } from "./descriptions.js";
+import { failure, hasReason } from "./errors.js";
 import {
+  type DescribeViewRequestInit,
   type TableInfo as TableMessage,
   TableService,
   type ViewInfo as ViewMessage,
@@ -22,8 +24,6 @@ import type { Method } from "./wire/codec.js";
 const SCHEMA_TIMEOUT_MS = 30_000;
 /** Interval at which `createView` looks whether the view is ready. */
 const LOOK_EVERY_MS = 100;
-const PARTITIONINGS = ["hash", "range"] as const;
-const VIEW_STATES = ["building", "ready", "rebuilding", "paused"] as const;
 const SETTINGS = ["replication", "historyMs", "readReplicas", "defaultTtlMs"];
 
 /** The settings of a table that can be changed. */
@@ -48,7 +48,7 @@ export interface CreateTableOptions extends TableSettings, CallOptions {
   splitPoints?: readonly Key[] | undefined;
   /** Range tables: keys that are equal up to this delimiter form a group, and can be in one batch. */
   groupDelimiter?: string | undefined;
-  /** Returns an existing table of this name as it is, instead of throwing `AlreadyExists`. */
+  /** Returns an existing table of this name as it is, instead of throwing `AlreadyExists`. Warns if it differs. */
   existOk?: boolean | undefined;
 }
 
@@ -56,33 +56,10 @@ export interface CreateTableOptions extends TableSettings, CallOptions {
 export interface CreateViewOptions extends Pick<TableSettings, "replication" | "historyMs">, CallOptions {
   /** Builds the view beside the existing one of this name, which it replaces when it is ready. */
   replace?: boolean | undefined;
-  /** Returns an existing view of this name as it is, instead of throwing `AlreadyExists`. Needs an object as definition. */
+  /** Returns an existing view of this name as it is, instead of throwing `AlreadyExists`. Warns if it differs. */
   existOk?: boolean | undefined;
   /** Whether to wait until the view is ready, within `timeoutMs`. The default is true. */
   wait?: boolean | undefined;
-}
-
-/** Describes a table or the table of a view. */
-export interface TableInfo {
-  /** It is never used for another table. */
-  readonly id: number;
-  readonly name: string;
-  readonly partitioning: "hash" | "range" | "unknown";
-  readonly groupDelimiter: string | undefined;
-  readonly isView: boolean;
-  /** The number of shards. */
-  readonly shards: number;
-  readonly replication: number;
-  readonly readReplicas: number;
-  readonly historyMs: number;
-  readonly defaultTtlMs: number | undefined;
-}
-
-/** Describes a view. */
-export interface ViewInfo extends TableInfo {
-  readonly definition: Record<string, unknown>;
-  readonly sources: string[];
-  readonly state: (typeof VIEW_STATES)[number] | "unknown";
 }
 
 /** Creates, changes and describes tables and views. The default timeout of these calls is 30 seconds. */
@@ -117,9 +94,14 @@ export abstract class Schema {
     try {
       return tableOf(await this.change(scope, TableService.Create, request, mayExist));
     } catch (error) {
-      if (mayExist && hasReason(error, "TABLE_EXISTS")) return this.describeTable(name, callOptions(scope));
-      throw error;
+      if (!mayExist || !hasReason(error, "TABLE_EXISTS")) throw error;
     }
+
+    const existing = await this.core.unary(scope, TableService.Describe, named(name), { effect: "read" });
+    const found = differences(existing, options).join("; ");
+    if (found)
+      this.core.warn(new Error(`${name} exists and stays as it is, but ${found}: use alterTable or another name`));
+    return tableOf(existing);
   }
 
   /** Describes a table or view. Throws `NotFound` if there is none. */
@@ -171,18 +153,24 @@ export abstract class Schema {
 
   /**
    * Drops a table or view with all its data. With `acceptLoss`, it does so even if a shard has no majority. The last
-   * transactions of the table may then be lost in other tables.
+   * transactions of the table may then be lost in other tables. With `missingOk`, a missing table is no error.
    */
-  async dropTable(name: string, options?: CallOptions & { acceptLoss?: boolean | undefined }): Promise<void> {
+  async dropTable(
+    name: string,
+    options?: CallOptions & { acceptLoss?: boolean | undefined; missingOk?: boolean | undefined },
+  ): Promise<void> {
     const request = { ...named(name), acceptLoss: check.optional(check.flag, "acceptLoss", options?.acceptLoss) };
+    const mayBeMissing = check.optional(check.flag, "missingOk", options?.missingOk);
     try {
-      await this.change(this.schemaScope(options, ["acceptLoss"]), TableService.Drop, request);
+      await this.change(this.schemaScope(options, ["acceptLoss", "missingOk"]), TableService.Drop, request);
+    } catch (error) {
+      if (!mayBeMissing || !hasReason(error, "UNKNOWN_TABLE")) throw error;
     } finally {
       this.store.forgetTable(name);
     }
   }
 
-  /** Creates a view from its definition: an object, or a text in TOML or JSON. See docs/build/views.md. */
+  /** Creates a view from its definition: an object, or a text in TOML or JSON. Its warnings also go to `onWarning`. */
   async createView(
     definition: string | { readonly name: string; readonly [field: string]: unknown },
     options: CreateViewOptions = {},
@@ -195,7 +183,6 @@ export abstract class Schema {
         : check.name("the name of a view", new Map(check.entries("the definition", definition)).get("name"));
     const mayExist = check.optional(check.flag, "existOk", options.existOk) === true;
     const waits = check.flag("wait", options.wait ?? true);
-    if (mayExist && name === undefined) throw new TypeError("existOk needs an object as definition");
     const request = {
       ...settingsOf(options),
       definition:
@@ -204,32 +191,55 @@ export abstract class Schema {
           : toJson("the definition", definition),
       replace: check.optional(check.flag, "replace", options.replace),
     };
-    const describe = (view: string): Promise<ViewInfo> => this.describeView(view, callOptions(scope));
-    let view = await this.change(scope, ViewService.Create, request, mayExist).then(viewOf, (error: unknown) => {
-      if (name !== undefined && mayExist && hasReason(error, "TABLE_EXISTS")) return describe(name);
-      throw error;
+
+    const keepsExisting = mayExist && request.replace !== true;
+    const first = await this.change(scope, ViewService.Create, request, keepsExisting).catch((error: unknown) => {
+      if (!keepsExisting || !hasReason(error, "TABLE_EXISTS")) throw error;
+      return this.examineView(scope, { name, compareWith: request.definition });
     });
+    let view = viewOf(first);
+    const warn = (warning: string): void => this.core.warn(new Error(`the view ${view.name}: ${warning}`));
+    if (first.difference) warn(first.difference);
+    first.warnings.forEach(warn);
+
     // A replacement is built under another name, and takes the name when it is ready.
     const [id, finalName] = [view.id, request.replace ? view.name.replace(/\.next$/, "") : view.name];
+    this.store.noteView(finalName);
     while (
       waits &&
       (view.state === "building" || view.state === "rebuilding" || view.id !== id || view.name !== finalName)
     ) {
-      if (now() >= deadline)
-        throw failure(
-          "VIEW_BEHIND",
-          `the view ${finalName} was created, but is not ready yet: look at it with describeView`,
-        );
+      if (now() >= deadline) {
+        const advice = view.warnings.join("; ") || "look at it with describeView";
+        throw failure("VIEW_BEHIND", `the view ${finalName} was created, but is not ready yet: ${advice}`);
+      }
       await sleep(LOOK_EVERY_MS, scope.signal);
-      view = await describe(finalName);
+      view = viewOf(await this.examineView(scope, { name: finalName }));
     }
+    if (first.warnings.length === 0) view.warnings.forEach(warn);
     return view;
   }
 
-  /** Describes a view. */
+  /** Describes a view, with its lags and its bad documents. */
   async describeView(name: string, options?: CallOptions): Promise<ViewInfo> {
-    const plan = { effect: "read", attemptMs: SCHEMA_TIMEOUT_MS } as const;
-    return viewOf(await this.core.unary(this.schemaScope(options, []), ViewService.Describe, named(name), plan));
+    return viewOf(await this.examineView(this.schemaScope(options, []), named(name)));
+  }
+
+  /** Lists all views, without their lags and documents. */
+  async views(options?: CallOptions): Promise<ViewInfo[]> {
+    const scope = this.schemaScope(options, []);
+    const all: ViewInfo[] = [];
+    for (;;) {
+      const request = { partial: true, after: all.at(-1)?.id };
+      const { views, more } = await this.core.unary(scope, ViewService.List, request, { effect: "read" });
+      all.push(...views.map(viewOf));
+      if (!more || views.length === 0) return all;
+    }
+  }
+
+  /** @internal */
+  private examineView(scope: Scope, request: DescribeViewRequestInit): Promise<ViewMessage> {
+    return this.core.unary(scope, ViewService.Describe, request, { effect: "read", attemptMs: SCHEMA_TIMEOUT_MS });
   }
 
   /** @internal */
@@ -254,10 +264,6 @@ export abstract class Schema {
   }
 }
 
-function callOptions({ timeoutMs, signal }: Scope): CallOptions {
-  return { timeoutMs, signal };
-}
-
 function named(name: string): { name: string } {
   return { name: check.name("the name of a table", name) };
 }
@@ -271,29 +277,20 @@ function settingsOf(settings: TableSettings): TableSettings {
   };
 }
 
-function tableOf(table: TableMessage): TableInfo {
-  const { id, name, groupDelimiter, replication, readReplicas, historyMs, defaultTtlMs } = table;
-  const partitioning = PARTITIONINGS[table.partitioning - 1] ?? "unknown";
-  return {
-    id,
-    name,
-    partitioning,
-    groupDelimiter,
-    isView: table.view,
-    shards: table.shards.length,
-    replication,
-    readReplicas,
-    historyMs,
-    defaultTtlMs,
+/** Compares the kind and the default time to live, and the other settings that the caller names. */
+function differences(table: TableMessage, wanted: CreateTableOptions): string[] {
+  if (table.view) return ["it is a view"];
+  const actual = {
+    ...tableOf(table),
+    replication: table.desiredReplication ?? table.replication,
+    defaultTtlMs: table.defaultTtlMs ?? 0,
   };
-}
-
-function viewOf({ table, definition, sources, state }: ViewMessage): ViewInfo {
-  const parsed = JSON.parse(definition) as ViewInfo["definition"];
-  return {
-    ...tableOf(required(table, "table")),
-    definition: parsed,
-    sources,
-    state: VIEW_STATES[state - 1] ?? "unknown",
+  const desired = {
+    ...settingsOf({ ...wanted, defaultTtlMs: wanted.defaultTtlMs ?? 0 }),
+    partitioning: wanted.partitioning ?? "hash",
+    groupDelimiter: wanted.groupDelimiter,
   };
+  return (Object.keys(desired) as (keyof typeof desired)[])
+    .filter((setting) => desired[setting] !== undefined && desired[setting] !== actual[setting])
+    .map((setting) => `${setting} is ${actual[setting] ?? "not set"}, not ${String(desired[setting])}`);
 }

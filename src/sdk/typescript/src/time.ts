@@ -1,4 +1,17 @@
-// Pauses, and waits that a signal or a timeout can end.
+// Clocks, pauses, and waits that a signal or a timeout can end.
+//
+// The tests of an application may replace the global clocks and timers. The cluster keeps the real time, so the library
+// uses the real ones.
+
+import { performance } from "node:perf_hooks";
+import timers from "node:timers";
+
+export const { clearInterval, clearTimeout, setImmediate, setInterval, setTimeout } = timers;
+
+/** Milliseconds since 1970. Only the system's clock follows a suspension of the machine, so it is preferred. */
+export const wallClock: () => number = String(Date.now).includes("now() { [native code] }")
+  ? Date.now
+  : () => Math.floor(performance.timeOrigin + now());
 
 /** Node.js runs a timer with a longer delay at once. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;

@@ -1,13 +1,13 @@
 // The near cache, the read ladder and getOrLoad.
 
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { test } from "node:test";
 
 import { status as Code } from "@grpc/grpc-js";
 import { NotFound, RateLimited, Unavailable } from "trivet";
 
 import { Mock, refusal, value } from "./mock.mjs";
-import { client, ENDPOINT, gate, newTable, range, until } from "./support.mjs";
+import { client, ENDPOINT, gate, newTable, range, until, warnedClient } from "./support.mjs";
 
 const HOUR_MS = 3_600_000;
 const NEAR = { nearCacheBytes: 1 << 20 };
@@ -159,4 +159,53 @@ test("getOrLoad loads once for all callers, although the first one aborts", asyn
   });
   await rejects(hanging, { name: "TimeoutError" });
   equal(timeout?.aborted, true);
+});
+
+test("getMany has the near cache and the fallbacks of get, and shares no document", async (t) => {
+  let isUp = true;
+  const mock = await Mock.start(t, () => (isUp ? value("[1]") : refusal("NO_QUORUM")));
+  const table = client(t, mock.address, NEAR).table<number[]>("t");
+  for (const row of await table.getMany(["k", "k"], { maxAgeMs: HOUR_MS })) equal(row?.json.push(2), 2);
+  isUp = false;
+  const rows = await table.getMany(["k", "other"], { timeoutMs: 200, orOlderMs: Infinity, orValue: [0] });
+  deepEqual(
+    rows.flatMap((row) => [row?.json, row?.degraded]),
+    [[1], true, [0], true],
+  );
+});
+
+test("the near cache answers getOrLoad while its entry is fresh", async (t) => {
+  const mock = await Mock.start(t, ({ get }) => {
+    if (!get) return refusal("RATE_LIMITED", Code.RESOURCE_EXHAUSTED, HOUR_MS);
+    const expiresMs = Date.now() + HOUR_MS;
+    const entry = `trivet-cache/1 value ${String(get.key) === "fresh" ? expiresMs : 1} 0\nv`;
+    return { get: { header: { ageUs: 0 }, found: { version: "7", value: Buffer.from(entry), expiresMs } } };
+  });
+  const table = client(t, mock.address, NEAR).table("t").with({ maxAgeMs: HOUR_MS });
+  const load = (key: string) => table.getOrLoad(key, () => "new", { ttlMs: HOUR_MS });
+  deepEqual([(await load("fresh")).text, (await load("fresh")).text, mock.calls.length], ["v", "v", 1]);
+  await table.get("fresh");
+  for (const key of ["old", "old"]) await rejects(load(key), RateLimited);
+  equal(mock.calls.filter(({ get }) => get).length, 4);
+});
+
+test("getOrLoad returns a value that is too large, and warns", async (t) => {
+  const { remote, warnings } = warnedClient(t);
+  const table = remote.table((await newTable()).name);
+  for (const bytes of [1_100_000, 24 << 20]) {
+    equal((await table.getOrLoad("map", () => Buffer.alloc(bytes), { ttlMs: HOUR_MS })).value?.length, bytes);
+    match(warnings.pop() ?? "", /too large/);
+    equal(await table.get("map"), null);
+  }
+});
+
+test("a loader may ask for other keys, but not for its own", async () => {
+  const table = await newTable();
+  const load = async ([key, ...inner]: string[]): Promise<string | null> =>
+    key === undefined ? "v" : (await table.getOrLoad(key, () => load(inner), { ttlMs: HOUR_MS })).text;
+  await rejects(load(["a", "a"]), /its own key/);
+  await rejects(load(["a", "b", "a"]), /its own key/);
+  const later = () => table.get("x").then(() => Promise.all([load(["a"])]));
+  await rejects(table.getOrLoad("a", later, { ttlMs: HOUR_MS }), /its own key/);
+  deepEqual(await Promise.all([load(["a", "b"]), load(["a", "b"]), load(["b"])]), ["v", "v", "v"]);
 });

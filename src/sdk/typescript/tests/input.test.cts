@@ -76,6 +76,11 @@ test("wrong arguments are refused without a connection", async (t) => {
       new Date(NaN),
       Promise.resolve(),
       circular,
+      Object.create({
+        get total() {
+          return 1;
+        },
+      }) as unknown,
     ].map((value) => () => table.put("k", value)),
     ...[
       { ttl: 1 },
@@ -87,6 +92,8 @@ test("wrong arguments are refused without a connection", async (t) => {
       { ifVersion: undefined },
       { ifAbsent: 1 },
       { ifFields: [["a", "==", 1]] },
+      { ifFields: [["a", "present", false]] },
+      { ifFields: [["a", ">", 1, "<", 5]] },
       { class: "vip" },
       { user: "" },
       { signal: {} },
@@ -128,6 +135,22 @@ test("wrong arguments are refused without a connection", async (t) => {
       { fields: [] },
       { currency: "EUR" },
     ].map((fields) => () => db.orders.create(bad({ ...order, ...fields }))),
+    ...[
+      { key: "a" },
+      { key: "k".repeat(513) },
+      { body: Buffer.alloc(1 << 20) },
+      { delayMs: Date.now() },
+      { delay: 1 },
+    ].map(
+      (fields) => () =>
+        queue.putMany([
+          { key: "a", body: "" },
+          { key: "b", body: "", ...fields },
+        ]),
+    ),
+    () => db.transact((tx) => tx.table("t").delete(...(bad(["k", { ifVersion: 1 }]) as [string]))),
+    () => db.transact((tx) => tx.table("t").require("k", {})),
+    () => db.isOn("x", { default: bad("false") }),
     () => db.table(""),
     () => table.getMany(bad("keys")),
     () => table.increment("k", 1, { atLeast: 2, atMost: 1 }),

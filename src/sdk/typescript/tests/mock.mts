@@ -19,7 +19,7 @@ export interface Call {
   seen?: string;
   traceparent?: string;
   get?: { key: Buffer; level?: { maxAgeMs?: string; any?: boolean; orOlderMs?: string } };
-  write?: { request: object };
+  write?: { request: object; operations: object[] };
 }
 
 export class Mock {

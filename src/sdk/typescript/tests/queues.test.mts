@@ -141,7 +141,7 @@ test("a worker takes its jobs from a node without the stream", async (t) => {
     stream.emit("error", status("INVALID_REQUEST", Code.UNIMPLEMENTED)),
   );
   mock.serve("trivet.queue.v1.Queue", "Take", (_: unknown, send: sendUnaryData<object>) =>
-    send(null, { jobs: [{ key: "a", token: "18446744073709551615" }] }),
+    send(null, { jobs: [{ key: "a", token: "18446744073709551615", dueMs: Date.now() + TIMEOUT_MS }] }),
   );
   mock.serve("trivet.queue.v1.Queue", "Ack", ({ request }: { request: unknown }, send: sendUnaryData<object>) => {
     acknowledged.push(request);
@@ -151,6 +151,39 @@ test("a worker takes its jobs from a node without the stream", async (t) => {
     .queue("q")
     .work(() => stop.abort(), { signal: stop.signal });
   deepEqual(acknowledged[0], { queue: "q", key: "a", token: "18446744073709551615" });
+});
+
+test("many jobs are put, and a cancelled one is replaced", async () => {
+  const queue = db.queue<number>(unique("q"));
+  deepEqual([await queue.exists(), await queue.put("j-3", 0), await queue.exists()], [false, true, true]);
+  await queue.cancel("j-3");
+  const added = await queue.putMany(range(100).map((body) => ({ key: `j-${body}`, body, delayMs: 3_600_000 })));
+  deepEqual(
+    added,
+    range(100).map((number) => number !== 3),
+  );
+  deepEqual([(await queue.counts()).partial, (await queue.counts({ limit: 1 })).partial], [false, true]);
+  equal((await queue.replace("j-3", 7)).state, "waiting");
+  equal((await queue.take({ waitMs: TIMEOUT_MS }))[0]?.json, 7);
+  await rejects(queue.replace("j-3", 8), Conflict);
+});
+
+test("a worker does not start a job whose lease has ended on its way", async (t) => {
+  const mock = await Mock.start(t, () => ({}));
+  mock.serve("trivet.queue.v1.Queue", "Receive", (stream: Mock["streams"][number]) => {
+    stream.write({ jobs: [{ key: "a", token: "1", dueMs: Date.now() }] });
+    stream.resume().on("end", () => stream.end());
+  });
+  for (const method of ["Renew", "Ack"])
+    mock.serve("trivet.queue.v1.Queue", method, (_: unknown, send: sendUnaryData<object>) =>
+      send(status("PRECONDITION_FAILED", Code.FAILED_PRECONDITION)),
+    );
+  const stop = new AbortController();
+  let started = 0;
+  await client(t, mock.address, { onWarning: () => stop.abort() })
+    .queue("q")
+    .work(() => started++, { signal: stop.signal });
+  equal(started, 0);
 });
 
 test("a lease has one holder, and each holder a greater token", async () => {
@@ -163,7 +196,11 @@ test("a lease has one holder, and each holder a greater token", async () => {
     (error) => error instanceof LeaseBusy && error.message.includes("app-1"),
   );
   const waiting = db.leases.hold(name, (lease) => lease.token, { waitMs: Infinity });
-  await first.renew();
+  const { holder, token, expiresMs } = first;
+  deepEqual(await db.leases.get(name), { name, holder, token, expiresMs });
+  await first.renew({ ttlMs: 1_200_000 });
+  ok(first.expiresMs >= expiresMs + 600_000);
+  deepEqual([(await db.leases.get(name))?.token, await db.leases.get(unique("lease"))], [token, null]);
   equal(await first.release(), true);
   ok((await waiting) > first.token);
   await rejects(first.renew(), Conflict);

@@ -35,6 +35,12 @@ export function client(t: TestContext, endpoints: string | string[], options?: C
   return connected;
 }
 
+/** Like `client`, and collects the texts of its warnings. */
+export function warnedClient(t: TestContext, endpoint = ENDPOINT): { remote: Client; warnings: string[] } {
+  const warnings: string[] = [];
+  return { remote: client(t, endpoint, { onWarning: ({ message }) => warnings.push(message) }), warnings };
+}
+
 /** Runs the command line, and returns its output. */
 export async function trivet(args: string[], input = ""): Promise<string> {
   const running = run(process.env.TRIVET_BINARY ?? "trivet", ["--deadline", "60s", ...args]);

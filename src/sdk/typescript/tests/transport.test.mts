@@ -135,6 +135,50 @@ test("calls beyond the window wait, the most important first", async (t) => {
   deepEqual([sent[2]?.user, sent[2]?.traceparent], ["ana", traceparent]);
 });
 
+test("a burst of unary calls waits in order, and an unsent call has a definite error", async (t) => {
+  const mock = await Mock.start(t, () => ({}));
+  const [answering, received] = [gate(), [] as string[]];
+  mock.serve(
+    "trivet.queue.v1.Queue",
+    "Replace",
+    ({ request }: { request: { key: string } }, send: sendUnaryData<object>) => {
+      received.push(request.key);
+      void answering.opened.then(() => send(null, {}));
+    },
+  );
+  mock.serve("trivet.queue.v1.Queue", "Renew", (_: unknown, send: sendUnaryData<object>) => send(null, {}));
+  const queue = client(t, mock.address).queue("q");
+  const renew = () => queue.renew({ key: "k", token: 1n });
+  await renew();
+
+  const keys = range(200).map(String);
+  const burst = [...keys.map((key) => queue.replace(key, "")), queue.replace("critical", "", { class: "critical" })];
+  await rejects(queue.replace("late", "", { timeoutMs: 50 }), { name: "Unavailable", reason: "DEADLINE_EXCEEDED" });
+  await rejects(queue.replace("aborted", "", { signal: AbortSignal.timeout(1) }), { name: "TimeoutError" });
+  await renew();
+  await until(() => received.length === 64);
+
+  answering.open();
+  await Promise.all(burst);
+  deepEqual(received, keys.toSpliced(64, 0, "critical"));
+  await Promise.all(keys.map((key) => queue.replace(key, "")));
+});
+
+test("calls work and time out while a test has replaced the clock and the timers", async (t) => {
+  const [table, down] = [await newTable(), await Proxy.start(t)];
+  down.cut("down");
+  const load = 'const { connect } = require("trivet");';
+  const calls = `(async () => {
+    const db = connect("${ENDPOINT}", { timeoutMs: 20_000 });
+    await db.table("${table.name}").put("k", "v");
+    await db.snapshot(["${table.name}"]);
+    await connect("${down.address}").table("t").get("k", { timeoutMs: 50 }).catch(({ name }) => console.log(name));
+  })();`;
+  const timers = 'require("node:test").mock.timers.enable({ apis: ["Date", "setTimeout", "setInterval"], now: 1e12 });';
+  for (const start of [`Date.now = () => 1e12; ${load}`, load + timers])
+    equal((await run(process.execPath, ["-e", start + calls], { timeout: TIMEOUT_MS })).stdout, "Unavailable\n");
+});
+
 test("a node that does not answer is avoided", async (t) => {
   const silent = await Mock.start(t, () => new Promise(() => undefined));
   const healthy = await Mock.start(t, () => value("v"));

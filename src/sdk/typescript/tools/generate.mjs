@@ -14,12 +14,13 @@ const FILES = ["trivet/v1/admin.proto", "trivet/orders/v1/orders.proto", "trivet
 const METHODS = {
   "trivet.v1.Kv": "Pipeline Batch Transact IncrementAtLeast Changes Snapshot",
   "trivet.v1.Table": "Create Drop Alter Truncate Describe List",
-  "trivet.v1.View": "Create Describe",
+  "trivet.v1.View": "Create Describe List",
   "trivet.v1.Cluster": "Topology",
   "trivet.v1.Rule": "List Check",
-  "trivet.orders.v1.Orders": "CreateOrder Checkout Transition GetOrder ListUserOrders UserStats GetProduct",
+  "trivet.orders.v1.Orders":
+    "CreateOrder Checkout Transition UpdateOrder GetSteps SetSteps GetOrder ListUserOrders UserStats GetProduct",
   "trivet.queue.v1.Queue":
-    "Put PutInTransaction Take Receive Ack Fail Renew Get Cancel Revive Reschedule Count ListDead List",
+    "Put Replace PutInTransaction Take Receive Ack Fail Renew Get Cancel Revive Reschedule Count ListDead List",
   "trivet.queue.v1.Leases": "Acquire Renew Release",
 };
 // For each scalar type: its TypeScript type, its wire type, its default, and its method of Reader and Writer.

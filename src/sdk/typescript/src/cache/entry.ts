@@ -1,6 +1,7 @@
 // The stored form of `getOrLoad`, which the libraries of all languages share.
 
 import { failure } from "../errors.js";
+import { wallClock } from "../time.js";
 import { EMPTY } from "../wire/codec.js";
 
 const FIRST_LINE = /^trivet-cache\/1 (value|absent|empty) (\d{1,19}) (\d{1,19})\n/;
@@ -38,7 +39,13 @@ export function decodeEntry(key: Buffer, stored: Buffer): Entry {
   };
 }
 
+/** Until when a stored entry is fresh. `undefined` for a row in another form. */
+export function freshUntilOf(stored: Buffer): number | undefined {
+  const freshUntil = FIRST_LINE.exec(stored.toString("latin1", 0, FIRST_LINE_BYTES_MAX))?.[2];
+  return freshUntil === undefined ? undefined : Number(freshUntil);
+}
+
 /** Whether the entry may be returned, up to `graceMs` after it has stopped being fresh. */
 export function isUsable(entry: Entry, graceMs = 0): boolean {
-  return entry.kind !== "empty" && Date.now() < entry.freshUntil + graceMs;
+  return entry.kind !== "empty" && wallClock() < entry.freshUntil + graceMs;
 }

@@ -4,12 +4,12 @@
 // unchanged. So one client loads for all, and a slow loader cannot undo a `delete`.
 
 import * as check from "../check.js";
-import { isOutage } from "../errors.js";
+import { failure, isOutage, TrivetError } from "../errors.js";
 import type { Versioned, WriteResponse } from "../generated/messages.js";
 import { type LevelOptions, type Scope } from "../options.js";
 import { placeOf, type Store } from "../rows/store.js";
-import { Content, encodeValue, type Value } from "../rows/values.js";
-import { abortable, Backoff, now, sleep, TIMER_MS_MAX, within } from "../time.js";
+import { Content, encodeValue, type Exact, type Value } from "../rows/values.js";
+import { abortable, Backoff, now, sleep, TIMER_MS_MAX, wallClock, within } from "../time.js";
 import { EMPTY } from "../wire/codec.js";
 import { decodeEntry, encodeEntry, type Entry, isUsable, NO_ENTRY } from "./entry.js";
 import type { Outcome } from "./flights.js";
@@ -25,6 +25,7 @@ const WAIT_MS = [10, 200] as const;
 const CLAIMS_MAX = 8;
 /** A caller takes the result of the second load that it has waited for, since that began after the call. */
 const FLIGHTS_MAX = 2;
+const TOO_LARGE = ["VALUE_TOO_LARGE", "BATCH_TOO_LARGE"];
 
 /** Fetches a value from its origin. `null` or `undefined` means that there is none. The signal fires at the timeout. */
 export type Loader<T> = (signal: AbortSignal) => Value<T> | null | undefined | PromiseLike<Value<T> | null | undefined>;
@@ -52,6 +53,14 @@ class Bytes<T> extends Content<T> {
   }
 }
 
+const contents = new WeakMap<object, object>();
+
+/** Each result, and each clone of one, has documents of its own. */
+function contentOf<T>(loaded: Loaded<T>, value: Buffer): Bytes<T> {
+  if (!contents.has(loaded)) contents.set(loaded, new Bytes(value));
+  return contents.get(loaded) as Bytes<T>;
+}
+
 /** The result of `getOrLoad`. `value`, `text` and `json` are `null` if the loader found nothing. */
 export class Loaded<T = unknown> {
   /** The bytes of the value. */
@@ -67,12 +76,17 @@ export class Loaded<T = unknown> {
 
   /** The value as text. */
   get text(): string | null {
-    return this.value && new Bytes(this.value).text;
+    return this.value && contentOf(this, this.value).text;
   }
 
-  /** The value as JSON. */
+  /** The value as JSON, like `json` of a row. */
   get json(): T | null {
-    return this.value && new Bytes<T>(this.value).json;
+    return this.value && contentOf(this, this.value).json;
+  }
+
+  /** The value as JSON with exact fractions, like `exactJson` of a row. */
+  get exactJson(): Exact<T> | null {
+    return this.value && contentOf(this, this.value).exactJson;
   }
 }
 
@@ -117,11 +131,18 @@ export class Load {
   async run<T>(): Promise<Loaded<T>> {
     const place = placeOf(this.table, this.key);
     for (let flights = 1; ; flights++) {
-      const found = await this.read(this.scope);
+      const found = await this.read({ ...this.scope, readsEntry: true });
       if (found && isUsable(found.entry)) return new Loaded(found.entry, "cache");
+
+      const enclosing = this.store.nesting.enclosing();
+      if (enclosing.includes(place)) {
+        const key = JSON.stringify(this.key.toString());
+        throw failure("INVALID_REQUEST", `the loader of the key ${key} asks for its own key: read the origin there`);
+      }
+
       const joined = this.store.flights.find(place);
       const outcome = await abortable(
-        joined ?? this.store.flights.start(place, (close) => this.fly(found, close)),
+        joined ?? this.store.flights.start(place, (close) => this.fly(found, [...enclosing, place], close)),
         this.scope.signal,
       );
       if (joined && !outcome.isShareable && flights < FLIGHTS_MAX) continue;
@@ -130,7 +151,7 @@ export class Load {
     }
   }
 
-  private async fly(first: Found | undefined, close: () => void): Promise<Outcome> {
+  private async fly(first: Found | undefined, places: readonly string[], close: () => void): Promise<Outcome> {
     const [start, pauses] = [now(), new Backoff(...WAIT_MS)];
     let [found, old] = [first, first?.entry ?? NO_ENTRY];
     let claim: bigint | undefined;
@@ -138,21 +159,21 @@ export class Load {
       old = found.entry;
       if (isUsable(old)) return { entry: old, source: "cache", isShareable: false };
       if (claims === CLAIMS_MAX) break;
-      if (old.loadingUntil > Date.now() && now() - start < this.timeoutMs) {
+      if (old.loadingUntil > wallClock() && now() - start < this.timeoutMs) {
         await sleep(pauses.next());
         found = await this.read(this.shared);
         continue;
       }
       claims++;
       const ttlMs = Math.max(this.staleLeft(old), 0) + 2 * this.timeoutMs;
-      const response = await this.replace(found.version, { ...old, loadingUntil: Date.now() + this.timeoutMs }, ttlMs);
+      const response = await this.replace(found.version, { ...old, loadingUntil: wallClock() + this.timeoutMs }, ttlMs);
       claim = response?.applied ? response.version : undefined;
       found = response && !response.applied ? this.decode(response.observed?.current) : undefined;
     }
 
     let entry: Entry;
     try {
-      entry = await this.callLoader().finally(close);
+      entry = await this.callLoader(places).finally(close);
     } catch (error) {
       const isInvalidated = (await this.release(claim, old))?.applied === false;
       return isUsable(old, this.staleMs) && !isInvalidated
@@ -163,15 +184,23 @@ export class Load {
       const response = claim === undefined ? undefined : await this.keep(claim, entry);
       return { entry, source: "loader", isShareable: response?.applied !== false };
     } catch (error) {
-      await this.release(claim, old);
-      throw error;
+      const released = await this.release(claim, old);
+      if (!(error instanceof TrivetError && TOO_LARGE.includes(error.reason))) throw error;
+      const key = JSON.stringify(this.key.toString());
+      this.store.core.warn(
+        new Error(
+          `the key ${key} of ${this.table} is too large to be cached, so each call loads it: ${error.message}`,
+          { cause: error },
+        ),
+      );
+      return { entry, source: "loader", isShareable: released?.applied !== false };
     }
   }
 
-  private async callLoader(): Promise<Entry> {
+  private async callLoader(places: readonly string[]): Promise<Entry> {
     const controller = new AbortController();
-    const loading = (async () => ({ value: await this.loader(controller.signal) }))();
-    const loaded = await within(this.timeoutMs, loading);
+    const { result, end } = this.store.nesting.start(places, () => this.loader(controller.signal));
+    const loaded = await within(this.timeoutMs, result).finally(end);
     if (loaded === undefined) {
       controller.abort(new DOMException(`the loader did not finish within ${this.timeoutMs} ms`, "TimeoutError"));
       throw controller.signal.reason;
@@ -186,7 +215,7 @@ export class Load {
     );
     return this.replace(
       claim,
-      lifeMs === 0 ? undefined : { ...entry, freshUntil: Date.now() + lifeMs },
+      lifeMs === 0 ? undefined : { ...entry, freshUntil: wallClock() + lifeMs },
       lifeMs + this.staleMs,
     );
   }
@@ -199,7 +228,7 @@ export class Load {
   }
 
   private staleLeft(entry: Entry): number {
-    return entry.freshUntil + this.staleMs - Date.now();
+    return entry.freshUntil + this.staleMs - wallClock();
   }
 
   private decode(stored: Versioned | undefined): Found {

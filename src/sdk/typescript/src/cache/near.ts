@@ -5,7 +5,8 @@
 
 import type { GetResponse, Header, Versioned } from "../generated/messages.js";
 import { DEFAULT_SCOPE, type Scope, TIMEOUT_MS } from "../options.js";
-import { ignore, now, within } from "../time.js";
+import { ignore, now, wallClock, within } from "../time.js";
+import { freshUntilOf } from "./entry.js";
 
 /** Reads that allow a shorter age do not use the cache, because their callers could rarely share an entry. */
 const AGE_MS_MIN = 20;
@@ -25,6 +26,8 @@ interface Copy {
   readonly provenAt: number;
   /** The same for the changes of the sources of links. `-Infinity` without a proof. */
   readonly sourceAt: number;
+  /** The copy is not used from this time on, in milliseconds since 1970. */
+  readonly endMs: number;
   /** The part of the allowed age after which the key is read again. It is random, so that entries do not expire together. */
   renewal: number;
 }
@@ -62,10 +65,15 @@ export class NearCache {
   }
 
   /** A copy that is at most this old. The caller may change it. */
-  copy(place: string, maxAgeMs: number, { maxSourceAgeMs = Infinity }: Scope): GetResponse | undefined {
+  copy(
+    place: string,
+    maxAgeMs: number,
+    { maxSourceAgeMs = Infinity, readsEntry = false }: Scope,
+  ): GetResponse | undefined {
     const entry = this.entries.get(place);
     if (entry?.copy === undefined) return undefined;
-    const { header, found, provenAt, sourceAt } = entry.copy;
+    const { header, found, provenAt, sourceAt, endMs } = entry.copy;
+    if (endMs !== Infinity && (!readsEntry || wallClock() >= endMs)) return undefined;
     const ageMs = now() - provenAt;
     const sourceAgeMs = ageMs + provenAt - sourceAt;
     if (ageMs > maxAgeMs || sourceAgeMs > maxSourceAgeMs) return undefined;
@@ -118,8 +126,8 @@ export class NearCache {
 
   private store(place: string, { header, found }: GetResponse, sentAt: number): void {
     if (header === undefined || header.degraded) return;
-    // A value with a time to live could return after it has expired.
-    if (header.ageUs === undefined || found?.expiresMs !== undefined) {
+    const endMs = endOf(found);
+    if (header.ageUs === undefined || endMs === undefined) {
       this.set(place, { bypassUntil: now() + UNSTORABLE_MS });
       return;
     }
@@ -132,7 +140,14 @@ export class NearCache {
     const value = Buffer.allocUnsafeSlow(found?.value.length ?? 0);
     found?.value.copy(value);
     this.set(place, {
-      copy: { header, found: found && { ...found, value }, provenAt, sourceAt, renewal: 0.5 + Math.random() / 2 },
+      copy: {
+        header,
+        found: found && { ...found, value },
+        provenAt,
+        sourceAt,
+        endMs,
+        renewal: 0.5 + Math.random() / 2,
+      },
     });
   }
 
@@ -151,4 +166,14 @@ export class NearCache {
     }
     this.entries.set(place, { ...content, bytes, isUsed: false });
   }
+}
+
+/**
+ * Until when a copy may be used, if at all. Only the cluster's clock knows when a row expires, but each client judges the
+ * entries of `getOrLoad` by its own clock.
+ */
+function endOf(found: Versioned | undefined): number | undefined {
+  if (found?.expiresMs === undefined) return Infinity;
+  const freshUntil = freshUntilOf(found.value);
+  return freshUntil === undefined ? undefined : Math.min(freshUntil, found.expiresMs);
 }

@@ -5,29 +5,35 @@ import { randomUUID } from "node:crypto";
 import * as check from "../check.js";
 import { Conflict } from "../errors.js";
 import type { CreateOrderRequestInit, Order as OrderMessage } from "../generated/messages.js";
-import { parseJson, toJson } from "../rows/json.js";
+import { Decimal } from "../rows/decimal.js";
+import { parseJson, serializable, toJson } from "../rows/json.js";
 
 const STATUSES = ["awaiting_payment", "paid", "shipped", "completed", "cancelled", "refunding", "refunded"] as const;
+
+/** Nodes list these among the own fields of an order, for older libraries. */
+const SERVICE_FIELDS = ["trivet_credit", "trivet_refunded", "trivet_steps"];
 
 /** The status of an order. */
 export type OrderStatus = (typeof STATUSES)[number];
 
 /** One product of an order. */
-export interface Item {
+export interface Item<Money = string> {
   product: string;
   quantity: number;
   /** The price of one piece, such as `"6.25"`. */
-  price?: string | undefined;
+  price?: Money | undefined;
+  /** Fields of your own, such as a merchant. */
+  fields?: Record<string, unknown> | undefined;
 }
 
 /** An order to create. */
-export interface NewOrder {
+export interface NewOrder<Money = string> {
   /** The business key: a unique name, such as the number of a cart. It belongs to one order forever. */
   key: string;
   user: string;
   /** A decimal number with at most two places, such as `"12.50"`. */
-  amount: string;
-  items?: readonly Item[] | undefined;
+  amount: Money;
+  items?: readonly Item<Money>[] | undefined;
   /** Fields of your own, such as an address. */
   fields?: object | undefined;
   /** When the order was placed, in milliseconds since 1970. The default is now. */
@@ -46,6 +52,26 @@ export interface Step {
   readonly note: string;
 }
 
+/** A named step of the shop, or a restriction of the ways into a status. */
+export interface StepRule {
+  /** The status that the step lies within. Missing in the rule of a status. */
+  status?: OrderStatus | undefined;
+  /** The steps and statuses that it can follow. A status stands for its orders without a named step. */
+  after: readonly string[];
+}
+
+/** A named step, a partial refund or a change of own fields, as the order records it. */
+export interface OrderChange {
+  readonly atMs: number;
+  readonly who: string;
+  readonly note: string;
+  /** The status or named step that the order moved to. */
+  readonly to: string | undefined;
+  readonly refund: string | undefined;
+  /** The own fields that were set. */
+  readonly fields: Record<string, unknown>;
+}
+
 /** An order. Times are in milliseconds since 1970. */
 export interface Order {
   readonly id: string;
@@ -54,13 +80,24 @@ export interface Order {
   readonly user: string;
   /** `unknown` is a status of a later release. */
   readonly status: OrderStatus | "unknown";
+  /** The named step within the status. */
+  readonly step: string | undefined;
+  /** Partial refunds lower it. It is `"0.00"` for a credit note. */
   readonly amount: string;
+  /** The sum of the partial refunds. */
+  readonly refunded: string;
+  /** The amount of a credit note. Missing in any other order. */
+  readonly credit: string | undefined;
   readonly items: Item[];
   readonly fields: Record<string, unknown>;
   readonly createdMs: number;
   readonly updatedMs: number;
   /** All steps, oldest first. Empty in lists. */
   readonly trace: Step[];
+  /** Named steps, partial refunds and changes of own fields, oldest first. Empty in lists. */
+  readonly changes: OrderChange[];
+  /** From `transition` and `update`: an earlier attempt with this request id had already made the change. */
+  readonly repeated: boolean;
   /** The version of the order's row. In a list, it is that of the row in the view. */
   readonly version: bigint;
   readonly archived: boolean;
@@ -115,14 +152,32 @@ export function statusNumber(status: unknown): number {
  * @internal
  */
 export function money(what: string, value: unknown): string {
-  const text = check.text(what, value);
-  if (!/^\d+(\.\d{1,2})?$/.test(text))
+  const text = value instanceof Decimal ? String(value) : check.text(what, value);
+  if (!/^\d+(\.\d{1,2}0*)?$/.test(text))
     throw new RangeError(`${what} must be a decimal number with at most two places, such as "12.50"`);
-  return text;
+  return text.replace(/(\.\d\d)0+$/, "$1");
 }
 
 /** @internal */
-export function orderMessage(order: NewOrder, further: readonly string[]): CreateOrderRequestInit {
+export function fieldsJson(fields: object | undefined): string | undefined {
+  check.optional(check.entries, "fields", fields);
+  return fields && toJson("fields", fields);
+}
+
+/** @internal */
+export function stepRuleOf({ status, after }: { status: number; after: string[] }): StepRule {
+  return status === 0 ? { after } : { status: STATUSES[status - 1], after };
+}
+
+function fieldsOf(json: string): Record<string, unknown> {
+  if (json === "") return {};
+  const fields = parseJson(json) as Record<string, unknown>;
+  for (const name of SERVICE_FIELDS) Reflect.deleteProperty(fields, name);
+  return fields;
+}
+
+/** @internal */
+export function orderMessage(order: NewOrder<string | Decimal>, further: readonly string[]): CreateOrderRequestInit {
   check.properties("an order", order, [
     "key",
     "user",
@@ -133,29 +188,29 @@ export function orderMessage(order: NewOrder, further: readonly string[]): Creat
     "requestId",
     ...further,
   ]);
-  check.optional(check.entries, "fields", order.fields);
   return {
     requestId: check.name("requestId", order.requestId ?? randomUUID()),
     businessKey: check.name("key", order.key),
     userId: check.name("user", order.user),
     amount: money("amount", order.amount),
     items: check.list("items", order.items ?? []).map((item) => {
-      check.properties("an item", item, ["product", "quantity", "price"]);
+      check.properties("an item", item, ["product", "quantity", "price", "fields"]);
       return {
         productId: check.name("product", item.product),
         quantity: check.count("quantity", item.quantity),
         price: check.optional(money, "price", item.price),
+        fields: fieldsJson(item.fields),
       };
     }),
-    fields: order.fields && toJson("fields", order.fields),
+    fields: fieldsJson(order.fields),
     createdMs: check.optional(check.ms, "createdMs", order.createdMs, 0),
   };
 }
 
 /** @internal */
-export function orderOf(order: OrderMessage, version: bigint, archived: boolean): Order {
+export function orderOf(order: OrderMessage, version: bigint, archived: boolean, repeated = false): Order {
   const statusOf = (number: number): Order["status"] => STATUSES[number - 1] ?? "unknown";
-  return {
+  return serializable({
     id: order.orderId,
     key: order.businessKey,
     user: order.userId,
@@ -163,12 +218,13 @@ export function orderOf(order: OrderMessage, version: bigint, archived: boolean)
     createdMs: order.createdMs,
     updatedMs: order.updatedMs,
     status: statusOf(order.status),
-    items: order.items.map(({ productId, quantity, price }) => ({
+    items: order.items.map(({ productId, quantity, price, fields }) => ({
       product: productId,
       quantity,
       price: price === "" ? undefined : price,
+      ...(fields !== "" && { fields: fieldsOf(fields) }),
     })),
-    fields: parseJson(order.fields || "{}") as Order["fields"],
+    fields: fieldsOf(order.fields),
     trace: order.trace.map(({ from, to, atMs, who, note }) => ({
       from: from === 0 ? undefined : statusOf(from),
       to: statusOf(to),
@@ -178,5 +234,17 @@ export function orderOf(order: OrderMessage, version: bigint, archived: boolean)
     })),
     version,
     archived,
-  };
+    repeated,
+    step: order.step || undefined,
+    refunded: order.refunded || "0.00",
+    credit: order.credit || undefined,
+    changes: order.changes.map(({ atMs, who, note, to, refund, fields }) => ({
+      atMs,
+      who,
+      note,
+      to: to || undefined,
+      refund: refund || undefined,
+      fields: fieldsOf(fields),
+    })),
+  });
 }

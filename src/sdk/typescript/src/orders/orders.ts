@@ -4,17 +4,25 @@ import { randomUUID } from "node:crypto";
 
 import * as check from "../check.js";
 import { required } from "../errors.js";
-import { type Header, OrdersService } from "../generated/messages.js";
+import {
+  type CreateOrderRequestInit,
+  type CreateOrderResponse,
+  type Header,
+  OrdersService,
+  type TransitionRequestInit,
+} from "../generated/messages.js";
 import { CALL, type CallOptions, LEVEL, type LevelOptions, narrow, type Scope } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
 import { nullIfUnknown } from "../queues/queue.js";
-import { parseJson } from "../rows/json.js";
+import type { Decimal } from "../rows/decimal.js";
+import { parseJson, serializable } from "../rows/json.js";
 import { bounded, checkBound } from "../rows/source-age.js";
 import type { Store } from "../rows/store.js";
 import { encodeValue } from "../rows/values.js";
 import type { Effect } from "../transport/retry.js";
 import type { Method } from "../wire/codec.js";
 import {
+  fieldsJson,
   LowBalance,
   money,
   type NewOrder,
@@ -25,17 +33,21 @@ import {
   OutOfStock,
   type PlacedOrder,
   statusNumber,
+  type StepRule,
+  stepRuleOf,
 } from "./order.js";
 
 /** Number of orders in a page. */
 const PAGE_MAX = 100;
+/** The options of each change of an order. */
+const CHANGE = [...CALL, "who", "note", "ifVersion", "requestId"];
 
 /** An order whose stock, payment and jobs take effect together with it. */
-export interface Checkout extends NewOrder {
-  items: NonNullable<NewOrder["items"]>;
+export interface Checkout<Money = string> extends NewOrder<Money> {
+  items: NonNullable<NewOrder<Money>["items"]>;
   /** The amount to take from the user's balance, such as `"12.50"`. */
-  debit?: string | undefined;
-  /** After this time, `trivet order expire` cancels the order unless it is paid. The default is 30 minutes. */
+  debit?: Money | undefined;
+  /** After this time, an unpaid order expires: see `trivet order expire`. The default is 30 minutes. */
   payWithinMs?: number | undefined;
   /** At most 8 jobs, each for another queue. Their key is the id of the order. */
   jobs?: readonly { queue: string; body: unknown; delayMs?: number | undefined }[] | undefined;
@@ -53,6 +65,16 @@ export interface TransitionOptions extends CallOptions {
   requestId?: string | undefined;
 }
 
+/** Options of `Orders.update`. */
+export interface UpdateOrderOptions extends TransitionOptions {
+  /** The status or named step to move to. */
+  to?: string | undefined;
+  /** The part of the amount to refund, such as `"2.50"`. It needs a `requestId`, and is made once for each. */
+  refund?: string | Decimal | undefined;
+  /** The own fields to set. A `null` removes its field. */
+  fields?: object | undefined;
+}
+
 /** Options of `Orders.ofUser`. */
 export interface ListOrdersOptions extends LevelOptions, PageOptions {
   /** Only orders in one of these statuses. */
@@ -68,6 +90,10 @@ export interface UserStats {
   readonly orders: number;
   /** The exact sum of their amounts. */
   readonly spent: string;
+  /** The sum of the credit notes. Missing if 0.4 or an older release has created the view `user_stats`. */
+  readonly credited: string | undefined;
+  /** `spent` minus `credited`. */
+  readonly net: string | undefined;
   /** When the first and the last of them were created, in milliseconds since 1970. */
   readonly firstMs: number | undefined;
   readonly lastMs: number | undefined;
@@ -94,21 +120,18 @@ export class Orders {
   ) {}
 
   /** Creates an order, or returns the one with this business key. Throws `AlreadyExists` if that has other content. */
-  async create(order: NewOrder, options?: CallOptions): Promise<PlacedOrder> {
-    const response = await this.call(
-      narrow(this.scope, options, CALL),
-      OrdersService.CreateOrder,
-      orderMessage(order, []),
-      "idempotent",
-    );
-    return {
-      ...orderOf(required(response.order, "order"), response.version, response.archived),
-      duplicate: response.duplicate,
-    };
+  async create(order: NewOrder<string | Decimal>, options?: CallOptions): Promise<PlacedOrder> {
+    return this.submit(orderMessage(order, []), options);
+  }
+
+  /** Like `create`, but the shop owes the amount to the user. The order has it as its `credit`. */
+  async createCreditNote(order: NewOrder<string | Decimal>, options?: CallOptions): Promise<PlacedOrder> {
+    const { amount, ...rest } = orderMessage(order, []);
+    return this.submit({ ...rest, credit: amount }, options);
   }
 
   /** Takes the stock, debits the balance, creates the order and puts its jobs. Throws `OutOfStock` or `LowBalance`. */
-  async checkout(checkout: Checkout, options?: CallOptions): Promise<PlacedOrder> {
+  async checkout(checkout: Checkout<string | Decimal>, options?: CallOptions): Promise<PlacedOrder> {
     const request = {
       order: orderMessage(checkout, ["debit", "payWithinMs", "jobs"]),
       debit: check.optional(money, "debit", checkout.debit),
@@ -139,26 +162,57 @@ export class Orders {
     if (response.shortage)
       throw new OutOfStock(response.shortage.productId, response.shortage.wanted, response.shortage.available);
     if (response.lowBalance !== undefined) throw new LowBalance(response.lowBalance);
-    return {
-      ...orderOf(required(response.order, "order"), response.version, response.archived),
-      duplicate: response.duplicate,
-    };
+    return this.placed(request.order, response);
   }
 
   /** Changes the status of an order, and returns the order. Throws `Conflict` if its status does not allow that. */
   async transition(orderId: string, to: OrderStatus, options: TransitionOptions): Promise<Order> {
     check.entries("the options with who", options);
-    const scope = narrow(this.scope, options, [...CALL, "who", "note", "ifVersion", "requestId"]);
-    const request = {
-      orderId: check.name("the id of an order", orderId),
-      to: statusNumber(to),
-      who: check.name("who", options.who),
-      note: check.optional(check.text, "note", options.note),
-      ifVersion: "ifVersion" in options ? check.version("ifVersion", options.ifVersion) : undefined,
-      requestId: check.name("requestId", options.requestId ?? randomUUID()),
-    };
+    const scope = narrow(this.scope, options, CHANGE);
+    const request = { ...changeMessage(orderId, options), to: statusNumber(to) };
     const response = await this.call(scope, OrdersService.Transition, request, "idempotent");
-    return orderOf(required(response.order, "order"), response.version, false);
+    return orderOf(required(response.order, "order"), response.version, false, response.repeated);
+  }
+
+  /**
+   * Moves an order to a status or named step, refunds a part of it, and sets own fields, together or not at all.
+   * Throws `Conflict` if the order does not allow the step or the refund.
+   */
+  async update(orderId: string, options: UpdateOrderOptions): Promise<Order> {
+    check.entries("the options with who", options);
+    const scope = narrow(this.scope, options, [...CHANGE, "to", "refund", "fields"]);
+    if (options.refund !== undefined && typeof options.requestId !== "string")
+      throw new TypeError("a refund needs a requestId, such as the number of the return, so that a repeat is safe");
+
+    const request = {
+      ...changeMessage(orderId, options),
+      to: check.optional(check.name, "to", options.to),
+      refund: check.optional(money, "refund", options.refund),
+      fields: fieldsJson(options.fields),
+    };
+    const response = await this.call(scope, OrdersService.UpdateOrder, request, "idempotent");
+    return orderOf(required(response.order, "order"), response.version, response.archived, response.repeated);
+  }
+
+  /** Returns the shop's named steps and restricted statuses, by name. */
+  async steps(options?: CallOptions): Promise<Record<string, StepRule>> {
+    const scope = narrow(this.scope, options, CALL);
+    const response = await this.store.core.unary(scope, OrdersService.GetSteps, {}, { effect: "read" });
+    return Object.fromEntries(response.steps.map((rule) => [rule.name, stepRuleOf(rule)]));
+  }
+
+  /** Replaces the shop's named steps, such as `{ packed: { status: "paid", after: ["paid"] } }`. */
+  async setSteps(steps: Readonly<Record<string, StepRule>>, options?: CallOptions): Promise<void> {
+    check.entries("steps", steps);
+    const rules = Object.entries(steps).map(([name, rule]) => {
+      check.properties("a step", rule, ["status", "after"]);
+      return {
+        name,
+        status: rule.status === undefined ? undefined : statusNumber(rule.status),
+        after: check.list("after", rule.after).map((place) => check.name("a name in after", place)),
+      };
+    });
+    await this.call(narrow(this.scope, options, CALL), OrdersService.SetSteps, { steps: rules }, "idempotent");
   }
 
   /** Reads an order with its trace, live or archived. Returns `null` if there is none. */
@@ -201,9 +255,18 @@ export class Orders {
   async stats(userId: string, options?: LevelOptions & { withArchived?: boolean | undefined }): Promise<UserStats> {
     const scope = narrow(this.scope, options, [...LEVEL, "withArchived"]);
     const withArchived = check.optional(check.flag, "withArchived", options?.withArchived);
-    const request = { userId: check.name("the id of a user", userId), level: bounded(scope, scope.level), withArchived };
-    const { orders, spent, firstMs, lastMs } = await this.call(scope, OrdersService.UserStats, request, "read");
-    return { orders, spent, firstMs, lastMs };
+    const request = {
+      userId: check.name("the id of a user", userId),
+      level: bounded(scope, scope.level),
+      withArchived,
+    };
+    const { orders, spent, credited, net, firstMs, lastMs } = await this.call(
+      scope,
+      OrdersService.UserStats,
+      request,
+      "read",
+    );
+    return { orders, spent, credited, net, firstMs, lastMs };
   }
 
   /** Reads a product from the view `products`. Returns `null` if there is none. */
@@ -213,14 +276,32 @@ export class Orders {
     const found = await this.call(scope, OrdersService.GetProduct, request, "read").catch(nullIfUnknown);
     const parse = (json: string | undefined): unknown => (json === undefined ? undefined : parseJson(json));
     return (
-      found && {
+      found &&
+      serializable({
         id: productId,
         version: found.version,
         base: parse(found.base),
         spec: parse(found.spec),
         price: parse(found.price),
-      }
+      })
     );
+  }
+
+  /** @internal */
+  private async submit(request: CreateOrderRequestInit, options: CallOptions | undefined): Promise<PlacedOrder> {
+    const scope = narrow(this.scope, options, CALL);
+    return this.placed(request, await this.call(scope, OrdersService.CreateOrder, request, "idempotent"));
+  }
+
+  /** @internal */
+  private placed(request: CreateOrderRequestInit, response: CreateOrderResponse): PlacedOrder {
+    const order = orderOf(required(response.order, "order"), response.version, response.archived);
+    const hasSentFields = request.items?.some(({ fields }) => fields !== undefined && fields !== "{}") ?? false;
+    if (hasSentFields && order.items.every(({ fields }) => fields === undefined))
+      this.store.core.warn(
+        new Error(`order ${order.id} lacks the fields of its items: they need nodes of 0.5 or later`),
+      );
+    return Object.assign(order, { duplicate: response.duplicate });
   }
 
   /** @internal */
@@ -236,4 +317,14 @@ export class Orders {
     if (effect === "read") checkBound(scope, response.header);
     return response;
   }
+}
+
+function changeMessage(orderId: string, options: TransitionOptions): Omit<TransitionRequestInit, "to"> {
+  return {
+    orderId: check.name("the id of an order", orderId),
+    who: check.name("who", options.who),
+    note: check.optional(check.text, "note", options.note),
+    ifVersion: "ifVersion" in options ? check.version("ifVersion", options.ifVersion) : undefined,
+    requestId: check.name("requestId", options.requestId ?? randomUUID()),
+  };
 }

@@ -2,7 +2,7 @@
 
 import * as check from "../check.js";
 import type { QueueJob, QueuePutRequestInit } from "../generated/messages.js";
-import { Content, encodeValue } from "../rows/values.js";
+import { Content, encodeValue, type Value } from "../rows/values.js";
 
 const STATES = ["waiting", "leased", "dead", "done", "cancelled"] as const;
 /** @internal */
@@ -31,6 +31,14 @@ export interface NewJob extends JobOptions {
   key: string;
   /** Encoded as a value of a row. */
   body: unknown;
+}
+
+/** A job of `Queue.putMany`. */
+export interface JobToPut<T = unknown> extends JobOptions {
+  /** The key, which is unique in its queue. */
+  key: string;
+  /** Encoded as a value of a row. */
+  body: Value<T>;
 }
 
 /** Names one delivery of a job. */

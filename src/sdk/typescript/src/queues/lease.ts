@@ -4,9 +4,10 @@ import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 
 import * as check from "../check.js";
-import { conflict, LeaseBusy, required } from "../errors.js";
+import { conflict, hasReason, LeaseBusy, required } from "../errors.js";
 import { LeasesService, type QueueLease } from "../generated/messages.js";
 import { CALL, type CallOptions, narrow, type Scope } from "../options.js";
+import { parseJson } from "../rows/json.js";
 import { ignore, linked, now } from "../time.js";
 import type { Core } from "../transport/core.js";
 import { poll } from "./queue.js";
@@ -22,6 +23,11 @@ export interface LeaseOptions extends CallOptions {
   waitMs?: number | undefined;
 }
 
+/** Describes a lease that any caller holds. */
+export type LeaseInfo = Readonly<Pick<Lease, "name" | "holder" | "token" | "expiresMs">>;
+
+/** The table and its rows are part of the stored format (docs/internals/formats.md). */
+const TABLE = "trivet.leases";
 const LEASE = [...CALL, "holder", "ttlMs", "waitMs"];
 
 /** A lease that this client has acquired. */
@@ -32,6 +38,11 @@ export class Lease {
   readonly token: bigint;
   /** When the lease ends, in milliseconds since 1970 by the cluster's clock. */
   expiresMs: number;
+  /**
+   * Whether `hold` renews the lease, and relies on its length.
+   * @internal
+   */
+  isHeld = false;
 
   /** @internal */
   constructor(
@@ -49,12 +60,13 @@ export class Lease {
     this.expiresMs = lease.expiresMs;
   }
 
-  /** Extends the lease by its length, from now. Throws `Conflict` if it has ended. */
-  async renew(options?: CallOptions): Promise<void> {
-    const request = { name: this.name, token: this.token, leaseMs: this.leaseMs };
-    this.expiresMs = (
-      await this.core.unary(narrow(this.scope, options, CALL), LeasesService.Renew, request, { effect: "idempotent" })
-    ).expiresMs;
+  /** Lets the lease end after `ttlMs`, by default its first length. Throws `Conflict` if it has ended. */
+  async renew(options?: CallOptions & { ttlMs?: number | undefined }): Promise<void> {
+    const scope = narrow(this.scope, options, [...CALL, "ttlMs"]);
+    const leaseMs = leaseMsOf(options?.ttlMs ?? this.leaseMs, "ttlMs");
+    if (this.isHeld && leaseMs !== this.leaseMs) throw new TypeError("hold renews this lease: pass ttlMs to hold");
+    const request = { name: this.name, token: this.token, leaseMs };
+    this.expiresMs = (await this.core.unary(scope, LeasesService.Renew, request, { effect: "idempotent" })).expiresMs;
   }
 
   /** Ends the lease. Returns false if it had ended already, which a lost answer to this call can also cause. */
@@ -80,6 +92,23 @@ export class Leases {
   async acquire(name: string, options?: LeaseOptions): Promise<Lease | null> {
     const lease = await acquire(this.core, this.scope, name, options);
     return typeof lease === "string" ? null : lease;
+  }
+
+  /** Describes the current holder of a lease. Returns `null` if the lease is free. */
+  async get(name: string, options?: CallOptions): Promise<LeaseInfo | null> {
+    const scope = narrow(this.scope, options, CALL);
+    const get = { table: TABLE, key: Buffer.from(check.name("the name of a lease", name)) };
+    const answer = await this.core
+      .pipelined(scope, { get }, { effect: "read", table: TABLE })
+      .catch((error: unknown) => {
+        if (!hasReason(error, "UNKNOWN_TABLE")) throw error;
+        return undefined;
+      });
+
+    const row = answer?.get?.found;
+    if (row === undefined) return null;
+    const { holder, token } = parseJson(row.value) as { holder: string; token?: bigint | number };
+    return { name, holder, token: BigInt(token ?? row.version), expiresMs: required(row.expiresMs, "expiry") };
   }
 
   /**
@@ -132,6 +161,7 @@ async function hold<R>(
   const lease = await acquire(core, outer, name, options);
   if (typeof lease === "string")
     throw conflict(`${lease} holds the lease ${name}: try again later, or pass waitMs`, LeaseBusy);
+  lease.isHeld = true;
   try {
     // The caller may have waited, so only a renewal shows on this clock how long the lease lasts.
     const since = now();

@@ -2,15 +2,16 @@
 
 import * as check from "../check.js";
 import { hasReason, required } from "../errors.js";
-import { KvService, type QueueJob, QueueService } from "../generated/messages.js";
+import { KvService, type QueueJob, type QueuePutRequestInit, QueueService } from "../generated/messages.js";
 import { CALL, type CallOptions, narrow, type Scope, TIMEOUT_MS } from "../options.js";
 import { PAGE, type PageOptions, Pages, pageSize } from "../pages.js";
+import { mapInParallel } from "../parallel.js";
 import type { Value } from "../rows/values.js";
 import { now, sleep } from "../time.js";
 import type { Core } from "../transport/core.js";
 import { ATTEMPT_MS, type Effect } from "../transport/retry.js";
 import type { Method } from "../wire/codec.js";
-import { Job, JOB, jobMessage, type JobOptions, PRIORITY_MAX, type Receipt, TAKE_MAX } from "./job.js";
+import { Job, JOB, jobMessage, type JobOptions, type JobToPut, PRIORITY_MAX, type Receipt, TAKE_MAX } from "./job.js";
 import { leaseMsOf, RETRY_MS } from "./renewal.js";
 import { type Handler, WORK, Worker, type WorkOptions } from "./worker.js";
 
@@ -20,6 +21,11 @@ const POLL_MS = 1000;
 const PAGE_MAX = 100;
 /** The number of lanes is part of the stored format, as are the keys of their schedules (docs/internals/formats.md). */
 const LANES = 16;
+/** Number of puts that one `putMany` has in progress. It leaves half of their window to other callers. */
+const PUTS_AT_A_TIME = 32;
+const KEY_BYTES_MAX = 512;
+const BODY_BYTES_MAX = 256 << 10;
+const DELAY_MS_MAX = 366 * 86_400_000;
 
 /** Options of `Queue.take`. */
 export interface TakeOptions extends CallOptions {
@@ -84,11 +90,37 @@ export class Queue<T = unknown> {
    */
   async put(key: string, body: Value<T>, options?: JobOptions & CallOptions): Promise<boolean> {
     const scope = narrow(this.scope, options, [...CALL, ...JOB]);
-    return (
-      await this.core.unary(scope, QueueService.Put, jobMessage(this.name, key, body, options), {
-        effect: "idempotent",
-      })
-    ).created;
+    return this.add(scope, jobMessage(this.name, key, body, options));
+  }
+
+  /**
+   * Puts many jobs, each with the whole timeout, and returns for each whether it is new. It checks all jobs first. After
+   * an error of the cluster, some jobs may be added: repeat the call.
+   */
+  async putMany(jobs: readonly JobToPut<T>[], options?: CallOptions): Promise<boolean[]> {
+    const scope = narrow(this.scope, options, CALL);
+    const keys = new Set<string>();
+    const requests = check.list("the jobs", jobs).map((job) => {
+      check.properties("a job", job, ["key", "body", ...JOB]);
+      const request = jobMessage(this.name, job.key, job.body, job);
+      check.count("the bytes in the key of a job", Buffer.byteLength(job.key), 1, KEY_BYTES_MAX);
+      check.count(`the bytes in the body of the job ${job.key}`, request.body?.length, 0, BODY_BYTES_MAX);
+      check.optional(check.ms, `delayMs of the job ${job.key}`, job.delayMs, 0, DELAY_MS_MAX);
+      if (keys.has(job.key)) throw new RangeError(`two jobs have the key ${job.key}: give each its own`);
+      keys.add(job.key);
+      return request;
+    });
+    return mapInParallel(requests, PUTS_AT_A_TIME, (request) => this.add(scope, request));
+  }
+
+  /** Adds a job in place of a waiting, dead, cancelled or done one with this key, if any. Throws `Conflict` if a worker has it. */
+  async replace(key: string, body: Value<T>, options?: JobOptions & CallOptions): Promise<Job<T>> {
+    const scope = narrow(this.scope, options, [...CALL, ...JOB]);
+    const request = jobMessage(this.name, key, body, options);
+    // A repeat could run the job twice.
+    return new Job(
+      await this.core.unary(scope, QueueService.Replace, request, { effect: "once", attemptMs: Infinity }),
+    );
   }
 
   /**
@@ -176,14 +208,23 @@ export class Queue<T = unknown> {
     );
   }
 
-  /** Counts the jobs by state. */
-  async counts(options?: CallOptions): Promise<JobCounts> {
-    return this.core.unary(
-      narrow(this.scope, options, CALL),
-      QueueService.Count,
-      { queue: this.name },
-      { effect: "read" },
-    );
+  /** Counts the jobs by state. It stops after about `limit` (65,536) due jobs, later jobs and dead letters each. */
+  async counts(options?: CallOptions & { limit?: number | undefined }): Promise<JobCounts> {
+    const scope = narrow(this.scope, options, [...CALL, "limit"]);
+    const request = { queue: this.name, limit: check.optional(check.count, "limit", options?.limit) };
+    return this.core.unary(scope, QueueService.Count, request, { effect: "read" });
+  }
+
+  /** Whether the queue exists. Its first job creates it. */
+  async exists(options?: CallOptions): Promise<boolean> {
+    const scope = narrow(this.scope, options, CALL);
+    try {
+      await this.core.unary(scope, QueueService.Count, { queue: this.name, limit: 1 }, { effect: "read" });
+      return true;
+    } catch (error) {
+      if (hasReason(error, "UNKNOWN_TABLE")) return false;
+      throw error;
+    }
   }
 
   /** Whether no job is ready, leased or delayed. Unlike `counts`, this reads all lanes at one version. */
@@ -216,6 +257,13 @@ export class Queue<T = unknown> {
       const { jobs, next } = await this.core.unary(scope, QueueService.ListDead, request, { effect: "read" });
       return { items: jobs.map((job) => new Job<T>(job)), cursor: next === undefined ? undefined : Buffer.from(next) };
     });
+  }
+
+  /** @internal */
+  private async add(scope: Scope, job: QueuePutRequestInit): Promise<boolean> {
+    // The repeat of a put that is merely slow, such as the one that creates the queue, would report its job as known.
+    const attemptMs = (scope.timeoutMs ?? TIMEOUT_MS) / 2;
+    return (await this.core.unary(scope, QueueService.Put, job, { effect: "idempotent", attemptMs })).created;
   }
 
   /** @internal */
@@ -265,7 +313,7 @@ export function nullIfUnknown(error: unknown): null {
 export async function poll<R>(
   scope: Scope,
   totalMs: number | undefined,
-  call: (waitMs: number, plan: { deadline: number; attemptMs: number }) => Promise<R | undefined>,
+  call: (waitMs: number, plan: { deadline: number; attemptMs: number; isPoll: boolean }) => Promise<R | undefined>,
 ): Promise<R | undefined> {
   const until = now() + check.number("waitMs", totalMs ?? 0, 0, Infinity);
   for (;;) {
@@ -275,6 +323,7 @@ export async function poll<R>(
     const result = await call(waitMs, {
       deadline: start + 2 * waitMs + (scope.timeoutMs ?? TIMEOUT_MS),
       attemptMs: 2 * waitMs + ATTEMPT_MS,
+      isPoll: waitMs > 0,
     });
     if (result !== undefined || now() >= until) return result;
     await sleep(Math.min(start + RETRY_MS, until) - now(), scope.signal);

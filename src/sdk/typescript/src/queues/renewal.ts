@@ -2,7 +2,7 @@
 
 import * as check from "../check.js";
 import { conflict, hasReason, isTemporary, LeaseLost } from "../errors.js";
-import { now, pause } from "../time.js";
+import { clearTimeout, now, pause, setTimeout } from "../time.js";
 
 const LEASE_MS = 30_000;
 const LEASE_MS_MIN = 100;
@@ -10,7 +10,7 @@ const LEASE_MS_MAX = 86_400_000;
 /** A lease is renewed this many times within its length, so that some renewals may fail. */
 const RENEWALS = 4;
 /** The holder stops this part of the lease before its end, to allow for the rates of clocks and for its own stop. */
-const MARGIN = 1 / 10;
+export const MARGIN = 1 / 10;
 /** Longest pause after a call that has failed because of an outage. */
 export const RETRY_MS = 250;
 

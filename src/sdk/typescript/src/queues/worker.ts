@@ -8,13 +8,13 @@ import * as check from "../check.js";
 import { failure, hasReason } from "../errors.js";
 import { type QueueReceiveResponse, QueueService } from "../generated/messages.js";
 import type { CallOptions, Scope } from "../options.js";
-import { Backoff, ignore, linked, Notifier, now, onAbort, pause } from "../time.js";
+import { Backoff, ignore, linked, Notifier, now, onAbort, pause, wallClock } from "../time.js";
 import type { Core } from "../transport/core.js";
 import type { Link } from "../transport/link.js";
 import { responsesOf } from "../transport/stream.js";
 import { Job, TAKE_MAX } from "./job.js";
 import type { Queue } from "./queue.js";
-import { leaseMsOf, mayPass, Renewal, RETRY_MS } from "./renewal.js";
+import { leaseMsOf, MARGIN, mayPass, Renewal, RETRY_MS } from "./renewal.js";
 
 const CONCURRENCY = 16;
 const CONCURRENCY_MAX = 4096;
@@ -169,13 +169,25 @@ export class Worker<T> {
 
   private async handle(job: Job<T>): Promise<void> {
     const { leaseMs } = this;
-    const renewal = new Renewal(leaseMs, now(), (signal) => this.queue.renew(job, { leaseMs, signal }));
+    const since = now();
+    // The job was delayed on its way, or the clocks differ. Only a renewal shows that its lease still lasts.
+    if (job.dueMs - wallClock() < leaseMs * (1 - MARGIN)) {
+      try {
+        await this.queue.renew(job, { leaseMs });
+      } catch (error) {
+        this.warn(`does not start the job ${job.key}, whose lease may have ended`, error);
+        return;
+      }
+    }
+
+    const renewal = new Renewal(leaseMs, since, (signal) => this.queue.renew(job, { leaseMs, signal }));
     const [result] = await Promise.allSettled([
       (async () => {
         await this.handler(job, renewal.lost);
       })(),
     ]);
     renewal.stop();
+
     // A late result still counts, unless another worker has taken the job.
     await this.report(job, () =>
       result.status === "fulfilled"

@@ -1,41 +1,64 @@
 // Reads and writes JSON without changing its numbers.
 
-import { randomUUID } from "node:crypto";
+import { Decimal, isDecimal } from "./decimal.js";
+import { isBig, isMarked, MARK, mark, mayRespell, Spelling } from "./spelling.js";
 
 /** @internal */
 export const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Node.js 20 gives no access to the digits of a JSON number, so they pass as a string that begins with this. */
-const MARK = randomUUID();
 const MARKED = new RegExp(`"${MARK}([^"]+)"`, "g");
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|(-?\d[\d.eE+-]*)/g;
+const LONG_INTEGER = new RegExp("\\d".repeat(16));
 
 /**
- * Like `JSON.stringify`, but writes a `bigint` as a number, and refuses what that would silently change or drop.
- * A number that has the same place and value in `spelling` gets the digits that it has there.
+ * Like `JSON.stringify`, but writes a `bigint` or a `Decimal` as a number, and refuses what that would silently change
+ * or drop. An unchanged number keeps the digits of the text that it was parsed from, or else those in `replacing`.
  * @internal
  */
-export function toJson(what: string, value: unknown, spelling?: unknown): string {
-  const counterparts = spelling === undefined ? undefined : new Map<unknown, unknown>();
-  const json = JSON.stringify(value, function (this: Record<string, unknown>, property, replaced: unknown) {
+export function toJson(what: string, value: unknown, replacing?: Spelling): string {
+  let places: Map<unknown, Spelling> | undefined;
+  let root = replacing;
+  const json = JSON.stringify(value, function (this: Record<string, unknown>, property, converted: unknown) {
+    const outer = places?.get(this);
+    const place = outer ? new Spelling(outer, property) : root;
+    root = undefined;
+
     const original = this[property];
-    if (typeof original === "bigint") return MARK + String(original);
-    const lost = ArrayBuffer.isView(original) ? "bytes" : lostInJson(replaced, original);
+    if (typeof original === "string") return original;
+    if (typeof original === "bigint" || isDecimal(original)) return MARK + new Decimal(original).digits;
+    const written = original !== converted && isSerializable(original) ? original : converted;
+    const lost = ArrayBuffer.isView(original) ? "bytes" : lostInJson(written, original);
     if (lost !== undefined) throw new TypeError(`${what} contains ${lost}, which JSON cannot represent`);
-    if (counterparts === undefined) return withExactDigits(replaced);
-    const old = counterparts.has(this)
-      ? (counterparts.get(this) as Record<string, unknown> | null | undefined)?.[property]
-      : spelling;
-    if (typeof replaced === "object") counterparts.set(replaced, old);
-    return isMarked(old) && Number(old.slice(MARK.length)) === replaced ? old : withExactDigits(replaced);
+
+    if (typeof written === "number") return place?.digitsOf(written) ?? withExactDigits(written);
+    const spelling = typeof written === "object" && written !== null ? (Spelling.of(written) ?? place) : undefined;
+    if (spelling) (places ??= new Map()).set(written, spelling);
+    return written;
   }) as string | undefined;
   if (json === undefined) throw new TypeError(`${what} must not be undefined`);
   return json.replace(MARKED, "$1");
 }
 
+/**
+ * Lets `JSON.stringify` accept a result of the library, with each `bigint` in it as a string.
+ * @internal
+ */
+export function serializable<T extends object>(result: T): T {
+  return Object.defineProperty(result, "toJSON", { value: withoutBigints, configurable: true, writable: true });
+}
+
+function isSerializable(value: unknown): boolean {
+  return (value as { toJSON?: unknown }).toJSON === withoutBigints;
+}
+
+function withoutBigints(this: object): unknown {
+  return JSON.parse(
+    JSON.stringify({ ...this }, (_, each: unknown) => (typeof each === "bigint" ? String(each) : each)),
+  );
+}
+
 /** JavaScript pads the shortest digits of a large integer with zeros, which a reader takes for another integer. */
-function withExactDigits(value: unknown): unknown {
-  const isPadded = typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER && isBig(String(value));
+function withExactDigits(value: number): number | string {
+  const isPadded = Math.abs(value) > Number.MAX_SAFE_INTEGER && isBig(String(value));
   return isPadded ? MARK + String(BigInt(value)) : value;
 }
 
@@ -44,57 +67,73 @@ function lostInJson(value: unknown, original: unknown): string | undefined {
   if (typeof value === "bigint" || typeof value === "function" || typeof value === "symbol") return `a ${typeof value}`;
   if (value === null) return original instanceof Date ? "an invalid Date" : undefined;
   if (typeof value !== "object" || Array.isArray(value)) return undefined;
-  const type = Object.prototype.toString.call(value).slice("[object ".length, -1);
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === Object.prototype || prototype === null) return undefined;
+
   // Other types, such as Map or Blob, keep their content outside their properties, so JSON would show only {}.
-  return type === "Object" ? undefined : `an object of the type ${type}`;
+  const type = Object.prototype.toString.call(value).slice("[object ".length, -1);
+  if (type !== "Object") return `an object of the type ${type}`;
+  return Object.keys(value).length === 0 && hasGetters(prototype)
+    ? "an object with only getters and no toJSON"
+    : undefined;
+}
+
+function hasGetters(prototype: object): boolean {
+  const properties = Object.entries(Object.getOwnPropertyDescriptors(prototype));
+  return properties.some(([name, descriptor]) => name !== "__proto__" && "get" in descriptor);
 }
 
 /**
- * Like `JSON.parse`, but an integer that is not safe as a `number` becomes a `bigint`.
+ * Like `JSON.parse`, but an integer that is not safe as a `number` becomes a `bigint`, and `toJson` will find the digits
+ * of other numbers. `onUnusual` gets the text if it may have numbers that JavaScript writes differently.
  * @internal
  */
-export function parseJson(stored: Buffer | string): unknown {
-  let text: string, document: unknown;
+export function parseJson(stored: Buffer | string, onUnusual?: (json: string) => void): unknown {
+  const { text, rounded } = parsePlainly(stored);
+  if (!mayRespell(text)) return rounded;
+
+  const marked = LONG_INTEGER.test(text) ? mark(text, isBig) : text;
+  const document = marked === text ? rounded : parseMarked(marked);
+  new Spelling(text).attach(document);
+  onUnusual?.(text);
+  return document;
+}
+
+/**
+ * Like `parseJson`, but a number with a fraction or an exponent becomes a `Decimal`.
+ * @internal
+ */
+export function parseExactJson(stored: Buffer): unknown {
+  return parseMarked(mark(parsePlainly(stored).text, (digits) => /[.eE]|^-0/.test(digits) || isBig(digits)));
+}
+
+/**
+ * Refuses a valid JSON text with a number that `parseJson` rounds.
+ * @internal
+ */
+export function refuseRounding(json: string): void {
+  const isRounded = (digits: string): boolean =>
+    !isBig(digits) && magnitude(String(Number(digits))) !== magnitude(digits);
+  if (mark(json, isRounded) !== json)
+    throw new RangeError("the value has a number that JavaScript would round: pass exact, or use patch");
+}
+
+function parsePlainly(stored: Buffer | string): { text: string; rounded: unknown } {
   try {
-    text = typeof stored === "string" ? stored : UTF8.decode(stored);
-    document = JSON.parse(text);
+    const text = typeof stored === "string" ? stored : UTF8.decode(stored);
+    return { text, rounded: JSON.parse(text) };
   } catch {
     // The parser's message would quote the stored value.
     throw new SyntaxError("the value is not JSON: read it as text or bytes");
   }
-  const marked = /\d{16}/.test(text) ? mark(text, isBig) : text;
-  if (marked === text) return document;
-  return JSON.parse(marked, (_, value: unknown) => (isMarked(value) ? BigInt(value.slice(MARK.length)) : value));
 }
 
-/**
- * Parses a document that will be written back, and returns its `spelling` for `toJson`. Refuses one with a number
- * that this would round.
- * @internal
- */
-export function parseExactly(bytes: Buffer): { document: unknown; spelling: unknown } {
-  const document = parseJson(bytes);
-  const marked = mark(bytes.toString(), (digits) => {
-    const written = String(Number(digits));
-    if (written === digits || isBig(digits)) return false;
-    if (magnitude(written) === magnitude(digits)) return true;
-    throw new RangeError("the value has a number that JavaScript would round: use patch, or store it as a string");
+function parseMarked(marked: string): unknown {
+  return JSON.parse(marked, (_, value: unknown) => {
+    if (!isMarked(value)) return value;
+    const digits = value.slice(MARK.length);
+    return isBig(digits) ? BigInt(digits) : new Decimal(digits);
   });
-  return { document, spelling: JSON.parse(marked) };
-}
-
-function mark(json: string, wanted: (digits: string) => boolean): string {
-  return json.replace(STRING_OR_NUMBER, (token, digits: string | undefined) =>
-    digits !== undefined && wanted(digits) ? `"${MARK}${digits}"` : token,
-  );
-}
-
-function isMarked(value: unknown): value is string {
-  return typeof value === "string" && value.startsWith(MARK);
-}
-
-function isBig(digits: string): boolean {
-  return /^-?\d+$/.test(digits) && !Number.isSafeInteger(Number(digits));
 }
 
 /** The same text for all spellings of an absolute value. */

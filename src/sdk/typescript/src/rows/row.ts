@@ -35,8 +35,13 @@ export class Row<T = unknown> extends Content<T> {
   readonly degraded: boolean;
 
   /** @internal */
-  constructor(key: Buffer, { value, version, expiresMs }: Stored, freshness?: Freshness) {
-    super();
+  constructor(
+    key: Buffer,
+    { value, version, expiresMs }: Stored,
+    freshness?: Freshness,
+    onUnusual?: (json: string) => void,
+  ) {
+    super(onUnusual);
     this.keyBytes = key;
     this.value = value;
     this.version = version;
@@ -95,6 +100,7 @@ export function rowOrNull<T>(
   key: Buffer,
   stored: (Omit<Stored, "value"> & { value: Buffer | undefined }) | undefined,
   freshness?: Freshness,
+  onUnusual?: (json: string) => void,
 ): Row<T> | null {
-  return stored?.value === undefined ? null : new Row(key, stored as Stored, freshness);
+  return stored?.value === undefined ? null : new Row(key, stored as Stored, freshness, onUnusual);
 }

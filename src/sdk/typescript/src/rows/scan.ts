@@ -5,8 +5,10 @@ import { failure, required } from "../errors.js";
 import type { ScanRequestInit, ScanResponse } from "../generated/messages.js";
 import type { ReadOptions, Scope } from "../options.js";
 import { type PageOptions, Pages, pageSize } from "../pages.js";
+import { mapInParallel } from "../parallel.js";
 import { EMPTY } from "../wire/codec.js";
-import { type Revision, Row, rowOrNull, ViewRow } from "./row.js";
+import { type Decimal, isDecimal } from "./decimal.js";
+import { type Revision, type Row, rowOrNull, ViewRow } from "./row.js";
 import type { Store } from "./store.js";
 import { toJson } from "./json.js";
 import type { Key } from "./values.js";
@@ -39,7 +41,7 @@ export interface ScanOptions extends KeyRange, PageOptions, ReadOptions {
 }
 
 /** The value of one part of a view's `partition_by`. */
-export type Partition = string | number | bigint;
+export type Partition = string | number | bigint | Decimal;
 
 /** Options of `Table.lookup`. */
 export interface LookupOptions extends PageOptions, ReadOptions {
@@ -86,7 +88,9 @@ export function scan<T>(store: Store, outer: Scope, table: string, options: Scan
   const scope = classed(outer, options?.limit ?? Infinity);
   return new Pages(options, async (cursor, left) => {
     const page = await scanPage(store, scope, table, { ...request, cursor, limit: pageSize(left) });
-    const items = page.rows.map((row) => new Row<T>(row.key, { ...row, value: row.value ?? EMPTY }, page.header));
+    const items = page.rows.map((row) =>
+      store.rowOf<T>(table, row.key, { ...row, value: row.value ?? EMPTY }, page.header),
+    );
     return { items, cursor: page.cursor };
   });
 }
@@ -113,7 +117,7 @@ export function lookup<T>(
   const request = {
     table,
     partition: parts.map((part) =>
-      typeof part === "number" || typeof part === "bigint"
+      typeof part === "number" || typeof part === "bigint" || isDecimal(part)
         ? toJson("a partition", part)
         : check.text("a partition", part),
     ),
@@ -127,6 +131,7 @@ export function lookup<T>(
       headers: (got) => [got.lookup?.header],
     });
     const page = required(answer.lookup, "page");
+    store.noteView(table);
     return { items: page.rows.map((row) => new ViewRow<T>(row, page.header)), cursor: page.cursor };
   });
 }
@@ -170,32 +175,25 @@ export async function getMany<T>(
   table: string,
   keys: Buffer[],
 ): Promise<(Row<T> | null)[]> {
-  const rows = new Array<Row<T> | null>(keys.length).fill(null);
-  let next = 0;
-  const readSome = async (): Promise<void> => {
-    while (next < keys.length) {
-      let at = next;
-      const end = (next = Math.min(at + KEYS_PER_CALL, keys.length));
-      while (at < end) {
-        const asked = keys.slice(at, end);
-        const answer = await store.ladder.read(scope, table, {
-          call: (level) => ({ batchGet: { table, keys: asked, level, partial: true } }),
-          headers: (got) => got.batchGet?.answers.map(({ header }) => header) ?? [],
-        });
-        const answers = answer.batchGet?.answers ?? [];
-        required(answers[0], "value");
-        answers.forEach(
-          ({ found, header }, index) =>
-            (rows[at + index] = rowOrNull(required(asked[index], "matching key"), found, header)),
-        );
-        at += answers.length;
+  const parts: Buffer[][] = [];
+  for (let at = 0; at < keys.length; at += KEYS_PER_CALL) parts.push(keys.slice(at, at + KEYS_PER_CALL));
+
+  const readPart = async (part: Buffer[]): Promise<(Row<T> | null)[]> => {
+    const rows: (Row<T> | null)[] = [];
+    while (rows.length < part.length) {
+      const answer = await store.ladder.read(scope, table, {
+        call: (level) => ({ batchGet: { table, keys: part.slice(rows.length), level, partial: true } }),
+        headers: (got) => got.batchGet?.answers.map(({ header }) => header) ?? [],
+      });
+      const answers = answer.batchGet?.answers ?? [];
+      required(answers[0], "value");
+      for (const { found, header } of answers) {
+        const key = required(part[rows.length], "matching key");
+        if (!found) store.noteMiss(table, key);
+        rows.push(found ? store.rowOf(table, key, found, header) : null);
       }
     }
+    return rows;
   };
-  try {
-    await Promise.all(Array.from({ length: CALLS_PER_READ }, readSome));
-  } finally {
-    next = keys.length;
-  }
-  return rows;
+  return (await mapInParallel(parts, CALLS_PER_READ, readPart)).flat();
 }

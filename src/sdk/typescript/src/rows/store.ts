@@ -2,6 +2,7 @@
 
 import { Flights } from "../cache/flights.js";
 import { NearCache } from "../cache/near.js";
+import { Nesting } from "../cache/nesting.js";
 import { Conflict, conflict, hasReason, OutOfBounds, required, TrivetError } from "../errors.js";
 import {
   type ConditionInit,
@@ -13,10 +14,12 @@ import {
   type WriteResponse,
 } from "../generated/messages.js";
 import type { Scope } from "../options.js";
-import { ignore, now, within } from "../time.js";
+import { ignore, now, wallClock, within } from "../time.js";
 import { type Core, deadlineOf, type Plan } from "../transport/core.js";
 import { Ladder } from "./ladder.js";
-import { rowOrNull, type Stored } from "./row.js";
+import { contract, expand, isPermanent } from "./permanent.js";
+import { type Freshness, Row, rowOrNull, type Stored } from "./row.js";
+import { RecentSpellings } from "./spelling.js";
 
 /** A larger write is a unary call. A node ends a stream, with all its calls, if one message is too long. */
 const PIPELINED_BYTES_MAX = 1 << 20;
@@ -24,6 +27,8 @@ const PIPELINED_BYTES_MAX = 1 << 20;
 const WATCH_START_MS_MAX = 1000;
 /** How long the client sends no `replace` after a cluster below feature level 4 has refused one. */
 const REPLACE_PAUSE_MS = 60_000;
+/** Maximum number of names that are remembered as views. */
+const VIEWS_MAX = 4096;
 
 /** The conditions, operations and jobs of a transaction. */
 export interface Draft {
@@ -41,8 +46,11 @@ export class Store {
   readonly near: NearCache | undefined;
   readonly ladder: Ladder;
   readonly flights = new Flights();
+  readonly nesting = new Nesting();
+  readonly spellings = new RecentSpellings();
   /** The watches that do not have their start yet, with their tables. */
   private readonly starting = new Map<Promise<unknown>, string>();
+  private readonly views = new Set<string>();
   private replacesFrom = 0;
 
   constructor(
@@ -60,6 +68,11 @@ export class Store {
     return this.near.get(placeOf(table, key), maxAgeMs, scope, (narrowed) =>
       this.fetch(narrowed, table, key, hasDefault),
     );
+  }
+
+  /** The row of a read. A put with its version keeps the digits of its numbers. */
+  rowOf<T>(table: string, key: Buffer, found: Stored, freshness: Freshness | undefined): Row<T> {
+    return new Row(key, found, freshness, (json) => this.spellings.add(table, key, found.version, json));
   }
 
   private async fetch(scope: Scope, table: string, key: Buffer, hasDefault: boolean): Promise<GetResponse> {
@@ -80,6 +93,9 @@ export class Store {
     conditions: ConditionInit[],
     operations: OperationInit[],
   ): Promise<WriteResponse> {
+    if (operations.some(isPermanent))
+      return contract(await this.write(scope, table, conditions, operations.flatMap(expand)), operations);
+
     const write = { table, request: this.core.requestId(), conditions, operations };
     const plan: Plan = { effect: "write", table, after: this.watchStarts([table]) };
     const sent = isLarge(conditions, operations)
@@ -118,11 +134,26 @@ export class Store {
       }
     }
 
-    const ttlMs = newTtlMs ?? (old?.expiresMs === undefined ? undefined : Math.max(old.expiresMs - Date.now(), 1));
-    const { applied, version } = await this.write(scope(), table, conditions, [{ key, put: { value, ttlMs } }]);
+    const put = (ttlMs?: number): Promise<WriteResponse> =>
+      this.write(scope(), table, conditions, [{ key, put: { value, ttlMs } }]);
+    const ttlMs = newTtlMs ?? (old && Math.max((old.expiresMs ?? Infinity) - wallClock(), 1));
+    const { applied, version } = await put(ttlMs).catch((error: unknown) => {
+      // Below feature level 3, no operation removes a time to live, and no table has a default one.
+      if (ttlMs === Infinity && hasReason(error, "INVALID_REQUEST")) return put();
+      throw error;
+    });
     if (replaces) this.replacesFrom = now() + REPLACE_PAUSE_MS;
-    const expiresMs = ttlMs === undefined ? undefined : Number(version >> 16n) + ttlMs;
-    return applied ? { value, version, expiresMs } : undefined;
+    if (!applied) return undefined;
+
+    if (ttlMs === undefined)
+      return { value, version, expiresMs: await this.expiryAt(scope, table, key, version).catch(() => undefined) };
+    return { value, version, expiresMs: ttlMs === Infinity ? undefined : Number(version >> 16n) + ttlMs };
+  }
+
+  /** Reads the expiry that a new row has got from its table. */
+  private async expiryAt(scope: () => Scope, table: string, key: Buffer, version: bigint): Promise<number | undefined> {
+    const get = { table, key, level: { atLeast: version }, unlessVersion: version };
+    return (await this.core.pipelined(scope(), { get }, { effect: "read", table })).get?.found?.expiresMs;
   }
 
   /** Sends a transaction. */
@@ -131,6 +162,16 @@ export class Store {
     { conditions, operations, jobs }: Draft,
     deadline = deadlineOf(scope),
   ): Promise<WriteResponse> {
+    const given = operations.map((each) => each.operation);
+    if (given.some(isPermanent)) {
+      const expanded = operations.flatMap((each) =>
+        expand(each.operation).map((operation) => ({ ...each, operation })),
+      );
+      return this.transact(scope, { conditions, operations: expanded, jobs }, deadline).then((response) =>
+        contract(response, given),
+      );
+    }
+
     const transaction = { request: this.core.requestId(), conditions, operations };
     const table = (operations[0] ?? conditions[0])?.table;
     const plan: Plan = {
@@ -145,7 +186,7 @@ export class Store {
     } else if (
       isLarge(
         conditions.map((each) => each.condition),
-        operations.map((each) => each.operation),
+        given,
       )
     ) {
       sent = this.core.unary(scope, KvService.Transact, transaction, plan);
@@ -165,8 +206,21 @@ export class Store {
     this.near?.forget(placeOf(table, Buffer.from(key)));
   }
 
-  /** Removes all keys of a table from the near cache. */
+  /** Remembers that a name belongs to a view. */
+  noteView(name: string): void {
+    if (this.views.size >= VIEWS_MAX) this.views.clear();
+    this.views.add(name);
+  }
+
+  /** Warns if a key is absent because a view cannot have it. */
+  noteMiss(table: string, key: Buffer): void {
+    if (this.views.has(table) && key.indexOf("{") !== 0)
+      this.core.warnOnce(`the keys of the view ${table} begin with a tag in braces: read "{VALUE}", or use lookup`);
+  }
+
+  /** Forgets the kind of a table, and removes its keys from the near cache. */
   forgetTable(table: string): void {
+    this.views.delete(table);
     this.near?.forgetAll(placeOf(table, Buffer.alloc(0)));
   }
 

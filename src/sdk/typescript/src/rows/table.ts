@@ -4,11 +4,21 @@ import { Load, LOAD, type Loaded, type Loader, type LoadOptions } from "../cache
 import * as check from "../check.js";
 import { failure, isOutage, required } from "../errors.js";
 import type { ConditionInit, OperationInit, WriteResponse } from "../generated/messages.js";
-import { CALL, type CallOptions, LEVEL, narrow, READ, type ReadOptions, type Scope } from "../options.js";
+import {
+  CALL,
+  type CallOptions,
+  LEVEL,
+  type LevelOptions,
+  narrow,
+  READ,
+  type ReadOptions,
+  type Scope,
+} from "../options.js";
 import { PAGE, type PageOptions, type Pages } from "../pages.js";
+import { mapInParallel } from "../parallel.js";
 import { Contention } from "./contention.js";
-import { parseExactly, toJson } from "./json.js";
-import { type Revision, Row, rowOrNull, type ViewRow } from "./row.js";
+import { parseExactJson, parseJson, refuseRounding, toJson } from "./json.js";
+import { type Revision, Row, type ViewRow } from "./row.js";
 import {
   count,
   getMany,
@@ -21,12 +31,13 @@ import {
   scan,
   type ScanOptions,
 } from "./scan.js";
+import { Spelling } from "./spelling.js";
 import { conflictOf, type Store } from "./store.js";
-import { encodeValue, type Key, type Value } from "./values.js";
+import { encodeValue, type Exact, type Key, type Value } from "./values.js";
 import { Watch, WATCH, type WatchOptions } from "./watch.js";
 import * as writes from "./writes.js";
 
-/** Options of `Table.get`. */
+/** Options of `Table.get` and `Table.getMany`. */
 export interface GetOptions<T = unknown> extends ReadOptions {
   /** The value to return if no replica answers. The row is then `degraded`, and its version is 0. */
   orValue?: Value<T> | undefined;
@@ -37,16 +48,18 @@ export interface WriteOptions extends CallOptions, writes.Tests {}
 
 /** Options of `Table.put`. */
 export interface PutOptions extends WriteOptions {
-  /** Time to live. The default is that of the table, or none. */
+  /** Time to live, or `Infinity` for none. The default is that of the table, or none. */
   ttlMs?: number | undefined;
 }
 
 /** Options of `Table.update`. */
-export interface UpdateOptions<T = unknown> extends CallOptions {
+export interface UpdateOptions<T = unknown, IsExact extends boolean = false> extends CallOptions {
   /** The argument of the function if the key is absent. Without it, an absent key gives `NotFound`. */
-  default?: T | undefined;
-  /** A new time to live. The default is the remaining one, so the expiry moves by the duration of the write. */
+  default?: T | Exact<T> | undefined;
+  /** A new time to live, or `Infinity` for none. By default, an existing row keeps its expiry. */
   ttlMs?: number | undefined;
+  /** Passes the value as `exactJson` has it: each number with a fraction is a `Decimal`. */
+  exact?: IsExact | undefined;
 }
 
 /** Conditions and operations that take effect together or not at all. */
@@ -63,6 +76,8 @@ export interface Written {
   readonly sums: (bigint | undefined)[];
 }
 
+/** Maximum number of reads of single keys that one `getMany` has in progress. */
+const GETS_PER_READ = 512;
 const GET = [...READ, "orValue"];
 const WRITE = [...CALL, ...writes.TESTS];
 const PUT = [...WRITE, "ttlMs"];
@@ -93,31 +108,52 @@ export class Table<T = unknown> {
 
   /** Returns a handle whose calls have these options by default. */
   with(options: GetOptions<T>): Table<T> {
-    return new Table(this.store, this.name, narrow(this.scope, options, GET), this.defaultOf(options));
+    return new Table(this.store, this.name, this.readScope(options, GET), this.defaultOf(options));
   }
 
   /** Reads one key. Returns `null` if it has no value. */
   async get(key: Key, options?: GetOptions<T>): Promise<Row<T> | null> {
-    const scope = narrow(this.scope, options, GET);
+    const scope = this.readScope(options, GET);
     const bytes = check.key(key);
     const orValue = scope.level?.asOf === undefined ? this.defaultOf(options) : undefined;
     try {
       const { found, header } = await this.store.get(scope, this.name, bytes, orValue !== undefined);
-      return rowOrNull(bytes, found, header);
+      if (!found) this.store.noteMiss(this.name, bytes);
+      return found ? this.store.rowOf(this.name, bytes, found, header) : null;
     } catch (error) {
       if (orValue === undefined || !isOutage(error)) throw error;
       return new Row(bytes, { value: Buffer.from(orValue), version: 0n }, { ageUs: undefined, degraded: true });
     }
   }
 
-  /** Reads many keys, and returns their rows in the same order. The rows may be from different moments. */
-  async getMany(keys: readonly Key[], options?: ReadOptions): Promise<(Row<T> | null)[]> {
-    return getMany(
-      this.store,
-      narrow(this.scope, options, READ),
-      this.name,
-      check.list("the keys", keys).map(check.key),
-    );
+  /**
+   * Reads many keys, and returns their rows in the same order. The rows may be from different moments. Each key has the
+   * near cache and the fallbacks of `get`.
+   */
+  async getMany(keys: readonly Key[], options?: GetOptions<T>): Promise<(Row<T> | null)[]> {
+    const handle = options === undefined ? this : this.with(options);
+    const { scope, orValue } = handle;
+    const checked = check.list("the keys", keys).map(check.key);
+    const usesNearCache = this.store.near !== undefined && (scope.level?.maxAgeMs ?? scope.orOlderMs) !== undefined;
+    if (usesNearCache || orValue !== undefined) return mapInParallel(checked, GETS_PER_READ, (key) => handle.get(key));
+    return getMany(this.store, scope, this.name, checked);
+  }
+
+  /**
+   * Reads one key, but returns `"unchanged"` and transfers no value if the key still has this version. It uses neither
+   * the near cache nor a fallback.
+   */
+  async getUnless(key: Key, version: bigint, options?: LevelOptions): Promise<Row<T> | "unchanged" | null> {
+    const scope = { ...narrow(this.scope, options, LEVEL), orOlderMs: undefined };
+    const request = { table: this.name, key: check.key(key), unlessVersion: check.version("the version", version) };
+    const answer = await this.store.ladder.read(scope, this.name, {
+      call: (level) => ({ get: { ...request, level } }),
+      headers: (got) => [got.get?.header],
+    });
+
+    const { found, header } = required(answer.get, "value");
+    if (found === undefined) return null;
+    return found.version === version ? "unchanged" : this.store.rowOf(this.name, request.key, found, header);
   }
 
   /** Returns the cached value of a key, or loads it once for all callers and stores it. `delete` invalidates it. */
@@ -129,7 +165,9 @@ export class Table<T = unknown> {
 
   /** Sets a key, and returns its new version. */
   async put(key: Key, value: Value<T>, options?: PutOptions): Promise<bigint> {
-    return (await this.writeOne(PUT, options, writes.put(check.key(key), value, options?.ttlMs))).version;
+    const bytes = check.key(key);
+    const replacing = options?.ifVersion ? this.store.spellings.find(this.name, bytes, options.ifVersion) : undefined;
+    return (await this.writeOne(PUT, options, writes.put(bytes, value, options?.ttlMs, replacing))).version;
   }
 
   /** Deletes a key, also one that is absent. Returns the version of the write. */
@@ -137,9 +175,10 @@ export class Table<T = unknown> {
     return (await this.writeOne(WRITE, options, { key: check.key(key), delete: true })).version;
   }
 
-  /** Adds to a decimal integer, and returns the sum. An absent key counts as 0. Throws `OutOfBounds` beyond a bound. */
-  async increment(key: Key, by: number | bigint = 1, options?: WriteOptions & writes.Bounds): Promise<bigint> {
-    const response = await this.writeOne(INCREMENT, options, writes.increment(check.key(key), by, options ?? {}));
+  /** Adds `by`, or 1, to a decimal integer, and returns the sum. An absent key counts as 0. Throws `OutOfBounds` beyond a bound. */
+  async increment(key: Key, by?: number | bigint, options?: WriteOptions & writes.Bounds): Promise<bigint> {
+    const delta = writes.deltaOf(this.store.core, by, arguments.length > 1);
+    const response = await this.writeOne(INCREMENT, options, writes.increment(check.key(key), delta, options ?? {}));
     return required(response.integers[0]?.value, "sum");
   }
 
@@ -161,14 +200,19 @@ export class Table<T = unknown> {
 
   /**
    * Replaces a JSON value by the result of a function, and returns the new row. If another client writes the key
-   * meanwhile, the function runs again, so it should have no other effects. Throws a `RangeError` if the value has a
-   * number that neither `number` nor `bigint` can hold.
+   * meanwhile, the function runs again, so it should have no other effects. Without `exact`, it throws a `RangeError` if
+   * the value has a number that neither `number` nor `bigint` can hold.
    */
-  async update(key: Key, change: (value: T) => T | PromiseLike<T>, options?: UpdateOptions<T>): Promise<Row<T>> {
-    const contention = new Contention(narrow(this.scope, options, [...CALL, "default", "ttlMs"]));
+  async update<const IsExact extends boolean = false>(
+    key: Key,
+    change: (value: IsExact extends true ? Exact<T> : T) => T | Exact<T> | PromiseLike<T | Exact<T>>,
+    options?: UpdateOptions<T, IsExact>,
+  ): Promise<Row<T>> {
+    const contention = new Contention(narrow(this.scope, options, [...CALL, "default", "ttlMs", "exact"]));
     const bytes = check.key(key);
     check.callable("the change", change);
-    const newTtlMs = check.optional(check.ms, "ttlMs", options?.ttlMs);
+    const newTtlMs = writes.ttlOf(options?.ttlMs);
+    const isExact = check.optional(check.flag, "exact", options?.exact);
     const initial = options?.default === undefined ? undefined : Buffer.from(toJson("default", options.default));
     for (;;) {
       const { found } = await this.store.get(contention.scope(), this.name, bytes, false);
@@ -178,10 +222,18 @@ export class Table<T = unknown> {
           "UNKNOWN_DOCUMENT",
           `${this.name} has no key ${JSON.stringify(bytes.toString())}: put it first, or pass default`,
         );
-      const { document, spelling } = parseExactly(old);
-      const value = Buffer.from(toJson("the result of the change", await change(document as T), spelling));
+
+      let spelling: Spelling | undefined;
+      const keepDigits = (json: string): void => {
+        refuseRounding(json);
+        spelling = new Spelling(json);
+      };
+      const document = isExact ? parseExactJson(old) : parseJson(old, keepDigits);
+      const changed = await change(document as Parameters<typeof change>[0]);
+
+      const value = Buffer.from(toJson("the result of the change", changed, spelling));
       const row = await this.store.overwrite(() => contention.scope(), this.name, bytes, found, value, newTtlMs);
-      if (row) return new Row(bytes, row);
+      if (row) return this.store.rowOf(this.name, bytes, row, undefined);
       await contention.pause();
     }
   }
@@ -203,17 +255,17 @@ export class Table<T = unknown> {
 
   /** Lists rows. A range table is sorted by key, and a hash table only among keys with the same tag. */
   scan(options?: ScanOptions): Pages<Row<T>> {
-    return scan(this.store, narrow(this.scope, options, [...READ, ...RANGE, ...PAGE, "reverse"]), this.name, options);
+    return scan(this.store, this.readScope(options, [...READ, ...RANGE, ...PAGE, "reverse"]), this.name, options);
   }
 
   /** Counts rows. */
   async count(options?: KeyRange & ReadOptions): Promise<number> {
-    return count(this.store, narrow(this.scope, options, [...READ, ...RANGE]), this.name, options);
+    return count(this.store, this.readScope(options, [...READ, ...RANGE]), this.name, options);
   }
 
   /** Lists the rows of a view that have a value in `partition_by`. Pass an array if that has several parts. */
   lookup(partition: Partition | readonly Partition[], options?: LookupOptions): Pages<ViewRow<T>> {
-    const scope = narrow(this.scope, options, [...READ, ...PAGE, "where", "reverse"]);
+    const scope = this.readScope(options, [...READ, ...PAGE, "where", "reverse"]);
     return lookup(this.store, scope, this.name, [partition].flat(), options);
   }
 
@@ -231,6 +283,19 @@ export class Table<T = unknown> {
   /** Follows the changes of the table, also through failures of nodes and splits of shards. */
   watch(options?: WatchOptions): Watch<T> {
     return new Watch(this.store, narrow(this.scope, options, [...CALL, ...RANGE, ...WATCH]), this.name, options);
+  }
+
+  /**
+   * Also warns of a fallback that this call names and cannot use.
+   * @internal
+   */
+  private readScope(options: GetOptions<T> | undefined, known: readonly string[]): Scope {
+    const scope = narrow(this.scope, options, known);
+    if (options?.orOlderMs !== undefined && (scope.level?.asOf ?? scope.level?.atLeast) !== undefined)
+      this.store.core.warnOnce("orOlderMs has no effect with asOf or atLeastVersion: remove one of them");
+    if (options?.orValue !== undefined && scope.level?.asOf !== undefined)
+      this.store.core.warnOnce("orValue has no effect with asOf: remove one of them");
+    return scope;
   }
 
   /** @internal */

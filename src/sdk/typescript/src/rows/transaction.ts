@@ -11,6 +11,7 @@ import type { Scope } from "../options.js";
 import { JOB, jobMessage, type JobOptions, type NewJob } from "../queues/job.js";
 import { Contention } from "./contention.js";
 import { type Row, rowOrNull, type Stored } from "./row.js";
+import { Spelling } from "./spelling.js";
 import { conflictOf, type Draft, placeOf, type Store } from "./store.js";
 import { type Written, writtenOf } from "./table.js";
 import type { Key, Value } from "./values.js";
@@ -40,18 +41,27 @@ export interface Transaction {
 export interface TransactionTable<T = unknown> {
   /** Reads a key, with the writes of this run. The transaction commits only if the stored key stays unchanged. */
   get(key: Key): Promise<Row<T> | null>;
+  /** Makes the commit depend on tests of the stored key. If one fails, `transact` throws `Conflict` and does not run again. */
+  require(key: Key, tests: writes.Tests): void;
+  /** Sets a key. `ttlMs` is as in `Table.put`. */
   put(key: Key, value: Value<T>, options?: { ttlMs?: number | undefined }): void;
+  /** Deletes a key. */
   delete(key: Key): void;
   /** This is no read, so it does not conflict with other increments. */
   increment(key: Key, by?: number | bigint, bounds?: writes.Bounds): void;
   /** The transaction cannot read the key afterwards. */
   patch(key: Key, changes: writes.Patch): void;
+  /** Gives a key another time to live, or none with `null`. */
   expire(key: Key, ttlMs: number | null): void;
 }
 
 class Run implements Transaction {
   readonly draft: Draft = { conditions: [], operations: [], jobs: [] };
+  /** The conditions of `require`. Those of the draft come from reads. */
+  readonly requirements: Draft["conditions"] = [];
   isOver = false;
+  /** The texts of the parsed rows with unusual numbers. */
+  private readonly spellings = new Map<string, Spelling>();
   /** The state that each key had when it was first read. */
   private readonly reads = new Map<string, Promise<Stored | undefined>>();
 
@@ -65,24 +75,38 @@ class Run implements Transaction {
     const push = (operation: OperationInit): void => {
       this.open().operations.push({ table, operation });
     };
+    // JavaScript can pass the options of `Table`. Ignoring their tests would make the write unconditional.
+    const pushIf = (tests: unknown, operation: OperationInit): void => {
+      const conditions = typeof tests === "object" && tests ? writes.conditionsOf(check.key(operation.key), tests) : [];
+      push(operation);
+      for (const condition of conditions) this.requirements.push({ table, condition });
+    };
     return {
       get: async (key) => this.get(table, check.key(key)),
+      require: (key, tests) => {
+        this.open();
+        check.properties("the tests", tests, writes.TESTS);
+        for (const condition of writes.conditionMessages({ ...tests, key }, []))
+          this.requirements.push({ table, condition });
+      },
       put: (key, value, options = {}) => {
         check.properties("the options", options, ["ttlMs"]);
-        push(writes.put(check.key(key), value, options.ttlMs));
+        const bytes = check.key(key);
+        push(writes.put(bytes, value, options.ttlMs, this.spellings.get(placeOf(table, bytes))));
       },
-      delete: (key) => {
-        push({ key: check.key(key), delete: true });
+      delete: (key, tests?: unknown) => {
+        pushIf(tests, { key: check.key(key), delete: true });
       },
-      increment: (key, by = 1, bounds = {}) => {
+      increment: (key, ...rest) => {
+        const [by, bounds = {}] = rest;
         check.properties("the bounds", bounds, writes.BOUNDS);
-        push(writes.increment(check.key(key), by, bounds));
+        push(writes.increment(check.key(key), writes.deltaOf(this.store.core, by, rest.length > 0), bounds));
       },
-      patch: (key, changes) => {
-        push(writes.patch(check.key(key), changes));
+      patch: (key, changes, tests?: unknown) => {
+        pushIf(tests, writes.patch(check.key(key), changes));
       },
-      expire: (key, ttlMs) => {
-        push(writes.expire(check.key(key), ttlMs));
+      expire: (key, ttlMs, tests?: unknown) => {
+        pushIf(tests, writes.expire(check.key(key), ttlMs));
       },
     };
   }
@@ -111,7 +135,8 @@ class Run implements Transaction {
       const value = valueAfter(operation, state?.value);
       state = value && { value, version: 0n };
     }
-    return rowOrNull(key, state && { ...state, value: Buffer.from(state.value) });
+    const copy = state && { ...state, value: Buffer.from(state.value) };
+    return rowOrNull(key, copy, undefined, (json) => this.spellings.set(placeOf(table, key), new Spelling(json)));
   }
 
   private read(table: string, key: Buffer): Promise<Stored | undefined> {
@@ -165,9 +190,10 @@ export async function transact<R>(
     const run = new Run(store, contention);
     const [result] = await Promise.allSettled([(async () => work(run))()]);
     run.isOver = true;
-    const { draft } = run;
-    const hasWrites = result.status === "fulfilled" && draft.operations.length + draft.jobs.length > 0;
-    if (await (hasWrites ? writeBack : validate)(store, contention, draft)) {
+    const { draft, requirements } = run;
+    const commits =
+      result.status === "fulfilled" && draft.operations.length + draft.jobs.length + requirements.length > 0;
+    if (await (commits ? writeBack(store, contention, run) : validate(store, contention, draft))) {
       if (result.status === "rejected") throw result.reason;
       return result.value;
     }
@@ -176,24 +202,35 @@ export async function transact<R>(
 }
 
 /** Commits the writes of a run. Returns false if a key that it read has changed. */
-async function writeBack(store: Store, contention: Contention, draft: Draft): Promise<boolean> {
+async function writeBack(store: Store, contention: Contention, { draft, requirements }: Run): Promise<boolean> {
+  const whole = { ...draft, conditions: [...requirements, ...draft.conditions] };
   let response: WriteResponse;
   try {
-    response = await store.transact(contention.scope(), draft);
+    response = await store.transact(contention.scope(), whole);
   } catch (error) {
-    if (error instanceof TrivetError && VERDICTS.includes(error.reason) && !(await validate(store, contention, draft)))
+    if (
+      error instanceof TrivetError &&
+      VERDICTS.includes(error.reason) &&
+      !(await areCurrent(store, contention, draft))
+    )
       return false;
     throw error;
   }
   if (response.applied) return true;
-  const conflict = conflictOfDraft(response, draft);
-  if (conflict.operation === undefined || !(await validate(store, contention, draft))) return false;
+  const conflict = conflictOfDraft(response, whole);
+  const isOutdated = conflict.condition !== undefined && conflict.condition >= requirements.length;
+  if (isOutdated || !(await areCurrent(store, contention, draft))) return false;
   throw conflict;
 }
 
 /** Whether all reads of a run were current at one moment. */
-async function validate(store: Store, contention: Contention, { conditions }: Draft): Promise<boolean> {
-  if (conditions.length <= 1) return true;
+async function validate(store: Store, contention: Contention, draft: Draft): Promise<boolean> {
+  return draft.conditions.length <= 1 || areCurrent(store, contention, draft);
+}
+
+/** Whether no key that a run has read has changed since. */
+async function areCurrent(store: Store, contention: Contention, { conditions }: Draft): Promise<boolean> {
+  if (conditions.length === 0) return true;
   try {
     return (await store.transact(contention.scope(), { conditions, operations: [], jobs: [] })).applied;
   } catch (error) {

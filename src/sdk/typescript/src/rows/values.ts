@@ -1,17 +1,53 @@
 // Converts between values of the application and stored bytes.
 
 import * as check from "../check.js";
-import { parseJson, toJson, UTF8 } from "./json.js";
+import type { Decimal } from "./decimal.js";
+import { parseExactJson, parseJson, toJson, UTF8 } from "./json.js";
+import type { Spelling } from "./spelling.js";
 
 /** A key, a tag or a prefix. A string is stored as UTF-8. */
 export type Key = string | Uint8Array;
 
 /** A value to store: bytes as they are, a string as UTF-8, a `bigint` in decimal, and anything else as JSON. */
-export type Value<T> = T | string | Uint8Array;
+export type Value<T> = T | Exact<T> | string | Uint8Array;
+
+/** A JSON type in which each number may be a `Decimal`. */
+export type Exact<T> = T extends number
+  ? T | Decimal
+  : T extends Decimal | Date
+    ? T
+    : T extends object
+      ? { [Field in keyof T]: Exact<T[Field]> }
+      : T;
+
+/** What has been parsed from a `Content`. */
+interface Documents {
+  json?: unknown;
+  exactJson?: unknown;
+  /** The parsed text, if it may have numbers that JavaScript writes differently. Each use of `json` reports it. */
+  unusual?: string;
+  readonly onUnusual?: (json: string) => void;
+}
+
+/** A clone or a proxy of a row has no private fields. */
+const documentsOfClones = new WeakMap<object, Documents>();
 
 /** Stored bytes, which can be read as text or as JSON. */
-// eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters -- the application names the type
 export abstract class Content<T> {
+  readonly #documents: Documents;
+
+  /** @internal */
+  constructor(onUnusual?: (json: string) => void) {
+    this.#documents = { json: undefined, unusual: undefined, onUnusual };
+  }
+
+  static #documentsOf(content: object): Documents {
+    if (#documents in content) return content.#documents;
+    const documents = documentsOfClones.get(content) ?? {};
+    documentsOfClones.set(content, documents);
+    return documents;
+  }
+
   /** @internal */
   protected abstract get content(): Buffer;
 
@@ -21,18 +57,26 @@ export abstract class Content<T> {
   }
 
   /**
-   * The bytes as JSON, parsed at each access. An integer beyond `Number.MAX_SAFE_INTEGER` is a `bigint`. The type is
-   * not checked. Throws a `SyntaxError` if they are not JSON.
+   * The bytes as JSON. Each access returns the same document, so you can change it and put it. An integer beyond
+   * `Number.MAX_SAFE_INTEGER` is a `bigint`. The type is not checked. Throws a `SyntaxError` if they are not JSON.
    */
   get json(): T {
-    return parseJson(this.content) as T;
+    const documents = Content.#documentsOf(this);
+    documents.json ??= parseJson(this.content, (json) => (documents.unusual = json));
+    if (documents.unusual !== undefined) documents.onUnusual?.(documents.unusual);
+    return documents.json as T;
+  }
+
+  /** Like `json`, but a separate document in which each number with a fraction or an exponent is a `Decimal`. */
+  get exactJson(): Exact<T> {
+    return (Content.#documentsOf(this).exactJson ??= parseExactJson(this.content)) as Exact<T>;
   }
 }
 
 /** @internal */
-export function encodeValue(what: string, value: unknown): Buffer {
+export function encodeValue(what: string, value: unknown, replacing?: Spelling): Buffer {
   if (typeof value === "string" || check.isBytes(value)) return check.bytes(what, value);
-  return Buffer.from(toJson(what, value));
+  return Buffer.from(toJson(what, value, replacing));
 }
 
 /**

@@ -2,7 +2,10 @@
 
 import * as check from "../check.js";
 import type { ConditionInit, FieldChangeInit, FieldTestInit, OperationInit } from "../generated/messages.js";
+import type { Core } from "../transport/core.js";
+import type { DecimalLike } from "./decimal.js";
 import { toJson } from "./json.js";
+import type { Spelling } from "./spelling.js";
 import { encodeValue, type Key, type Value } from "./values.js";
 
 /** A test of a field of a JSON object, such as `["address.city", "=", "Bonn"]` or `["coupon", "absent"]`. */
@@ -43,7 +46,7 @@ export interface Bounds {
 export interface Patch {
   set?: Readonly<Record<string, unknown>>;
   /** Numbers to add. A string such as `"0.10"` is an exact decimal number. */
-  add?: Readonly<Record<string, number | bigint | string>>;
+  add?: Readonly<Record<string, DecimalLike>>;
   remove?: readonly string[];
 }
 
@@ -72,15 +75,21 @@ const COMPARISONS = {
 
 /** @internal */
 export function fieldTest(test: FieldTest): FieldTestInit {
-  const [given, comparison, operand] = check.list<unknown>("a test of a field", test);
+  const [given, comparison, ...operands] = check.list<unknown>("a test of a field", test);
   const path = check.name("the path of a field", given);
   const known = check.choice("a comparison", comparison, [
     ...(Object.keys(COMPARISONS) as (keyof typeof COMPARISONS)[]),
     "present",
     "absent",
   ]);
-  if (known === "present" || known === "absent") return { path, present: known === "present" };
-  return { path, [COMPARISONS[known]]: toJson("an operand", operand) };
+  const isUnary = known === "present" || known === "absent";
+  if (operands.slice(isUnary ? 0 : 1).some((surplus) => (surplus ?? true) !== true))
+    throw new TypeError(
+      `the test "${known}" takes ${isUnary ? "no operand" : "one operand"}: write each test as an array of its own`,
+    );
+  return isUnary
+    ? { path, present: known === "present" }
+    : { path, [COMPARISONS[known]]: toJson("an operand", operands[0]) };
 }
 
 /** @internal */
@@ -107,8 +116,26 @@ export function conditionMessages(condition: Condition, further: readonly string
 }
 
 /** @internal */
-export function put(key: Buffer, value: unknown, ttlMs: unknown): OperationInit {
-  return { key, put: { value: encodeValue("the value", value), ttlMs: check.optional(check.ms, "ttlMs", ttlMs) } };
+export function put(key: Buffer, value: unknown, ttlMs: unknown, replacing?: Spelling): OperationInit {
+  return { key, put: { value: encodeValue("the value", value, replacing), ttlMs: ttlOf(ttlMs) } };
+}
+
+/**
+ * Checks the time to live of a put, which may be `Infinity`.
+ * @internal
+ */
+export function ttlOf(ttlMs: unknown): number | undefined {
+  return ttlMs === Infinity ? Infinity : check.optional(check.ms, "ttlMs", ttlMs);
+}
+
+/**
+ * The amount of an increment. An `undefined` that was passed is probably a missing field.
+ * @internal
+ */
+export function deltaOf(core: Core, by: unknown, isPassed: boolean): unknown {
+  if (by !== undefined) return by;
+  if (isPassed) core.warnOnce("increment got undefined as its amount, and adds 1: pass a number");
+  return 1;
 }
 
 /** @internal */
@@ -139,7 +166,10 @@ export function patch(key: Buffer, changed: Patch): OperationInit {
 
 /** @internal */
 export function expire(key: Buffer, ttlMs: unknown): OperationInit {
-  return { key, expire: { ttlMs: ttlMs === null ? undefined : check.ms("the time to live", ttlMs) } };
+  return {
+    key,
+    expire: { ttlMs: ttlMs === null || ttlMs === Infinity ? undefined : check.ms("the time to live", ttlMs) },
+  };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { crc32 } from "../crc32.js";
 import type { RuleSet } from "../generated/messages.js";
+import { wallClock } from "../time.js";
 
 const ALL_USERS = 1000;
 
@@ -12,11 +13,15 @@ interface Rule {
   until_ms?: number;
   share_per_mille?: number;
   fallback?: boolean;
+  /** The state to which a switch returns at `until_ms`. */
+  afterwards?: Pick<Rule, "on" | "off_until_ms" | "share_per_mille">;
 }
 
 export class KnownRules {
   /** Whether a rule may ask for older answers at once. */
   hasFallback = false;
+  /** The request for the rules that the first readers of a switch wait for. */
+  firstRequest: Promise<void> | undefined;
   private revision = -1;
   private rules = new Map<string, Rule>();
 
@@ -35,14 +40,26 @@ export class KnownRules {
 
   /** Whether a rule is on for a user. `null` if there is no such rule, or if it has ended. */
   switch(name: string, user: string | undefined): boolean | null {
-    const [rule, time] = [this.rules.get(name), Date.now()];
-    if (rule === undefined || (rule.until_ms ?? Infinity) <= time) return null;
+    const time = wallClock();
+    const rule = stateAt(time, this.rules.get(name));
+    if (rule === undefined) return null;
     if (rule.on === false || time < (rule.off_until_ms ?? 0)) return false;
     const share = rule.share_per_mille ?? ALL_USERS;
     return (
       share >= ALL_USERS || (user !== undefined && (crc32(Buffer.from(`${name}\0${user}`)) >>> 8) % ALL_USERS < share)
     );
   }
+}
+
+/** The cluster also ends a temporary state, but a little later, and not during an outage. */
+function stateAt(time: number, rule: Rule | undefined): Rule | undefined {
+  if (rule === undefined || time < (rule.until_ms ?? Infinity)) return rule;
+  if (!rule.afterwards) return undefined;
+  return {
+    on: rule.on !== false && rule.afterwards.on !== false,
+    off_until_ms: Math.max(rule.off_until_ms ?? 0, rule.afterwards.off_until_ms ?? 0),
+    share_per_mille: rule.afterwards.share_per_mille,
+  };
 }
 
 /** A definition that cannot be read counts as off, and leaves the other rules usable. */

@@ -9,13 +9,14 @@ import { failure, TrivetError } from "../errors.js";
 import { type Answer, type CallInit, encodeCall, type Header, type RequestIdInit } from "../generated/messages.js";
 import { CLASSES, type Scope, TIMEOUT_MS } from "../options.js";
 import { KnownRules } from "../rules/known.js";
-import { abortable, jitter, linked, now, sleep } from "../time.js";
+import { abortable, jitter, linked, now, sleep, wallClock } from "../time.js";
 import { encode, type Method } from "../wire/codec.js";
 import type { Endpoint, Identity } from "./connection.js";
 import type { Link } from "./link.js";
 import { Nodes, type Route } from "./nodes.js";
 import { RANKS } from "./pipeline.js";
-import { ATTEMPT_MS, Attempts, Budget, type Effect } from "./retry.js";
+import { ATTEMPT_MS, Attempts, Budget, type Effect, marginOf } from "./retry.js";
+import { WAITING_MAX, Window } from "./window.js";
 
 /** Pause before a retry while the budget is empty. */
 const THROTTLED_MS = 500;
@@ -25,6 +26,8 @@ const REFUSED_RETRIES_PER_SECOND = 5;
 const SAME_RANK_MS = 600_000;
 /** Spreads successive calls without a user evenly over the ranks. It has no factor in common with their number. */
 const RANK_STEP = 79;
+/** Maximum number of warnings that are remembered, so that they are not repeated. */
+const WARNED_MAX = 256;
 
 /** How a call is routed and repeated. */
 export interface Plan extends Route {
@@ -33,6 +36,8 @@ export interface Plan extends Route {
   readonly deadline?: number | undefined;
   /** Shortest timeout of an attempt, for calls that the node may hold for long. */
   readonly attemptMs?: number | undefined;
+  /** Whether the call waits at the node for an event. It then takes no place in the window of its method. */
+  readonly isPoll?: boolean | undefined;
   /** The first attempt waits for this. */
   readonly after?: Promise<unknown> | undefined;
 }
@@ -51,6 +56,8 @@ export class Core {
   private readonly id = randomBytes(8).readBigUInt64LE();
   private sequence = 0;
   private lot = 0;
+  private readonly windows = new Map<string, Window>();
+  private readonly warned = new Set<string>();
   private readonly budget = new Budget();
   /** Each class has its own budget for refused calls, so that bulk work cannot use up that of critical calls. */
   private readonly refused = {
@@ -80,9 +87,17 @@ export class Core {
     this.nodes.close();
   }
 
+  /** Reports a mistake that the program will probably repeat with each call. */
+  warnOnce(message: string): void {
+    if (this.warned.has(message)) return;
+    if (this.warned.size >= WARNED_MAX) this.warned.clear();
+    this.warned.add(message);
+    this.warn(new Error(message));
+  }
+
   /** The id of a new write. All attempts must send it unchanged, including its time. */
   requestId(): RequestIdInit {
-    return { client: this.id, sequence: ++this.sequence, issuedMs: Date.now() };
+    return { client: this.id, sequence: ++this.sequence, issuedMs: wallClock() };
   }
 
   /** Notes what an answer says about versions and leaders. */
@@ -103,8 +118,9 @@ export class Core {
     call.user = scope.user;
     call.traceparent = scope.traceparent;
     call.seen = writes ? this.seen : undefined;
-    const prepared = { body: encode(encodeCall, call), rank, writes, signal: scope.signal };
-    return this.run(scope, plan, (link, attemptMs, deadline) => link.send(prepared, attemptMs, deadline));
+    const marginMs = marginOf(scope.timeoutMs ?? TIMEOUT_MS);
+    const prepared = { body: encode(encodeCall, call), rank, writes, signal: scope.signal, marginMs };
+    return this.run(scope, plan, undefined, (link, attemptMs, deadline) => link.send(prepared, attemptMs, deadline));
   }
 
   /** Runs a unary call. */
@@ -115,8 +131,9 @@ export class Core {
     plan: Plan,
   ): Promise<Response> {
     const [body, headers, writes] = [encode(method.encode, request), this.headers(scope), plan.effect !== "read"];
-    return this.run(scope, plan, (link, attemptMs, deadline) => {
-      const ms = Math.max(Math.ceil(Math.min(attemptMs, deadline - now())), 1);
+    return this.run(scope, plan, plan.isPoll ? undefined : this.windowOf(method.path), (link, attemptMs, deadline) => {
+      const ms = Math.ceil(Math.min(attemptMs, deadline - now()));
+      if (ms <= 0) throw failure("DEADLINE_EXCEEDED", "the call ended before it could be sent: raise timeoutMs");
       return link.unary(method, body, { writes, ms, signal: scope.signal, headers });
     });
   }
@@ -139,13 +156,19 @@ export class Core {
     );
   }
 
+  private windowOf(path: string): Window {
+    const window = this.windows.get(path) ?? new Window();
+    this.windows.set(path, window);
+    return window;
+  }
+
   private rankOf({ class: callClass = "normal", user }: Scope): number {
     let lot: number;
     if (user === undefined) {
       lot = this.lot = (this.lot + RANK_STEP) % RANKS;
     } else {
       const period = Buffer.alloc(8);
-      period.writeUInt32LE(Math.floor(Date.now() / SAME_RANK_MS));
+      period.writeUInt32LE(Math.floor(wallClock() / SAME_RANK_MS));
       lot = (crc32(period, Buffer.from(user)) >>> 16) % RANKS;
     }
     return 1 + RANKS * CLASSES.indexOf(callClass) + lot;
@@ -154,6 +177,7 @@ export class Core {
   private async run<T>(
     scope: Scope,
     plan: Plan,
+    window: Window | undefined,
     attempt: (link: Link, ms: number, deadline: number) => Promise<T>,
   ): Promise<T> {
     const { signal } = scope;
@@ -168,11 +192,23 @@ export class Core {
     for (;;) {
       signal?.throwIfAborted();
       try {
+        const failed = link;
         link =
-          this.nodes.choose(plan, link, attempts ? now() : start) ??
+          this.nodes.choose(plan, failed, attempts ? now() : start) ??
           (await this.nodes.connect(plan, deadline, this.closed, signal));
+        if (window && !window.tryEnter()) {
+          if (window.isOverfull)
+            throw failure("OVERLOADED", `${WAITING_MAX} calls wait in the client: start fewer calls at a time`);
+          if (!(await window.enter(attempts ? "retry" : (scope.class ?? "normal"), deadline, signal))) break;
+          link = this.nodes.choose(plan, failed, now()) ?? link;
+        }
+
         const ms = Math.max(attempts?.attemptMs ?? ATTEMPT_MS, plan.attemptMs ?? 0);
-        return await abortable(attempt(link, ms, deadline), signal);
+        try {
+          return await abortable(attempt(link, ms, deadline), signal);
+        } finally {
+          window?.leave();
+        }
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof TrivetError)) throw error;
@@ -186,6 +222,13 @@ export class Core {
         if (now() >= attempts.lastStart) throw attempts.giveUp(error);
       }
     }
+
+    signal?.throwIfAborted();
+    const late = failure(
+      "DEADLINE_EXCEEDED",
+      "the call waited behind other calls for too long to be sent: start fewer at a time, or raise timeoutMs",
+    );
+    throw attempts?.giveUp(late) ?? late;
   }
 
   /**

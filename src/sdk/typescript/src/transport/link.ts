@@ -6,7 +6,7 @@ import { type ClientDuplexStream, type ClientReadableStream, type Metadata, type
 
 import { failure, type TrivetError } from "../errors.js";
 import { type Answer, KvService, type PipelineResponse, type RuleSet } from "../generated/messages.js";
-import { abortable, Backoff, ignore, now, onAbort } from "../time.js";
+import { abortable, Backoff, clearTimeout, ignore, now, onAbort, setTimeout, TIMER_MS_MAX } from "../time.js";
 import { decode, encode, type Method } from "../wire/codec.js";
 import { detailsOf, errorOfStatus } from "../wire/status.js";
 import { Connection, type Endpoint, type Identity } from "./connection.js";
@@ -23,6 +23,8 @@ const GOOD_STREAM_MS = 1000;
 const SILENT_MS = 250;
 /** How long a suspect link is avoided. By then, the keepalive has closed the connection to a frozen node. */
 const SUSPECT_MS = 4000;
+/** A unary call that grpc-js has not ended this long after its deadline is cancelled. */
+const OVERDUE_MS = 100;
 
 /** What a link reports to its owner. */
 export interface LinkEvents {
@@ -96,9 +98,12 @@ export class Link {
     const { connection } = this.current();
     const sentAt = now();
     let removeListener = ignore;
+    let timer: NodeJS.Timeout | undefined;
     try {
       return await new Promise((resolve, reject) => {
-        const [metadata, options] = [call.headers(connection.metadata()), { deadline: Date.now() + call.ms }];
+        const metadata = call.headers(connection.metadata());
+        // grpc-js compares the deadline with this clock, even if a test has replaced it.
+        const options = { deadline: new Date().getTime() + call.ms };
         const read = (bytes: Buffer): Response => decode(method.decode, bytes);
         const started = connection.client.makeUnaryRequest(
           method.path,
@@ -114,12 +119,14 @@ export class Link {
             else resolve(response as Response);
           },
         );
-        // The timer of the deadline keeps the process alive.
+        // A test may have replaced the timer of the deadline. This one also keeps the process alive.
+        timer = setTimeout(() => started.cancel(), Math.min(call.ms + OVERDUE_MS, TIMER_MS_MAX));
         removeListener = onAbort(call.signal, () => {
           started.cancel();
         });
       });
     } finally {
+      clearTimeout(timer);
       removeListener();
     }
   }

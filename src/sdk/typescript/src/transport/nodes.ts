@@ -5,7 +5,7 @@
 
 import { failure, type TrivetError } from "../errors.js";
 import { ClusterService, type Header, type RuleSet } from "../generated/messages.js";
-import { Notifier, now } from "../time.js";
+import { clearInterval, Notifier, now, setInterval } from "../time.js";
 import { EMPTY } from "../wire/codec.js";
 import type { Endpoint, Identity } from "./connection.js";
 import { Link } from "./link.js";

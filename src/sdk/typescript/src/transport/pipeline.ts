@@ -5,7 +5,7 @@
 
 import { failure, type TrivetError } from "../errors.js";
 import { type Answer, encodeCall, type PipelineResponse } from "../generated/messages.js";
-import { now } from "../time.js";
+import { clearInterval, now, setImmediate, setInterval } from "../time.js";
 import { encode, type Writer } from "../wire/codec.js";
 import { errorOfFailure, unanswered } from "../wire/status.js";
 
@@ -31,6 +31,8 @@ export interface Pipelined {
   readonly rank: number;
   readonly writes: boolean;
   readonly signal: AbortSignal | undefined;
+  /** The call is not sent with less time than this. */
+  readonly marginMs: number;
 }
 
 interface Attempt {
@@ -136,7 +138,7 @@ export class Pipeline {
       for (const attempt of queue) {
         if (this.sent.size >= this.window || writer.at >= MESSAGE_BYTES) break;
         taken++;
-        if (attempt.until <= time || attempt.call.signal?.aborted) {
+        if (attempt.until - attempt.call.marginMs <= time || attempt.call.signal?.aborted) {
           attempt.reject(failure("DEADLINE_EXCEEDED", `the call ended before it could be sent to ${this.address}`));
           continue;
         }
@@ -164,7 +166,7 @@ export class Pipeline {
     }
     if (this.waitingCount > 0) {
       this.dropWaiting(
-        ({ until }) => until <= time,
+        ({ until, call }) => until - call.marginMs <= time,
         "OVERLOADED",
         `the call waited behind other calls to ${this.address} until its deadline`,
       );

@@ -38,6 +38,11 @@ const SERVICE_VERDICTS = [...VERDICTS, "PRECONDITION_FAILED", "KEY_TAKEN", "UNKN
  */
 export type Effect = "read" | "write" | "idempotent" | "once";
 
+/** The time before its deadline in which a call with this timeout is no longer sent. */
+export function marginOf(timeoutMs: number): number {
+  return Math.min(ATTEMPT_MS_MIN, timeoutMs / 10);
+}
+
 /** Limits the retries of all calls of a client. */
 export class Budget {
   private retries = RETRY_BURST;
@@ -77,7 +82,7 @@ export class Attempts {
     start: number,
     deadline: number,
   ) {
-    this.lastStart = deadline - Math.min(ATTEMPT_MS_MIN, (deadline - start) / 10);
+    this.lastStart = deadline - marginOf(deadline - start);
   }
 
   /** The timeout of the next attempt. */

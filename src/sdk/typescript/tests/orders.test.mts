@@ -1,0 +1,35 @@
+// Named steps, partial refunds, later fields and credit notes of orders.
+
+import { deepEqual, equal, rejects } from "node:assert/strict";
+import { test } from "node:test";
+
+import { Conflict, Decimal } from "trivet";
+
+import { db, trivet, unique } from "./support.mjs";
+
+test("an order is packed, refunded in part and credited, and JSON.stringify takes it", async () => {
+  await trivet(["order", "setup"]);
+  const steps = { packed: { status: "paid", after: ["paid"] } } as const;
+  await db.orders.setSteps(steps);
+  deepEqual(await db.orders.steps(), steps);
+
+  const user = unique("user");
+  const items = [{ product: "tea", quantity: 1, price: "14.00", fields: { merchant: "acme" } }];
+  const created = await db.orders.create({ key: user, user, amount: "14.0000", items, fields: { gift: true } });
+  await db.orders.transition(created.id, "paid", { who: "bank" });
+
+  const change = { who: "desk", to: "packed", refund: "4.10", fields: { tracking: "JD1", gift: null } };
+  await rejects(db.orders.update(created.id, change), /needs a requestId/);
+  equal((await db.orders.update(created.id, { ...change, requestId: "return" })).repeated, false);
+  const order = await db.orders.update(created.id, { ...change, requestId: "return" });
+  deepEqual([order.repeated, order.step, order.amount, order.refunded], [true, "packed", "9.90", "4.10"]);
+  deepEqual([order.items, order.fields, order.changes[0]?.fields], [items, { tracking: "JD1" }, change.fields]);
+  await rejects(db.orders.update(order.id, { who: "desk", refund: "9.91", requestId: "more" }), Conflict);
+
+  const note = await db.orders.createCreditNote({ key: unique("note"), user, amount: new Decimal("10") });
+  const stats = await db.orders.stats(user);
+  deepEqual([note.credit, stats.spent, stats.credited, stats.net], ["10.00", "9.90", "10.00", "-0.10"]);
+
+  for (const each of [created, order, ...(await db.orders.ofUser(user).toArray())])
+    equal((JSON.parse(JSON.stringify(each)) as { version: string }).version, String(each.version));
+});
