@@ -35,7 +35,9 @@ fn run(cluster: &Cluster, line: &str) -> crate::harness::Finished {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_switch_that_is_on_for_a_time_is_off_afterwards() {
     let cluster = Cluster::of(1).await;
-    run(&cluster, "rule on half-price --share 10% --for 1s").ok();
+    run(&cluster, "rule on half-price --share 10% --for 1h").ok();
+    assert_eq!(run(&cluster, "apply --export").ok().trim(), "[rules.half-price]\non = false");
+    run(&cluster, "rule on half-price --for 1s").ok();
 
     // Released clients know only this stored form.
     eventually("the switch is off", || async {

@@ -2,13 +2,30 @@
 
 use serde_json::{Map, Value, json};
 use trivet_backup::is_leftover;
-use trivet_base::types::QUEUE_TABLE_PREFIX;
-use trivet_wire::admin::SHARDS_MAX;
+use trivet_base::types::{QUEUE_TABLE_PREFIX, Result};
+use trivet_client::Admin;
+use trivet_wire::admin::{SHARDS_MAX, rule_definition};
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
 
 use super::exact::{ExactJson, toml_key};
 use super::file::is_internal;
 use crate::common::time::{parse_time_ms, show_duration_ms, show_time_ms};
+
+/// Gives each switch that is on for a time the state to which it returns. In a file, its `until` would turn it on for all.
+pub async fn end_timed_switches(objects: &mut [CatalogObject], admin: &Admin) -> Result<()> {
+    let exported: Vec<_> = objects.iter_mut().filter(|object| object.kind() == ObjectKind::Rule).collect();
+    if exported.is_empty() {
+        return Ok(());
+    }
+
+    let rules = admin.rules().await?.rules;
+    for object in exported {
+        if let Some(rule) = rules.get(&object.name).filter(|rule| rule.afterwards.is_some()) {
+            object.definition = rule_definition(&rule.at(u64::MAX)).to_string();
+        }
+    }
+    Ok(())
+}
 
 /// A file with these objects, except the tables that the cluster, queues and restores create by themselves.
 pub fn file(objects: &[CatalogObject]) -> String {

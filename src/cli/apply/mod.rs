@@ -228,10 +228,13 @@ async fn print_export(global: &Global) -> Ended {
     if global.json() {
         return Err(Stop::usage("--export prints only TOML: remove the option for JSON"));
     }
-    let list = global.connect().await?.admin().objects().await?;
+    let admin = global.connect().await?.admin();
+    let mut list = admin.objects().await?;
     if let Some(warning) = hidden(&list) {
         eprintln!("warning: {warning}");
     }
+
+    export::end_timed_switches(&mut list.objects, &admin).await?;
     say_text!("{}", export::file(&list.objects));
     Ok(Exit::Ok)
 }

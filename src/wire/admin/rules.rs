@@ -40,6 +40,8 @@ impl RuleSwitch {
         if self.on && self.lasts.is_some() && rule.is_switch() {
             let share_per_mille = self.share_per_mille.unwrap_or(rule.share_per_mille);
             rule.afterwards = Some(rule.state_to_return_to(share_per_mille, now_ms));
+        } else if let (Some(next), Some(lasting_share)) = (&mut rule.afterwards, self.share_per_mille) {
+            next.share_per_mille = lasting_share;
         }
 
         rule.overrule(self.on);
@@ -269,6 +271,10 @@ mod tests {
             let repeated = on.applied_to(once, 101);
             assert!(repeated.is_on(109));
             assert_eq!(serde_json::to_string(&repeated.at(110)).expect("JSON"), after, "{before}");
+
+            let narrowed =
+                RuleSwitch { share_per_mille: Some(10), lasts: None, ..on }.applied_to(repeated.clone(), 102);
+            assert_eq!(narrowed.at(110).share_per_mille, 10);
 
             let stopped = RuleSwitch::default().applied_to(repeated, 102);
             assert!(!stopped.is_on(1_000) && !stopped.has_ended(1_000), "{before}");

@@ -234,6 +234,8 @@ class SwitchRule(Step):
             is_change = bool(rule.earlier) or is_paused or self.percent not in (0, rule.percent)
             earlier = rule.earlier or rule
             rule = replace(rule, earlier=replace(earlier, on=earlier.on and rule.on and is_change))
+        elif rule.earlier and self.percent:
+            rule = replace(rule, earlier=replace(rule.earlier, percent=self.percent))
         if self.on:
             rule = replace(rule, on=True, off_until=None, until=end or rule.until, percent=self.percent or rule.percent)
         else:

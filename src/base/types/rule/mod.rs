@@ -273,6 +273,9 @@ impl Rule {
         }
         if self.is_switch() && self.afterwards.is_none() && self.until_ms == old.until_ms {
             self.afterwards.clone_from(&old.afterwards);
+            if self.share_per_mille != old.share_per_mille {
+                self.afterwards.iter_mut().for_each(|next| next.share_per_mille = self.share_per_mille);
+            }
         }
 
         if let Some(plan) = &mut self.plan {
