@@ -28,6 +28,8 @@ pub(super) enum Content {
     Value,
     /// Any JSON.
     Json,
+    /// The own fields of an order or an item.
+    Fields,
 }
 
 impl Content {
@@ -39,8 +41,8 @@ impl Content {
             (Kind::Bytes, ..) => Some(Self::Text),
             (Kind::String, "FieldTest", "path") => None,
             (Kind::String, "FieldTest", _) | (Kind::String, "FieldChange", "set") => Some(Self::Json),
-            (Kind::String, _, "fields") if !field.is_list() => Some(Self::Json),
-            (Kind::String, "FieldChange", "add") | (Kind::String, "LookupRequest", "partition") => Some(Self::Text),
+            (Kind::String, _, "fields") if !field.is_list() => Some(Self::Fields),
+            (Kind::String, ..) => Some(Self::Text),
             _ => None,
         }
     }
@@ -51,6 +53,7 @@ impl Content {
         let text = match (self, json.as_bytes().first()) {
             (Content::Json, _) => json.to_owned(),
             (_, Some(b'"')) => serde_json::from_str(json).map_err(|error| error.to_string())?,
+            (_, Some(b'n')) if field.kind() == Kind::String && !field.is_list() => return Ok(Vec::new()),
             (_, Some(b'n')) => return Err("null is no key or value: leave the field out".into()),
             (Content::Text, Some(b'{' | b'[')) => return Err("send a text or a number".into()),
             _ => json.to_owned(),
@@ -104,8 +107,8 @@ fn is_binary(value: &Value) -> bool {
 impl PlainValue<'_> {
     fn serialize_text<S: Serializer>(&self, text: &str, writer: S) -> Result<S::Ok, S::Error> {
         let may_embed = match self.content {
-            Some(Content::Json) if text.is_empty() => return writer.serialize_map(Some(0))?.end(),
-            Some(Content::Json) => true,
+            Some(Content::Fields) if text.is_empty() => return writer.serialize_map(Some(0))?.end(),
+            Some(Content::Json | Content::Fields) => true,
             Some(Content::Value) => text.trim_start().starts_with(['{', '[']),
             _ => false,
         };
