@@ -199,6 +199,14 @@ test("getOrLoad returns a value that is too large, and warns", async (t) => {
   }
 });
 
+test("getOrLoad also warns if only a retry is refused as too large", async (t) => {
+  const applied = { write: { applied: true, version: "9" } };
+  const script = [{ get: {} }, applied, refusal("RESULT_UNDETERMINED"), refusal("VALUE_TOO_LARGE"), applied];
+  const { remote, warnings } = warnedClient(t, (await Mock.start(t, () => script.shift() ?? {})).address);
+  equal((await remote.table("t").getOrLoad("k", () => "v", { ttlMs: HOUR_MS })).text, "v");
+  deepEqual([warnings.length, script.length], [1, 0]);
+});
+
 test("a loader may ask for other keys, but not for its own", async () => {
   const table = await newTable();
   const load = async ([key, ...inner]: string[]): Promise<string | null> =>

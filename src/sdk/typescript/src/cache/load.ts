@@ -185,7 +185,7 @@ export class Load {
       return { entry, source: "loader", isShareable: response?.applied !== false };
     } catch (error) {
       const released = await this.release(claim, old);
-      if (!(error instanceof TrivetError && TOO_LARGE.includes(error.reason))) throw error;
+      if (!isTooLarge(error)) throw error;
       const key = JSON.stringify(this.key.toString());
       this.store.core.warn(
         new Error(
@@ -253,7 +253,12 @@ export class Load {
   }
 }
 
+/** The first attempt of a large write may time out. The refusal of its retry is then the cause of the error. */
+function isTooLarge(error: unknown): error is TrivetError {
+  return error instanceof TrivetError && (TOO_LARGE.includes(error.reason) || isTooLarge(error.cause));
+}
+
 function unlessOutage(error: unknown): undefined {
-  if (isOutage(error)) return undefined;
+  if (!isTooLarge(error) && isOutage(error)) return undefined;
   throw error;
 }

@@ -113,10 +113,12 @@ export class Attempts {
   settle(error: TrivetError): TrivetError {
     if (!this.mayHaveEffect || (this.effect === "idempotent" ? SERVICE_VERDICTS : VERDICTS).includes(error.reason))
       return error;
-    return failure(
+    const undetermined = failure(
       "RESULT_UNDETERMINED",
       `an earlier attempt may have taken effect, and the retry failed: ${error.reason}: ${error.message}`,
     );
+    undetermined.cause = error;
+    return undetermined;
   }
 
   /** The error of a call whose deadline allows no further attempt. */
