@@ -9,6 +9,7 @@ mod pair;
 mod peers;
 mod pump;
 mod retention;
+mod retries;
 mod stalls;
 mod successors;
 #[cfg(test)]

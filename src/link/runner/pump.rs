@@ -11,13 +11,14 @@ use tokio::sync::Notify;
 use trivet_base::types::{LinkRequests, OnBadRow, ReadLevel, Timestamp};
 use trivet_client::Client;
 
+use super::retries::{Retries, repetitions};
 use super::verifier::{Extras, Verifier};
 use crate::letters::{DeadLetter, LETTERS_MAX};
 use crate::position::{Phase, Position};
 use crate::progress::{Progress, Saver};
 use crate::reader::{Chunk, Reader};
 use crate::record::Record;
-use crate::sink::{Context, Failure, Refused, Retries, Sent, Sink, TargetKey, add_twins, repetitions};
+use crate::sink::{Context, Failure, Refused, Sent, Sink, TargetKey, add_twins};
 
 /// Number of dead letters that are read and sent together. Each value can have a megabyte.
 const RETRY_ROWS_MAX: usize = 16;

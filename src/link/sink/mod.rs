@@ -3,7 +3,6 @@
 //! | file | job |
 //! |---|---|
 //! | `interface` | what the runner needs from a sink |
-//! | `retries` | chooses and reads the dead letters that a link sends again |
 //! | `twins` | sends two keys of one SQL row together |
 //! | `webhook` | lanes, batches, retries and refused rows |
 //! | `batch_size` | learns how large a request to a webhook may be |
@@ -22,7 +21,6 @@ mod files;
 mod interface;
 mod manifest;
 mod receiver;
-mod retries;
 mod signer;
 mod store;
 #[cfg(test)]
@@ -35,7 +33,6 @@ mod webhook;
 pub use self::files::FileSink;
 pub use self::interface::*;
 pub use self::receiver::Receiver;
-pub use self::retries::{Retries, repetitions};
 pub use self::store::Folder;
 pub use self::trial::run as try_folder;
 pub use self::twins::add_twins;
