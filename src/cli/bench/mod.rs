@@ -342,7 +342,7 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         let table = client.table(&*args.table).at(args.level).read_from(args.read_from);
         let table = args.or_older.map_or_else(|| table.clone(), |age| table.or_older(age));
         let transactions = (client.clone(), tables.clone());
-        Target::Trivet(Trivet { table, orders: (Orders::new(client), args.level), transactions })
+        Target::Trivet(Box::new(Trivet { table, orders: (Orders::new(client), args.level), transactions }))
     };
     let name = if args.unary { "trivet-unary" } else { "trivet" };
     Ok((name.to_owned(), clients.into_iter().map(of).collect()))

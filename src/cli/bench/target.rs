@@ -21,7 +21,7 @@ const LIST_ORDERS: u32 = 20;
 #[derive(Clone)]
 pub enum Target {
     /// Trivet through its client.
-    Trivet(Trivet),
+    Trivet(Box<Trivet>),
     /// Trivet through unary calls.
     Unary(Unary),
     /// etcd.
