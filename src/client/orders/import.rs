@@ -18,7 +18,7 @@ use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, Test, Vers
 use super::create::Reservation;
 use super::document::{self, NewOrder, Order, Submission};
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
-use super::{Orders, archive, flaws, hint, keys};
+use super::{Amount, Orders, archive, flaws, hint, keys};
 
 /// Maximum number of documents in one call.
 pub const IMPORT_DOCUMENTS_MAX: usize = 128;
@@ -190,7 +190,7 @@ fn check_count(documents: usize) -> Result<()> {
     Ok(())
 }
 
-/// The fields of `imported` that `existing` has with another value, unless a later step or refund explains that.
+/// The fields of `imported` that `existing` has with another value, unless a later step or update explains that.
 fn differences(imported: &Order, existing: &Order) -> Vec<String> {
     if imported == existing {
         return Vec::new();
@@ -199,10 +199,12 @@ fn differences(imported: &Order, existing: &Order) -> Vec<String> {
         return vec!["its document".to_owned()];
     };
 
+    let changes = existing.changes();
+    let later_changes = changes.iter().skip(imported.changes().len());
     let is_explained = |field: &str| match field {
         "status" | "updated_ms" | "trace" if existing.trace.len() > imported.trace.len() => true,
         "amount" | "updated_ms" => existing.refunded() > imported.refunded() && charged(existing) == charged(imported),
-        _ => false,
+        _ => later_changes.clone().any(|change| change.fields.get(field).is_some()),
     };
     let changed = new.into_iter().filter(|(field, value)| old.get(field) != Some(value));
     changed.map(|(field, _)| field).filter(|field| !is_explained(field)).collect()
@@ -218,7 +220,9 @@ fn reservation_of(order: &Order, now_ms: u64) -> std::result::Result<Reservation
     flaws::check_units(order)?;
     let fields = order.imported_fields()?;
 
-    let Order { ref order_id, status, amount, created_ms, ref trace, .. } = *order;
+    let Order { ref order_id, status, created_ms, ref trace, .. } = *order;
+    let amount =
+        Amount::of_hundredths(charged(order)).ok_or("the amount before the refunds is too large: correct it")?;
     let submission = Submission {
         business_key: order.business_key.clone(),
         user_id: order.user_id.clone(),
