@@ -1,10 +1,15 @@
 """Lets gRPC cooperate with gevent, which turns threads into greenlets. A wait inside gRPC would stop all of them."""
 
 import importlib
+import os
 import sys
+from collections.abc import Callable
+from typing import Any
 
 # The default size of gevent's pool of threads, which also resolves host names, and one thread for gRPC's callbacks.
 OTHER_THREADS = 11
+
+_HUBS: dict[int, Any] = {}
 
 
 def is_patched() -> bool:
@@ -18,6 +23,20 @@ def is_cooperative() -> bool:
     return is_patched() and bool(sys.modules["gevent"].get_hub().main_hub)
 
 
+def spawn_in_main_thread(work: Callable[[], object]) -> None:
+    """Starts a greenlet for a native thread. One in that thread would stop at the end of the thread's task."""
+    gevent = sys.modules["gevent"]
+    if hub := _main_hub():
+        hub.loop.run_callback_threadsafe(gevent.spawn, work)
+    else:
+        gevent.monkey.get_original("_thread", "start_new_thread")(work, ())
+
+
+def _main_hub() -> Any:
+    """The event loop of the main thread, once that thread has made a call."""
+    return _HUBS.get(os.getpid())
+
+
 def timeouts() -> tuple[type[BaseException], ...]:
     """`gevent.Timeout`, which is no `Exception`, if the program has imported it."""
     module = sys.modules.get("gevent.timeout")
@@ -27,5 +46,6 @@ def timeouts() -> tuple[type[BaseException], ...]:
 def prepare(channels: int) -> None:
     """Makes gRPC wait in gevent's pool of threads. Each channel with a call in progress occupies one thread."""
     importlib.import_module("grpc.experimental.gevent").init_gevent()
-    pool = importlib.import_module("gevent").get_hub().threadpool
+    hub = _HUBS[os.getpid()] = importlib.import_module("gevent").get_hub()
+    pool = hub.threadpool
     pool.maxsize = max(pool.maxsize, OTHER_THREADS + channels)

@@ -10,6 +10,7 @@ from typing import TypeVar
 
 from trivet._core import inputs
 from trivet._core.failures import CoroutineRefused
+from trivet._io import green
 
 T = TypeVar("T")
 
@@ -54,6 +55,9 @@ def run_blocking(function: Callable[[], T]) -> T:
 
 def run_copies(work: Callable[[], object], count: int) -> None:
     """Runs work several times side by side, and waits for the end of all."""
+    if green.is_patched() and not green.is_cooperative():
+        # The calls of a native thread block its greenlets.
+        count = 1
     others = [threading.Thread(target=work, name="trivet", daemon=True) for _ in range(count - 1)]
     for thread in others:
         thread.start()
@@ -102,7 +106,10 @@ class Task:
     """Work in a thread."""
 
     def __init__(self, work: Callable[[], object]) -> None:
-        threading.Thread(target=work, name="trivet", daemon=True).start()
+        if green.is_patched() and not green.is_cooperative():
+            green.spawn_in_main_thread(work)
+        else:
+            threading.Thread(target=work, name="trivet", daemon=True).start()
 
     def cancel(self) -> None:
         """Lets the work run on, since a thread cannot be interrupted."""
