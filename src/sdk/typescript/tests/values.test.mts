@@ -131,3 +131,15 @@ test("decimals compute as whole hundredths do", () => {
   throws(() => new Decimal("1e999999999").plus(1), RangeError);
   throws(() => new Decimal(9) < new Decimal(10), TypeError);
 });
+
+test("a changed json as its own condition means the value that was read", async () => {
+  await carts.put("own", CART);
+  const row = await carts.get("own");
+  ok(row);
+  const changed = row.json;
+  changed.count++;
+
+  await carts.put("own", changed, { ifValue: row.json });
+  equal(await carts.put("own", changed, { ifValue: row.json }).catch(() => "refused"), "refused");
+  await carts.put("own", CART, { ifValue: changed });
+});

@@ -33,7 +33,7 @@ import {
 } from "./scan.js";
 import { Spelling } from "./spelling.js";
 import { conflictOf, type Store } from "./store.js";
-import { encodeValue, type Exact, type Key, type Value } from "./values.js";
+import { asRead, encodeValue, type Exact, type Key, type Value } from "./values.js";
 import { Watch, WATCH, type WatchOptions } from "./watch.js";
 import * as writes from "./writes.js";
 
@@ -167,7 +167,8 @@ export class Table<T = unknown> {
   async put(key: Key, value: Value<T>, options?: PutOptions): Promise<bigint> {
     const bytes = check.key(key);
     const replacing = options?.ifVersion ? this.store.spellings.find(this.name, bytes, options.ifVersion) : undefined;
-    return (await this.writeOne(PUT, options, writes.put(bytes, value, options?.ttlMs, replacing))).version;
+    const tests = options?.ifValue === value ? { ...options, ifValue: asRead(value) } : options;
+    return (await this.writeOne(PUT, tests, writes.put(bytes, value, options?.ttlMs, replacing))).version;
   }
 
   /** Deletes a key, also one that is absent. Returns the version of the write. */

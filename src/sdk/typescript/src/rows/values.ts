@@ -32,6 +32,17 @@ interface Documents {
 /** A clone or a proxy of a row has no private fields. */
 const documentsOfClones = new WeakMap<object, Documents>();
 
+/** The latest `json` that a row has returned again, with the bytes of that row. */
+let reread: { json: unknown; content: Buffer } | undefined;
+
+/**
+ * The bytes of a row in place of its `json`, which the caller may have changed. Anything else stays as it is.
+ * @internal
+ */
+export function asRead(value: unknown): unknown {
+  return reread && typeof value === "object" && value === reread.json ? reread.content : value;
+}
+
 /** Stored bytes, which can be read as text or as JSON. */
 export abstract class Content<T> {
   readonly #documents: Documents;
@@ -62,6 +73,7 @@ export abstract class Content<T> {
    */
   get json(): T {
     const documents = Content.#documentsOf(this);
+    if (documents.json) reread = { json: documents.json, content: this.content };
     documents.json ??= parseJson(this.content, (json) => (documents.unusual = json));
     if (documents.unusual !== undefined) documents.onUnusual?.(documents.unusual);
     return documents.json as T;
