@@ -145,9 +145,10 @@ mod tests {
                 assert!(!text.contains(&literal), "name this metric by a constant instead of a literal: {literal}");
             }
             for line in text.lines().filter(|line| line.trim_start().starts_with("pub const")) {
-                let Some((_, rest)) = line.split_once(": &str = \"") else { continue };
+                let Some((constant, rest)) = line.split_once(": &str = \"") else { continue };
                 let name = rest.trim_end_matches("\";");
-                if !name.starts_with("trivet_") && !name.starts_with("process_") {
+                let is_field_of_document = constant.ends_with("_FIELD");
+                if is_field_of_document || (!name.starts_with("trivet_") && !name.starts_with("process_")) {
                     continue;
                 }
                 names += 1;
