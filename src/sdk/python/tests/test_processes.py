@@ -151,6 +151,25 @@ db.queue(name).work(handle, until_empty=True, retry_after=0.01)
 assert db.queue(name).get("slow").attempts == 2
 """
 
+FIRST_CALL_IN_POOL = """
+db = trivet.connect(endpoint, timeout=30)
+
+def in_pool():
+    assert db.is_on("unknown")
+    table = db.create_table(name)
+    with table.watch() as watch:
+        table.put("k", "v")
+        assert next(iter(watch)).value == b"v"
+    try:
+        db.queue(name).work(print, until_empty=True)
+    except RuntimeError as error:
+        return str(error)
+
+assert "gevent.spawn" in gevent.get_hub().threadpool.apply(in_pool)
+db.queue(name).put("job")
+db.queue(name).work(print, until_empty=True)
+"""
+
 
 def run(program, endpoint, name):
     command = [sys.executable, "-c", program, endpoint, name]
@@ -166,6 +185,10 @@ def test_program(program, endpoint, name):
 @pytest.mark.parametrize("start", [PATCH + START, START + PRELOAD + PATCH], ids=["patched first", "preloaded"])
 def test_program_under_gevent(start, endpoint, name):
     run(start + GREENLETS, endpoint, name)
+
+
+def test_gevent_with_the_first_call_in_a_native_thread(endpoint, name):
+    run(PATCH + START + FIRST_CALL_IN_POOL, endpoint, name)
 
 
 def test_gevent_with_a_late_patch_native_threads_and_timeouts(endpoint, name):

@@ -1,5 +1,6 @@
 """Lets gRPC cooperate with gevent, which turns threads into greenlets. A wait inside gRPC would stop all of them."""
 
+import gc
 import importlib
 import os
 import sys
@@ -23,6 +24,11 @@ def is_cooperative() -> bool:
     return is_patched() and bool(sys.modules["gevent"].get_hub().main_hub)
 
 
+def is_native_thread() -> bool:
+    """Whether the caller runs under gevent, but in another thread than its greenlets."""
+    return is_patched() and not is_cooperative()
+
+
 def spawn_in_main_thread(work: Callable[[], object]) -> None:
     """Starts a greenlet for a native thread. One in that thread would stop at the end of the thread's task."""
     gevent = sys.modules["gevent"]
@@ -33,7 +39,10 @@ def spawn_in_main_thread(work: Callable[[], object]) -> None:
 
 
 def _main_hub() -> Any:
-    """The event loop of the main thread, once that thread has made a call."""
+    """The event loop of the main thread, if it has one. gevent offers no way to ask for it from another thread."""
+    if os.getpid() not in _HUBS:
+        hub_type = type(sys.modules["gevent"].get_hub())
+        _HUBS.update((os.getpid(), hub) for hub in gc.get_objects() if type(hub) is hub_type and hub.main_hub)
     return _HUBS.get(os.getpid())
 
 

@@ -1,6 +1,7 @@
 """Waiting and background work, with threads."""
 
 import inspect
+import math
 import os
 import queue
 import threading
@@ -8,18 +9,36 @@ import time
 from collections.abc import Callable, Hashable
 from typing import TypeVar
 
-from trivet._core import inputs
+from trivet._core import clock, inputs
 from trivet._core.failures import CoroutineRefused
 from trivet._io import green
 
 T = TypeVar("T")
 
-Event = threading.Event
+# How often a native thread under gevent looks at an event.
+POLL_SECONDS = 0.002
+
 Fifo = queue.SimpleQueue
 
 
+class Event(threading.Event):
+    """An event that also works in gevent's pool of threads, which gevent's own locks cannot wake."""
+
+    def wait(self, timeout: float | None = None) -> bool:
+        """Waits until the event is set, and returns whether it is."""
+        if not green.is_native_thread():
+            return super().wait(timeout)
+
+        until = math.inf if timeout is None else clock.monotonic() + timeout
+        while not self.is_set() and clock.monotonic() < until:
+            time.sleep(POLL_SECONDS)
+        return self.is_set()
+
+
 def fifo() -> "Fifo[T]":
-    """A new queue. gevent may replace its class after the import of this module."""
+    """A new queue for a worker. gevent may replace its class after the import of this module."""
+    if green.is_native_thread():
+        raise RuntimeError("gevent cannot pass jobs to a thread of its pool: run `work` with gevent.spawn")
     return queue.SimpleQueue()
 
 
@@ -55,7 +74,7 @@ def run_blocking(function: Callable[[], T]) -> T:
 
 def run_copies(work: Callable[[], object], count: int) -> None:
     """Runs work several times side by side, and waits for the end of all."""
-    if green.is_patched() and not green.is_cooperative():
+    if green.is_native_thread():
         # The calls of a native thread block its greenlets.
         count = 1
     others = [threading.Thread(target=work, name="trivet", daemon=True) for _ in range(count - 1)]
@@ -106,7 +125,7 @@ class Task:
     """Work in a thread."""
 
     def __init__(self, work: Callable[[], object]) -> None:
-        if green.is_patched() and not green.is_cooperative():
+        if green.is_native_thread():
             green.spawn_in_main_thread(work)
         else:
             threading.Thread(target=work, name="trivet", daemon=True).start()
