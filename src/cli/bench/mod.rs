@@ -332,7 +332,7 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         let caller = (global.class, global.on_behalf_of.as_deref());
         let calls = unary::connect(endpoints, connections, &args.table, args.level, deadline, caller, &clock).await;
         let calls = calls.map_err(|message| Stop { exit: Exit::Unavailable, message })?;
-        return Ok(("trivet-spread".to_owned(), calls.into_iter().map(Target::Unary).collect()));
+        return Ok(("trivet-spread".to_owned(), calls.into_iter().map(Box::new).map(Target::Unary).collect()));
     }
     let mut clients = vec![client];
     while clients.len() < connections {

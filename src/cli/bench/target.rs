@@ -23,7 +23,7 @@ pub enum Target {
     /// Trivet through its client.
     Trivet(Box<Trivet>),
     /// Trivet through unary calls.
-    Unary(Unary),
+    Unary(Box<Unary>),
     /// etcd.
     #[cfg(feature = "peers")]
     Etcd(Etcd),
