@@ -36,7 +36,26 @@ fn run(cluster: &Cluster, line: &str) -> crate::harness::Finished {
 async fn a_new_switch_that_is_on_for_a_time_is_off_afterwards() {
     let cluster = Cluster::of(1).await;
     run(&cluster, "rule on half-price --share 10% --for 1h").ok();
-    assert_eq!(run(&cluster, "apply --export").ok().trim(), "[rules.half-price]\non = false");
+
+    // An export shows no drift, and creates the same switch again.
+    let listed = || run(&cluster, "rule list -o json").json();
+    let apply = |text: &str, flags: &str| {
+        let path = cluster.root().join("switch.toml");
+        std::fs::write(&path, text).expect("written");
+        run(&cluster, &format!("apply {} --switches {flags}", path.display()))
+    };
+    let exported = run(&cluster, "apply --export").ok();
+    let before = listed();
+    apply(&exported, "--check").ok();
+    let changed = apply(&exported.replace("on = false", "on = true"), "--yes");
+    assert!(changed.code != 0 && changed.err.contains("another `afterwards`"), "{changed:?}");
+
+    apply("[rules.half-price]\nuntil = '2020-01-01T00:00:00Z'\nafterwards = { on = false }", "--yes").ok();
+    assert_eq!(listed()["half-price"], serde_json::json!({"on": false}));
+    run(&cluster, "rule drop half-price").ok();
+    apply(&exported, "--yes").ok();
+    assert_eq!(listed(), before);
+
     run(&cluster, "rule on half-price --for 1s").ok();
 
     // Released clients know only this stored form.

@@ -11,8 +11,8 @@ use super::exact::{ExactJson, toml_key};
 use super::file::is_internal;
 use crate::common::time::{parse_time_ms, show_duration_ms, show_time_ms};
 
-/// Gives each switch that is on for a time the state to which it returns. In a file, its `until` would turn it on for all.
-pub async fn end_timed_switches(objects: &mut [CatalogObject], admin: &Admin) -> Result<()> {
+/// Adds `afterwards` to each switch that is on for a time. Without it, the file's `until` would turn it on for all.
+pub async fn complete_timed_switches(objects: &mut [CatalogObject], admin: &Admin) -> Result<()> {
     let exported: Vec<_> = objects.iter_mut().filter(|object| object.kind() == ObjectKind::Rule).collect();
     if exported.is_empty() {
         return Ok(());
@@ -21,7 +21,9 @@ pub async fn end_timed_switches(objects: &mut [CatalogObject], admin: &Admin) ->
     let rules = admin.rules().await?.rules;
     for object in exported {
         if let Some(rule) = rules.get(&object.name).filter(|rule| rule.afterwards.is_some()) {
-            object.definition = rule_definition(&rule.at(u64::MAX)).to_string();
+            let mut definition = rule_definition(rule);
+            definition["afterwards"] = json!(rule.afterwards);
+            object.definition = definition.to_string();
         }
     }
     Ok(())

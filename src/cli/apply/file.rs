@@ -291,14 +291,33 @@ fn role(name: &str, fields: RoleFields) -> Result<Vec<Grant>> {
     Ok(policy.roles.into_values().flat_map(|role| role.grants).collect())
 }
 
-fn rule(name: &str, fields: toml::Table, now_ms: u64) -> Result<WrittenRule> {
+fn rule(name: &str, mut fields: toml::Table, now_ms: u64) -> Result<WrittenRule> {
+    let later_state = fields.remove("afterwards");
     let has_share = fields.contains_key("share") || fields.contains_key("share_per_mille");
     let lasts = fields.get("until").map(text_of).filter(|text| parse_duration(text).is_ok());
     let until = |text: &str| match parse_duration(text) {
         Ok(lasts) => Ok(now_ms.saturating_add(lasts.as_millis() as u64)),
         Err(_) => parse_time_ms(text).map_err(|why| format!("{why}, or write a duration such as 2h")),
     };
-    Ok(WrittenRule { rule: Rule::from_written(name, json_of(&fields.into()), false, &until)?, has_share, lasts })
+    let mut rule = Rule::from_written(name, json_of(&fields.into()), false, &until)?;
+
+    if let Some(later_state) = later_state {
+        let wrong = || {
+            Error::invalid(format!(
+                "rule {name}: `afterwards` needs a switch whose `until` is a time, and takes `on` and `share`"
+            ))
+        };
+        let later = Rule::from_written(name, json_of(&later_state), false, &until)?;
+        let Rule { on, share_per_mille, off_until_ms, .. } = later;
+        let is_state = later == Rule { on, share_per_mille, off_until_ms, ..Rule::default() };
+        if !is_state || !rule.is_switch() || rule.until_ms.is_none() || lasts.is_some() {
+            return Err(wrong());
+        }
+
+        let state = serde_json::json!({"on": on, "share_per_mille": share_per_mille, "off_until_ms": off_until_ms});
+        rule.afterwards = serde_json::from_value(state).map_err(|_| wrong())?;
+    }
+    Ok(WrittenRule { rule: rule.at(now_ms).into_owned(), has_share, lasts })
 }
 
 fn voters(written: Option<i64>) -> Result<u32> {

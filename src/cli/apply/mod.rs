@@ -234,7 +234,7 @@ async fn print_export(global: &Global) -> Ended {
         eprintln!("warning: {warning}");
     }
 
-    export::end_timed_switches(&mut list.objects, &admin).await?;
+    export::complete_timed_switches(&mut list.objects, &admin).await?;
     say_text!("{}", export::file(&list.objects));
     Ok(Exit::Ok)
 }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 use trivet_base::catalog::change::RULES_MAX;
 use trivet_base::types::{Rule, check_plan_members};
 use trivet_client::Admin;
@@ -29,13 +29,22 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     let (mut expected, mut definitions) = (Vec::new(), Map::new());
     for (place, written) in &plan.file.rules {
         let (name, old) = (place.get_ref(), all.get(place.get_ref()));
-        let rule = match old.filter(|old| old.plan.is_none() && written.rule.plan.is_none()) {
+        let mut rule = match old.filter(|old| old.plan.is_none() && written.rule.plan.is_none()) {
             Some(old) => with_switches(plan, place, written, old),
             None => written.rule.clone(),
         };
         warn_if_idle(plan, place, &rule);
-        if written.rule.is_switch() && written.rule.on && written.rule.until_ms.is_some() {
+        if written.rule.is_switch() && written.rule.on && written.rule.has_ended(u64::MAX) {
             plan.warn(place, ending_switch(name));
+        }
+
+        // Canonical definitions lack `afterwards`, so a node would take a step that changes nothing else as done.
+        let afterwards = rule.afterwards.take();
+        if afterwards.is_some() && old == Some(&rule) {
+            let stored = admin.rules().await?.rules.remove(name).and_then(|stored| stored.afterwards);
+            if stored != afterwards {
+                plan.refuse(place, format!("the rule {name} has another `afterwards`: change its `until` too"));
+            }
         }
         if old != Some(&rule) {
             if let Err(error) = rule.require_level(name, plan.options.level) {
@@ -49,6 +58,9 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
                 fields.insert("until".into(), lasts.into());
             }
             expected.push(plan.change(ObjectKind::Rule, name, Some(&definition)));
+            if let Some(afterwards) = afterwards {
+                definition["afterwards"] = json!(afterwards);
+            }
             definitions.insert(name.clone(), definition);
         }
         all.insert(name.clone(), rule);
