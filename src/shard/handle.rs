@@ -30,7 +30,7 @@ use super::redating::Ahead;
 use super::searches::Searches;
 use super::shared::{ChecksumMark, Shared};
 use super::state::State;
-use super::transactions::{Coordination, CoveredProofs};
+use super::transactions::{Coordination, CoveredProofs, Turns};
 use super::trimming::Pins;
 use super::views::ViewCommand;
 use super::{faults, metrics};
@@ -58,11 +58,13 @@ pub struct Shard {
     pub(super) ahead: Ahead,
     pub(super) load: Load,
     pub(super) coordination: Coordination,
+    pub(super) turns: Turns,
     pub(super) covered: CoveredProofs,
 }
 
 trivet_base::thread_safe!(
-    Shard: id, part, line, shard_queue, shared, engine, clock, pins, searches, ahead, load, coordination, covered
+    Shard: id, part, line, shard_queue, shared, engine, clock, pins, searches, ahead, load, coordination, turns,
+    covered
 );
 
 /// The relation of a shard to the group that serves it.
@@ -275,8 +277,14 @@ impl Shard {
         if planted::is(Bug::ConditionBeforeLog) {
             faults::evaluate_conditions_early(self, &mut command.write)?;
         }
+        self.count_and_date(&mut command.write, deadline).await?;
+        if self.shared.state.load().pending.has_locks() {
+            Box::pin(self.await_unlocked(&command.write, None, deadline)).await?;
+        }
+
         let epoch = command.epoch;
-        let (kind, bytes) = self.make_ready(command, None, deadline).await?;
+        let kind = PendingKind::Command(command.to_log());
+        let bytes = command.bytes();
         command.write = Write::default();
         let outcome = self.enqueue(kind, bytes, deadline).await?;
         let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);
@@ -312,25 +320,16 @@ impl Shard {
         self.check_undamaged()
     }
 
-    /// Counts a write, dates its request and waits for the locks on its keys. `since` is as for
-    /// [`Shard::await_unlocked`]. Returns what to queue, and its size.
-    pub(super) async fn make_ready(
-        &self,
-        command: &mut Command,
-        since: Option<Timestamp>,
-        deadline: Instant,
-    ) -> Result<(PendingKind, usize)> {
-        if let Some(first) = command.write.operations.first() {
+    /// Counts a write as load, and dates its request.
+    pub(super) async fn count_and_date(&self, write: &mut Write, deadline: Instant) -> Result<()> {
+        if let Some(first) = write.operations.first() {
             self.load.count(&first.key);
-            self.load.count_written(command.write.operations.len());
+            self.load.count_written(write.operations.len());
         }
-        if let Some(request) = command.write.request {
-            command.write.request = Some(self.date(request, deadline).await?);
+        if let Some(request) = write.request {
+            write.request = Some(self.date(request, deadline).await?);
         }
-        if self.shared.state.load().pending.has_locks() {
-            Box::pin(self.await_unlocked(&command.write, since, deadline)).await?;
-        }
-        Ok((PendingKind::Command(command.to_log()), command.bytes()))
+        Ok(())
     }
 
     /// Commits one command of view maintenance that was routed by `epoch`. The outcome says whether the command took

@@ -106,6 +106,7 @@ impl Shard {
             ahead,
             load: Load::default(),
             coordination: Default::default(),
+            turns: Default::default(),
             covered: Default::default(),
         })
     }

@@ -46,6 +46,7 @@ mod zones;
 
 use driver::Batch;
 use scenario::Scenario;
+use trivet::runtime::planted::Bug;
 
 /// Seeds that run by default.
 const SEEDS: std::ops::Range<u64> = 0..200;
@@ -98,6 +99,15 @@ fn no_call_reaches_the_former_table_of_a_name() {
     for (event, least) in floors {
         assert!(batch.count(event) >= least, "too few {event}");
     }
+}
+
+/// Ordinary seeds seldom split a shard while it has locks.
+#[test]
+#[ignore = "slice simulation"]
+fn locks_outlive_the_split_of_their_shard() {
+    let batch = Batch::of(0..8).scenario(Scenario::Exposing(Bug::LocksLostInSplit)).run();
+    assert!(batch.failures.is_empty(), "{}", batch.report());
+    assert!(batch.count("locks that outlived a split") > 0, "no seed caused the situation:\n{}", batch.report());
 }
 
 /// The first candidate of a new shard loses its disk after the other replicas have voted.

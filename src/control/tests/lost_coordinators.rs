@@ -1,10 +1,10 @@
-//! The locks of a transaction end although the table of its coordinator was dropped with `--accept-loss`.
+//! The locks of a transaction end although its driver has given up, or the table of its coordinator was dropped.
 
 use std::sync::Arc;
 
 use bytes::Bytes;
-use trivet_base::types::{Action, Operation, Outcome, Timestamp, Write};
-use trivet_shard::transactions::{Coordinating, Decide, Decided, Places, TransactionStep, Vote};
+use trivet_base::types::{Action, Operation, Outcome, Reason, Result, Timestamp, Write};
+use trivet_shard::transactions::{Attempt, Coordinating, Decide, Decided, Places, TransactionStep, Vote};
 use trivet_shard::{Command, Shard};
 use trivet_storage::{Lookup, Tier, mvcc};
 use trivet_wire::admin::NewTable;
@@ -39,12 +39,16 @@ impl Place {
 
     /// Commits a step that writes the key.
     fn commit(&self, house: &House, step: TransactionStep) -> Outcome {
+        self.try_commit(house, step).expect("committed")
+    }
+
+    fn try_commit(&self, house: &House, step: TransactionStep) -> Result<Outcome> {
         let put = Operation { key: self.key.clone(), action: Action::Put { value: "v".into(), ttl_ms: None } };
         let command = Command { write: Write { operations: vec![put], ..Write::default() }, ..Command::of_step(step) };
 
         let shard = self.replica(house).expect("it runs");
         let deadline = house.node(self.node).clock().now() + TIMEOUT;
-        house.ask(self.node, async |_| shard.transact(command, deadline).await).expect("committed")
+        house.ask(self.node, async |_| shard.transact(command, deadline).await)
     }
 
     /// Waits until the shard has no lock, and returns the version of the key.
@@ -114,6 +118,19 @@ fn a_lock_becomes_a_version_if_a_node_still_has_the_commit_record_of_a_dropped_t
     house.start(transaction.participant.node, NO_END);
 
     assert_eq!(transaction.participant.version_when_unlocked(&house), Some(transaction.version));
+}
+
+#[test]
+fn a_prepare_that_its_abort_has_overtaken_locks_nothing() {
+    let house = House::founded();
+    let place = Place::in_new_table(&house, "stock", 1);
+    let attempt = Attempt { anchor: place.key.clone(), nonce: 7, ..Attempt::default() };
+    place.commit(&house, TransactionStep::Finish { attempt: attempt.clone(), version: None, keys: Vec::new() });
+
+    let prepared = place.try_commit(&house, TransactionStep::Prepare { attempt, since: Timestamp::ZERO });
+
+    assert_eq!(prepared.map_err(|error| error.reason), Err(Reason::KeyLocked));
+    assert!(place.replica(&house).expect("it runs").state().pending.is_empty());
 }
 
 #[test]

@@ -8,8 +8,10 @@ use futures::future::join_all;
 use tokio::sync::oneshot;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Wait, random_u64, sleep, spawn, waiting};
-use trivet_base::types::{Error, Kind, Outcome, Rank, Reason, Result, ShardDescriptor, Timestamp};
-use trivet_shard::transactions::{Ballot, Coordinating, Decide, Decided, TransactionStep, Vote, check_clocks};
+use trivet_base::types::{Error, Kind, Outcome, Rank, Reason, Result, ShardDescriptor, Timestamp, Write};
+use trivet_shard::transactions::{
+    Ballot, Coordinating, Decide, Decided, TransactionStep, Vote, check_clocks, seniority,
+};
 use trivet_shard::{Command, Shard};
 
 use super::plan::{self, Part};
@@ -62,9 +64,10 @@ impl Transactions {
         deadline: Instant,
     ) -> Result<Outcome> {
         let clock = self.member.clock();
-        let (since, until, mut pause) = (clock.stamp(), deadline.min(clock.now() + CONFLICTS_FOR), CONFLICT_PAUSE.0);
+        let until = deadline.min(clock.now() + CONFLICTS_FOR);
+        let mut pause = CONFLICT_PAUSE.0;
         loop {
-            let error = match self.attempt(shard, whole, (since, rank), deadline).await {
+            let error = match self.attempt(shard, whole, rank, deadline).await {
                 Err(error) if matches!(error.reason, Reason::KeyLocked | Reason::Conflict) => error,
                 ended => return ended,
             };
@@ -81,7 +84,7 @@ impl Transactions {
         self: &Arc<Self>,
         shard: &Arc<Shard>,
         whole: &Command,
-        (since, rank): (Timestamp, Rank),
+        rank: Rank,
         deadline: Instant,
     ) -> Result<Outcome> {
         if !shard.is_leader() {
@@ -109,9 +112,7 @@ impl Transactions {
             let step = Some(Box::new(TransactionStep::Joint { others, now }));
             return shard.transact(Command { step, ..whole.clone() }, deadline).await.inspect(|_| count("carrier"));
         }
-        // The attempt holds no locks yet, so it may wait for any other.
-        shard.await_unlocked(&whole.write, None, deadline).await?;
-        self.in_two_phases(shard, whole, shards, since, deadline).await.inspect(|_| count("phases"))
+        self.in_two_phases(shard, whole, shards, deadline).await.inspect(|_| count("phases"))
     }
 
     /// The local replicas of the other shards, if they are all guests of the same carrier as `shard`.
@@ -127,7 +128,6 @@ impl Transactions {
         shard: &Arc<Shard>,
         whole: &Command,
         shards: Shards,
-        since: Timestamp,
         deadline: Instant,
     ) -> Result<Outcome> {
         let coordinating = shard.coordinate(shards[0].1[0].clone())?;
@@ -138,7 +138,7 @@ impl Transactions {
         spawn(async move {
             let parts = shards.into_iter().map(|(shard, _)| plan::part(shard, &whole.write)).collect();
             let mut locked = Vec::new();
-            let decided = this.decide(&shard, (&whole, parts), (&coordinating, since), &mut locked, deadline).await;
+            let decided = this.decide(&shard, (&whole, parts), &coordinating, &mut locked, deadline).await;
             let end = match &decided {
                 Ok(Decided { outcome, is_committed: true }) => End::Committed(outcome.timestamp),
                 Err(error) if error.kind().leaves_open() => End::Unknown,
@@ -167,13 +167,18 @@ impl Transactions {
         &self,
         shard: &Shard,
         (whole, mut parts): (&Command, Vec<Part>),
-        (Coordinating { attempt, .. }, since): (&Coordinating, Timestamp),
+        Coordinating { attempt, .. }: &Coordinating,
         locked: &mut Vec<Bytes>,
         deadline: Instant,
     ) -> Result<Decided> {
         let clock = self.member.clock();
         let command = |write, step| Command { write, settings: whole.settings.clone(), ..Command::of_step(step) };
-        let mut own = parts.remove(0);
+
+        // A later attempt that locked the coordinator's keys now could end up waiting for this one.
+        let own = parts.remove(0);
+        let since = seniority(clock);
+        let _turn = shard.reserve_turn(&own.write, Some(since))?;
+
         let until = deadline.min(clock.now() + VOTES_TIMEOUT);
         let prepare =
             |part: &Part| command(part.write.clone(), TransactionStep::Prepare { attempt: attempt.clone(), since });
@@ -198,7 +203,8 @@ impl Transactions {
         }
         let newest = ballot.verdict.as_ref().map_or(Timestamp::ZERO, |outcome| outcome.timestamp);
         check_clocks(newest.max(shard.state().last_timestamp), oldest, clock.stamp())?;
-        own.write.request = whole.write.request;
+
+        let write = Write { request: whole.write.request, ..own.write.clone() };
         let decide = Decide {
             attempt: attempt.clone(),
             since,
@@ -208,7 +214,7 @@ impl Transactions {
             locked: locked.clone(),
             forget: Vec::new(),
         };
-        shard.transact(command(own.write, TransactionStep::Decide(decide)), deadline).await.map(Decided::of)
+        shard.transact(command(write, TransactionStep::Decide(decide)), deadline).await.map(Decided::of)
     }
 
     /// The error of an attempt in which a shard has not voted. The attempt cannot commit, so its result is certain.

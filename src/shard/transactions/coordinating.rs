@@ -11,6 +11,7 @@ use super::steps::{Attempt, TransactionStep};
 use crate::command::Command;
 use crate::handle::{OVERLOADED_RETRY, Shard};
 use crate::outcomes;
+use crate::proposer::PendingKind;
 
 /// Maximum number of attempts that one replica coordinates at a time.
 const ATTEMPTS_MAX: usize = 4_096;
@@ -90,11 +91,9 @@ impl Shard {
     pub async fn transact(&self, mut command: Command, deadline: Instant) -> Result<Outcome> {
         self.check_writable()?;
         command.epoch = self.epoch();
-        let since = match command.step.as_deref_mut() {
-            Some(TransactionStep::Prepare { since, .. }) => Some(*since),
+        match command.step.as_deref_mut() {
             Some(TransactionStep::Decide(decide)) => {
                 decide.forget = std::mem::take(&mut *self.coordination.delivered.lock()).into_iter().collect();
-                Some(decide.since)
             }
             Some(TransactionStep::Resolve(attempt)) => {
                 if let Some(decision) = self.state().pending.decision(attempt) {
@@ -103,11 +102,21 @@ impl Shard {
                 if self.coordinates(attempt) {
                     return Err(Error::new(Reason::Conflict, "the transaction is still running"));
                 }
-                None
             }
-            _ => None,
-        };
-        let (kind, bytes) = self.make_ready(&mut command, since, deadline).await?;
-        self.enqueue(kind, bytes, deadline).await
+            Some(TransactionStep::Finish { attempt, version: None, .. }) => self.turns.note_aborted(attempt),
+            _ => {}
+        }
+        self.count_and_date(&mut command.write, deadline).await?;
+
+        let write = &command.write;
+        let mut _turn = None;
+        match command.step.as_deref() {
+            Some(TransactionStep::Prepare { attempt, since }) => {
+                _turn = Some(Box::pin(self.await_turn_to_lock(write, attempt, *since, deadline)).await?);
+            }
+            Some(TransactionStep::Decide(decide)) => self.await_unlocked(write, Some(decide.since), deadline).await?,
+            _ => self.await_unlocked(write, None, deadline).await?,
+        }
+        self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
     }
 }

@@ -10,7 +10,7 @@
 //! 3. *Finish*, in the other shards. Their locks become versions. Then the coordinator may *forget* its record.
 //!
 //! A shard that holds a lock for long asks the coordinator to *resolve* the attempt. Without a commit record, the
-//! coordinator makes the attempt void.
+//! coordinator makes the attempt void. Attempts that want the same key wait for it at the leader (`turns`).
 //!
 //! Invariants
 //! - No attempt is both committed and void: both are decided in the coordinator's log, and the first wins.
@@ -29,6 +29,7 @@ mod model;
 mod pending;
 mod phases;
 mod steps;
+mod turns;
 mod waiting;
 
 pub use codec::{decode_answer, encode_answer};
@@ -39,4 +40,6 @@ pub use pending::{Decision, Effect, Lock, Pending};
 pub use steps::{
     Attempt, Ballot, CLOCKS_APART_MS, Decide, Decided, Places, TransactionStep, Vote, check_clocks, first_failure,
 };
+pub(crate) use turns::Turns;
+pub use turns::{Turn, seniority};
 pub(crate) use waiting::{CoveredProofs, Span};

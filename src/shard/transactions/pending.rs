@@ -24,7 +24,7 @@ const LOCKED_BYTES_MAX: usize = 64 << 20;
 pub struct Lock {
     /// The attempt.
     pub attempt: Attempt,
-    /// When the first attempt of the transaction began.
+    /// The seniority of the attempt. Only attempts with a smaller value wait long for this lock.
     pub since: Timestamp,
     /// The timestamp of the lock. The version of the transaction is not earlier.
     pub prepared: Timestamp,

@@ -31,7 +31,7 @@ pub enum TransactionStep {
     Prepare {
         /// The attempt.
         attempt: Attempt,
-        /// When the first attempt of the transaction began. Only older transactions wait for younger ones.
+        /// The seniority of the attempt. It waits long only for attempts with a greater value.
         since: Timestamp,
     },
     /// Commits or declines a transaction. The command's write is the coordinator's part. The outcome is a [`Decided`].

@@ -1,4 +1,4 @@
-//! How readers and writers wait for locks, outside the log.
+//! How readers wait for locks, outside the log. Writers wait in queues (`turns`).
 //!
 //! A reader needs every acknowledged write, and a locked key may belong to an acknowledged transaction. So it waits
 //! for the locks that it finds. New locks may come meanwhile, and it must not wait for ever. So it then fixes a
@@ -10,7 +10,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, Wait, timeout_at, waiting};
-use trivet_base::types::{Reason, Result, Timestamp, Write};
+use trivet_base::types::{Reason, Result, Timestamp};
 
 use super::pending::{Effect, Lock, locked};
 use crate::age::Proof;
@@ -18,11 +18,11 @@ use crate::handle::Shard;
 use crate::state::State;
 
 /// Longest wait of one request for locks. The caller may then repeat the request, perhaps at another replica.
-const LOCK_WAIT_MAX: Duration = Duration::from_secs(1);
+pub(super) const LOCK_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Longest wait of a follower, which may be cut off from its leader.
 const FOLLOWER_WAIT_MAX: Duration = Duration::from_millis(300);
 /// A wait ends this long before the deadline, so that the caller learns the cause.
-const HEADROOM: Duration = Duration::from_millis(20);
+pub(super) const HEADROOM: Duration = Duration::from_millis(20);
 
 /// The encoded keys that a read concerns.
 #[derive(Clone, Copy)]
@@ -120,22 +120,6 @@ impl Shard {
             return Ok(());
         }
         Box::pin(self.until(|now| now.resolved() >= state.last_timestamp, deadline)).await
-    }
-
-    /// Waits until no lock is in the way of a write. A transaction that holds other locks says `since` when it runs.
-    /// It waits only for younger ones, so no transactions wait for each other.
-    ///
-    /// Errors: `KEY_LOCKED`.
-    pub async fn await_unlocked(&self, write: &Write, since: Option<Timestamp>, deadline: Instant) -> Result<()> {
-        let may_wait =
-            |state: &State| state.pending.conflicts(write).all(|lock| since.is_none_or(|own| own < lock.since));
-        let is_free = |state: &State| state.pending.check_unlocked(write).is_ok();
-        if is_free(&self.state()) || (since.is_none() && planted::is(Bug::WriteIgnoresLock)) {
-            return Ok(());
-        }
-        let waited = self.until(|state| is_free(state) || !may_wait(state), deadline).await;
-        waited.map_err(|error| if error.reason == Reason::TooStale { self.not_leader() } else { error })?;
-        if may_wait(&self.state()) { Ok(()) } else { Err(locked()) }
     }
 }
 

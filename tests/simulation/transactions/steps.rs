@@ -2,7 +2,6 @@
 
 use bytes::Bytes;
 use prost::Message;
-use trivet::types::Timestamp;
 use trivet::wire::proto::internal::{self as proto, transaction_step::Step};
 
 use crate::run::Report;
@@ -16,10 +15,8 @@ pub fn count(entry: &Bytes, report: &Report) {
     let proto::Proposal { commands, pieces, .. } = Message::decode(payload).expect("an applied entry is a proposal");
     let of_guests = pieces.into_iter().filter_map(|piece| piece.proposal).flat_map(|proposal| proposal.commands);
     for step in commands.into_iter().chain(of_guests).filter_map(|command| command.step) {
-        let begun_ms = step.attempt.map_or(0, |attempt| Timestamp(attempt.begun).millis());
         report.count(match step.step.expect("an applied step has a kind") {
             Step::Joint(_) => "transactions in one log entry",
-            Step::PrepareSince(since) if Timestamp(since).millis() < begun_ms => "parts prepared after a conflict",
             Step::PrepareSince(_) => "parts prepared",
             Step::Decide(_) => "transactions with two phases decided",
             Step::Finish(proto::Finish { version: Some(_), .. }) => "parts committed",
