@@ -44,6 +44,7 @@ mod first_steps;
 mod follower;
 mod harness;
 mod histories;
+mod hot_keys;
 mod http;
 mod http_mistakes;
 mod imports;

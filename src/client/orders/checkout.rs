@@ -9,13 +9,14 @@
 //! queue.NAME             the caller's jobs
 //! ```
 //!
-//! The transaction reads nothing, so checkouts of the same product never make each other start again.
+//! The transaction reads nothing, so checkouts of the same product never make each other start again. Its first
+//! key is the stock of the product that sells best, because two phases lock no key in the shard of the first one.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::types::{Action, Answer, Error, Failed, Level, ReadLevel, Reason, Result, Versioned};
+use trivet_base::types::{Action, Answer, Error, Failed, Level, Operation, ReadLevel, Reason, Result, Versioned};
 
 use super::create::{self, CLAIM_CONDITION, Created, RESERVATION_CONDITION, Reservation, Terms};
 use super::document::{self, NewOrder};
@@ -142,6 +143,14 @@ impl Orders {
         if self.client.locate(PRODUCT_STOCK, b"").is_none() {
             self.table(PRODUCT_STOCK).get(new.submission.items[0].product_id.clone()).await?;
         }
+
+        // A shard reports the first operation that fails, so the products stay in the order of their ids. An operation
+        // without effect names the best seller first.
+        let best_seller = self.recent_sales.add(taken.products.keys().map(String::as_str));
+        let anchor = taken.products.keys().nth(best_seller).filter(|_| best_seller > 0).map(|id| adding_nothing(id));
+        let takings: Vec<_> = anchor.into_iter().chain(taken.taking()).collect();
+        let first_taking = usize::from(best_seller > 0);
+
         let mut is_claimed = false;
         for _ in 0..ATTEMPTS_MAX {
             let terms = Some(Terms { debit: checkout.debit });
@@ -151,8 +160,7 @@ impl Orders {
             let claim = (!is_claimed).then(|| self.claim_key(&new.request_id));
             let mut transaction =
                 reservation.transaction(&order, claim)?.then(ORDERS, keys::taken(&order.order_id), note);
-            let first_count = transaction.operations.len();
-            transaction.operations.extend(taken.taking());
+            transaction.operations.splice(..0, takings.iter().cloned());
             let jobs = self.jobs(checkout, &order.order_id)?;
             let Answer { header, body: outcome } = self.commit(transaction.clone(), &jobs).await?;
             let failed = transaction.failed(&outcome);
@@ -170,9 +178,9 @@ impl Orders {
                     is_claimed = true;
                     continue;
                 }
-                (Some(Failed::Operation(at)), row) if (first_count..transaction.operations.len()).contains(&at) => {
+                (Some(Failed::Operation(at)), row) if (first_taking..takings.len()).contains(&at) => {
                     let available = row.and_then(|row| std::str::from_utf8(&row.value).ok()?.parse().ok()).unwrap_or(0);
-                    match taken.products.iter().nth(at - first_count) {
+                    match taken.products.iter().nth(at - first_taking) {
                         Some((id, &wanted)) => CheckedOut::Short { product_id: id.clone(), wanted, available },
                         None => CheckedOut::BalanceTooLow { available },
                     }
@@ -213,4 +221,10 @@ impl Orders {
         let created = Created { found, duplicate };
         Ok(Answer { header, body: CheckedOut::Ordered(Box::new(created)) })
     }
+}
+
+/// An operation that leaves the stock of a product as it is.
+fn adding_nothing(product_id: &str) -> (String, Operation) {
+    let action = Action::Add { delta: 0, min: None, max: None, ttl_ms: None };
+    (PRODUCT_STOCK.to_owned(), Operation { key: product_id.to_owned().into(), action })
 }

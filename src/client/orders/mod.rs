@@ -47,6 +47,7 @@ mod keys;
 mod own_fields;
 mod page_token;
 mod read;
+mod recent_sales;
 mod returns;
 pub mod schema;
 mod state;
@@ -87,8 +88,9 @@ pub use update::Update;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::{Clock, Instant};
-use trivet_base::types::{Answer, Class, Error, Kind, Level, Outcome, ReadLevel, Reason, Result, Transaction};
+use trivet_base::types::{Action, Answer, Class, Error, Kind, Level, Outcome, ReadLevel, Reason, Result, Transaction};
 
+use self::recent_sales::RecentSales;
 use crate::origin::Origin;
 use crate::queue::{NewJob, Queue};
 use crate::{Client, Table};
@@ -98,7 +100,7 @@ const QUEUES_MAX: usize = 64;
 /// Maximum number of stocks and balances that an error names.
 const COUNTERS_SHOWN_MAX: usize = 5;
 
-/// The orders of one cluster. Keep it or clone it: clones share what they have learned about queues.
+/// The orders of one cluster. Keep it or clone it: clones share what they have learned about queues and products.
 #[derive(Clone)]
 pub struct Orders {
     client: Client,
@@ -110,6 +112,7 @@ pub struct Orders {
     queues: Arc<Mutex<HashMap<String, Queue>>>,
     /// Until this time, transitions assume that the shop has no named steps.
     without_steps_until: Arc<Mutex<Option<Instant>>>,
+    recent_sales: Arc<RecentSales>,
 }
 
 impl Orders {
@@ -128,6 +131,7 @@ impl Orders {
             id_owner: None,
             queues: Arc::default(),
             without_steps_until: Arc::default(),
+            recent_sales: Arc::default(),
         }
     }
 
@@ -242,7 +246,8 @@ fn counters_of(transaction: &Transaction) -> Vec<(&'static str, Bytes)> {
     let counters = transaction.operations.iter().filter_map(|(table, operation)| {
         let known =
             [schema::PRODUCT_STOCK, schema::USER_BALANCES].into_iter().find(|known| *known == table.as_str())?;
-        Some((known, operation.key.clone()))
+        let changes = !matches!(operation.action, Action::Add { delta: 0, .. });
+        changes.then(|| (known, operation.key.clone()))
     });
     counters.collect()
 }

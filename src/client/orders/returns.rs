@@ -72,7 +72,8 @@ pub(super) fn returning(transaction: Transaction, order_id: &str, row: &Versione
     let (taken, key): (Taken, _) = (document::decode(ORDERS, &row.value)?, keys::taken(order_id));
     let mut transaction =
         transaction.when(ORDERS, key.clone(), Test::Version(row.timestamp)).then(ORDERS, key, Action::Delete);
-    transaction.operations.extend(taken.additions(1, None));
+    // As the first key, a stock is not locked.
+    transaction.operations.splice(..0, taken.additions(1, None));
     Ok(transaction)
 }
 

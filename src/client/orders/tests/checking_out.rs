@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::types::{ReadLevel, Reason, TRANSACTION_OPERATIONS_MAX};
+use trivet_base::types::{ReadLevel, Reason, Request, TRANSACTION_OPERATIONS_MAX};
 
 use super::*;
 use crate::orders::schema::{ARCHIVE_BY_USER, ORDERS_BY_USER};
@@ -118,8 +118,25 @@ async fn an_invalid_checkout_writes_nothing() {
         refused(store.checkout(&wrong).await, Reason::InvalidRequest);
     }
     assert_eq!(store.writes(), 0);
-    // Three rows with conditions, the list of what is taken, the balance, the products, and the jobs with the timeout.
-    const { assert!(6 + 1 + 1 + CHECKOUT_PRODUCTS_MAX + 4 * (CHECKOUT_JOBS_MAX + 1) <= TRANSACTION_OPERATIONS_MAX) };
+    // Three rows with conditions, what is taken, the balance, the best seller, the products, and the jobs with the timeout.
+    const { assert!(6 + 1 + 1 + 1 + CHECKOUT_PRODUCTS_MAX + 4 * (CHECKOUT_JOBS_MAX + 1) <= TRANSACTION_OPERATIONS_MAX) };
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_checkout_begins_with_its_best_seller_and_still_names_the_first_short_product() {
+    let store = Store::shop([3, 3, 9_000]).await;
+    ordered(store.checkout(&checkout("r-1", "cart-1", &[("b", 1)])).await);
+    ordered(store.checkout(&checkout("r-2", "cart-2", &[("a", 1), ("b", 1)])).await);
+    assert_eq!(store.counts(), [2, 1, 6_500]);
+
+    let last_request = store.node.seen().pop().expect("a call").request;
+    let Request::Transact(transaction) = last_request else { panic!("a checkout is a transaction") };
+    assert_eq!(transaction.anchor(), Some(("product_stock", &"b".into())));
+
+    let both_short = store.checkout(&checkout("r-3", "cart-3", &[("a", 5), ("b", 5)])).await;
+    assert_eq!(both_short, Ok(CheckedOut::Short { product_id: "a".into(), wanted: 5, available: 2 }));
+    let one_short = store.checkout(&checkout("r-3", "cart-3", &[("a", 1), ("b", 5)])).await;
+    assert_eq!(one_short, Ok(CheckedOut::Short { product_id: "b".into(), wanted: 5, available: 1 }));
 }
 
 #[tokio::test(start_paused = true)]

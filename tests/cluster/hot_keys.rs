@@ -1,0 +1,113 @@
+//! Transactions in two phases that all want the same keys wait for each other, and do not start again.
+
+use futures::StreamExt;
+use trivet::client::Client;
+use trivet::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
+use trivet::types::{Action, Transaction};
+
+use crate::harness::Cluster;
+use crate::load::connect;
+
+const CALLERS: usize = 16;
+const CALLS: usize = 240;
+/// A busy machine delays messages, which causes some restarts. Without queues, each call has more than ten.
+const RESTARTS_MAX: usize = CALLS;
+
+/// A cluster without carriers, so that every transaction over several shards has two phases.
+async fn cluster_without_carriers() -> Cluster {
+    let mut cluster = Cluster::of_nodes(3, |node| node.settings.push("carriers.gather_after_ms=0".into()));
+    cluster.ids().into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+    cluster
+}
+
+async fn restarts(cluster: &Cluster) -> usize {
+    let mut sum = 0.0;
+    for id in cluster.ids() {
+        sum += cluster.metric(id, "trivet_transaction_conflicts_total").await;
+    }
+    sum as usize
+}
+
+/// Makes the calls concurrently, and checks how often their transactions have started again.
+async fn run_without_restarts<F: Future<Output = ()>>(cluster: &Cluster, name: &str, call: impl Fn(usize) -> F) {
+    let before = restarts(cluster).await;
+    futures::stream::iter(0..CALLS).for_each_concurrent(CALLERS, call).await;
+
+    let count = restarts(cluster).await - before;
+    println!("{name}: {count} restarts in {CALLS} calls");
+    assert!(count <= RESTARTS_MAX, "{name}: {count} restarts in {CALLS} calls");
+}
+
+async fn counter(client: &Client, table: &str, key: &'static str) -> usize {
+    let row = client.table(table).get(key).await.expect("read").body.expect("a counter");
+    String::from_utf8_lossy(&row.value).parse().expect("a number")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
+async fn transactions_wait_for_hot_keys_in_any_order() {
+    let cluster = cluster_without_carriers().await;
+    for table in ["own", "a", "b", "c"] {
+        cluster.create_hash_table(table, 1).await;
+    }
+    let client = &connect(&cluster).await;
+
+    // The calls use these orders of tables in turn. Only the key in `own` differs between calls.
+    let mixes = [
+        ("last", &["own a"][..]),
+        ("two", &["own a b", "own b a"]),
+        ("any", &["a b c", "b c a", "c a b", "own c b a"]),
+        ("ring", &["a b", "b c", "c a", "own a b", "own b c", "own c a"]),
+        ("beside single writes", &["own a b", "b a", "a"]),
+    ];
+    for (hot_key, orders) in mixes {
+        let tables_of = move |call: usize| orders[call % orders.len()].split(' ');
+        let call = |call: usize| async move {
+            let transaction = tables_of(call).fold(Transaction::default(), |transaction, table| {
+                let key = if table == "own" { call.to_string() } else { hot_key.to_owned() };
+                transaction.then(table, key, Action::Increment { delta: 1 })
+            });
+            assert!(client.commit(transaction).await.expect("committed").body.applied);
+        };
+        run_without_restarts(&cluster, hot_key, call).await;
+
+        let increments = (0..CALLS).flat_map(tables_of).filter(|table| *table == "a").count();
+        assert_eq!(counter(client, "a", hot_key).await, increments);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
+async fn checkouts_wait_for_several_hot_products() {
+    const PRODUCTS: [&str; 4] = ["cup", "lid", "pot", "tea"];
+    const STOCK: usize = 10 * CALLS;
+
+    let cluster = cluster_without_carriers().await;
+    cluster.trivet(&["order", "setup", "--shards", "3", "--checkout"]).ok();
+    let client = connect(&cluster).await;
+    for product in PRODUCTS {
+        client.table("product_stock").put(product, STOCK.to_string()).await.expect("stored");
+    }
+    let orders = &Orders::new(client.clone());
+
+    for per_order in [1, 3] {
+        let call = |call: usize| async move {
+            let products = PRODUCTS.into_iter().cycle().skip(call).take(per_order);
+            let submission = Submission {
+                business_key: format!("{per_order}-{call}"),
+                user_id: format!("u-{call}"),
+                amount: Amount::default(),
+                items: products.map(|id| Item { product_id: id.into(), quantity: 1, price: None }).collect(),
+                created_ms: None,
+            };
+            let checkout = Checkout::of(NewOrder { request_id: submission.business_key.clone(), submission });
+            assert!(matches!(orders.checkout(&checkout).await.expect("checked out").body, CheckedOut::Ordered(_)));
+        };
+        run_without_restarts(&cluster, &format!("{per_order} of four products"), call).await;
+    }
+
+    for product in PRODUCTS {
+        assert_eq!(counter(&client, "product_stock", product).await, STOCK - CALLS);
+    }
+}
