@@ -183,15 +183,19 @@ impl Shard {
         at: Timestamp,
         now_ms: u64,
     ) -> Result<(ShardPage, Option<u64>)> {
-        let engine = self.engine.clone();
-        let scan = spawn_blocking(move || {
-            let PageRequest { rows_max, bytes_max, count_only, .. } = page;
-            let limits = mvcc::ScanLimits { rows_max, bytes_max, count_only };
-            mvcc::scan(&*engine, &page.start, &page.end, at, now_ms, page.reverse, limits)
-        });
-        let scanned = waiting(Wait::Disk, scan)
-            .await
-            .map_err(|_| Error::internal("a scan did not finish: the node is stopping or has failed; see its log"))??;
+        let PageRequest { start, end, reverse, rows_max, bytes_max, count_only, .. } = page;
+        let limits = mvcc::ScanLimits { rows_max, bytes_max, count_only };
+
+        let scanned = match mvcc::scan_cached(&*self.engine, &start, &end, at, now_ms, reverse, limits) {
+            Some(scanned) => scanned,
+            None => {
+                let engine = self.engine.clone();
+                let scan = spawn_blocking(move || mvcc::scan(&*engine, &start, &end, at, now_ms, reverse, limits));
+                waiting(Wait::Disk, scan).await.map_err(|_| {
+                    Error::internal("a scan did not finish: the node is stopping or has failed; see its log")
+                })??
+            }
+        };
         Ok((ShardPage { rows: scanned.rows, count: scanned.count, next: scanned.next }, scanned.ran_out_ms))
     }
 

@@ -131,6 +131,12 @@ pub trait Reader: Send + Sync + 'static {
         self.cursor(family, start, end)
     }
 
+    /// Like [`Reader::cursor`], but the cursor fails where it would read the disk. `None` if the reader has no such cursor.
+    fn cached_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Option<Box<dyn Cursor + 'a>> {
+        let _ = (family, start, end);
+        None
+    }
+
     /// The directory for the files of a [`Spill`](super::Spill). `None` keeps all values in memory.
     fn spill_directory(&self) -> Option<PathBuf> {
         None

@@ -29,6 +29,13 @@ pub(crate) const STEPS_BEFORE_SEEK: u32 = 8;
 /// occupy its thread for longer.
 pub const SCAN_STEPS_MAX: u64 = 16_384;
 
+/// Maximum number of rows, entries and bytes of a page that is read on the caller's thread.
+const CACHED_ROWS_MAX: usize = 128;
+const CACHED_STEPS_MAX: u64 = 512;
+const CACHED_BYTES_MAX: usize = 128 << 10;
+/// The rows of such a page share one allocation of this size, as far as they fit.
+const CACHED_BUFFER_BYTES: usize = 16 << 10;
+
 const VALUE: u8 = 0;
 const DELETION: u8 = 1;
 const EXPIRING: u8 = 2;
@@ -225,19 +232,34 @@ pub fn scan(
     reverse: bool,
     limits: ScanLimits,
 ) -> Result<ScanResult> {
-    let mut page = Page { result: ScanResult::default(), bytes: 0, steps: 0, now_ms, limits };
     // No encoded key is a prefix of another. So `[start, end)` contains all versions of the encoded keys in it, and
     // nothing else.
-    let mut cursor = reader.cursor(Family::Data, start, end);
-    if reverse {
-        descend(&mut *cursor, at, &mut page)?
-    } else {
-        ascend(&mut *cursor, at, &mut page)?
+    Page::new(now_ms, limits).fill(&mut *reader.cursor(Family::Data, start, end), at, reverse)
+}
+
+/// Like [`scan`], without blocking. Returns `None` if the page is long, or needs the disk: then call [`scan`].
+pub fn scan_cached(
+    reader: &dyn Reader,
+    start: &[u8],
+    end: &[u8],
+    at: Timestamp,
+    now_ms: u64,
+    reverse: bool,
+    limits: ScanLimits,
+) -> Option<ScanResult> {
+    if limits.rows_max > CACHED_ROWS_MAX {
+        return None;
     }
-    cursor.status()?;
-    let (count, rows_max) = (page.result.count, limits.rows_max.max(1) as u64);
-    assert!(count <= rows_max, "a page of a scan has {count} rows, but its limit is {rows_max}");
-    Ok(page.result)
+    let mut cursor = reader.cached_cursor(Family::Data, start, end)?;
+
+    let limits = ScanLimits { bytes_max: limits.bytes_max.min(CACHED_BYTES_MAX), ..limits };
+    let buffer = BytesMut::with_capacity(CACHED_BUFFER_BYTES);
+    let page = Page { steps_max: CACHED_STEPS_MAX, buffer, ..Page::new(now_ms, limits) };
+
+    // `scan` meets any real error again, and reports it.
+    let result = page.fill(&mut *cursor, at, reverse).ok()?;
+    let is_complete = result.next.is_none() || result.count >= limits.rows_max.max(1) as u64;
+    is_complete.then_some(result)
 }
 
 /// Like [`scan`], in ascending order.
@@ -257,15 +279,44 @@ struct Page {
     result: ScanResult,
     bytes: usize,
     steps: u64,
+    steps_max: u64,
+    buffer: BytesMut,
     now_ms: u64,
     limits: ScanLimits,
 }
 
 impl Page {
+    fn new(now_ms: u64, limits: ScanLimits) -> Page {
+        let result = ScanResult::default();
+        Page { result, bytes: 0, steps: 0, steps_max: SCAN_STEPS_MAX, buffer: BytesMut::new(), now_ms, limits }
+    }
+
+    fn fill(mut self, cursor: &mut dyn Cursor, at: Timestamp, reverse: bool) -> Result<ScanResult> {
+        if reverse {
+            descend(cursor, at, &mut self)?
+        } else {
+            ascend(cursor, at, &mut self)?
+        }
+        cursor.status()?;
+
+        let count = self.result.count;
+        let rows_max = self.limits.rows_max.max(1) as u64;
+        assert!(count <= rows_max, "a page of a scan has {count} rows, but its limit is {rows_max}");
+        Ok(self.result)
+    }
+
+    fn copy(&mut self, bytes: &[u8]) -> Bytes {
+        if self.buffer.capacity() <= bytes.len() {
+            return Bytes::copy_from_slice(bytes);
+        }
+        self.buffer.put_slice(bytes);
+        self.buffer.split().freeze()
+    }
+
     fn is_full(&self) -> bool {
         self.result.count >= self.limits.rows_max.max(1) as u64
             || (!self.result.rows.is_empty() && self.bytes >= self.limits.bytes_max)
-            || self.steps >= SCAN_STEPS_MAX
+            || self.steps >= self.steps_max
     }
 
     fn take(&mut self, encoded: &[u8], timestamp: Timestamp, stored: &[u8]) -> Result<()> {
@@ -278,10 +329,11 @@ impl Page {
                 return Ok(());
             }
         }
-        let version = Version::decode(timestamp, Bytes::copy_from_slice(stored))?;
+        let version = Version::decode(timestamp, self.copy(stored))?;
         if version.lives_at(self.now_ms) {
             self.bytes += encoded.len() + stored.len();
-            self.result.rows.push((Bytes::copy_from_slice(encoded), version));
+            let key = self.copy(encoded);
+            self.result.rows.push((key, version));
             self.result.count += 1;
         } else {
             self.result.ran_out_ms = self.result.ran_out_ms.max(version.expires_ms);

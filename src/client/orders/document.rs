@@ -11,8 +11,7 @@
 use std::fmt;
 
 use bytes::Bytes;
-use serde::de::value::SeqAccessDeserializer;
-use serde::de::{DeserializeOwned, Error as _, MapAccess, SeqAccess, Visitor};
+use serde::de::{DeserializeOwned, MapAccess, Visitor};
 use serde::ser::{Error as _, SerializeMap};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::value::{RawValue, to_raw_value};
@@ -116,112 +115,11 @@ impl Serialize for Order {
 
 /// An item with its own fields, as a document has it.
 #[derive(Serialize)]
-struct WholeItem<I, F> {
+struct WholeItem<'a> {
     #[serde(flatten)]
-    item: I,
+    item: &'a Item,
     #[serde(flatten)]
-    fields: F,
-}
-
-impl<'de> Deserialize<'de> for WholeItem<Item, OwnFields> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_any(ItemVisitor)
-    }
-}
-
-/// The name of a field of an item. Only an own one needs an allocation.
-#[derive(Deserialize)]
-#[serde(field_identifier, rename_all = "snake_case")]
-enum ItemField {
-    ProductId,
-    Quantity,
-    Price,
-    Own(String),
-}
-
-struct ItemVisitor;
-
-impl<'de> Visitor<'de> for ItemVisitor {
-    type Value = WholeItem<Item, OwnFields>;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("an item as a JSON object")
-    }
-
-    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Self::Value, A::Error> {
-        let (mut product_id, mut quantity, mut price) = (None, None, None::<Option<Amount>>);
-        let mut fields = OwnFields::default();
-        while let Some(field) = entries.next_key()? {
-            match field {
-                ItemField::ProductId => read_once(&mut entries, "product_id", &mut product_id)?,
-                ItemField::Quantity => read_once(&mut entries, "quantity", &mut quantity)?,
-                ItemField::Price => read_once(&mut entries, "price", &mut price)?,
-                ItemField::Own(name) => fields.insert(name, &entries.next_value::<Box<RawValue>>()?),
-            }
-        }
-
-        let product_id = product_id.ok_or_else(|| A::Error::missing_field("product_id"))?;
-        let quantity = quantity.ok_or_else(|| A::Error::missing_field("quantity"))?;
-        Ok(WholeItem { item: Item { product_id, quantity, price: price.flatten() }, fields })
-    }
-
-    // Released imports also store items such as `["tea", 2]`.
-    fn visit_seq<A: SeqAccess<'de>>(self, elements: A) -> Result<Self::Value, A::Error> {
-        Ok(WholeItem { item: Item::deserialize(SeqAccessDeserializer::new(elements))?, fields: OwnFields::default() })
-    }
-}
-
-// A derived implementation would pass the own fields through floating-point numbers.
-impl<'de> Deserialize<'de> for Order {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Order, D::Error> {
-        deserializer.deserialize_map(OrderVisitor)
-    }
-}
-
-struct OrderVisitor;
-
-impl<'de> Visitor<'de> for OrderVisitor {
-    type Value = Order;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a JSON object")
-    }
-
-    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Order, A::Error> {
-        macro_rules! order_with {
-            ($($required:ident)*) => {{
-                $(let mut $required = None;)*
-                let (mut trace, mut fields) = (None, OwnFields::default());
-                let mut whole_items: Option<Vec<WholeItem<Item, OwnFields>>> = None;
-                while let Some(name) = entries.next_key::<String>()? {
-                    match name.as_str() {
-                        $(stringify!($required) => read_once(&mut entries, stringify!($required), &mut $required)?,)*
-                        "items" => read_once(&mut entries, "items", &mut whole_items)?,
-                        "trace" => read_once(&mut entries, "trace", &mut trace)?,
-                        _ => fields.insert(name, &entries.next_value::<Box<RawValue>>()?),
-                    }
-                }
-                $(let $required = $required.ok_or_else(|| A::Error::missing_field(stringify!($required)))?;)*
-
-                let whole_items = whole_items.ok_or_else(|| A::Error::missing_field("items"))?;
-                let mut items = Vec::with_capacity(whole_items.len());
-                for whole in whole_items {
-                    fields = fields.with_item(items.len(), whole.fields);
-                    items.push(whole.item);
-                }
-                Order { $($required,)* items, trace: trace.unwrap_or_default(), fields }
-            }};
-        }
-        Ok(order_with!(order_id business_key user_id status amount created_ms updated_ms))
-    }
-}
-
-fn read_once<'de, A, T>(entries: &mut A, name: &'static str, value: &mut Option<T>) -> Result<(), A::Error>
-where
-    A: MapAccess<'de>,
-    T: Deserialize<'de>,
-{
-    value.replace(entries.next_value()?).map_or(Ok(()), |_| Err(A::Error::duplicate_field(name)))
+    fields: &'a OwnFields,
 }
 
 impl Order {

@@ -46,6 +46,7 @@ mod import;
 mod keys;
 mod own_fields;
 mod page_token;
+mod parsing;
 mod read;
 mod recent_sales;
 mod returns;

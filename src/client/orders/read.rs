@@ -24,7 +24,7 @@ use super::keys::ID_BYTES_MAX;
 use super::schema::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS};
 use super::state::Status;
 use super::transition::unknown_order;
-use super::{Orders, hint, keys, page_token};
+use super::{Orders, hint, keys, page_token, parsing};
 use crate::Table;
 
 /// Default number of orders in a page.
@@ -209,16 +209,15 @@ impl Orders {
             // All rows of a user have the same tag, so all pages come from one shard. The list is as old as its oldest
             // page.
             first = Some(first.map_or(header.clone(), |first| older(first, header)));
+            listed.orders.reserve(page.rows.len());
             for row in page.rows {
-                let order =
-                    row.value.as_deref().map(|value| document::decode::<Order>(ORDERS_BY_USER, value)?.into_listed());
-                match order {
-                    Some(Ok(order)) if params.statuses.is_empty() || params.statuses.contains(&order.status) => {
+                match row.value.as_deref().and_then(parsing::listed_order) {
+                    Some(order) if params.statuses.is_empty() || params.statuses.contains(&order.status) => {
                         bytes += row.value.as_ref().map_or(0, Bytes::len);
                         listed.orders.push(ListedOrder { order, version: row.timestamp });
                     }
-                    Some(Ok(_)) => {}
-                    Some(Err(_)) | None => listed.unreadable += 1,
+                    Some(_) => {}
+                    None => listed.unreadable += 1,
                 }
             }
             cursor = page.cursor;

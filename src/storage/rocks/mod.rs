@@ -267,6 +267,10 @@ impl Reader for Rocks {
         reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::Discard)
     }
 
+    fn cached_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Option<Box<dyn Cursor + 'a>> {
+        Some(reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::OnlyCached))
+    }
+
     fn spill_directory(&self) -> Option<PathBuf> {
         Some(self.staging())
     }

@@ -107,11 +107,15 @@ pub(super) fn seek_version(
     }
 }
 
-/// Whether a cursor adds the blocks that it reads to the block cache.
+/// A cursor that must not block fails after this many removed entries in a row.
+const CACHED_SKIPS_MAX: u64 = 64;
+
+/// How a cursor uses the block cache.
 #[derive(PartialEq, Eq)]
 pub(super) enum Blocks {
     Keep,
     Discard,
+    OnlyCached,
 }
 
 pub(super) fn cursor<'a>(
@@ -126,6 +130,10 @@ pub(super) fn cursor<'a>(
     let mut options = ReadOptions::default();
     options.set_total_order_seek(true);
     options.fill_cache(blocks == Blocks::Keep);
+    if blocks == Blocks::OnlyCached {
+        options.set_read_tier(ReadTier::BlockCache);
+        options.set_max_skippable_internal_keys(CACHED_SKIPS_MAX);
+    }
     if !is_empty {
         options.set_iterate_lower_bound(start);
         options.set_iterate_upper_bound(end);
@@ -252,6 +260,45 @@ mod tests {
         let parts = (1..=10).map(|part| (number / 2 + part * KEYS).wrapping_mul(0x9E37_79B9_7F4A_7C15));
         let pair: String = parts.map(|part| format!("{part:016x}")).collect();
         layout.encode(format!("{pair}{}", number % 2).as_bytes())
+    }
+
+    #[test]
+    fn a_cached_scan_gives_the_page_of_the_disk_or_none() {
+        let directory = tempfile::tempdir().unwrap();
+        let store: Arc<dyn Engine> = Rocks::open(&Options::new(directory.path())).unwrap();
+        let key = |number: u16| [&[0, 0, 0, 1][..], &number.to_be_bytes()].concat();
+        let write = |numbers: std::ops::Range<u16>, timestamp: u64, bytes: Option<usize>| {
+            let mut batch = Batch::new();
+            for number in numbers {
+                let value = bytes.map(|bytes| vec![number as u8; bytes].into());
+                let written = Version { timestamp: Timestamp(timestamp), value, expires_ms: None };
+                batch.put(Family::Data, version::key(&key(number), written.timestamp), written.encode());
+            }
+            store.write(batch).unwrap();
+        };
+        let is_cached = |first: u16, reverse: bool| {
+            let (start, end) = (key(first), key(first + 1_000));
+            let limits = mvcc::ScanLimits { rows_max: 20, bytes_max: 1 << 20, count_only: false };
+            let cached = mvcc::scan_cached(&*store, &start, &end, Timestamp(8), 0, reverse, limits);
+            let right = mvcc::scan(&*store, &start, &end, Timestamp(8), 0, reverse, limits).unwrap();
+            assert_eq!(right.count, 20);
+            cached.inspect(|cached| assert_eq!(*cached, right)).is_some()
+        };
+
+        write(0..2_000, 7, Some(1_000));
+        store.compact(b"", &[0xFF; 16]).unwrap();
+        write(5..10, 8, None);
+        write(0..2_000, 9, Some(1));
+        for (first, reverse) in [(0, false), (15, false), (500, true), (485, true)] {
+            assert!(!is_cached(first, reverse), "a part of the page at {first} is on the disk");
+            assert!(is_cached(first, reverse));
+        }
+
+        write(3_000..3_900, 7, None);
+        write(3_900..4_000, 7, Some(1));
+        assert!(!is_cached(3_000, false), "the page has too many deletions");
+        write(5_000..5_020, 7, Some(20_000));
+        assert!(!is_cached(5_000, false), "the page has too many bytes");
     }
 
     /// A lookup of uncached data reads only a few blocks, even if the cache is too small for the index of a table file.
