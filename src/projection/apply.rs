@@ -75,13 +75,14 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
 
 /// The totals of a group, kept in a hidden row as `COUNT SUM SUM …`, each number written as in the visible row. An
 /// average has two sums: of its field, and of the number of values.
-struct Totals {
-    count: i64,
-    sums: Vec<Decimal>,
+pub(crate) struct Totals {
+    pub count: i64,
+    pub sums: Vec<Decimal>,
 }
 
 impl Totals {
-    fn parse(stored: &[u8], sums: usize) -> Option<Totals> {
+    /// Reads totals with this number of sums; `None` if the row is damaged.
+    pub fn parse(stored: &[u8], sums: usize) -> Option<Totals> {
         let mut words = std::str::from_utf8(stored).ok()?.split(' ');
         let count = words.next()?.parse().ok()?;
         let read: Vec<Decimal> = words.map(Decimal::parse_total).collect::<Option<_>>()?;

@@ -89,6 +89,13 @@ impl Decimal {
         }
     }
 
+    /// The number in units of its last digit, modulo a positive number.
+    pub(crate) fn residue(self, modulus: u64) -> u64 {
+        let whole = self.whole.rem_euclid(i128::from(modulus)).cast_unsigned();
+        let units = whole * u128::from(SCALE) + u128::from(self.parts);
+        u64::try_from(units % u128::from(modulus)).expect("a remainder is less than its modulus")
+    }
+
     /// The form stored in an effect.
     pub fn to_bytes(self) -> [u8; Decimal::BYTES] {
         assert!(self.parts < SCALE, "a decimal has {} parts, so its stored form cannot be read", self.parts);

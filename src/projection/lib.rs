@@ -27,6 +27,7 @@
 mod apply;
 mod average;
 mod census;
+mod checksum;
 mod computed;
 mod contribution;
 mod decimal;
@@ -57,6 +58,7 @@ mod window;
 
 pub use apply::{Members, apply};
 pub use census::{Census, Surveyor};
+pub use checksum::{StoredRows, StoredSum, ViewSum};
 pub use contribution::Contribution;
 pub use definition::{
     Aggregate, BadDocuments, DEFINITION_BYTES_MAX, Definition, Function, Kind, stops_at_bad_documents,

@@ -125,6 +125,11 @@ impl Projector {
         }
     }
 
+    /// The number of sums in the totals of a group.
+    pub(crate) fn sum_count(&self) -> usize {
+        self.values.iter().map(|value| value.what.sums()).sum()
+    }
+
     /// The sets of members from which the row of a group shows one each: the prefix of their keys after the tag, and
     /// whether the row shows the last member instead of the first.
     pub(crate) fn member_sets(&self) -> Vec<(Vec<u8>, bool)> {
@@ -183,7 +188,7 @@ impl Projector {
         let members = if self.kind == Kind::Rekeyed { 0 } else { rows.len() };
         assert!(hidden == members, "{hidden} rows of a document are hidden, but {members} are members");
         if self.kind == Kind::Aggregate {
-            let declared: usize = self.values.iter().map(|value| value.what.sums()).sum();
+            let declared = self.sum_count();
             assert!(sums.len() == declared, "a document adds to {} sums, but its group has {declared}", sums.len());
         }
     }

@@ -71,13 +71,22 @@ enum Row {
 }
 
 /// What a row needs to know about all documents of its tag.
-struct Group {
-    tag: Bytes,
-    count: i64,
-    sums: Vec<Decimal>,
+pub(crate) struct Group {
+    pub tag: Bytes,
+    pub count: i64,
+    pub sums: Vec<Decimal>,
     /// For each set of members: the key after the tag and the value of the member that the row shows. Empty for the
     /// row of totals.
-    shown: Vec<Option<(Bytes, Bytes)>>,
+    pub shown: Vec<Option<(Bytes, Bytes)>>,
+}
+
+impl Group {
+    /// The rows that depend on the whole group, by key. A row without a value must not exist.
+    pub fn rows(self, projector: &Projector) -> Result<Vec<(Bytes, Option<Bytes>)>> {
+        let Group { tag, count, sums, shown } = self;
+        let members = Rows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());
+        apply(&[Effect { tag, change: projector.group_change(count, sums) }], &members)
+    }
 }
 
 impl Row {
@@ -188,9 +197,7 @@ impl Window {
             (encoded, Row::Single(value)) => return Ok(Some((encoded, value))),
             (encoded, Row::Group(group)) => (encoded, group),
         };
-        let Group { tag, count, sums, shown } = *group;
-        let members = Rows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());
-        let rows = apply(&[Effect { tag, change: self.projector.group_change(count, sums) }], &members)?;
+        let rows = group.rows(&self.projector)?;
         let key = self.layout.decode(&encoded)?;
         let value = rows.into_iter().find(|(written, _)| *written == key).and_then(|(_, value)| value);
         Ok(Some((encoded, value.expect("a group with a document has all its rows"))))

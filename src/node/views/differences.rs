@@ -4,14 +4,13 @@
 use bytes::Bytes;
 use trivet_base::keyspace::Layout;
 use trivet_base::types::Result;
-use trivet_projection::{RowSum, Window, is_of_group};
+use trivet_projection::{Projector, StoredSum, Window, is_of_group};
 
 use super::verify::{Difference, Pass, SAMPLES_MAX, ViewCheck};
 
 /// The comparison of one shard in one pass.
 pub(super) struct Differences {
     layout: Layout,
-    is_first_pass: bool,
     only_groups: bool,
     /// The computed rows that are not compared yet.
     pub window: Window,
@@ -19,26 +18,26 @@ pub(super) struct Differences {
     pub check: ViewCheck,
     /// How many of the counted rows depend on all documents of their tag.
     pub group_rows: u64,
-    /// In the first pass: the checksum of the stored rows that depend on one document.
-    pub singles: RowSum,
+    /// In the first pass: the checksum of the stored rows.
+    pub stored: Option<StoredSum>,
     /// For each row that differs: its encoded key, and the correct value or `None` if the row must not exist.
     pub wrong: Vec<(Bytes, Option<Bytes>)>,
 }
 
 impl Differences {
     /// Begins without findings.
-    pub fn new(layout: Layout, window: Window, pass: &Pass) -> Differences {
-        let (is_first_pass, only_groups) = (pass.is_first(), pass.only_groups);
-        let (check, singles) = (ViewCheck::default(), RowSum::default());
-        Differences { layout, is_first_pass, only_groups, window, check, group_rows: 0, singles, wrong: Vec::new() }
+    pub fn new(projector: &Projector, layout: Layout, window: Window, pass: &Pass) -> Differences {
+        let stored = pass.is_first().then(|| StoredSum::new(projector.clone()));
+        let check = ViewCheck::default();
+        Differences { layout, only_groups: pass.only_groups, window, check, group_rows: 0, stored, wrong: Vec::new() }
     }
 
     /// Compares the next stored row.
     pub fn add_stored(&mut self, encoded: Bytes, value: Option<Bytes>) -> Result<()> {
         let key = self.layout.decode(&encoded)?;
         let is_single = !is_of_group(&key);
-        if is_single && self.is_first_pass {
-            self.singles.add(&key, value.as_deref().unwrap_or_default());
+        if let Some(stored) = &mut self.stored {
+            stored.add(&key, value.clone().unwrap_or_default())?;
         }
         if (is_single && self.only_groups) || self.window.end().is_some_and(|end| encoded >= *end) {
             return Ok(());
@@ -90,7 +89,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use trivet_base::types::{Edition, Partitioning, TableId};
-    use trivet_projection::{Definition, Projector, Recompute};
+    use trivet_projection::{Definition, Recompute};
 
     use super::*;
 
@@ -123,7 +122,7 @@ mod tests {
                     parts.iter().for_each(|part| window.add(part, None));
                 }
                 next = window.end().cloned();
-                let mut found = Differences::new(layout.clone(), window, &pass);
+                let mut found = Differences::new(&projector, layout.clone(), window, &pass);
                 for (key, value) in stored.range(pass.start.clone()..) {
                     found.add_stored(key.clone(), Some(value.clone())).expect("compared");
                 }

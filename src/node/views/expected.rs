@@ -20,7 +20,7 @@ use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
     Error, Rank, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest, ShardDescriptor, Timestamp,
 };
-use trivet_projection::{RowSum, Window};
+use trivet_projection::{ViewSum, Window};
 use trivet_shard::Shard;
 use trivet_storage::mvcc::Version;
 
@@ -50,8 +50,8 @@ pub(super) struct Expected {
 /// Findings about all documents of a view's shard, also those whose rows lie outside the window.
 #[derive(Default)]
 pub(super) struct Totals {
-    /// The checksum of the rows that depend on one document.
-    pub singles: RowSum,
+    /// The checksum of the rows that the documents imply.
+    pub sum: ViewSum,
     /// Number of bad documents. The tag of a bad document may be unknown, so the document's key is used as its tag. The
     /// shard that owns this tag counts the document, so each one counts exactly once in the whole view.
     pub bad: u64,
@@ -142,7 +142,12 @@ impl Comparison {
                         (Ok(parts), _) => {
                             // The tags of one document can lie in ranges that are at different positions.
                             for (part, moment) in parts.iter().filter_map(|part| Some((part, owner(&part.tag)?))) {
-                                window.add(part, is_first.then_some(&mut totals[moment].singles));
+                                if is_first {
+                                    totals[moment].sum.add(projector.kind(), part);
+                                }
+                                if window.covers(&part.tag) {
+                                    window.add(part, None);
+                                }
                             }
                         }
                         (Err(why), Some(moment)) => {

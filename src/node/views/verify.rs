@@ -10,11 +10,11 @@
 //! A row that differs is repaired only if it has not changed since the compared version ([`Repair`]). If view
 //! maintenance has changed it, the next comparison checks it.
 //!
-//! Memory: a pass holds about [`PASS_BYTES`] of computed rows, and the next pass begins with the first row that did not
-//! fit ([`Pass`]). Each pass compares the shards at the version that they have when the pass begins. It reads the
-//! sources only once, for all shards that are at the same position in them. The first pass also compares a checksum of
-//! all rows that depend on one document. If that agrees, further passes need only the rows of groups. So a correct
-//! re-keyed view takes one pass, however large it is.
+//! The first pass compares a checksum of all rows (`projection::ViewSum`), and only the first rows one by one. So a
+//! correct view takes one pass, however large it is. If the checksum differs, further passes find the rows. Each holds
+//! about [`PASS_BYTES`] of computed rows, and the next begins with the first row that did not fit ([`Pass`]). Each pass
+//! compares the shards at the version that they have when the pass begins. It reads the sources only once, for all
+//! shards that are at the same position in them.
 //!
 //! The caller of [`VerifyAsk`] waits for the result, so the comparison runs at full speed; with `gently`, it is slower
 //! while clients send many requests. `scrub` compares automatically and slowly.
@@ -32,7 +32,7 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::Watermark;
 use trivet_base::runtime::timeout;
 use trivet_base::types::{Error, ReadLevel, Reason, Result, ShardId, TableId, Timestamp};
-use trivet_projection::{Kind, Window};
+use trivet_projection::{StoredSum, Window};
 use trivet_shard::{PageRequest, Repair, Shard, ViewCommand};
 
 use super::bad_documents::BadDocument;
@@ -48,7 +48,9 @@ use crate::router::Routing;
 
 /// Timeout of a comparison.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(600);
-/// Approximate size of the rows held in one pass, in bytes.
+/// Approximate size of the rows held in the first pass, in bytes. A small view needs no second one for a repair.
+const FIRST_PASS_BYTES: usize = 1 << 20;
+/// Approximate size of the rows held in each further pass, in bytes.
 const PASS_BYTES: usize = 64 << 20;
 /// Maximum number of requested comparisons that run at a time. Others wait. `scrub` runs one more.
 const COMPARISONS_MAX: usize = 4;
@@ -232,7 +234,7 @@ impl Comparison {
     ) -> Result<ViewCheck> {
         let compiled = Compiled::of(entry, &self.member.directory()).await?;
         let mut all = ViewCheck::default();
-        let mut next = Some(Pass { start: Bytes::new(), only_groups: false, bytes_max: PASS_BYTES });
+        let mut next = Some(Pass { start: Bytes::new(), only_groups: false, bytes_max: FIRST_PASS_BYTES });
         while let Some(pass) = next {
             let (check, after) = self.compare((entry, &compiled), shards, pass, on_difference, &mut share).await?;
             all.add(check);
@@ -269,25 +271,40 @@ impl Comparison {
         moments.dedup_by(|one, other| one.start == other.start);
         let Expected { mut window, totals } = self.expected((entry, compiled), &moments, &pass, share).await?;
         let end = window.end().cloned();
-        let (mut checks, mut singles_agree) = (Vec::new(), pass.is_first());
+
+        let mut checks = Vec::new();
+        let mut singles_agree = true;
+        let mut is_proven = true;
         for (moment, totals) in moments.iter().zip(totals) {
             let found = self.differences((entry, compiled), moment, window, &pass, on_difference, share).await?;
-            singles_agree &= found.singles == totals.singles;
+            window = found.window;
+
+            let stored = found.stored.map(StoredSum::finish).transpose()?;
+            let agrees = stored.is_some_and(|stored| stored.agree_with(&totals.sum));
+            let has_all_rows = pass.is_first() && end.is_none();
+            debug_assert!(!has_all_rows || agrees == (found.check.differing() == 0), "checksum and rows disagree");
+            is_proven &= agrees;
+            singles_agree &= stored.is_some_and(|stored| stored.sum.singles == totals.sum.singles);
+
             let check =
                 ViewCheck { at: moment.at, unfit: totals.bad, unfit_samples: totals.bad_samples, ..found.check };
-            checks.push((check, totals.singles.rows + found.group_rows));
-            window = found.window;
+            checks.push((check, stored.unwrap_or_default(), found.group_rows));
         }
-        let is_proven = singles_agree && compiled.projector.kind() == Kind::Rekeyed;
+
         let mut all = ViewCheck::default();
-        for (moment, (check, with_all_singles)) in moments.iter().zip(checks) {
-            // Later passes skip the rows that the checksum has covered, so this pass counts all of them.
-            let check = ViewCheck { rows: if singles_agree { with_all_singles } else { check.rows }, ..check };
+        for (moment, (mut check, stored, group_rows)) in moments.iter().zip(checks) {
+            // No later pass counts the rows that a checksum has covered.
+            if is_proven {
+                check.rows = stored.count;
+            } else if singles_agree {
+                check.rows = stored.sum.singles.rows + group_rows;
+            }
             note(entry, moment, &check);
             all.add(check);
         }
+
         let only_groups = pass.only_groups || singles_agree;
-        Ok((all, end.filter(|_| !is_proven).map(|start| Pass { start, only_groups, ..pass })))
+        Ok((all, end.filter(|_| !is_proven).map(|start| Pass { start, only_groups, bytes_max: PASS_BYTES })))
     }
 
     /// Compares the rows of a shard with those in the window, and repairs them page by page if requested.
@@ -303,7 +320,7 @@ impl Comparison {
         // The first pass reads the whole shard for its checksum.
         let end = window.end().filter(|_| !pass.is_first()).map_or(&moment.end, |end| end.min(&moment.end)).clone();
         let mut from = Some((&moment.start).max(&pass.start).clone()).filter(|start| *start < end);
-        let mut found = Differences::new(entry.layout.clone(), window, pass);
+        let mut found = Differences::new(&compiled.projector, entry.layout.clone(), window, pass);
         while let Some(start) = from {
             let request = page_request(start, end.clone(), moment.at, share.page_rows());
             let began = self.member.clock().now();
