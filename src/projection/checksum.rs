@@ -20,7 +20,7 @@ use super::key;
 use super::projector::Projector;
 use super::window::{Group, RowSum, is_of_group};
 
-/// The modulus of the sum of totals. Wrong totals have the right sum once in this many cases.
+/// The modulus of the sum of totals. The checksum misses wrong totals with a probability of about 1 / `PRIME`.
 const PRIME: u64 = (1 << 61) - 1;
 
 /// A checksum of the rows in a range of a view. It is comparable only within one process.

@@ -81,7 +81,7 @@ pub(crate) struct Group {
 }
 
 impl Group {
-    /// The rows that depend on the whole group, by key. A row without a value must not exist.
+    /// Computes the visible row and the totals, sorted by key. `None` means that the view must not have the row.
     pub fn rows(self, projector: &Projector) -> Result<Vec<(Bytes, Option<Bytes>)>> {
         let Group { tag, count, sums, shown } = self;
         let members = Rows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());

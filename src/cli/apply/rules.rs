@@ -38,7 +38,7 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
             plan.warn(place, ending_switch(name));
         }
 
-        // Canonical definitions lack `afterwards`, so a node would take a step that changes nothing else as done.
+        // A node compares definitions without `afterwards`. So refuse a change of only that field.
         let afterwards = rule.afterwards.take();
         if afterwards.is_some() && old == Some(&rule) {
             let stored = admin.rules().await?.rules.remove(name).and_then(|stored| stored.afterwards);

@@ -10,7 +10,7 @@
 //! ```
 //!
 //! The transaction reads nothing, so checkouts of the same product never make each other start again. Its first
-//! key is the stock of the product that sells best, because two phases lock no key in the shard of the first one.
+//! key is the stock of the best seller. A transaction takes no locks in the shard of its first key.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

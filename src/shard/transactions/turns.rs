@@ -41,7 +41,7 @@ const ABORTED_MAX: usize = 1_024;
 /// The rank of a `Prepare` that is proposed, but whose locks are not applied yet.
 const PROPOSED: u64 = 0;
 
-/// The value `since` for an attempt that begins now.
+/// The seniority of an attempt that begins now. Its steps and locks store it in their field `since`.
 ///
 /// It falls as time passes, because nodes of all releases let only the smaller value wait for long.
 pub fn seniority(clock: &Clock) -> Timestamp {
