@@ -2,7 +2,8 @@
 //
 //   node typescript-names.mjs DIRECTORY      the package is installed in this directory
 //
-// The program builds every argument and reads every result. So later libraries may accept more, and return more fields.
+// The program builds every argument. It reads every result, and builds it as a fixture or a mock does. So later
+// libraries may accept more, and return more optional fields. Only classes with methods may gain required members.
 // tsc checks its functions. Running it checks that the names exist.
 
 import { createRequire } from "node:module";
@@ -27,6 +28,7 @@ const isOwn = (symbol) => symbol?.declarations?.some((node) => node.getSourceFil
 const isType = (symbol) => Boolean(symbol.flags & ts.SymbolFlags.Type);
 const isReference = (type) => Boolean(type.objectFlags & ts.ObjectFlags.Reference);
 const isClass = (symbol) => Boolean(symbol?.flags & ts.SymbolFlags.Class);
+const isMethod = (symbol) => Boolean(symbol.flags & ts.SymbolFlags.Method);
 const members = (type) => checker.getPropertiesOfType(type).filter(isOwn);
 const angled = (names) => (names.length > 0 ? `<${names.join(", ")},>` : "");
 
@@ -88,14 +90,19 @@ function* reads(type, owner, variables) {
   }
 }
 
-/** Builds a passed object from its required fields, and from all. Only a literal makes tsc notice a removed field. */
+/** Only the declaration distinguishes a field that may be `undefined` from one that may only be absent. */
+function typeOfField(field) {
+  const type = checker.getTypeOfSymbol(field);
+  if (!(field.flags & ts.SymbolFlags.Optional)) return type;
+  return isMethod(field) ? type.getNonNullableType() : checker.getTypeFromTypeNode(field.declarations[0].type);
+}
+
+/** Builds an object from its required fields, and from all. Only a literal makes tsc notice a removed field. */
 function* builds(type, owner, variables) {
   const all = members(type);
   const required = all.filter((member) => !(member.flags & ts.SymbolFlags.Optional));
   for (const fields of [required, all]) {
-    // The declaration distinguishes a field that may be `undefined` from one that may only be absent.
-    const typeOf = (field) => spell(checker.getTypeFromTypeNode(field.declarations[0].type));
-    const declared = fields.map((field) => `${field.name}_: ${typeOf(field)}`);
+    const declared = fields.map((field) => `${field.name}_: ${spell(typeOfField(field))}`);
     const literal = fields.map(({ name }) => `${name}: ${name}_`);
     yield `${angled(variables)}(${declared.join(", ")}): ${owner} => ({ ${literal.join(", ")} })`;
   }
@@ -126,9 +133,11 @@ function* uses(symbol) {
   for (const { symbol: base } of isClass(symbol) ? type.getBaseTypes() : []) {
     if (exported.has(base) || !isOwn(base)) yield `ok(${symbol.name}.prototype instanceof ${base.name})`;
   }
-  const isBuilt = passed.has(type) && !isClass(symbol);
-  if (isBuilt) yield* builds(type, owner, variables);
-  if (received.has(type) || !isBuilt) yield* reads(type, owner, variables);
+
+  // A literal can stand for a class of mere data, such as a row. Errors have constructors.
+  const isData = checker.getPropertiesOfType(type).every((member) => isOwn(member) && !isMethod(member));
+  if (!isClass(symbol) || isData) yield* builds(type, owner, variables);
+  if (received.has(type) || !passed.has(type) || isClass(symbol)) yield* reads(type, owner, variables);
 }
 
 const connect = [...exported].find(({ name }) => name === "connect");

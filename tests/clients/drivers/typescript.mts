@@ -330,7 +330,7 @@ async function execute(request: Request, signal?: AbortSignal): Promise<unknown>
         return null;
       });
     case "exact":
-      return String((await db.table<Document>(request.table).get(read(request.key)))?.exactJson[request.field]);
+      return String((await db.table<Document>(request.table).get(read(request.key)))?.exactJson?.[request.field]);
     case "create_table": {
       const { partitioning, default_ttl_ms: defaultTtlMs, exist_ok: existOk } = request;
       await db.createTable(request.name, { partitioning, defaultTtlMs, existOk });

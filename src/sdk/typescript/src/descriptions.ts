@@ -29,11 +29,11 @@ export interface ViewInfo extends TableInfo {
   readonly sources: string[];
   readonly state: (typeof VIEW_STATES)[number] | "unknown";
   /** Sentences about all that may be unintended, such as bad documents, unknown fields or a stopped view. */
-  readonly warnings: string[];
+  readonly warnings?: string[];
   /** The sources that the view lags behind. Missing if the call has not determined them. */
-  readonly lags: ViewLag[] | undefined;
+  readonly lags?: ViewLag[] | undefined;
   /** How the documents of the sources match the definition. Missing if the call has not examined them. */
-  readonly documents: ViewDocuments | undefined;
+  readonly documents?: ViewDocuments | undefined;
 }
 
 /** A source that a view lags behind. */

@@ -210,13 +210,13 @@ export abstract class Schema {
       (view.state === "building" || view.state === "rebuilding" || view.id !== id || view.name !== finalName)
     ) {
       if (now() >= deadline) {
-        const advice = view.warnings.join("; ") || "look at it with describeView";
+        const advice = view.warnings?.length ? view.warnings.join("; ") : "look at it with describeView";
         throw failure("VIEW_BEHIND", `the view ${finalName} was created, but is not ready yet: ${advice}`);
       }
       await sleep(LOOK_EVERY_MS, scope.signal);
       view = viewOf(await this.examineView(scope, { name: finalName }));
     }
-    if (first.warnings.length === 0) view.warnings.forEach(warn);
+    if (first.warnings.length === 0) view.warnings?.forEach(warn);
     return view;
   }
 

@@ -116,7 +116,7 @@ test("getUnless tells an unchanged key from an absent one", async () => {
 test("a failed requirement ends a transaction, unless it came from an outdated read", async () => {
   await table.put("stock", 1);
   await rejects(
-    db.transact((tx) => tx.table(table.name).require("stock", { ifAbsent: true })),
+    db.transact((tx) => tx.table(table.name).require?.("stock", { ifAbsent: true })),
     Conflict,
   );
 
@@ -130,7 +130,7 @@ test("a failed requirement ends a transaction, unless it came from an outdated r
   await db.transact(async (tx) => {
     const row = await tx.table(table.name).get("stock");
     if (++runs === 1) await table.put("stock", 2);
-    tx.table(table.name).require("stock", { ifValue: row?.value });
+    tx.table(table.name).require?.("stock", { ifValue: row?.value });
     tx.table(table.name).delete("stock");
   });
   deepEqual([runs, await table.get("stock")], [2, null]);

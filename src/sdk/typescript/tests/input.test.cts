@@ -149,7 +149,7 @@ test("wrong arguments are refused without a connection", async (t) => {
         ]),
     ),
     () => db.transact((tx) => tx.table("t").delete(...(bad(["k", { ifVersion: 1 }]) as [string]))),
-    () => db.transact((tx) => tx.table("t").require("k", {})),
+    () => db.transact((tx) => tx.table("t").require?.("k", {})),
     () => db.isOn("x", { default: bad("false") }),
     () => db.table(""),
     () => table.getMany(bad("keys")),

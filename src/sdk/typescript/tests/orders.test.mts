@@ -23,7 +23,7 @@ test("an order is packed, refunded in part and credited, and JSON.stringify take
   equal((await db.orders.update(created.id, { ...change, requestId: "return" })).repeated, false);
   const order = await db.orders.update(created.id, { ...change, requestId: "return" });
   deepEqual([order.repeated, order.step, order.amount, order.refunded], [true, "packed", "9.90", "4.10"]);
-  deepEqual([order.items, order.fields, order.changes[0]?.fields], [items, { tracking: "JD1" }, change.fields]);
+  deepEqual([order.items, order.fields, order.changes?.[0]?.fields], [items, { tracking: "JD1" }, change.fields]);
   await rejects(db.orders.update(order.id, { who: "desk", refund: "9.91", requestId: "more" }), Conflict);
 
   const note = await db.orders.createCreditNote({ key: unique("note"), user, amount: new Decimal("10") });

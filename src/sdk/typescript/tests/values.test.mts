@@ -85,8 +85,8 @@ test("an exact update computes with decimals", async () => {
     exact: true,
   });
   equal(row.text, CART.replace("19.90", "20.10"));
-  await carts.patch("c", { add: { total: new Decimal("0.05") } }, { ifFields: [["total", "=", row.exactJson.total]] });
-  deepEqual((await carts.get("c"))?.exactJson.total, new Decimal("20.15"));
+  await carts.patch("c", { add: { total: new Decimal("0.05") } }, { ifFields: [["total", "=", row.exactJson?.total]] });
+  deepEqual((await carts.get("c"))?.exactJson?.total, new Decimal("20.15"));
 });
 
 test("clones of rows and of decimals work as the originals do", async () => {

@@ -67,6 +67,18 @@ export class Loaded<T = unknown> {
   readonly value: Buffer | null;
   /** Where the value came from. `stale` is an old value after a failure of the loader. */
   readonly source: "cache" | "loader" | "stale";
+  /** The value as JSON with exact fractions, like `exactJson` of a row. */
+  declare readonly exactJson?: Exact<T> | null;
+
+  // A getter cannot be declared optional.
+  static {
+    Object.defineProperty(this.prototype, "exactJson", {
+      configurable: true,
+      get(this: Loaded) {
+        return this.value && contentOf(this, this.value).exactJson;
+      },
+    });
+  }
 
   /** @internal */
   constructor(entry: Entry, source: Loaded["source"]) {
@@ -82,11 +94,6 @@ export class Loaded<T = unknown> {
   /** The value as JSON, like `json` of a row. */
   get json(): T | null {
     return this.value && contentOf(this, this.value).json;
-  }
-
-  /** The value as JSON with exact fractions, like `exactJson` of a row. */
-  get exactJson(): Exact<T> | null {
-    return this.value && contentOf(this, this.value).exactJson;
   }
 }
 

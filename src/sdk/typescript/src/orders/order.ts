@@ -81,13 +81,13 @@ export interface Order {
   /** `unknown` is a status of a later release. */
   readonly status: OrderStatus | "unknown";
   /** The named step within the status. */
-  readonly step: string | undefined;
+  readonly step?: string | undefined;
   /** Partial refunds lower it. It is `"0.00"` for a credit note. */
   readonly amount: string;
   /** The sum of the partial refunds. */
-  readonly refunded: string;
+  readonly refunded?: string;
   /** The amount of a credit note. Missing in any other order. */
-  readonly credit: string | undefined;
+  readonly credit?: string | undefined;
   readonly items: Item[];
   readonly fields: Record<string, unknown>;
   readonly createdMs: number;
@@ -95,9 +95,9 @@ export interface Order {
   /** All steps, oldest first. Empty in lists. */
   readonly trace: Step[];
   /** Named steps, partial refunds and changes of own fields, oldest first. Empty in lists. */
-  readonly changes: OrderChange[];
+  readonly changes?: OrderChange[];
   /** From `transition` and `update`: an earlier attempt with this request id had already made the change. */
-  readonly repeated: boolean;
+  readonly repeated?: boolean;
   /** The version of the order's row. In a list, it is that of the row in the view. */
   readonly version: bigint;
   readonly archived: boolean;

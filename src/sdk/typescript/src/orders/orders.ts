@@ -91,9 +91,9 @@ export interface UserStats {
   /** The exact sum of their amounts. */
   readonly spent: string;
   /** The sum of the credit notes. Missing if 0.4 or an older release has created the view `user_stats`. */
-  readonly credited: string | undefined;
+  readonly credited?: string | undefined;
   /** `spent` minus `credited`. */
-  readonly net: string | undefined;
+  readonly net?: string | undefined;
   /** When the first and the last of them were created, in milliseconds since 1970. */
   readonly firstMs: number | undefined;
   readonly lastMs: number | undefined;

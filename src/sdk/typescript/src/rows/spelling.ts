@@ -39,7 +39,7 @@ export function isBig(digits: string): boolean {
 }
 
 /** Its constructor returns the argument, which then gets the private fields of a subclass. */
-const Adopting = function (object: object) {
+export const Adopting = function (object: object) {
   return object;
 } as unknown as new (object: object) => object;
 

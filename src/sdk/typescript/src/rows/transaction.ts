@@ -42,7 +42,7 @@ export interface TransactionTable<T = unknown> {
   /** Reads a key, with the writes of this run. The transaction commits only if the stored key stays unchanged. */
   get(key: Key): Promise<Row<T> | null>;
   /** Makes the commit depend on tests of the stored key. If one fails, `transact` throws `Conflict` and does not run again. */
-  require(key: Key, tests: writes.Tests): void;
+  require?(key: Key, tests: writes.Tests): void;
   /** Sets a key. `ttlMs` is as in `Table.put`. */
   put(key: Key, value: Value<T>, options?: { ttlMs?: number | undefined }): void;
   /** Deletes a key. */

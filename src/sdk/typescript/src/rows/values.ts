@@ -3,7 +3,7 @@
 import * as check from "../check.js";
 import type { Decimal } from "./decimal.js";
 import { parseExactJson, parseJson, toJson, UTF8 } from "./json.js";
-import type { Spelling } from "./spelling.js";
+import { Adopting, type Spelling } from "./spelling.js";
 
 /** A key, a tag or a prefix. A string is stored as UTF-8. */
 export type Key = string | Uint8Array;
@@ -32,6 +32,23 @@ interface Documents {
 /** A clone or a proxy of a row has no private fields. */
 const documentsOfClones = new WeakMap<object, Documents>();
 
+/** Gives a `Content` its documents. With a private field of its own, no object literal would have the type of a row. */
+class WithDocuments extends Adopting {
+  readonly #documents: Documents;
+
+  constructor(content: object, documents: Documents) {
+    super(content);
+    this.#documents = documents;
+  }
+
+  static of(content: object): Documents {
+    if (#documents in content) return content.#documents;
+    const documents = documentsOfClones.get(content) ?? {};
+    documentsOfClones.set(content, documents);
+    return documents;
+  }
+}
+
 /** The latest `json` that a row has returned again, with the bytes of that row. */
 let reread: { json: unknown; content: Buffer } | undefined;
 
@@ -45,18 +62,22 @@ export function asRead(value: unknown): unknown {
 
 /** Stored bytes, which can be read as text or as JSON. */
 export abstract class Content<T> {
-  readonly #documents: Documents;
+  /** Like `json`, but a separate document in which each number with a fraction or an exponent is a `Decimal`. */
+  declare readonly exactJson?: Exact<T>;
+
+  // A getter cannot be declared optional.
+  static {
+    Object.defineProperty(this.prototype, "exactJson", {
+      configurable: true,
+      get(this: Content<unknown>) {
+        return (WithDocuments.of(this).exactJson ??= parseExactJson(this.content));
+      },
+    });
+  }
 
   /** @internal */
   constructor(onUnusual?: (json: string) => void) {
-    this.#documents = { json: undefined, unusual: undefined, onUnusual };
-  }
-
-  static #documentsOf(content: object): Documents {
-    if (#documents in content) return content.#documents;
-    const documents = documentsOfClones.get(content) ?? {};
-    documentsOfClones.set(content, documents);
-    return documents;
+    new WithDocuments(this, { json: undefined, unusual: undefined, onUnusual });
   }
 
   /** @internal */
@@ -72,16 +93,11 @@ export abstract class Content<T> {
    * `Number.MAX_SAFE_INTEGER` is a `bigint`. The type is not checked. Throws a `SyntaxError` if they are not JSON.
    */
   get json(): T {
-    const documents = Content.#documentsOf(this);
+    const documents = WithDocuments.of(this);
     if (documents.json) reread = { json: documents.json, content: this.content };
     documents.json ??= parseJson(this.content, (json) => (documents.unusual = json));
     if (documents.unusual !== undefined) documents.onUnusual?.(documents.unusual);
     return documents.json as T;
-  }
-
-  /** Like `json`, but a separate document in which each number with a fraction or an exponent is a `Decimal`. */
-  get exactJson(): Exact<T> {
-    return (Content.#documentsOf(this).exactJson ??= parseExactJson(this.content)) as Exact<T>;
   }
 }
 
