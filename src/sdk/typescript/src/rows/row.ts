@@ -39,9 +39,9 @@ export class Row<T = unknown> extends Content<T> {
     key: Buffer,
     { value, version, expiresMs }: Stored,
     freshness?: Freshness,
-    onUnusual?: (json: string) => void,
+    onUse?: (unusual: string | undefined) => void,
   ) {
-    super(onUnusual);
+    super(onUse);
     this.keyBytes = key;
     this.value = value;
     this.version = version;
@@ -100,7 +100,7 @@ export function rowOrNull<T>(
   key: Buffer,
   stored: (Omit<Stored, "value"> & { value: Buffer | undefined }) | undefined,
   freshness?: Freshness,
-  onUnusual?: (json: string) => void,
+  onUse?: (unusual: string | undefined) => void,
 ): Row<T> | null {
-  return stored?.value === undefined ? null : new Row(key, stored as Stored, freshness, onUnusual);
+  return stored?.value === undefined ? null : new Row(key, stored as Stored, freshness, onUse);
 }

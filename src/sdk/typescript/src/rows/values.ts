@@ -26,7 +26,7 @@ interface Documents {
   exactJson?: unknown;
   /** The parsed text, if it may have numbers that JavaScript writes differently. Each use of `json` reports it. */
   unusual?: string;
-  readonly onUnusual?: (json: string) => void;
+  readonly onUse?: (unusual: string | undefined) => void;
 }
 
 /** A clone or a proxy of a row has no private fields. */
@@ -76,8 +76,8 @@ export abstract class Content<T> {
   }
 
   /** @internal */
-  constructor(onUnusual?: (json: string) => void) {
-    new WithDocuments(this, { json: undefined, unusual: undefined, onUnusual });
+  constructor(onUse?: (unusual: string | undefined) => void) {
+    new WithDocuments(this, { json: undefined, unusual: undefined, onUse });
   }
 
   /** @internal */
@@ -96,7 +96,7 @@ export abstract class Content<T> {
     const documents = WithDocuments.of(this);
     if (documents.json) reread = { json: documents.json, content: this.content };
     documents.json ??= parseJson(this.content, (json) => (documents.unusual = json));
-    if (documents.unusual !== undefined) documents.onUnusual?.(documents.unusual);
+    documents.onUse?.(documents.unusual);
     return documents.json as T;
   }
 }
