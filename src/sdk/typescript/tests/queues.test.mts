@@ -3,6 +3,7 @@
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { status as Code, type sendUnaryData } from "@grpc/grpc-js";
 import { Conflict, LeaseBusy, LeaseLost, NotFound, Queue, Undetermined } from "trivet";
@@ -184,6 +185,32 @@ test("a worker does not start a job whose lease has ended on its way", async (t)
     .queue("q")
     .work(() => started++, { signal: stop.signal });
   equal(started, 0);
+});
+
+test("a return acknowledges a lost job only if the handler has not noticed the loss", async (t) => {
+  const leaseMs = 100;
+  const handlers: Record<string, (signal: AbortSignal) => Promise<unknown>> = {
+    listens: (signal) => once(signal, "abort"),
+    polls: (signal) => until(() => signal.aborted),
+    ignores: () => sleep(2 * leaseMs),
+  };
+  const [stop, acknowledged] = [new AbortController(), [] as string[]];
+
+  const mock = await Mock.start(t, () => ({}));
+  mock.serve("trivet.queue.v1.Queue", "Receive", (stream: Mock["streams"][number]) => {
+    stream.write({ jobs: Object.keys(handlers).map((key) => ({ key, token: "1", dueMs: Date.now() + TIMEOUT_MS })) });
+    stream.resume().on("end", () => stream.end());
+  });
+  mock.serve("trivet.queue.v1.Queue", "Renew", () => undefined);
+  mock.serve("trivet.queue.v1.Queue", "Ack", (call: { request: { key: string } }, send: sendUnaryData<object>) => {
+    acknowledged.push(call.request.key);
+    send(null, {});
+  });
+
+  await client(t, mock.address, { onWarning: () => undefined })
+    .queue("q")
+    .work(({ key }, signal) => handlers[key]?.(signal).then(() => stop.abort()), { leaseMs, signal: stop.signal });
+  deepEqual(acknowledged, ["ignores"]);
 });
 
 test("a lease has one holder, and each holder a greater token", async () => {

@@ -1,5 +1,7 @@
 // Renews the lease of a job or a lock while its holder works.
 
+import { getEventListeners } from "node:events";
+
 import * as check from "../check.js";
 import { conflict, hasReason, isTemporary, LeaseLost } from "../errors.js";
 import { clearTimeout, now, pause, setTimeout } from "../time.js";
@@ -25,6 +27,8 @@ export function mayPass(error: unknown): boolean {
 }
 
 export class Renewal {
+  /** Whether the holder has learned of the loss, through a listener or by reading `aborted`. */
+  isLossNoticed = false;
   private readonly losing = new AbortController();
   private readonly stopping = new AbortController();
   private expiry: NodeJS.Timeout | undefined;
@@ -59,7 +63,9 @@ export class Renewal {
 
   private lose(why: string): void {
     this.stop();
+    this.isLossNoticed = getEventListeners(this.lost, "abort").length > 0;
     this.losing.abort(conflict(why, LeaseLost));
+    Object.defineProperty(this.lost, "aborted", { configurable: true, get: () => (this.isLossNoticed = true) });
   }
 
   private async keep(renew: (signal: AbortSignal) => Promise<unknown>): Promise<void> {

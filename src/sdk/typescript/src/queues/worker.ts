@@ -188,7 +188,13 @@ export class Worker<T> {
     ]);
     renewal.stop();
 
-    // A late result still counts, unless another worker has taken the job.
+    // A handler that has learned of the loss may have returned before the end of its work.
+    if (result.status === "fulfilled" && renewal.isLossNoticed) {
+      this.warn(`cannot report the result of the job ${job.key}, which may run again`, renewal.lost.reason);
+      return;
+    }
+
+    // Any other late result still counts, unless another worker has taken the job.
     await this.report(job, () =>
       result.status === "fulfilled"
         ? this.queue.ack(job)
