@@ -1,11 +1,11 @@
 // Documents that are read, changed and written back, and exact numbers.
 
-import { deepEqual, equal, ok, rejects, throws } from "node:assert/strict";
+import { deepEqual, equal, ok, throws } from "node:assert/strict";
 import { test } from "node:test";
 
-import { Conflict, Decimal } from "trivet";
+import { Decimal } from "trivet";
 
-import { client, db, ENDPOINT, newTable, range } from "./support.mjs";
+import { db, newTable, range } from "./support.mjs";
 
 interface Cart {
   count: number;
@@ -53,81 +53,6 @@ test("a copy keeps its digits with ifVersion and in a transaction", async () => 
   equal(await textOf("b"), CART.replace('"count":1', '"count":3'));
 });
 
-const documents = db.table<object>(carts.name);
-
-/** Stores a text, and returns its `json`. */
-async function stored(key: string, text: string): Promise<object | undefined> {
-  await documents.put(key, text);
-  return (await documents.get(key))?.json;
-}
-
-test("a copy keeps its digits without ifVersion, also in batches", async () => {
-  const [table, key] = [carts.name, "spread"];
-  for (const write of [
-    (put: object) => documents.put(key, put),
-    (put: object) => documents.batch({ operations: [{ key, put }] }),
-    (put: object) => db.batch({ operations: [{ table, key, put }] }),
-    (put: object) => db.transact((tx) => tx.table(table).put(key, put)),
-  ]) {
-    const copy = { ...(await stored(key, '{"net":12.50,"sum":12345678901234567.89}')), other: 1 };
-    await write(copy);
-    equal(await textOf(key), '{"net":12.50,"sum":12345678901234567.89,"other":1}');
-    await documents.delete(key, { ifValue: copy });
-  }
-});
-
-test("remembered digits change neither a new number nor another row", async () => {
-  await stored("Aa", '{"a":0.10000000000000000001,"b":1e-400,"c":9007199254740990.1,"d":1.50,"e":2.0}');
-  await documents.put("Aa", { a: 0.1, b: 0, c: 9007199254740990, d: 1.6, e: new Decimal("2") });
-  equal(await textOf("Aa"), '{"a":0.1,"b":0,"c":9007199254740990,"d":1.6,"e":2}');
-
-  // Both keys have the same hash.
-  await documents.put("BB", { d: 1.5 });
-  await documents.put("Aa", { ...(await stored("Aa", '{"d":1.5}')) });
-  deepEqual([await textOf("Aa"), await textOf("BB")], ['{"d":1.5}', '{"d":1.5}']);
-
-  await stored("counter", "1.0");
-  await db.table(carts.name).put("counter", 1);
-  equal(await documents.increment("counter"), 2n);
-});
-
-test("an object that was put matches an equal ifValue, in any client", async (t) => {
-  const [table, key, ifValue] = [carts.name, "fresh", { net: 12.5 }];
-  const remote = client(t, ENDPOINT);
-  for (const write of [
-    () => documents.put(key, "next", { ifValue }),
-    () => remote.table(table).put(key, "next", { ifValue }),
-    () =>
-      remote.batch({
-        conditions: range(2).map(() => ({ table, key, ifValue })),
-        operations: [{ table, key, put: "next" }],
-      }),
-    () =>
-      remote.transact((tx) => {
-        tx.table(table).require?.(key, { ifValue });
-        tx.table(table).put(key, "next");
-      }),
-  ]) {
-    await stored(key, '{"net":12.50}');
-    await documents.put(key, { net: 12.5 });
-    await write();
-    equal(await textOf(key), "next");
-  }
-});
-
-test("ifValue refuses another value, and compares text exactly", async () => {
-  for (const [text, ifValue] of [
-    ["[12.50]", "[12.5]"],
-    ["[12.50]", [-12.5]],
-    ['["12.50"]', ["12.5"]],
-    ["[12.50,1]", [12.5]],
-    ["[0.33333333333333333333]", [1 / 3]],
-  ] as const) {
-    await documents.put("unequal", text);
-    await rejects(documents.delete("unequal", { ifValue }), Conflict);
-  }
-});
-
 test("random numbers keep their digits", async () => {
   const random = seeded(7);
   const pick = (...choices: string[]) => choices[random(choices.length)] ?? "";
@@ -142,13 +67,7 @@ test("random numbers keep their digits", async () => {
       pick("0", `1${digits()}`) +
       pick("", `.${digits()}`, ".0000001") +
       pick("", "", "", "e2", "E-400");
-    const text = pick(
-      `[${number}]`,
-      `{"n":${number}}`,
-      `{"n":${number},"o":{"n":1.0}}`,
-      `{"n":${number},"s":"n"}`,
-      `{"":{"__proto__":${number}},"s":"1.0,"}`,
-    );
+    const text = pick(`[${number}]`, `{"":{"__proto__":${number}},"s":"1.0,"}`);
     const key = `random-${index}`;
     await table.put(key, text);
     const row = await table.get(key);

@@ -1,7 +1,7 @@
 // Reads and writes JSON without changing its numbers.
 
 import { Decimal, isDecimal } from "./decimal.js";
-import { isBig, isMarked, magnitude, MARK, mark, mayRespell, Spelling } from "./spelling.js";
+import { isBig, isMarked, MARK, mark, mayRespell, Spelling } from "./spelling.js";
 
 /** @internal */
 export const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -18,13 +18,12 @@ export function toJson(what: string, value: unknown, replacing?: Spelling): stri
   let places: Map<unknown, Spelling> | undefined;
   let root = replacing;
   const json = JSON.stringify(value, function (this: Record<string, unknown>, property, converted: unknown) {
-    const original = this[property];
-    if (typeof original === "string") return original;
-
     const outer = places?.get(this);
     const place = outer ? new Spelling(outer, property) : root;
     root = undefined;
 
+    const original = this[property];
+    if (typeof original === "string") return original;
     if (typeof original === "bigint" || isDecimal(original)) return MARK + new Decimal(original).digits;
     const written = original !== converted && isSerializable(original) ? original : converted;
     const lost = ArrayBuffer.isView(original) ? "bytes" : lostInJson(written, original);
@@ -135,4 +134,14 @@ function parseMarked(marked: string): unknown {
     const digits = value.slice(MARK.length);
     return isBig(digits) ? BigInt(digits) : new Decimal(digits);
   });
+}
+
+/** The same text for all spellings of an absolute value. */
+function magnitude(number: string): string {
+  const [mantissa = "", exponent = "0"] = number.split(/e/i);
+  const [whole = "", fraction = ""] = mantissa.split(".");
+  const digits = (whole + fraction).replace(/^-?0*/, "");
+  let end = digits.length;
+  while (digits[end - 1] === "0") end -= 1;
+  return end === 0 ? "0" : `0.${digits.slice(0, end)}e${String(Number(exponent) + digits.length - fraction.length)}`;
 }

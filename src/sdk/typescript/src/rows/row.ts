@@ -39,9 +39,9 @@ export class Row<T = unknown> extends Content<T> {
     key: Buffer,
     { value, version, expiresMs }: Stored,
     freshness?: Freshness,
-    onUse?: (unusual: string | undefined) => void,
+    onUnusual?: (json: string) => void,
   ) {
-    super(onUse);
+    super(onUnusual);
     this.keyBytes = key;
     this.value = value;
     this.version = version;
@@ -100,7 +100,7 @@ export function rowOrNull<T>(
   key: Buffer,
   stored: (Omit<Stored, "value"> & { value: Buffer | undefined }) | undefined,
   freshness?: Freshness,
-  onUse?: (unusual: string | undefined) => void,
+  onUnusual?: (json: string) => void,
 ): Row<T> | null {
-  return stored?.value === undefined ? null : new Row(key, stored as Stored, freshness, onUse);
+  return stored?.value === undefined ? null : new Row(key, stored as Stored, freshness, onUnusual);
 }

@@ -70,7 +70,7 @@ export class Store {
     );
   }
 
-  /** The row of a read. A put of its key keeps the digits of its numbers. */
+  /** The row of a read. A put with its version keeps the digits of its numbers. */
   rowOf<T>(table: string, key: Buffer, found: Stored, freshness: Freshness | undefined): Row<T> {
     return new Row(key, found, freshness, (json) => this.spellings.add(table, key, found.version, json));
   }

@@ -17,7 +17,6 @@ import {
 import { PAGE, type PageOptions, type Pages } from "../pages.js";
 import { mapInParallel } from "../parallel.js";
 import { Contention } from "./contention.js";
-import { withStoredDigits } from "./expected.js";
 import { parseExactJson, parseJson, refuseRounding, toJson } from "./json.js";
 import { type Revision, Row, type ViewRow } from "./row.js";
 import {
@@ -167,7 +166,7 @@ export class Table<T = unknown> {
   /** Sets a key, and returns its new version. */
   async put(key: Key, value: Value<T>, options?: PutOptions): Promise<bigint> {
     const bytes = check.key(key);
-    const replacing = this.store.spellings.find(this.name, bytes, value, options?.ifVersion);
+    const replacing = options?.ifVersion ? this.store.spellings.find(this.name, bytes, options.ifVersion) : undefined;
     const tests = options?.ifValue === value ? { ...options, ifValue: asRead(value) } : options;
     return (await this.writeOne(PUT, tests, writes.put(bytes, value, options?.ttlMs, replacing))).version;
   }
@@ -249,7 +248,7 @@ export class Table<T = unknown> {
       .map((condition) => writes.conditionMessages(condition, []));
     const operations = check
       .list("operations", batch.operations)
-      .map((operation) => writes.operationMessage(operation, [], this.name, this.store.spellings));
+      .map((operation) => writes.operationMessage(operation, []));
     if (operations.length === 0) throw new RangeError("a batch needs at least one operation");
     const indexes = tests.flatMap((messages, index) => messages.map(() => index));
     return writtenOf(await this.write(scope, tests.flat(), operations, indexes), operations);
@@ -322,10 +321,7 @@ export class Table<T = unknown> {
     operations: OperationInit[],
     indexes?: number[],
   ): Promise<WriteResponse> {
-    const tests = conditions.map((condition) => ({ table: this.name, condition }));
-    const response = await withStoredDigits(this.store.spellings, scope, tests, (left) =>
-      this.store.write(left, this.name, conditions, operations),
-    );
+    const response = await this.store.write(scope, this.name, conditions, operations);
     if (!response.applied) throw conflictOf(response, conditions, operations, indexes);
     return response;
   }

@@ -10,7 +10,6 @@ import type { OperationInit, WriteResponse } from "../generated/messages.js";
 import type { Scope } from "../options.js";
 import { JOB, jobMessage, type JobOptions, type NewJob } from "../queues/job.js";
 import { Contention } from "./contention.js";
-import { withStoredDigits } from "./expected.js";
 import { type Row, rowOrNull, type Stored } from "./row.js";
 import { Spelling } from "./spelling.js";
 import { conflictOf, type Draft, placeOf, type Store } from "./store.js";
@@ -93,9 +92,7 @@ class Run implements Transaction {
       put: (key, value, options = {}) => {
         check.properties("the options", options, ["ttlMs"]);
         const bytes = check.key(key);
-        const place = placeOf(table, bytes);
-        const recent = this.reads.has(place) ? undefined : this.store.spellings.find(table, bytes, value);
-        push(writes.put(bytes, value, options.ttlMs, this.spellings.get(place) ?? recent));
+        push(writes.put(bytes, value, options.ttlMs, this.spellings.get(placeOf(table, bytes))));
       },
       delete: (key, tests?: unknown) => {
         pushIf(tests, { key: check.key(key), delete: true });
@@ -139,9 +136,7 @@ class Run implements Transaction {
       state = value && { value, version: 0n };
     }
     const copy = state && { ...state, value: Buffer.from(state.value) };
-    return rowOrNull(key, copy, undefined, (json) => {
-      if (json !== undefined) this.spellings.set(placeOf(table, key), new Spelling(json));
-    });
+    return rowOrNull(key, copy, undefined, (json) => this.spellings.set(placeOf(table, key), new Spelling(json)));
   }
 
   private read(table: string, key: Buffer): Promise<Stored | undefined> {
@@ -211,9 +206,7 @@ async function writeBack(store: Store, contention: Contention, { draft, requirem
   const whole = { ...draft, conditions: [...requirements, ...draft.conditions] };
   let response: WriteResponse;
   try {
-    response = await withStoredDigits(store.spellings, contention.scope(), requirements, (left) =>
-      store.transact(left, whole),
-    );
+    response = await store.transact(contention.scope(), whole);
   } catch (error) {
     if (
       error instanceof TrivetError &&
@@ -267,11 +260,9 @@ export async function commit(store: Store, scope: Scope, given: MultiTableBatch)
     .map((each) => writes.conditionMessages(each, ["table"]).map((condition) => ({ condition, table: tableOf(each) })));
   const draft: Draft = {
     conditions: tests.flat(),
-    operations: check.list("operations", given.operations ?? []).map((each) => {
-      check.entries("an operation", each);
-      const table = tableOf(each);
-      return { table, operation: writes.operationMessage(each, ["table"], table, store.spellings) };
-    }),
+    operations: check
+      .list("operations", given.operations ?? [])
+      .map((each) => ({ operation: writes.operationMessage(each, ["table"]), table: tableOf(each) })),
     jobs: check.list("jobs", given.jobs ?? []).map((job) => {
       check.properties("a job", job, ["queue", "key", "body", ...JOB]);
       return jobMessage(job.queue, job.key, job.body, job);
@@ -279,9 +270,7 @@ export async function commit(store: Store, scope: Scope, given: MultiTableBatch)
   };
   if (draft.conditions.length + draft.operations.length === 0)
     throw new RangeError("a batch needs at least one condition or operation");
-  const response = await withStoredDigits(store.spellings, scope, draft.conditions, (left) =>
-    store.transact(left, draft),
-  );
+  const response = await store.transact(scope, draft);
   if (!response.applied)
     throw conflictOfDraft(
       response,

@@ -26,7 +26,7 @@ interface Documents {
   exactJson?: unknown;
   /** The parsed text, if it may have numbers that JavaScript writes differently. Each use of `json` reports it. */
   unusual?: string;
-  readonly onUse?: (unusual: string | undefined) => void;
+  readonly onUnusual?: (json: string) => void;
 }
 
 /** A clone or a proxy of a row has no private fields. */
@@ -76,8 +76,8 @@ export abstract class Content<T> {
   }
 
   /** @internal */
-  constructor(onUse?: (unusual: string | undefined) => void) {
-    new WithDocuments(this, { json: undefined, unusual: undefined, onUse });
+  constructor(onUnusual?: (json: string) => void) {
+    new WithDocuments(this, { json: undefined, unusual: undefined, onUnusual });
   }
 
   /** @internal */
@@ -96,7 +96,7 @@ export abstract class Content<T> {
     const documents = WithDocuments.of(this);
     if (documents.json) reread = { json: documents.json, content: this.content };
     documents.json ??= parseJson(this.content, (json) => (documents.unusual = json));
-    documents.onUse?.(documents.unusual);
+    if (documents.unusual !== undefined) documents.onUnusual?.(documents.unusual);
     return documents.json as T;
   }
 }

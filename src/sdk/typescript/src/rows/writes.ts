@@ -5,7 +5,7 @@ import type { ConditionInit, FieldChangeInit, FieldTestInit, OperationInit } fro
 import type { Core } from "../transport/core.js";
 import type { DecimalLike } from "./decimal.js";
 import { toJson } from "./json.js";
-import type { RecentSpellings, Spelling } from "./spelling.js";
+import type { Spelling } from "./spelling.js";
 import { encodeValue, type Key, type Value } from "./values.js";
 
 /** A test of a field of a JSON object, such as `["address.city", "=", "Bonn"]` or `["coupon", "absent"]`. */
@@ -21,7 +21,7 @@ export interface Tests {
   ifAbsent?: boolean;
   /** The key has a value. */
   ifPresent?: boolean;
-  /** The key has exactly these bytes, encoded as by `put`. In an object or array, 12.5 also matches a stored `12.50`. */
+  /** The key has exactly these bytes, encoded as by `put`. */
   ifValue?: unknown;
   /** The key holds a JSON object whose fields pass these tests. */
   ifFields?: readonly FieldTest[];
@@ -92,18 +92,6 @@ export function fieldTest(test: FieldTest): FieldTestInit {
     : { path, [COMPARISONS[known]]: toJson("an operand", operands[0]) };
 }
 
-/**
- * The bytes of each `ifValue` that was given as an object or array.
- * @internal
- */
-export const expectedDocuments = new WeakSet<Buffer>();
-
-function expectedBytes(value: unknown): Buffer {
-  const bytes = encodeValue("ifValue", value);
-  if (typeof value === "object" && !check.isBytes(value)) expectedDocuments.add(bytes);
-  return bytes;
-}
-
 /** @internal */
 export function conditionsOf(key: Buffer, tests: Tests | undefined): ConditionInit[] {
   const conditions: ConditionInit[] = [];
@@ -111,7 +99,7 @@ export function conditionsOf(key: Buffer, tests: Tests | undefined): ConditionIn
   if ("ifVersion" in tests) conditions.push({ key, ifVersion: check.version("ifVersion", tests.ifVersion) });
   if (check.optional(check.flag, "ifAbsent", tests.ifAbsent)) conditions.push({ key, ifAbsent: true });
   if (check.optional(check.flag, "ifPresent", tests.ifPresent)) conditions.push({ key, ifPresent: true });
-  if ("ifValue" in tests) conditions.push({ key, ifValue: expectedBytes(tests.ifValue) });
+  if ("ifValue" in tests) conditions.push({ key, ifValue: encodeValue("ifValue", tests.ifValue) });
   for (const test of check.list("ifFields", tests.ifFields ?? [])) conditions.push({ key, ifField: fieldTest(test) });
   return conditions;
 }
@@ -188,22 +176,13 @@ export function expire(key: Buffer, ttlMs: unknown): OperationInit {
  * The message of an operation. `further` names its other properties.
  * @internal
  */
-export function operationMessage(
-  operation: Operation,
-  further: readonly string[],
-  table: string,
-  spellings: RecentSpellings,
-): OperationInit {
+export function operationMessage(operation: Operation, further: readonly string[]): OperationInit {
   check.entries("an operation", operation);
   const keyWith = (...properties: string[]): Buffer => {
     check.properties("this operation", operation, ["key", ...properties, ...further]);
     return check.key(operation.key);
   };
-
-  if ("put" in operation) {
-    const key = keyWith("put", "ttlMs");
-    return put(key, operation.put, operation.ttlMs, spellings.find(table, key, operation.put));
-  }
+  if ("put" in operation) return put(keyWith("put", "ttlMs"), operation.put, operation.ttlMs);
   if ("increment" in operation) return increment(keyWith("increment", ...BOUNDS), operation.increment, operation);
   if ("patch" in operation) return patch(keyWith("patch"), operation.patch);
   if ("expire" in operation) return expire(keyWith("expire"), operation.expire);
