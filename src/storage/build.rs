@@ -44,7 +44,7 @@ fn compile() -> Result<String, String> {
     }
 
     let mut script = Command::new(SCRIPT);
-    script.arg(variable("DEP_ROCKSDB_CARGO_MANIFEST_DIR")).arg(variable("DEP_LZ4_INCLUDE"));
+    script.args(["DEP_ROCKSDB_CARGO_MANIFEST_DIR", "DEP_LZ4_INCLUDE", "DEP_ZSTD_INCLUDE"].map(variable));
     let output = script.stderr(Stdio::inherit()).output().map_err(|error| format!("cluster/rocksdb: {error}"))?;
     if !output.status.success() {
         return Err("cluster/rocksdb failed; run it to see why".to_owned());

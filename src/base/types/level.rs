@@ -63,6 +63,8 @@ impl Level {
     pub const QUOTAS: Level = Level(4);
     /// From this level on, all nodes know named steps, credit notes and fields of items, and can expire checkouts.
     pub const ORDER_CHANGES: Level = Level(4);
+    /// From this level on, stores compress their oldest files with zstd.
+    pub const ZSTD: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

@@ -24,12 +24,19 @@ fn format_of(level: Level) -> String {
     format!("trivet storage {}\n", level.0 + 1)
 }
 
+/// The feature level in a file `FORMAT`, if this build knows it.
+fn level_of(format: &str) -> Option<Level> {
+    (0..=Level::NEWEST.0).map(Level).find(|&level| format == format_of(level))
+}
+
 /// A store's directory, locked for this process.
 pub(super) struct Directory {
     path: PathBuf,
     _lock: Lock,
     /// Whether the store is being created.
     pub(super) is_new: bool,
+    /// The feature level that a build must know to open the store.
+    pub(super) level: Level,
     pub(super) mark: Mark,
 }
 
@@ -40,8 +47,10 @@ impl Directory {
         let lock = lock(path)?;
         let format = path.join("FORMAT");
         let foreign = |why: String| Error::Foreign { directory: path.to_owned(), why };
-        let is_new = match fs::read_to_string(&format) {
-            Ok(text) if (0..=Level::NEWEST.0).any(|level| text == format_of(Level(level))) => false,
+        let content = fs::read_to_string(&format);
+        let level = content.as_deref().ok().and_then(level_of);
+        let is_new = match content {
+            Ok(_) if level.is_some() => false,
             Ok(text) => {
                 let found = text.lines().next().unwrap_or_default().chars().take(40).collect::<String>();
                 return Err(foreign(format!(
@@ -82,7 +91,8 @@ impl Directory {
             }
             Mark::open(path)?
         };
-        let directory = Directory { path: path.to_owned(), _lock: lock, is_new, mark };
+        let level = level.unwrap_or(Level::FIRST);
+        let directory = Directory { path: path.to_owned(), _lock: lock, is_new, level, mark };
         directory.empty_staging()?;
         Ok(directory)
     }
@@ -110,10 +120,12 @@ impl Directory {
     }
 
     /// Durably marks the store, so that only builds that know this feature level can open it.
-    pub(super) fn raise_level(&self, level: Level) -> Result<()> {
-        let path = self.path.join("FORMAT");
-        let present = fs::read_to_string(&path).map_err(|error| Error::io("cannot read", &path, error))?;
-        if (0..level.0).any(|lower| present == format_of(Level(lower))) { self.write_format(level) } else { Ok(()) }
+    pub(super) fn raise_level(&mut self, level: Level) -> Result<()> {
+        if self.level < level {
+            self.write_format(level)?;
+            self.level = level;
+        }
+        Ok(())
     }
 
     fn write_format(&self, level: Level) -> Result<()> {

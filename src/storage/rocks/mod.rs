@@ -117,7 +117,7 @@ impl Rocks {
         let cache = Cache::new_lru_cache(options.block_cache_capacity());
         let mut database_options = options::database(options);
         database_options.create_if_missing(directory.is_new);
-        let families = options::families(options, &cache, &horizons);
+        let families = options::families(options, directory.level, &cache, &horizons);
         let db = DB::open_cf_descriptors(&database_options, directory.database(), families)?;
         let recovered = db.latest_sequence_number();
         let synced = directory.mark.sequence();
@@ -398,7 +398,16 @@ impl Engine for Rocks {
     }
 
     fn raise_level(&self, level: Level) -> Result<()> {
-        self.database.directory.lock().raise_level(level).inspect_err(|error| self.break_if_io(error))
+        let mut directory = self.database.directory.lock();
+        let gains_zstd = directory.level < Level::ZSTD && level >= Level::ZSTD;
+        directory.raise_level(level).inspect_err(|error| self.break_if_io(error))?;
+        drop(directory);
+
+        if gains_zstd {
+            let changed = self.db().set_options_cf(self.database.family(Family::Data), &[options::ZSTD_ON_LAST_LEVEL]);
+            changed.map_err(Error::from).inspect_err(|error| self.break_if_io(error))?;
+        }
+        Ok(())
     }
 
     fn compact(&self, start: &[u8], end: &[u8]) -> Result<()> {

@@ -8,6 +8,7 @@ use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, Cache, ColumnFamilyDescriptor, DBCompactionStyle, DBCompressionType,
     DBRecoveryMode, LogLevel, SliceTransform,
 };
+use trivet_base::types::Level;
 
 use super::super::filter::Factory;
 use super::super::{Family, Horizons};
@@ -96,6 +97,10 @@ const OPEN_FILES_MAX: i32 = 512;
 const WRITEBACK_BYTES: u64 = 1 << 20;
 /// Age at which a file is compacted in any case, so that idle tables also lose versions older than the history window.
 const PERIODIC_COMPACTION_SECONDS: u64 = 24 * 60 * 60;
+/// The effort of zstd. The lowest one keeps compactions cheap.
+const ZSTD_EFFORT: i32 = 1;
+/// The option that an open store gets at [`Level::ZSTD`]. Older builds cannot read such files.
+pub(super) const ZSTD_ON_LAST_LEVEL: (&str, &str) = ("bottommost_compression", "kZSTD");
 
 /// The name of a family on disk.
 pub(super) fn name(family: Family) -> &'static str {
@@ -137,7 +142,12 @@ pub(super) fn database(options: &Options) -> rocksdb::Options {
 }
 
 /// The families with their options. They share one block cache.
-pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons>) -> Vec<ColumnFamilyDescriptor> {
+pub(super) fn families(
+    options: &Options,
+    level: Level,
+    cache: &Cache,
+    horizons: &Arc<Horizons>,
+) -> Vec<ColumnFamilyDescriptor> {
     let (raft_memtable, memtable) = (options.raft_memtable_bytes(), options.memtable_bytes());
 
     let mut data = data_tables(cache);
@@ -146,6 +156,12 @@ pub(super) fn families(options: &Options, cache: &Cache, horizons: &Arc<Horizons
     data.set_compaction_filter_factory(Factory::new(horizons.clone()));
     data.set_level_zero_file_num_compaction_trigger(DATA_FILES_BEFORE_COMPACTION);
     data.set_periodic_compaction_seconds(PERIODIC_COMPACTION_SECONDS);
+
+    // The zeros are options of zlib, and the size of a dictionary.
+    data.set_bottommost_compression_options(0, ZSTD_EFFORT, 0, 0, true);
+    if level >= Level::ZSTD {
+        data.set_bottommost_compression_type(DBCompressionType::Zstd);
+    }
 
     // Entries live only until the next purge, mostly in memory, so compressing them is not worthwhile.
     let mut log = tables(cache, DBCompressionType::None, KeyFilter::Bloom);

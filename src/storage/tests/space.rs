@@ -6,7 +6,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use trivet_base::keyspace::{Layout, version};
-use trivet_base::types::{Partitioning, ShardId, TableId, Timestamp};
+use trivet_base::types::{Level, Partitioning, ShardId, TableId, Timestamp};
 
 use super::{Engine, Family, Rocks, copy_of, crash_copy, dump_all, open};
 use crate::{Batch, Error, Options, log_keys, metrics};
@@ -83,6 +83,40 @@ fn neighbours(store: &Rocks) -> Vec<(Bytes, Bytes)> {
     let mut all = dump_all(store, Family::Data);
     all.retain(|(key, _)| !key.starts_with(&range(2).0));
     all
+}
+
+/// Writes a MiB of random digits, which only zstd can compress, and returns the size of their file after a compaction.
+fn size_with_digits(store: &Rocks, directory: &Path) -> u64 {
+    let mut batch = Batch::new();
+    for number in 0..MIB / VALUE_BYTES as u64 {
+        let digits: Bytes = value(number).iter().map(|byte| b'0' + byte % 16).collect();
+        batch.put(Family::Data, data_key(1, number), digits);
+    }
+    store.write(batch).unwrap();
+
+    let rows = dump_all(store, Family::Data);
+    let (start, end) = range(1);
+    store.compact(&start, &end).unwrap();
+    assert!(dump_all(store, Family::Data) == rows);
+
+    let files = std::fs::read_dir(directory.join("db")).unwrap().map(|entry| entry.unwrap().path());
+    let newest = files.filter(|path| path.extension().is_some_and(|it| it == "sst")).max().unwrap();
+    newest.metadata().unwrap().len()
+}
+
+#[test]
+fn a_store_uses_zstd_only_after_it_has_shut_older_builds_out() {
+    let directory = tempfile::tempdir().unwrap();
+    let store = open(directory.path()).unwrap();
+    store.raise_level(Level(Level::ZSTD.0 - 1)).unwrap();
+    assert!(size_with_digits(&store, directory.path()) > MIB * 8 / 10);
+
+    store.raise_level(Level::ZSTD).unwrap();
+    assert!(size_with_digits(&store, directory.path()) < MIB * 6 / 10);
+
+    drop(store);
+    let store = open(directory.path()).unwrap();
+    assert!(size_with_digits(&store, directory.path()) < MIB * 6 / 10);
 }
 
 #[test]
