@@ -5,6 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use trivet_base::catalog::Directory;
 use trivet_base::runtime::{sleep, spawn};
 use trivet_base::types::{MirrorRole, ProblemCode, ShardId};
 use trivet_control::{OwnLag, own_lag};
@@ -120,6 +121,7 @@ async fn await_replicas(ready: &Readiness, node: &Node, needs_no_comparison: Nod
             Ok(OwnLag::Undecided) => {
                 let now = node.clock().now();
                 if now >= *undecided_since.get_or_insert(now) + ELECTION_WAIT_MAX {
+                    tracing::warn!("a shard still has no leader; the node no longer waits to compare its replica");
                     break;
                 }
                 pause = COMPARE_PAUSE_LONGEST.min(pause * 2);
@@ -139,18 +141,22 @@ async fn await_replicas(ready: &Readiness, node: &Node, needs_no_comparison: Nod
 }
 
 fn is_only_node(node: &Node) -> Verdict {
-    if node.directory().nodes().count() > 1 { Err(NOT_COMPARED.into()) } else { Ok(()) }
+    let directory = node.directory();
+    if is_replaying(node, &directory) || directory.nodes().count() > 1 { Err(NOT_COMPARED.into()) } else { Ok(()) }
 }
 
 fn is_new_and_empty(node: &Node) -> Verdict {
     let directory = node.directory();
-    // A node that has lost its disk replays the catalog, which lists its former incarnation before any table.
-    let is_replaying = directory.node(node.id()).is_some_and(|row| row.incarnation != node.member().incarnation());
     let mut replicated = directory.groups().filter(|group| group.id != ShardId::SYSTEM && group.replicas.len() > 1);
-    if is_replaying || replicated.any(|group| group.replica_on(node.id()).is_some()) {
+    if is_replaying(node, &directory) || replicated.any(|group| group.replica_on(node.id()).is_some()) {
         return Err(NOT_COMPARED.into());
     }
     Ok(())
+}
+
+/// A node that has lost its disk replays the catalog, which can list its former incarnation before any other node or table.
+fn is_replaying(node: &Node, directory: &Directory) -> bool {
+    directory.node(node.id()).is_some_and(|row| row.incarnation != node.member().incarnation())
 }
 
 fn has_not_failed(node: &Node) -> Verdict {

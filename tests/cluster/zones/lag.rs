@@ -1,6 +1,6 @@
 //! A node that runs, but lacks the data that the stop of another node needs.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::{readiness, says, started, unstarted};
 use crate::harness::http;
@@ -59,8 +59,12 @@ async fn every_check_before_a_restart_waits_for_a_node_that_needs_a_snapshot() {
 
         // A single passed probe lets an orchestrator stop the next node.
         let probes = async {
+            let began = Instant::now();
+            let mut previous = String::new();
             loop {
-                assert_eq!(http(cluster.node(3).http, "/readyz").await.0, 503, "wiped: {is_wiped}");
+                let (status, text) = http(cluster.node(3).http, "/readyz").await;
+                assert_eq!(status, 503, "wiped: {is_wiped}; after {:?} and {previous:?}", began.elapsed());
+                previous = text;
                 tokio::time::sleep(PROBE_PAUSE).await;
             }
         };
