@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use trivet_base::catalog::{self, Directory, change};
 use trivet_base::runtime::{Instant, sleep};
 use trivet_base::types::{
-    NodeId, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableState,
+    NodeId, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableId, TableState,
 };
 use trivet_node::peers::ask::Question;
 use trivet_node::replicas::TransferAsk;
@@ -26,10 +26,12 @@ use crate::carriers::{Planned, any_is_abandoned, plan_carriers};
 use crate::guests::{carrier_of, leave_carriers};
 use crate::moves::is_free_for;
 use crate::node_states::put_spare_into_service;
+use crate::order_tables;
 use crate::placement::balance::{
     self, Bounds, Faults, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step,
 };
 use crate::placement::carriers::Planner;
+use crate::placement::table_group::GroupPlanner;
 use crate::requests::{led_by, report_of};
 use crate::sizes::{SizeHistory, plan_sizes};
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
@@ -66,6 +68,8 @@ struct BalancerState {
     rates: HashMap<ShardId, Rate>,
     /// Processor use of each node.
     processors: HashMap<NodeId, Busy>,
+    /// Whether the tables of the order service stay together.
+    order_tables: GroupPlanner,
 }
 
 /// Requests per second to the leader of a shard, smoothed.
@@ -153,7 +157,8 @@ impl Balancer {
         let (picture, lost, reports) = self.picture(&directory, None).await;
         let faults = faults(node, &reports);
         planner.avoid_leaders(faults.not_leading.clone());
-        let plan = balance::plan_around(&faults, &picture, &bounds(node));
+        let group_may_change = self.observe_group(&directory, &picture);
+        let plan = balance::plan_around(&faults, &self.together(&directory, &picture), &picture, &bounds(node));
         let spreading = self.sizes.lock().spreading();
         if directory.balancing_is_paused() {
             let planned = Planned { steps: &[], spreading: &spreading };
@@ -179,7 +184,24 @@ impl Balancer {
         let planned = Planned { steps: &plan.steps, spreading: &spreading };
         let gathers = plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await;
         let watched = plan_sizes(writer, &self.sizes, &directory, &picture).await?;
-        Ok(plan.settled && !watched && !gathers)
+        Ok(plan.settled && !watched && !gathers && !group_may_change)
+    }
+
+    /// Measures the table group. Returns whether the next rounds may gather or spread it.
+    fn observe_group(&self, directory: &Directory, picture: &Inventory) -> bool {
+        let node = self.writer.node();
+        let tables = order_tables::group(node, directory);
+        let now = node.clock().now().saturating_duration_since(self.started);
+
+        let planner = &mut self.state.lock().order_tables;
+        planner.observe(&tables, picture, &node.tuning().sizes.get(), now);
+        planner.may_change()
+    }
+
+    /// The tables that belong on one set of nodes now.
+    fn together(&self, directory: &Directory, picture: &Inventory) -> BTreeSet<TableId> {
+        let tables = order_tables::group(self.writer.node(), directory);
+        if self.state.lock().order_tables.is_together(&tables, picture) { tables } else { BTreeSet::new() }
     }
 
     /// Computes the report for [`balance()`], on the leader of shard 0.
@@ -190,7 +212,8 @@ impl Balancer {
             change::set_node_state(&directory, id, state)?;
         }
         let (picture, _, reports) = self.picture(&directory, what_if).await;
-        let plan = balance::plan_around(&faults(node, &reports), &picture, &bounds(node));
+        let together = self.together(&directory, &picture);
+        let plan = balance::plan_around(&faults(node, &reports), &together, &picture, &bounds(node));
         let now = node.clock().now();
         let delay = node.tuning().replace_lost_after.get();
         let (memory, sizes) = (self.state.lock(), self.sizes.lock());
@@ -205,7 +228,7 @@ impl Balancer {
             // A draining node is empty only when the carriers that its shards have left are gone too.
             settled: plan.settled && !any_is_abandoned(&directory),
             moving: picture.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
-            steps: plan.steps.iter().map(|step| describe(step, &directory)).collect(),
+            steps: plan.steps.iter().map(|step| describe(step, &directory, &together)).collect(),
             nodes: nodes.collect(),
             stuck: plan.stuck.into_iter().chain(sizes.notes().cloned()).collect(),
         })
@@ -339,7 +362,7 @@ fn successor(
 }
 
 /// A step in the operator's terms.
-fn describe(step: &Step, directory: &Directory) -> String {
+fn describe(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) -> String {
     let row = directory.shard(step.shard());
     let table = row.and_then(|row| directory.descriptor(row.table));
     let node_of = |replica: ReplicaId| Some(row?.replicas.iter().find(|one| one.id == replica)?.node.0);
@@ -347,6 +370,8 @@ fn describe(step: &Step, directory: &Directory) -> String {
         let shard = format!("shard {} of {}", step.shard().0, table.name);
         Some(match *step {
             Step::Move { replica, to, why, .. } => {
+                let is_gathered = why == balance::Why::ReplicasUneven && together.contains(&table.id);
+                let why = if is_gathered { "the tables of orders stay together".to_owned() } else { why.to_string() };
                 format!("move {shard} from node {} to node {}: {why}", node_of(replica)?, to.0)
             }
             Step::Add { to, voter: true, why, .. } => format!("copy {shard} to node {}: {why}", to.0),

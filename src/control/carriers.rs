@@ -11,8 +11,8 @@ use trivet_node::replicas::{ExchangeEvent, StoredAsk, TransferAsk};
 use trivet_node::{Node, NodeReport};
 
 use crate::guests::leave_carriers;
-use crate::placement::balance::{self, Inventory, NodeState, ShardEntry};
-use crate::placement::carriers::{Carrier, Group, Members, Planner, Shard, Step};
+use crate::placement::balance::{self, Inventory, NodeState};
+use crate::placement::carriers::{Carrier, Group, Members, Planner, Shard, Step, folded};
 use crate::requests::led_by;
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
 
@@ -183,15 +183,4 @@ async fn remove_carrier(
         tracing::info!(%carrier, "removed a carrier without guests");
     }
     Ok(())
-}
-
-/// Returns the inventory with one entry for each log. A carrier replaces its guests, and gets the sum of their loads.
-fn folded(picture: &Inventory) -> Inventory {
-    let mut logs: BTreeMap<ShardId, ShardEntry> = BTreeMap::new();
-    for entry in &picture.shards {
-        let shard = entry.carrier.unwrap_or(entry.shard);
-        let log = logs.entry(shard).or_insert_with(|| ShardEntry { shard, load: 0, ..entry.clone() });
-        log.load = log.load.saturating_add(entry.load);
-    }
-    Inventory { nodes: picture.nodes.clone(), shards: logs.into_values().collect() }
 }

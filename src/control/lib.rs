@@ -14,7 +14,7 @@
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
 //!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
-//! - `lag`: finds the voters that have not caught up.
+//! - `lag`: finds the voters that have not caught up; `order_tables`: the tables that belong on the same nodes.
 //! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
 //!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
 //! - `members`: nodes that join or return; `node_states`: node states that operators request; `levels`: raises the
@@ -68,6 +68,7 @@ mod mirrored;
 mod moves;
 mod node_states;
 mod objects;
+mod order_tables;
 mod printable;
 mod probes;
 mod problems;

@@ -22,6 +22,7 @@ use crate::conditions::Conditions;
 use crate::copies;
 use crate::copies::ADD_A_NODE;
 use crate::fences::Unfenced;
+use crate::order_tables;
 use crate::placement::{self, Candidate};
 use crate::recovery::is_given_up;
 use crate::requests::{VERB_TIMEOUT, ask_leader, report_within};
@@ -253,7 +254,8 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             view: request.view(directory, former.map(|former| former.id))?,
             empties: request.empties,
         };
-        change::create_table(directory, &new, |shards| place(directory, &hosts, shards, &new))
+        let hosts = hosts.preferring(order_tables::home_of(node, directory, &new));
+        change::create_table(directory, &new, |shards| place(node, directory, &hosts, shards, &new))
     };
     if request.dry_run {
         let directory = node.directory();
@@ -400,6 +402,14 @@ impl Hosts {
         Ok(Hosts { living, silent })
     }
 
+    /// Only the nodes of a table group's home, if all of them can take replicas now.
+    fn preferring(self, home: Option<BTreeSet<NodeId>>) -> Hosts {
+        match home.filter(|home| home.iter().all(|node| self.living.contains(node))) {
+            Some(home) => Hosts { living: home.into_iter().collect(), silent: Vec::new() },
+            None => self,
+        }
+    }
+
     fn contains(&self, node: NodeId) -> bool {
         self.living.contains(&node) || self.silent.contains(&node)
     }
@@ -407,12 +417,13 @@ impl Hosts {
 
 /// Chooses the nodes for the replicas of new shards: first those of the voters, then those of the learners.
 fn place(
+    node: &Node,
     directory: &Directory,
     hosts: &Hosts,
     shards: &[ShardId],
     request: &change::NewTable,
 ) -> Result<Vec<Vec<NodeId>>> {
-    let loads = directory.loads();
+    let loads = order_tables::loads_beside_group(node, directory);
     let candidates: Vec<Candidate> = (directory.nodes())
         .filter(|row| hosts.contains(row.id))
         .map(|row| {

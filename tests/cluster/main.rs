@@ -63,6 +63,7 @@ mod monitoring;
 mod names;
 mod near_cache;
 mod order_imports;
+mod order_placement;
 mod orders;
 mod overload;
 mod queue_priorities;

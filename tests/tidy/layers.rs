@@ -39,7 +39,7 @@ pub const CRATES: &[Crate] = &[
     },
     Crate {
         name: "control",
-        needs: "base wire projection storage raft shard node",
+        needs: "base wire client projection storage raft shard node",
         layers: &["placement", "control recover"],
     },
     Crate {

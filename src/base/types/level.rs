@@ -65,6 +65,8 @@ impl Level {
     pub const ORDER_CHANGES: Level = Level(4);
     /// From this level on, stores compress their oldest files with zstd.
     pub const ZSTD: Level = Level(4);
+    /// From this level on, every leader of the catalog keeps the tables of the order service on the same nodes.
+    pub const TABLE_GROUPS: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

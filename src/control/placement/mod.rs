@@ -36,6 +36,7 @@ mod readers;
 mod ring;
 mod share;
 pub mod sizing;
+pub(crate) mod table_group;
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;

@@ -137,6 +137,9 @@ fn hand_over(model: &mut Model<'_>, node: usize) -> bool {
 fn move_away(model: &mut Model<'_>, node: usize) -> bool {
     for shard in warm(model, node, LEADING) {
         let Shard { table, load, .. } = model.shards[shard];
+        if model.tables[table].is_grouped {
+            continue;
+        }
         let Some(replica) = model.shards[shard].replicas.iter().position(|replica| replica.node == node) else {
             continue;
         };

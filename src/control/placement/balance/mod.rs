@@ -11,10 +11,11 @@
 //!    (`repair`).
 //! 2. Shards with fewer or more voters or read replicas than desired get the desired number (`copies`).
 //! 3. A shard's voters are in distinct zones, if there are enough zones (`repair`).
-//! 4. No node serves much more than its share of the requests (`load`).
-//! 5. Replicas are spread evenly by capacity, within each table and over all tables (`even`, with the fair shares from
+//! 4. The shards of a table group are on the same nodes (`together`). The weaker needs do not move their replicas.
+//! 5. No node serves much more than its share of the requests (`load`).
+//! 6. Replicas are spread evenly by capacity, within each table and over all tables (`even`, with the fair shares from
 //!    `shares`).
-//! 6. Leaders are spread evenly in the same way (`leadership`).
+//! 7. Leaders are spread evenly in the same way (`leadership`).
 //!
 //! Invariants
 //! - Planning ends if nothing else changes the cluster. For each need, a number measures how far the cluster is from
@@ -26,9 +27,9 @@
 //! - The result depends on the inventory alone, not on the order of its lists.
 //!
 //! How a plan is made: `model` turns the inventory into counts that treat moves in progress as done. Each need in turn
-//! plans what it can and updates the counts, so later needs see the planned changes. Needs 1, 2, 3 and 5 come first, in
+//! plans what it can and updates the counts, so later needs see the planned changes. Needs 1 to 4 and 6 come first, in
 //! this order. Each of them waits until all changes of the ones before it have begun, because these changes may already
-//! make the cluster even. Needs 4 and 6 come last and do not wait.
+//! make the cluster even. Needs 5 and 7 come last and do not wait.
 //!
 //! Out of scope: shard 0, which has a replica on every node; how a step is carried out, and how often plans are made;
 //! splitting and merging (`placement::sizing`).
@@ -48,12 +49,13 @@ mod shares;
 pub(crate) mod simulation;
 #[cfg(test)]
 mod tests;
+mod together;
 
 use std::collections::BTreeSet;
 use std::fmt;
 
 use model::Model;
-use trivet_base::types::{NodeId, ReplicaId, ShardId};
+use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
 
 pub use picture::{Inventory, Moving, NodeEntry, NodeState, ReplicaEntry, ShardEntry};
 pub(crate) use processors::halvings;
@@ -179,7 +181,7 @@ pub enum Why {
     ReadersSurplus,
     /// Voters share a zone although another zone has fewer.
     ZonesUneven,
-    /// A node holds too many replicas, or another too few.
+    /// A node holds too many replicas, or another too few. The nodes outside a table group's home need none of it.
     ReplicasUneven,
     /// A node leads too many shards, or another too few.
     LeadersUneven,
@@ -277,12 +279,12 @@ pub(crate) struct Faults {
 
 /// Decides on the next steps.
 pub fn plan(picture: &Inventory, bounds: &Bounds) -> Plan {
-    plan_around(&Faults::default(), picture, bounds)
+    plan_around(&Faults::default(), &BTreeSet::new(), picture, bounds)
 }
 
-/// Like [`plan`], for a cluster in which some nodes have faults.
-pub(crate) fn plan_around(faults: &Faults, picture: &Inventory, bounds: &Bounds) -> Plan {
-    let mut model = Model::with_faults(faults, picture, bounds);
+/// Like [`plan`], for a cluster in which some nodes have faults, and a group of tables stays together.
+pub(crate) fn plan_around(faults: &Faults, group: &BTreeSet<TableId>, picture: &Inventory, bounds: &Bounds) -> Plan {
+    let mut model = Model::new(faults, group, picture, bounds);
     let nodes = parts(&model);
     // If a need has to wait, the weaker needs up to `spread_replicas` are skipped. Otherwise their moves could use up
     // the limits, or move the very replicas that the stronger need will move.
@@ -291,7 +293,8 @@ pub(crate) fn plan_around(faults: &Faults, picture: &Inventory, bounds: &Bounds)
     waits = waits
         || copies::add_voters(&mut model)
         || copies::add_readers(&mut model)
-        || repair::spread_over_zones(&mut model);
+        || repair::spread_over_zones(&mut model)
+        || together::move_home(&mut model);
     if !waits {
         // Compute the shares again. They leave out the replicas on hot spares, and the steps planned so far may have
         // changed the number of these replicas.

@@ -4,7 +4,7 @@
 //! progress are treated as done, so each need sees the effects of the needs before it. A shard with a planned step or a
 //! change in progress is not changed again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
 
@@ -68,6 +68,8 @@ impl Node {
 
 /// The distribution of a table over the nodes.
 pub struct Table {
+    /// The table stays on the nodes of its group, so its share of each node is what it has there.
+    pub is_grouped: bool,
     /// For each node, the number of its replicas of the table.
     pub held: Vec<u64>,
     /// For each node, the number of its voters of the table.
@@ -152,14 +154,8 @@ pub struct Model<'a> {
 }
 
 impl<'a> Model<'a> {
-    /// Builds the model of an inventory whose nodes have no faults.
-    #[cfg(test)]
-    pub fn new(picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
-        Model::with_faults(&Faults::default(), picture, bounds)
-    }
-
     /// Builds the model of an inventory.
-    pub fn with_faults(faults: &Faults, picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
+    pub fn new(faults: &Faults, group: &BTreeSet<TableId>, picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
         let mut model = Model {
             bounds,
             nodes: Vec::new(),
@@ -179,7 +175,7 @@ impl<'a> Model<'a> {
             transfers: 0,
         };
         let positions = model.read_nodes(picture, faults);
-        model.read_shards(picture, &positions);
+        model.read_shards(picture, group, &positions);
         model.total_load = model.nodes.iter().map(|node| node.load).sum();
         model.heaviest = model.shards.iter().map(|shard| shard.load).max().unwrap_or(0);
         model.serving_capacity = model.nodes.iter().filter(|node| model.serves(node)).map(|node| node.capacity).sum();
@@ -234,7 +230,7 @@ impl<'a> Model<'a> {
         known.into_keys().enumerate().map(|(at, id)| (id, at)).collect()
     }
 
-    fn read_shards(&mut self, picture: &Inventory, positions: &BTreeMap<NodeId, usize>) {
+    fn read_shards(&mut self, picture: &Inventory, group: &BTreeSet<TableId>, positions: &BTreeMap<NodeId, usize>) {
         let nodes = self.nodes.len();
         let users = || picture.shards.iter().filter(|shard| shard.shard != ShardId::SYSTEM);
         let mut tables: BTreeMap<TableId, usize> = users().map(|shard| (shard.table, 0)).collect();
@@ -242,8 +238,9 @@ impl<'a> Model<'a> {
             *table = at;
         }
         self.tables = tables
-            .iter()
-            .map(|_| Table {
+            .keys()
+            .map(|id| Table {
+                is_grouped: group.contains(id),
                 held: vec![0; nodes],
                 voters: vec![0; nodes],
                 led: vec![0; nodes],
@@ -337,13 +334,15 @@ impl<'a> Model<'a> {
         for (table, whole) in self.tables.iter_mut().zip(&mut wholes) {
             for (at, node) in self.nodes.iter().enumerate() {
                 shares[at] = 0.0;
-                if node.stays() && !node.is_evened() {
+                if node.stays() && (table.is_grouped || !node.is_evened()) {
                     whole.fixed[node.zone] += table.held[at];
                     whole.replicas -= table.held[at];
                     shares[at] = table.held[at] as f64;
                 }
             }
-            shares::divide(whole, &sharers, &mut shares);
+            if !table.is_grouped {
+                shares::divide(whole, &sharers, &mut shares);
+            }
             for (at, &share) in shares.iter().enumerate() {
                 table.bands[at] = Band::around(share, self.bounds.tolerance);
                 all[at] += share;
@@ -353,6 +352,11 @@ impl<'a> Model<'a> {
             node.share = share;
             node.band = Band::around(share, self.bounds.tolerance);
         }
+    }
+
+    /// The number of replicas of the table group on a node.
+    pub fn grouped_on(&self, node: usize) -> u64 {
+        self.tables.iter().filter(|table| table.is_grouped).map(|table| table.held[node]).sum()
     }
 
     /// Whether a node takes part in serving requests.

@@ -179,14 +179,16 @@ fn refuge(model: &Model<'_>, shard: usize, replica: usize) -> Refuge {
 }
 
 /// Compares two candidates for a new replica of a shard. A node that already holds enough replicas of the shard's table
-/// comes last. Otherwise, the node that is less full compared with its fair share comes first.
+/// comes last. Otherwise, the node that is less full compared with its fair share comes first. A shard of a table group
+/// follows the other shards of its group instead.
 pub fn emptier(model: &Model<'_>, shard: usize, one: usize, two: usize) -> std::cmp::Ordering {
     let table = &model.tables[model.shards[shard].table];
     let above = |node: usize| !model.nodes[node].spare && table.held[node] >= table.bands[node].high;
-    above(one)
-        .cmp(&above(two))
-        .then_with(|| model.fullness(one).total_cmp(&model.fullness(two)))
-        .then_with(|| one.cmp(&two))
+    let by_table = match table.is_grouped {
+        true => model.grouped_on(two).cmp(&model.grouped_on(one)),
+        false => above(one).cmp(&above(two)),
+    };
+    by_table.then_with(|| model.fullness(one).total_cmp(&model.fullness(two))).then_with(|| one.cmp(&two))
 }
 
 /// Moves voters to zones with fewer voters of the same shard. Returns whether some of them have to wait.

@@ -24,6 +24,8 @@ const ROUNDS_MAX: u64 = 20_000;
 pub struct Cluster {
     pub picture: Inventory,
     pub bounds: Bounds,
+    /// The tables that stay together.
+    pub group: BTreeSet<TableId>,
     round: u64,
     /// The round in which the move of each shard is done.
     done: BTreeMap<ShardId, u64>,
@@ -42,6 +44,8 @@ pub struct Measure {
     missing: u64,
     /// Pairs of voters of a shard in one zone.
     zone_pairs: u64,
+    /// Replicas of the table group outside its home.
+    apart: u64,
     /// Load above the lower limits, summed over all nodes.
     load: u64,
     /// Distances of the nodes' replica counts from their bands: summed over the tables, and for all tables together.
@@ -52,10 +56,12 @@ pub struct Measure {
 }
 
 impl Measure {
-    pub fn of(picture: &Inventory, bounds: &Bounds) -> Measure {
-        let model = Model::new(picture, bounds);
+    pub fn of(cluster: &Cluster) -> Measure {
+        let model = Model::new(&Faults::default(), &cluster.group, &cluster.picture, &cluster.bounds);
+        let home = super::together::home(&model).unwrap_or_default();
+        let apart = (0..model.nodes.len()).filter(|node| !home.contains(node)).map(|node| model.grouped_on(node)).sum();
         let mut measure =
-            Measure { displaced: 0, missing: 0, zone_pairs: 0, load: 0, replicas: (0, 0), leaders: (0, 0.0) };
+            Measure { displaced: 0, missing: 0, zone_pairs: 0, apart, load: 0, replicas: (0, 0), leaders: (0, 0.0) };
         for shard in &model.shards {
             measure.missing += shard.desired.max(shard.least).abs_diff(shard.voters()) as u64;
             measure.missing += shard.desired_readers.abs_diff(shard.readers()) as u64;
@@ -219,7 +225,7 @@ impl Cluster {
         let mut left = BTreeSet::new();
         for rounds in 0..ROUNDS_MAX {
             self.finish_moves();
-            let plan = plan(&self.picture, &self.bounds);
+            let plan = plan_around(&Faults::default(), &self.group, &self.picture, &self.bounds);
             if plan.settled {
                 run.rounds = rounds;
                 run.stuck = plan.stuck;
@@ -228,9 +234,9 @@ impl Cluster {
             if plan.steps.is_empty() && self.done.is_empty() {
                 return Err(format!("planning waits although nothing is in progress: {:?}", plan.stuck));
             }
-            let before = Measure::of(&self.picture, &self.bounds);
+            let before = Measure::of(self);
             self.begin(&plan.steps, &mut run, &mut left)?;
-            let after = Measure::of(&self.picture, &self.bounds);
+            let after = Measure::of(self);
             if !plan.steps.is_empty() && after >= before {
                 return Err(format!("{:?} bring no progress: {before:?}, then {after:?}", plan.steps));
             }

@@ -26,12 +26,13 @@ use std::time::Duration;
 
 use trivet_base::types::{Epoch, NodeId, ShardId};
 
+use super::balance::{Inventory, ShardEntry};
 use super::sizing::Sizes;
 
 /// Guests leave a carrier that holds more bytes than this.
-const BYTES_MAX: u64 = 16 << 30;
+pub(super) const BYTES_MAX: u64 = 16 << 30;
 /// A carrier takes guests up to this many bytes.
-const FILLED_BYTES: u64 = BYTES_MAX / 4 * 3;
+pub(super) const FILLED_BYTES: u64 = BYTES_MAX / 4 * 3;
 /// Maximum number of guests of a carrier. The summary of a snapshot lists them all.
 const GUESTS_MAX: usize = 4_096;
 /// A carrier with more bytes than this is not sent as one snapshot.
@@ -329,4 +330,15 @@ fn spread_leaders(loaded: &mut [Loaded<'_>], avoided: &BTreeSet<NodeId>, plan: &
         loaded[at].is_taken = true;
         plan.steps.push(Step::Transfer(loaded[at].id(), to));
     }
+}
+
+/// Returns the inventory with one entry for each log. A carrier replaces its guests, and gets the sum of their loads.
+pub(crate) fn folded(picture: &Inventory) -> Inventory {
+    let mut logs: BTreeMap<ShardId, ShardEntry> = BTreeMap::new();
+    for entry in &picture.shards {
+        let shard = entry.carrier.unwrap_or(entry.shard);
+        let log = logs.entry(shard).or_insert_with(|| ShardEntry { shard, load: 0, ..entry.clone() });
+        log.load = log.load.saturating_add(entry.load);
+    }
+    Inventory { nodes: picture.nodes.clone(), shards: logs.into_values().collect() }
 }

@@ -1,0 +1,81 @@
+//! The table group of the order service: the tables that its transactions change, and their views.
+//!
+//! The group exists while the table of business keys does, because other programs also call a table `orders`.
+//! `placement::table_group` decides whether it stays together.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use trivet_base::catalog::change::NewTable;
+use trivet_base::catalog::{Directory, Load};
+use trivet_base::types::{Level, NodeId, TableDescriptor, TableId, ViewDescriptor};
+use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, PRODUCT_STOCK, TIMEOUTS, USER_BALANCES};
+use trivet_client::queue::queue_of_table;
+use trivet_node::Node;
+
+use crate::placement::table_group::CommonSet;
+
+/// The tables and views of the group. Those with other numbers of replicas could not share its carrier.
+pub fn group(node: &Node, directory: &Directory) -> BTreeSet<TableId> {
+    match directory.table_by_name(ORDER_KEYS) {
+        Some(keys) => members(node, directory, keys.descriptor.desired_voters()),
+        None => BTreeSet::new(),
+    }
+}
+
+/// The nodes for all shards of a new table, if it joins the group and the group is together.
+pub fn home_of(node: &Node, directory: &Directory, table: &NewTable) -> Option<BTreeSet<NodeId>> {
+    if table.read_replicas > 0 || !belongs(directory, &table.name, table.view.as_ref()) {
+        return None;
+    }
+
+    let begins_group = table.name == ORDER_KEYS && !directory.name_is_taken(ORDER_KEYS);
+    let tables = match begins_group {
+        true => members(node, directory, table.desired_replication),
+        false => group(node, directory),
+    };
+
+    let common = common_set(directory, &tables)?;
+    let fits = common.nodes.len() == table.replication as usize;
+    (fits && (common.is_home || begins_group)).then_some(common.nodes)
+}
+
+/// The loads by which a new table is placed. They omit the replicas of a group that is together, as the balancer does.
+pub fn loads_beside_group(node: &Node, directory: &Directory) -> BTreeMap<NodeId, Load> {
+    let mut loads = directory.loads();
+    let tables = group(node, directory);
+    if common_set(directory, &tables).is_some_and(|common| common.is_home) {
+        let shards = tables.iter().flat_map(|&table| directory.shards_of(table));
+        for replica in shards.flat_map(|shard| &shard.replicas) {
+            loads.entry(replica.node).and_modify(|load| load.replicas = load.replicas.saturating_sub(1));
+        }
+    }
+    loads
+}
+
+fn common_set(directory: &Directory, tables: &BTreeSet<TableId>) -> Option<CommonSet> {
+    let shards = tables.iter().flat_map(|&table| directory.shards_of(table));
+    CommonSet::among(shards.map(|shard| shard.voter_nodes().collect()))
+}
+
+fn members(node: &Node, directory: &Directory, voters: u32) -> BTreeSet<TableId> {
+    let has_carriers = node.tuning().sizes.get().gather_after.is_some();
+    if !has_carriers || directory.level().level < Level::TABLE_GROUPS {
+        return BTreeSet::new();
+    }
+
+    let is_member = |table: &TableDescriptor| {
+        let can_share = table.desired_voters() == voters && table.read_replicas == 0;
+        can_share && belongs(directory, &table.name, table.view.as_ref())
+    };
+    directory.tables().filter(|entry| is_member(&entry.descriptor)).map(|entry| entry.descriptor.id).collect()
+}
+
+fn belongs(directory: &Directory, name: &str, view: Option<&ViewDescriptor>) -> bool {
+    let Some(view) = view else { return has_order_transactions(name) };
+    let mut sources = view.sources.iter().filter_map(|&source| directory.descriptor(source));
+    sources.any(|source| has_order_transactions(&source.name))
+}
+
+fn has_order_transactions(table: &str) -> bool {
+    [ORDERS, ORDER_KEYS, PRODUCT_STOCK, USER_BALANCES].contains(&table) || queue_of_table(table) == Some(TIMEOUTS)
+}

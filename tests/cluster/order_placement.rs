@@ -1,0 +1,82 @@
+//! The tables of the order service stay on one set of nodes in a larger cluster.
+
+use std::collections::BTreeSet;
+
+use trivet::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
+
+use crate::harness::{Cluster, eventually};
+use crate::load::connect;
+
+const TABLES: [&str; 6] =
+    ["orders", "order_keys", "product_stock", "queue.order_timeouts", "orders_by_user", "user_stats"];
+const CHECKOUTS: u32 = 20;
+
+/// Waits until all shards have the same carrier on nodes other than `avoided`, and returns one of these nodes.
+async fn node_of_the_carrier(cluster: &Cluster, avoided: Option<u64>) -> u64 {
+    cluster.trivet(&["cluster", "balance", "--wait", "200s"]).ok();
+    eventually("the tables share a carrier", || async {
+        let mut carriers = BTreeSet::new();
+        let mut nodes = BTreeSet::new();
+        for table in TABLES {
+            let shards = cluster.shards(table).await;
+            carriers.extend(shards.iter().map(|shard| shard.carrier));
+            nodes.extend(shards.iter().flat_map(|shard| &shard.replicas).map(|replica| replica.node));
+        }
+
+        let is_shared = carriers.len() == 1 && !carriers.contains(&None);
+        let first = nodes.first().copied().filter(|_| is_shared && avoided.is_none_or(|node| !nodes.contains(&node)));
+        first.ok_or((carriers, nodes))
+    })
+    .await
+}
+
+async fn in_two_phases(cluster: &Cluster) -> u64 {
+    let mut sum = 0;
+    for id in cluster.ids() {
+        sum += cluster.metric(id, "trivet_transactions_total{path=\"phases\"}").await as u64;
+    }
+    sum
+}
+
+async fn check_out(orders: &Orders, round: &str) {
+    for number in 0..CHECKOUTS {
+        let submission = Submission {
+            business_key: format!("{round}-{number}"),
+            user_id: format!("u-{number}"),
+            amount: Amount::default(),
+            items: vec![Item { product_id: "tea".into(), quantity: 1, price: None }],
+            created_ms: None,
+        };
+        let checkout = Checkout::of(NewOrder { request_id: submission.business_key.clone(), submission });
+        assert!(matches!(orders.checkout(&checkout).await.expect("checked out").body, CheckedOut::Ordered(_)));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
+async fn checkouts_on_five_nodes_take_one_phase_also_after_a_drain() {
+    let mut cluster = Cluster::of_nodes(5, |node| node.settings.push("carriers.gather_after_ms=200".into()));
+    cluster.ids().into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+    cluster.trivet(&["order", "setup", "--shards", "2", "--checkout"]).ok();
+
+    let client = connect(&cluster).await;
+    let stock = client.table("product_stock");
+    stock.put("tea", (4 * CHECKOUTS).to_string()).await.expect("stored");
+    let orders = Orders::new(client.clone());
+    check_out(&orders, "gathering").await;
+
+    let drained = node_of_the_carrier(&cluster, None).await;
+    let before = in_two_phases(&cluster).await;
+    check_out(&orders, "gathered").await;
+    assert_eq!(in_two_phases(&cluster).await, before);
+
+    cluster.trivet(&["node", "drain", &drained.to_string()]).ok();
+    check_out(&orders, "draining").await;
+
+    node_of_the_carrier(&cluster, Some(drained)).await;
+    let before = in_two_phases(&cluster).await;
+    check_out(&orders, "drained").await;
+    assert_eq!(in_two_phases(&cluster).await, before);
+    assert_eq!(stock.get("tea").await.expect("read").body.expect("a counter").value, "0");
+}
