@@ -27,6 +27,33 @@ async fn a_benchmark_at_a_rate_that_it_cannot_reach_ends_and_reports_the_rest_as
     assert!((99_000_000..100_000_000).contains(&not_started), "{report}");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_order_job_and_its_parts_leave_exactly_the_orders_that_they_report() {
+    let cluster = Cluster::of(1).await;
+    let trivet = |line: &str| {
+        let mut command = run(Path::new(BUILT_BY_CARGO));
+        command.current_dir(cluster.root()).env("TRIVET_ENDPOINTS", cluster.node(1).address());
+        finish(command.args(line.split(' ')).arg(format!("--deadline={}s", DEADLINE.as_secs())))
+    };
+    let job = |options: &str| trivet(&format!("bench job -o json --users 1 --concurrency 4 {options}"));
+    trivet("order setup --checkout").ok();
+
+    assert_eq!(job("--only create --first 0 --ops 22 --ids ids").json()["ops"], 22);
+    assert_eq!(job("--only pay --ids ids").json()["ops"], 22);
+    assert_eq!(job("--only list --ops 3").json()["listed_orders"], 60);
+    assert_eq!(job("--ops 5").json()["listed_orders"], 100);
+    assert_eq!(job("--only checkout --first 22 --ops 6").json()["ops"], 6);
+
+    let orders = trivet("order list bench-0 --limit 50").ok();
+    assert_eq!(orders.matches(" paid ").count(), 27, "{orders}");
+    assert_eq!(orders.matches(" awaiting_payment ").count(), 6, "{orders}");
+    assert_eq!(trivet("get product_stock bench-hot").ok().trim(), "0");
+
+    let repeated = job("--only create --first 0 --ops 1");
+    assert!(repeated.code == 1 && repeated.err.contains("raise --first"), "{repeated:?}");
+    assert_eq!(job("--only pay").code, 2);
+}
+
 /// Starts a cluster whose nodes run the binary that cargo has built.
 async fn cluster_built_by_cargo(count: u64) -> Cluster {
     let mut cluster = Cluster::of_nodes(count, |node| node.program = BUILT_BY_CARGO.into());
@@ -61,6 +88,7 @@ async fn every_kind_of_benchmark_warns_once_about_an_unoptimised_node_and_about_
         &format!("{SHORT_LOAD} --spread"),
         &format!("{SHORT_LOAD} --table verified --verify journal"),
         "--switches 1",
+        "job --ops 1",
         "orders --orders 1",
         "queue jobs --put 1",
         "stampede bench key --callers 1",

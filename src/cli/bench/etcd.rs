@@ -121,6 +121,25 @@ impl Etcd {
     }
 }
 
+/// Number of puts in a transaction of `--load`. By default, etcd accepts 128.
+pub const BATCH_PUTS: usize = 100;
+/// A transaction of `--load` ends once its values have this size. By default, etcd accepts requests of 1.5 MiB.
+const BATCH_BYTES: usize = 256 << 10;
+
+/// Combines the puts of `--load` into transactions, because a million single puts take etcd minutes.
+pub fn in_batches(mut writes: impl Iterator<Item = Op>) -> impl Iterator<Item = Op> {
+    std::iter::from_fn(move || {
+        let mut puts = Vec::new();
+        let mut bytes = 0;
+        while puts.len() < BATCH_PUTS && bytes < BATCH_BYTES {
+            let Some(Op::Write(key, value) | Op::Order(key, value)) = writes.next() else { break };
+            bytes += value.len();
+            puts.push((key, value));
+        }
+        (!puts.is_empty()).then_some(Op::Batch(puts))
+    })
+}
+
 fn put(key: Bytes, value: Bytes) -> RequestOp {
     RequestOp { request: Some(Request::RequestPut(PutRequest { key, value })) }
 }
@@ -140,6 +159,16 @@ fn tag_range(tag: &[u8]) -> (Bytes, Bytes) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn batches_have_all_puts_and_stay_within_the_limits_of_etcd() {
+        let lengths = |puts: usize, bytes: usize| -> Vec<usize> {
+            let writes = (0..puts).map(|key| Op::Write(key.to_string().into(), vec![0; bytes].into()));
+            in_batches(writes).map(|op| if let Op::Batch(puts) = op { puts.len() } else { 0 }).collect()
+        };
+        assert_eq!(lengths(250, 256), [100, 100, 50]);
+        assert_eq!(lengths(2, 1 << 20), [1, 1]);
+    }
 
     #[test]
     fn an_etcd_range_contains_exactly_the_keys_of_one_tag() {

@@ -18,7 +18,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{Error, ReadLevel, Reason, ScanBounds, Token};
 use trivet_client::{Client, Table};
 
-use super::Shared;
+use super::workers::Shared;
 use super::workload::order;
 
 /// Time between two measurements of the view's age.
@@ -114,10 +114,12 @@ async fn own_orders(shared: &Shared, source: &Table, view: &Table) -> Result<Spr
     Ok(Spread::of(&times))
 }
 
-fn histogram() -> Histogram<u64> {
+/// An empty histogram of times in microseconds.
+pub(super) fn histogram() -> Histogram<u64> {
     Histogram::new_with_bounds(1, super::record::LATENCY_US_MAX, 3).expect("the bounds are valid")
 }
 
-fn micros(time: Duration) -> u64 {
+/// A time as a value of such a histogram.
+pub(super) fn micros(time: Duration) -> u64 {
     u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
 }
