@@ -46,7 +46,7 @@ pub fn documents_for_clients(definition: &Definition, edition: Edition, found: &
             documents: *documents,
             key: key.clone().into(),
         }));
-        if definition.sources.get(source).is_some_and(|declared| census.is_all_excluded_by(declared)) {
+        if definition.sources.get(source).is_some_and(|declared| census.is_all_filtered_by(declared)) {
             reported.left_out.push(name(source));
         }
     }

@@ -44,8 +44,8 @@ pub async fn sample_new_view(
 async fn survey(node: &Node, definition: &Definition, edition: Edition) -> Result<ViewDocuments> {
     let own = definition.clone();
     let surveyors = on_view_thread(move || {
-        let projector = Projector::new(&own, edition)?;
-        let surveyor = |source| Surveyor::new(&own, source, projector.clone(), edition);
+        let projector = Projector::compile(&own, edition)?;
+        let surveyor = |source| Surveyor::compile(&own, source, projector.clone(), edition);
         (0..own.sources.len()).map(surveyor).collect::<Result<Vec<_>>>()
     });
     let surveyors = surveyors.await?;
@@ -82,7 +82,7 @@ pub async fn hidden_rows(node: &Node, definition: &Definition, edition: Edition)
         return Ok(warnings);
     }
     let own = definition.clone();
-    let projector = on_view_thread(move || Projector::new(&own, edition)).await?;
+    let projector = on_view_thread(move || Projector::compile(&own, edition)).await?;
 
     for (number, source) in definition.sources.iter().enumerate() {
         let projector = projector.clone();

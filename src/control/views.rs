@@ -85,7 +85,7 @@ pub async fn create_view(
 
         let definition = definition.with_time_zones(edition)?;
         definition.check_level(level)?;
-        Projector::new(&definition, edition).map(|_| definition)
+        Projector::compile(&definition, edition).map(|_| definition)
     });
     let definition = crate::levels::once_known(&directory, checked.await)?;
     let name = definition.name.clone();

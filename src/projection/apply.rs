@@ -181,7 +181,7 @@ impl Above<'_> {
                     None => out.push_str("null"),
                 },
                 FunctionKind::Min | FunctionKind::Max => {
-                    let prefix = key::under(tag, &key::members_of(place));
+                    let prefix = key::under(tag, &value.members(place));
                     let end = if value.what == FunctionKind::Max { End::Last } else { End::First };
                     out.push_str(&String::from_utf8_lossy(self.edge(&prefix, end)?.as_deref().unwrap_or(b"null")));
                 }

@@ -62,8 +62,9 @@ pub struct Surveyor {
 
 impl Surveyor {
     /// Starts without findings. The projector must have been compiled from this definition for this edition.
-    pub fn new(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
-        let newest = (edition != Edition::NEWEST).then(|| Projector::new(definition, Edition::NEWEST)).transpose()?;
+    pub fn compile(definition: &Definition, source: usize, projector: Projector, edition: Edition) -> Result<Surveyor> {
+        let newest =
+            (edition != Edition::NEWEST).then(|| Projector::compile(definition, Edition::NEWEST)).transpose()?;
         let operands = definition.operands_of(source, edition)?;
         let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
         let declared = definition.sources.get(source);
@@ -179,7 +180,7 @@ impl Census {
     }
 
     /// Whether the `where` of this source has excluded every document.
-    pub fn is_all_excluded_by(&self, source: &Source) -> bool {
+    pub fn is_all_filtered_by(&self, source: &Source) -> bool {
         source.filter.is_some() && self.documents > 0 && self.belonging == 0 && self.unfit.is_empty()
     }
 
@@ -296,8 +297,8 @@ sum = "sum(amount)"
 
     fn surveyor(text: &str, edition: Edition) -> Surveyor {
         let definition = Definition::parse(text).expect("one");
-        let projector = Projector::new(&definition, edition).expect("one");
-        Surveyor::new(&definition, 0, projector, edition).expect("one")
+        let projector = Projector::compile(&definition, edition).expect("one");
+        Surveyor::compile(&definition, 0, projector, edition).expect("one")
     }
 
     fn order(user: &str, state: &str, amount: &str) -> String {
@@ -369,8 +370,8 @@ sum = "sum(amount)"
         );
         let definition = Definition::parse(&format!("{text}\n[aggregates]\nsum = \"sum(amount)\"")).expect("one");
         let census = |source, document: &str| {
-            let projector = Projector::new(&definition, Edition::NEWEST).expect("one");
-            let mut survey = Surveyor::new(&definition, source, projector, Edition::NEWEST).expect("one");
+            let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
+            let mut survey = Surveyor::compile(&definition, source, projector, Edition::NEWEST).expect("one");
             survey.add(b"a", document.as_bytes());
             survey.census()
         };

@@ -121,11 +121,10 @@ impl StoredSum {
         } else if !is_single {
             open.totals = Some(value);
         } else {
-            let mut sets = self.member_sets.iter().zip(&mut open.group.shown);
-            if let Some(((_, shows_last), shown)) = sets.find(|((prefix, _), _)| rest.starts_with(prefix))
-                && (*shows_last || shown.is_none())
-            {
-                *shown = Some((row_key.slice_ref(rest), value));
+            for ((prefix, shows_last), shown) in self.member_sets.iter().zip(&mut open.group.shown) {
+                if rest.starts_with(prefix) && (*shows_last || shown.is_none()) {
+                    *shown = Some((row_key.slice_ref(rest), value.clone()));
+                }
             }
         }
         Ok(())
@@ -174,7 +173,7 @@ mod tests {
     use crate::{Definition, Recompute};
 
     const SUMS: &str = "[aggregates]\nn = 'count'\nsum = 'sum(n)'\nother = 'sum(m)'";
-    const EXTREMES: &str = "[aggregates]\nleast = 'min(n)'\nmean = 'avg(n)'\nmost = 'max(m)'";
+    const EXTREMES: &str = "[aggregates]\nleast = 'min(n)'\nmean = 'avg(n)'\nmost = 'max(m)'\ntop = 'max(n)'";
     /// The user and the fields `n` and `m` of each document.
     const DOCUMENTS: [(u32, &str, &str); 6] = [
         (1, "-0.75", "3"),
@@ -192,8 +191,8 @@ mod tests {
 
     /// The rows of the naive model, and the checksum of the documents.
     fn view_of(definition: &Definition, documents: &[(u32, &str, &str)]) -> (BTreeMap<Bytes, Bytes>, ViewSum) {
-        let projector = Projector::new(definition, Edition::NEWEST).unwrap();
-        let mut model = Recompute::new(definition, Edition::NEWEST).unwrap();
+        let projector = Projector::compile(definition, Edition::NEWEST).unwrap();
+        let mut model = Recompute::compile(definition, Edition::NEWEST).unwrap();
         let mut sum = ViewSum::default();
 
         for ((user, n, m), key) in documents.iter().zip(b'a'..) {
@@ -207,7 +206,7 @@ mod tests {
     }
 
     fn agree(definition: &Definition, rows: &BTreeMap<Bytes, Bytes>, expected: &ViewSum) -> bool {
-        let mut stored = StoredSum::new(Projector::new(definition, Edition::NEWEST).unwrap());
+        let mut stored = StoredSum::new(Projector::compile(definition, Edition::NEWEST).unwrap());
         rows.iter().for_each(|(key, value)| stored.add(key, value.clone()).unwrap());
         stored.finish().unwrap().agree_with(expected)
     }

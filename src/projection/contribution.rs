@@ -48,6 +48,8 @@ pub(crate) struct Contributor {
     kind: Kind,
     edition: Edition,
     functions: Vec<Function>,
+    /// See [`shared_members`].
+    shared: Vec<Option<u8>>,
     filter: Option<Filter>,
     computed: ComputedFields,
     /// The name of each value of the tag, and its expression unless it is a field.
@@ -90,6 +92,7 @@ impl Contributor {
             kind: definition.kind,
             edition,
             functions: definition.functions()?.into_iter().map(|aggregate| aggregate.function).collect(),
+            shared: shared_members(definition, edition)?,
             filter,
             computed: ComputedFields::new(definition, &declared, edition, zones)?,
             partition,
@@ -234,7 +237,7 @@ impl Contributor {
         elements: &[Element<'a>],
     ) -> Result<()> {
         for (place, function) in self.functions.iter().enumerate() {
-            let Some(path) = function.path() else { continue };
+            let Some(path) = function.path().filter(|_| self.shared[place].is_none()) else { continue };
             let counts_once = self.declared.distinct && input.fields.in_element(path).is_none();
             let elements = if counts_once { &elements[..1] } else { elements };
             if matches!(function, Function::Sum(_) | Function::Avg(_)) {
@@ -318,6 +321,24 @@ fn extreme<'a>(
         }
     }
     Ok(found)
+}
+
+/// For each aggregate: if it is a minimum or maximum, the position of an earlier one that has the same members.
+pub(crate) fn shared_members(definition: &Definition, edition: Edition) -> types::Result<Vec<Option<u8>>> {
+    // A document with a list offers another element for the minimum than for the maximum.
+    let may_share = edition.shares_members() && definition.sources.iter().all(|source| source.for_each.is_none());
+    let aggregates = definition.functions()?;
+    let field_at = |place: usize| match &aggregates[place].function {
+        Function::Min(path) | Function::Max(path) if may_share => Some(path),
+        _ => None,
+    };
+
+    let first_with_field = |place| {
+        let field = field_at(place)?;
+        let first = (0..place).find(|earlier| field_at(*earlier) == Some(field))?;
+        u8::try_from(first).ok()
+    };
+    Ok((0..aggregates.len()).map(first_with_field).collect())
 }
 
 fn order_of(scalar: &Scalar<'_>, descending: bool, path: &str) -> Result<String> {

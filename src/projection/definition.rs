@@ -11,7 +11,7 @@ use trivet_base::types::{Edition, Error, Level, Result, SHARDS_MAX, check_table_
 use super::elements::path_inside;
 use super::excerpt::{clipped, place, shortened};
 use super::filter::{self, Filter, Usage};
-use super::source::{PartitionValue, Source, each_name_once, last_step};
+use super::source::{PartitionValue, Source, each_name_once, labels_of};
 
 /// Longest definition, in bytes.
 pub const DEFINITION_BYTES_MAX: usize = 64 << 10;
@@ -33,6 +33,7 @@ const SHARDS_DEFAULT: u32 = 4;
 /// The definition of a view.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct Definition {
     /// The name of the view.
     pub name: String,
@@ -246,11 +247,7 @@ impl Definition {
 
     /// The names of all values of the tag in the rows of groups, taken from the first source.
     pub fn labels(&self) -> Vec<&str> {
-        match self.sources.first() {
-            Some(source) if source.partition_values.is_empty() => vec![last_step(&source.partition_by)],
-            Some(source) => source.partition_values.iter().map(PartitionValue::label).collect(),
-            None => Vec::new(),
-        }
+        self.sources.first().map(|first| labels_of(&first.partition_by, &first.partition_values)).unwrap_or_default()
     }
 
     /// The aggregate functions, each with the name of its value in a group's row.

@@ -12,6 +12,8 @@ use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::source::PARTITION_VALUES_MAX;
 
 const FORMAT: u8 = 1;
+/// Added to the kind of a value if the next byte is [`GroupValue::shares_with`].
+const SHARES_MEMBERS: u8 = 128;
 /// Maximum number of values in the row of a group, besides the first value of the tag.
 const VALUES_MAX: usize = AGGREGATES_MAX + PARTITION_VALUES_MAX - 1;
 /// Approximate memory of an effect or of one of its values, besides texts, in bytes.
@@ -66,6 +68,15 @@ pub struct GroupValue {
     pub name: String,
     /// The function that computes the value.
     pub what: FunctionKind,
+    /// For a minimum or maximum without members of its own: the position of the earlier value whose members it reads.
+    pub(crate) shares_with: Option<u8>,
+}
+
+impl GroupValue {
+    /// What the keys of the members of a minimum or maximum have after the tag. `place` is the position of this value.
+    pub(crate) fn members(&self, place: usize) -> Vec<u8> {
+        key::members_of(self.shares_with.map_or(place, usize::from))
+    }
 }
 
 /// How a value in the row of a group is computed.
@@ -131,7 +142,10 @@ impl Effect {
                 out.put_i64(*count);
                 put_count(&mut out, values.len());
                 for values in values {
-                    out.push(values.what as u8);
+                    match values.shares_with {
+                        Some(place) => out.extend([values.what as u8 | SHARES_MEMBERS, place]),
+                        None => out.push(values.what as u8),
+                    }
                     put_bytes(&mut out, values.name.as_bytes());
                 }
                 put_count(&mut out, sums.len());
@@ -177,7 +191,9 @@ fn take(from: &mut Bytes) -> Option<Effect> {
             let count = from.try_get_i64().ok()?;
             let mut values = Vec::new();
             for _ in 0..take_count(from).filter(|&count| count <= VALUES_MAX)? {
-                let what = match from.try_get_u8().ok()? {
+                let kind = from.try_get_u8().ok()?;
+                let shares_with = if kind & SHARES_MEMBERS == 0 { None } else { Some(from.try_get_u8().ok()?) };
+                let what = match kind & !SHARES_MEMBERS {
                     0 => FunctionKind::Count,
                     1 => FunctionKind::Sum,
                     2 => FunctionKind::Min,
@@ -186,7 +202,7 @@ fn take(from: &mut Bytes) -> Option<Effect> {
                     5 => FunctionKind::Label,
                     _ => return None,
                 };
-                values.push(GroupValue { name: take_text(from)?, what });
+                values.push(GroupValue { name: take_text(from)?, what, shares_with });
             }
             let mut sums = Vec::new();
             let wanted: usize = values.iter().map(|value| value.what.sums()).sum();

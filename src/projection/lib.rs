@@ -26,6 +26,7 @@
 
 mod apply;
 mod average;
+pub mod basic;
 mod census;
 mod checksum;
 mod computed;

@@ -317,7 +317,7 @@ mod tests {
         ) {
             let order_by = [0, 1, 2].map(|at| format!("{}{}", if descending[at] { "-" } else { "" }, FIELDS[at]));
             let definition = definition("rekeyed", &[ordered_by("t", &order_by.each_ref().map(String::as_str))]);
-            let (projector, format) = (Projector::new(&definition, edition)?, KeyFormat::of(&definition).in_edition(edition));
+            let (projector, format) = (Projector::compile(&definition, edition)?, KeyFormat::of(&definition).in_edition(edition));
             let documents = rows.iter().enumerate().map(|(number, (user, values))| {
                 // Half of the documents share the values that the lookup asks for.
                 let value = |at: usize| if at < equal && number % 2 == 0 { &rows[0].1[at] } else { &values[at] };
@@ -371,7 +371,7 @@ mod tests {
     fn a_lookup_decodes_the_source_and_the_element_under_a_tag_of_several_values() {
         let source = |table: &str, field: &str| json!({"table": table, "for_each": "items", "partition_by": ["items.shop", "day"], "order_by": [field]});
         let definition = definition("rekeyed", &[source("t", "at"), source("s", "time")]);
-        let projector = Projector::new(&definition, Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
         let document = json!({"day": "mon day", "time": 7, "items": [{"shop": "x"}, {"shop": r"a,\b"}]});
         let format = KeyFormat::of(&definition);
         let (start, end) = format.range("v", &Lookup::of([r"a,\b", "mon day"]).at_least("at", 7)).expect("a range");

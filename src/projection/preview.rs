@@ -24,9 +24,9 @@ pub struct Preview {
 
 impl Preview {
     /// Starts without documents.
-    pub fn new(definition: &Definition, edition: Edition) -> Result<Preview> {
-        let projector = Projector::new(definition, edition)?;
-        let surveyor = |source| Surveyor::new(definition, source, projector.clone(), edition);
+    pub fn compile(definition: &Definition, edition: Edition) -> Result<Preview> {
+        let projector = Projector::compile(definition, edition)?;
+        let surveyor = |source| Surveyor::compile(definition, source, projector.clone(), edition);
         let surveyors = (0..definition.sources.len()).map(surveyor).collect::<Result<_>>()?;
         let window = Window::new(projector.clone(), LAYOUT, Bytes::new(), definition.kind != Kind::Rekeyed, KEPT_BYTES);
         Ok(Preview { projector, surveyors, window })

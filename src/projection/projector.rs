@@ -7,7 +7,7 @@ use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Edition, Result};
 
-use super::contribution::{Contribution, Contributor};
+use super::contribution::{Contribution, Contributor, shared_members};
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
@@ -35,24 +35,27 @@ pub struct Projected {
 
 impl Projector {
     /// Compiles a definition.
-    pub fn new(definition: &Definition, edition: Edition) -> Result<Projector> {
+    pub fn compile(definition: &Definition, edition: Edition) -> Result<Projector> {
         let zones = Arc::new(definition.zone_offsets(edition)?);
         let sources = (0..definition.sources.len()).map(|number| Contributor::new(definition, number, edition, &zones));
         let sources = sources.collect::<Result<Vec<_>>>()?;
         let aggregates = definition.functions()?;
-        let values = aggregates.iter().map(|aggregate| GroupValue {
-            name: aggregate.name.clone(),
-            what: match aggregate.function {
-                Function::Count => FunctionKind::Count,
-                Function::Sum(_) => FunctionKind::Sum,
-                Function::Min(_) => FunctionKind::Min,
-                Function::Max(_) => FunctionKind::Max,
-                Function::Avg(_) => FunctionKind::Avg,
-            },
-        });
+        let values =
+            aggregates.iter().zip(shared_members(definition, edition)?).map(|(aggregate, shares_with)| GroupValue {
+                shares_with,
+                name: aggregate.name.clone(),
+                what: match aggregate.function {
+                    Function::Count => FunctionKind::Count,
+                    Function::Sum(_) => FunctionKind::Sum,
+                    Function::Min(_) => FunctionKind::Min,
+                    Function::Max(_) => FunctionKind::Max,
+                    Function::Avg(_) => FunctionKind::Avg,
+                },
+            });
         // The labels come last, because the keys of members contain the position of their aggregate.
         let labels = definition.labels().into_iter().skip(1);
-        let labels = labels.map(|label| GroupValue { name: label.to_owned(), what: FunctionKind::Label });
+        let labels =
+            labels.map(|label| GroupValue { name: label.to_owned(), what: FunctionKind::Label, shares_with: None });
         Ok(Projector {
             label: definition.label().to_owned(),
             kind: definition.kind,
@@ -134,8 +137,8 @@ impl Projector {
     /// whether the row shows the last member instead of the first.
     pub(crate) fn member_sets(&self) -> Vec<(Vec<u8>, bool)> {
         let extremes = self.values.iter().enumerate().filter_map(|(place, value)| match value.what {
-            FunctionKind::Min => Some((key::members_of(place), false)),
-            FunctionKind::Max => Some((key::members_of(place), true)),
+            FunctionKind::Min => Some((value.members(place), false)),
+            FunctionKind::Max => Some((value.members(place), true)),
             _ => None,
         });
         extremes.chain((0..self.parts.len()).map(|part| (key::members_of_part(part), false))).collect()

@@ -27,8 +27,8 @@ pub(crate) struct Rows(pub BTreeMap<Bytes, Bytes>);
 
 impl Recompute {
     /// A view without rows.
-    pub fn new(definition: &Definition, edition: Edition) -> Result<Recompute> {
-        let projector = Projector::new(definition, edition)?;
+    pub fn compile(definition: &Definition, edition: Edition) -> Result<Recompute> {
+        let projector = Projector::compile(definition, edition)?;
         Ok(Recompute { projector, gathered: Vec::new(), rows: Rows::default() })
     }
 

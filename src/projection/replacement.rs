@@ -135,7 +135,7 @@ impl Derivation {
     fn new(definition: &Definition, edition: Edition, level: Level) -> Result<Derivation> {
         Ok(Derivation {
             tables: definition.sources.iter().map(|source| source.table.clone()).collect(),
-            projector: Projector::new(definition, edition)?,
+            projector: Projector::compile(definition, edition)?,
             has_expiring_rows: edition.has_expiring_rows() && level >= Level::TRANSACTIONS,
         })
     }

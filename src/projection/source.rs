@@ -17,6 +17,7 @@ pub const PARTITION_VALUES_MAX: usize = 8;
 /// A table that a view is derived from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Written", into = "Written")]
+#[non_exhaustive]
 pub struct Source {
     /// The source table's name.
     pub table: String,
@@ -85,10 +86,7 @@ impl From<OrderBy> for String {
 impl Source {
     /// The values that make up the tag, in their order.
     pub fn partition(&self) -> Cow<'_, [PartitionValue]> {
-        match self.partition_values.is_empty() {
-            true => Cow::Owned(vec![PartitionValue::Field(self.partition_by.clone())]),
-            false => Cow::Borrowed(&self.partition_values[..]),
-        }
+        partition_of(&self.partition_by, &self.partition_values)
     }
 
     /// Whether a re-keyed view has a row for each element of a list. Its key ends with the element's index.
@@ -169,6 +167,16 @@ impl PartitionValue {
             }
         }
     }
+}
+
+/// The values of a tag: `values`, or else the one field.
+pub fn partition_of<'a>(field: &str, values: &'a [PartitionValue]) -> Cow<'a, [PartitionValue]> {
+    if values.is_empty() { Cow::Owned(vec![PartitionValue::Field(field.to_owned())]) } else { Cow::Borrowed(values) }
+}
+
+/// The names of the values of [`partition_of`] in the rows of groups.
+pub fn labels_of<'a>(field: &'a str, values: &'a [PartitionValue]) -> Vec<&'a str> {
+    if values.is_empty() { vec![last_step(field)] } else { values.iter().map(PartitionValue::label).collect() }
 }
 
 /// The name of the innermost field of a path.

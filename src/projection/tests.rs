@@ -207,7 +207,7 @@ proptest! {
         let edition = if first { Edition::First } else { Edition::NEWEST };
         for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
             let definition = Definition::parse(text).expect("it is one");
-            let projector = Projector::new(&definition, edition).expect("it is one");
+            let projector = Projector::compile(&definition, edition).expect("it is one");
             let (mut base, mut view, mut gathered) = (BTreeMap::new(), Stored::default(), Vec::new());
             for ((source, number), value, flush) in &history {
                 let (source, key) = (source % definition.sources.len(), format!("o/{number}"));
@@ -223,7 +223,7 @@ proptest! {
                 }
             }
             view.take_in(&if folded { coalesce(gathered) } else { gathered });
-            let mut computed = Recompute::new(&definition, edition).expect("it is one");
+            let mut computed = Recompute::compile(&definition, edition).expect("it is one");
             for ((source, key), value) in &base {
                 computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory can be read");
                 if let Ok(Some(tag)) = projector.tag_of(*source, key.as_bytes(), value.as_bytes()) {
@@ -241,7 +241,7 @@ proptest! {
     #[test]
     fn damaged_rows_do_not_stop_view_maintenance(history in history(), harm in prop::collection::vec(any::<u8>(), 0..9)) {
         let definition = Definition::parse(AGGREGATE).expect("it is one");
-        let projector = Projector::new(&definition, Edition::NEWEST).expect("it is one");
+        let projector = Projector::compile(&definition, Edition::NEWEST).expect("it is one");
         let mut view = Stored::default();
         for ((source, number), value, flush) in &history {
             let effects = projector.effects(*source, &[*number], None, value.as_deref().map(str::as_bytes)).effects;
@@ -262,7 +262,7 @@ proptest! {
             "sources": [{"table": "t", "partition_by": "u", "where": words.join(" ")}],
         });
         if let Ok(definition) = Definition::parse(&text.to_string()) {
-            let projector = Projector::new(&definition, Edition::NEWEST).expect("it was checked");
+            let projector = Projector::compile(&definition, Edition::NEWEST).expect("it was checked");
             let value = br#"{"u":1,"n":-9223372036854775808,"f":1e300,"s":"\u00e4","l":[1,[2]],"o":{"n":null}}"#;
             let once = projector.effects(0, b"k", None, Some(value));
             prop_assert_eq!(&once, &projector.effects(0, b"k", None, Some(value)));
@@ -285,7 +285,7 @@ proptest! {
 fn view_rows_have_the_documented_keys_and_values() {
     let view = |text: &str, rows: &[(usize, &str, String)]| {
         let definition = Definition::parse(text).expect("it is one");
-        let mut computed = Recompute::new(&definition, Edition::NEWEST).expect("it is one");
+        let mut computed = Recompute::compile(&definition, Edition::NEWEST).expect("it is one");
         rows.iter()
             .for_each(|(source, key, value)| computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory"));
         Stored(computed.rows().expect("memory")).shown()
@@ -413,7 +413,7 @@ fn errors_for_invalid_view_definitions_name_the_cause() {
 fn errors_about_bad_documents_name_the_cause_but_no_document_values() {
     let bad = |text: &str, value: &str| {
         let definition = Definition::parse(text).expect("it is one");
-        let projector = Projector::new(&definition, Edition::NEWEST).expect("one");
+        let projector = Projector::compile(&definition, Edition::NEWEST).expect("one");
         projector.effects(0, b"o", None, Some(value.as_bytes())).bad
     };
     for (value, says) in [
@@ -447,7 +447,7 @@ fn documents_refused_by_view_rules_of_version_0_1_0_are_accepted_by_newer_rules(
     ] {
         let document = order("7", 5, amount, "paid");
         let rows = |edition| {
-            let mut computed = Recompute::new(&definition, edition).expect("one");
+            let mut computed = Recompute::compile(&definition, edition).expect("one");
             computed.add(0, b"o", document.as_bytes()).expect("memory");
             Stored(computed.rows().expect("memory")).shown()
         };

@@ -47,6 +47,7 @@ mod levels;
 mod messages;
 mod mirror;
 mod orders;
+mod projection;
 mod record;
 mod rolling;
 mod routes;

@@ -25,7 +25,8 @@ pub enum Edition {
     /// [`Level::TRANSACTIONS`].
     Fourth,
     /// Texts that are times sort and compare by time. `date` and `timestamp` accept the times of SQL databases. An
-    /// aggregate can hold a calculation. Needs [`Level::TIME_ORDER`].
+    /// aggregate can hold a calculation. `min` and `max` of one field share their hidden rows. Needs
+    /// [`Level::TIME_ORDER`].
     Fifth,
 }
 
@@ -61,6 +62,11 @@ impl Edition {
 
     /// Whether an aggregate such as `sum(price * quantity)` calculates.
     pub fn calculates_in_aggregates(self) -> bool {
+        self >= Edition::Fifth
+    }
+
+    /// Whether the minimum and the maximum of one field share their hidden rows.
+    pub fn shares_members(self) -> bool {
         self >= Edition::Fifth
     }
 

@@ -187,7 +187,7 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
         .and_then(|()| definition.check_literals(edition))
         .and_then(|()| definition.clone().with_time_zones(edition));
     if let Err(error) =
-        stored.and_then(|stored| stored.check_level(plan.options.level).and(Projector::new(&stored, edition)))
+        stored.and_then(|stored| stored.check_level(plan.options.level).and(Projector::compile(&stored, edition)))
     {
         plan.refuse(place, format!("view {name}: {}", error.message));
     }

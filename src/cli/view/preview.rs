@@ -30,7 +30,7 @@ impl Sample {
         let edition = Edition::of_level(client.level());
         let definition = Definition::parse_without_expressions(definition)?;
         definition.check_functions(edition).and_then(|()| definition.check_literals(edition))?;
-        let mut preview = Preview::new(&definition, edition)?;
+        let mut preview = Preview::compile(&definition, edition)?;
         let has_expiring_rows = edition.has_expiring_rows();
         let mut complete = true;
         for (number, source) in definition.source_tables().into_iter().enumerate() {
@@ -108,7 +108,7 @@ fn findings(definition: &Definition, censuses: &[Census]) -> Result<ViewDocument
             documents: *documents,
             key: key.clone().into(),
         }));
-        if census.is_all_excluded_by(source) {
+        if census.is_all_filtered_by(source) {
             found.left_out.push(source.table.clone());
         }
     }

@@ -175,7 +175,7 @@ impl Censuses {
     ) -> Result<(Census, bool)> {
         let of = compiled.clone();
         let mut surveyor =
-            on_view_thread(move || Surveyor::new(&of.definition, number, of.projector.clone(), of.edition)).await?;
+            on_view_thread(move || Surveyor::compile(&of.definition, number, of.projector.clone(), of.edition)).await?;
         let expiring_after = expiring_in_scan(compiled.edition);
         let could_expire = self.member.directory().edition().has_expiring_rows();
         let state = shard.state();

@@ -98,11 +98,11 @@ mod tests {
         let text = "name = 'v'\nkind = 'aggregate'\n[[sources]]\ntable = 't'\npartition_by = 'user'\n\
                     [aggregates]\nmost = 'max(n)'";
         let definition = Definition::parse(text).expect("a definition");
-        let projector = Projector::new(&definition, Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
         let layout = Layout { table: TableId(7), partitioning: Partitioning::Hash };
         let documents: Vec<_> =
             (0..12).map(|n| (format!("k{n}"), format!(r#"{{"user":{},"n":{n}}}"#, n % 3))).collect();
-        let mut model = Recompute::new(&definition, Edition::NEWEST).expect("a definition");
+        let mut model = Recompute::compile(&definition, Edition::NEWEST).expect("a definition");
         documents.iter().for_each(|(key, value)| model.add(0, key.as_bytes(), value.as_bytes()).expect("added"));
         let right: BTreeMap<Bytes, Bytes> =
             model.rows().expect("rows").into_iter().map(|(key, value)| (layout.encode(&key), value)).collect();

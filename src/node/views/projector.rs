@@ -59,7 +59,7 @@ impl Compiled {
             return Ok(known);
         }
         let (definition, edition) = (Definition::parse_without_expressions(&key.0)?, key.1);
-        let projector = Projector::new(&definition, edition)?;
+        let projector = Projector::compile(&definition, edition)?;
         let threads = Arc::new(Semaphore::new(THREADS_MAX / 2));
         let compiled = Arc::new(Compiled { definition, edition, projector, threads });
         let mut in_use = IN_USE.lock();

@@ -25,13 +25,13 @@ fn created(kind: &str, rest: &str) -> Result<Projector, String> {
     let compiled = Definition::parse(&text(kind, rest)).and_then(|read| {
         read.check_functions(Edition::NEWEST)?;
         read.check_literals(Edition::NEWEST)?;
-        Projector::new(&read.with_time_zones(Edition::NEWEST)?, Edition::NEWEST)
+        Projector::compile(&read.with_time_zones(Edition::NEWEST)?, Edition::NEWEST)
     });
     compiled.map_err(|error| error.message)
 }
 
 fn census(definition: &Definition, edition: Edition, documents: &[&str]) -> Census {
-    let mut preview = Preview::new(definition, edition).expect("compiled");
+    let mut preview = Preview::compile(definition, edition).expect("compiled");
     documents.iter().for_each(|document| preview.add(0, b"k", document.as_bytes()));
     preview.censuses().remove(0)
 }
@@ -133,7 +133,7 @@ fn computed_fields_partition_order_and_fill_rows() {
     let documents = [(0, "a", r#"{"user":7,"total":"9.90"}"#), (0, "b", r#"{"user":7.0,"total":"120.00"}"#)];
     assert_eq!(values(&view, &documents), [r#"{"total":120}"#, r#"{"total":9.9}"#]);
     // A comparison must not skip a document by the field that the computed one hides.
-    let projector = Projector::new(&view, Edition::NEWEST).expect("compiled");
+    let projector = Projector::compile(&view, Edition::NEWEST).expect("compiled");
     assert!(projector.may_have_tag(0, documents[1].2.as_bytes(), |tag| tag == b"7"));
 
     let list = "for_each = 'l'\nwhere = 'item.n > 0'\nfields = { x = '1 / item.n', k = 'key' }\n\

@@ -10,7 +10,7 @@ use crate::{Definition, Projector, Recompute, hides};
 
 /// The effects of two changes of one source row: it is created, then moves to another tag.
 fn effects(text: &str, edition: Edition) -> Vec<String> {
-    let projector = Projector::new(&Definition::parse(text).expect("it is one"), edition).expect("it is one");
+    let projector = Projector::compile(&Definition::parse(text).expect("it is one"), edition).expect("it is one");
     let (one, other) = (order("7", 5, "1.5", "paid"), order("\"a/b\"", 6, "-2", "sent"));
     let came = projector.effects(0, b"o/1", None, Some(one.as_bytes()));
     let moved = projector.effects(0, b"o/1", Some(one.as_bytes()), Some(other.as_bytes()));
@@ -34,11 +34,22 @@ fn view_rows_match_the_golden_file() {
     }
 }
 
+#[test]
+fn the_maximum_of_a_field_reads_the_members_of_its_minimum() {
+    let golden = include_str!("../testdata/rows.txt").trim().lines();
+    let (dropped, expected): (Vec<_>, Vec<_>) = golden.partition(|row| row.contains("\\x01m3:"));
+    assert!(!dropped.is_empty());
+    assert_eq!(rows(Edition::Fifth).trim().lines().collect::<Vec<_>>(), expected);
+
+    // Kind 3 plus 128, the position of the minimum, and the name `last`.
+    assert!(effects(AGGREGATE, Edition::Fifth).iter().any(|effect| effect.contains("8302000000046c617374")));
+}
+
 fn rows(edition: Edition) -> String {
     let mut out = String::new();
     for text in [REKEYED, INCLUDING, AGGREGATE, MERGED] {
         let definition = Definition::parse(text).expect("it is one");
-        let mut computed = Recompute::new(&definition, edition).expect("it is one");
+        let mut computed = Recompute::compile(&definition, edition).expect("it is one");
         let rows = [
             (0, &b"o/1"[..], order("42", 5, "12.50", "paid")),
             (0, b"o.2", order("\"42\"", 7, "1e-3", "sent")),

@@ -26,7 +26,7 @@ pub fn definition(kind: &str, rest: &str) -> Definition {
 
 /// The visible rows of a view, each as `KEY VALUE`.
 pub fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<String> {
-    let mut computed = Recompute::new(definition, Edition::NEWEST).expect("compiled");
+    let mut computed = Recompute::compile(definition, Edition::NEWEST).expect("compiled");
     for (source, key, value) in documents {
         computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory");
     }
@@ -35,7 +35,7 @@ pub fn shown(definition: &Definition, documents: &[(usize, &str, &str)]) -> Vec<
 
 /// The tag of a document, or why it is bad.
 fn tag(rest: &str, key: &[u8], value: &str) -> Result<Option<String>, String> {
-    let projector = Projector::new(&definition("rekeyed", rest), Edition::NEWEST).expect("compiled");
+    let projector = Projector::compile(&definition("rekeyed", rest), Edition::NEWEST).expect("compiled");
     Ok(projector.tag_of(0, key, value.as_bytes())?.map(|tag| String::from_utf8_lossy(&tag).into_owned()))
 }
 
@@ -154,7 +154,7 @@ fn change() -> impl Strategy<Value = Change> {
 
 /// Follows the changes in batches. Returns the visible rows, and checks that all rows equal a recomputation.
 fn follow(definition: &Definition, history: &[(Change, bool)]) -> Rows {
-    let projector = Projector::new(definition, Edition::NEWEST).expect("compiled");
+    let projector = Projector::compile(definition, Edition::NEWEST).expect("compiled");
     let (mut stored, mut view, mut gathered) = (BTreeMap::new(), Stored::default(), Vec::new());
     for (change, ends_batch) in history {
         let (source, key, after) = match change {
@@ -169,8 +169,8 @@ fn follow(definition: &Definition, history: &[(Change, bool)]) -> Rows {
         }
     }
     view.take_in(&gathered);
-    let mut computed = Recompute::new(definition, Edition::NEWEST).expect("compiled");
-    let mut preview = Preview::new(definition, Edition::NEWEST).expect("compiled");
+    let mut computed = Recompute::compile(definition, Edition::NEWEST).expect("compiled");
+    let mut preview = Preview::compile(definition, Edition::NEWEST).expect("compiled");
     for ((source, key), value) in stored.iter().rev() {
         let Some(value) = value else { continue };
         computed.add(*source, key.as_bytes(), value.as_bytes()).expect("memory");
@@ -373,7 +373,7 @@ fn a_number_that_an_expression_may_have_rounded_gives_no_tag() {
 fn hints_for_sums_over_lists_and_names_with_dots_name_a_usable_remedy() {
     let examine = |path: &str| {
         let totals = definition("aggregate", &format!("partition_by = 'u'\n[aggregates]\ntotal = 'sum({path})'"));
-        let mut preview = Preview::new(&totals, Edition::NEWEST).expect("compiled");
+        let mut preview = Preview::compile(&totals, Edition::NEWEST).expect("compiled");
         preview.add(0, b"o", br#"{"u":1,"a.b":3,"items":[{"p":1}]}"#);
         let census = preview.censuses().remove(0);
         (totals.lacking(&[&census]).expect("valid"), census.unfit.into_keys().collect::<Vec<_>>())
@@ -386,7 +386,7 @@ fn hints_for_sums_over_lists_and_names_with_dots_name_a_usable_remedy() {
 #[test]
 fn misspelt_fields_of_elements_are_reported() {
     let misspelt = definition("rekeyed", "for_each = 'items'\npartition_by = ['items.shop', 'items.merchnat']");
-    let mut preview = Preview::new(&misspelt, Edition::NEWEST).expect("compiled");
+    let mut preview = Preview::compile(&misspelt, Edition::NEWEST).expect("compiled");
     preview.add(0, b"o", br#"{"items":[{"merchant":1},{"shop":2}]}"#);
     let expected = (0, "items.merchnat".to_owned(), Some("items.merchant".to_owned()));
     assert_eq!(misspelt.lacking(&[&preview.censuses()[0]]), Ok(vec![expected]));

@@ -65,7 +65,7 @@ fn definition(kind: &str, rest: &str) -> Definition {
 
 /// A view of one document for each time, with its position in the list as `n`.
 fn view_of(definition: &Definition, edition: Edition, times: &[&str]) -> Recompute {
-    let mut view = Recompute::new(definition, edition).expect("compiled");
+    let mut view = Recompute::compile(definition, edition).expect("compiled");
     for (n, at) in times.iter().enumerate() {
         view.add(0, format!("k{n}").as_bytes(), json!({"u": 7, "at": at, "n": n}).to_string().as_bytes())
             .expect("memory");
@@ -93,7 +93,7 @@ fn all() -> Lookup {
 /// The tag that an expression gives to a document with this time, or why the document is bad.
 fn tag(expression: &str, edition: Edition, at: &str) -> Result<String, String> {
     let definition = definition("rekeyed", &format!("partition_by = {{ x = \"{expression}\" }}"));
-    let projector = Projector::new(&definition, edition).expect("compiled");
+    let projector = Projector::compile(&definition, edition).expect("compiled");
     let tag = projector.tag_of(0, b"k", json!({"at": at}).to_string().as_bytes())?.expect("no condition");
     Ok(String::from_utf8_lossy(&tag).into_owned())
 }
@@ -170,8 +170,8 @@ fn an_older_view_keeps_its_order_and_counts_the_documents_that_a_rebuild_would_m
     assert_eq!(look_up("['at']", Edition::Fourth, &times, &all().equal("at", times[1])), times[1..2]);
 
     let definition = definition("rekeyed", "partition_by = 'u'\norder_by = ['at']");
-    let projector = Projector::new(&definition, Edition::Fourth).expect("compiled");
-    let mut surveyor = Surveyor::new(&definition, 0, projector, Edition::Fourth).expect("compiled");
+    let projector = Projector::compile(&definition, Edition::Fourth).expect("compiled");
+    let mut surveyor = Surveyor::compile(&definition, 0, projector, Edition::Fourth).expect("compiled");
     times.iter().for_each(|at| surveyor.add(b"k", json!({"u": 7, "at": at}).to_string().as_bytes()));
     let Census { belonging, changed, .. } = surveyor.census();
     assert_eq!((belonging, changed), (4, 2));

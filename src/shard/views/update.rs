@@ -272,9 +272,9 @@ mod tests {
 
     #[test]
     fn a_view_update_reads_the_storage_once_for_a_small_group() {
-        let projector = Projector::new(&definition(), Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition(), Edition::NEWEST).expect("a definition");
         let storage = Counting::new();
-        let reads: Vec<usize> = (1..=20_u8)
+        let reads: Vec<usize> = (1..=30_u8)
             .map(|number| {
                 let effects = projector.effects(0, &[number], None, Some(br#"{"u":1,"a":2}"#)).effects;
                 storage.store(&apply(&mut Scratch::new(&storage), &Groups::default(), effects, number.into()));
@@ -282,12 +282,12 @@ mod tests {
             })
             .collect();
         // A large group takes the scan, and one read each for the totals, the minimum and the maximum.
-        assert_eq!((reads[0], reads[5], reads[19]), (1, 1, 4));
+        assert_eq!((reads[0], reads[5], reads[29]), (1, 1, 4));
     }
 
     #[test]
     fn a_cached_group_reads_the_storage_only_when_it_has_lost_its_outermost_members() {
-        let projector = Projector::new(&definition(), Edition::NEWEST).expect("a definition");
+        let projector = Projector::compile(&definition(), Edition::NEWEST).expect("a definition");
         let (storage, groups, mut at) = (Counting::new(), Groups::default(), 0);
         let mut reads = |number: u8, is_added: bool| {
             let document = format!(r#"{{"u":1,"a":{number}}}"#);
@@ -309,7 +309,7 @@ mod tests {
         fn small_and_large_groups_match_a_full_recomputation(
             changes in prop::collection::vec((0..40_u8, prop::option::weighted(0.8, (0..2_u8, 0..9_u8)), 0..6_u8), 1..120),
         ) {
-            let projector = Projector::new(&definition(), Edition::NEWEST).expect("a definition");
+            let projector = Projector::compile(&definition(), Edition::NEWEST).expect("a definition");
             let storage = Counting::new();
             let mut scratch = Scratch::new(&storage);
             let (mut source, mut effects, mut unstored) = (BTreeMap::new(), Vec::new(), Vec::new());
@@ -329,7 +329,7 @@ mod tests {
                     scratch = Scratch::new(&storage);
                 }
             }
-            let mut computed = Recompute::new(&definition(), Edition::NEWEST).expect("a definition");
+            let mut computed = Recompute::compile(&definition(), Edition::NEWEST).expect("a definition");
             for (key, value) in source.iter().filter_map(|(key, value)| Some((*key, value.as_ref()?))) {
                 computed.add(0, &[key], value).expect("memory");
             }

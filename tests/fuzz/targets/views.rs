@@ -17,7 +17,7 @@ use std::ops::Bound;
 use bytes::Bytes;
 use libfuzzer_sys::fuzz_target;
 use trivet::projection::{
-    Definition, Effect, Members, Projector, Recompute, VIEW_KEY_BYTES_MAX, apply, coalesce, hides,
+    Effect, FullDefinition, Members, Projector, Recompute, VIEW_KEY_BYTES_MAX, apply, coalesce, hides,
 };
 use trivet::types::{Edition, Reason, Result};
 
@@ -34,7 +34,7 @@ fuzz_target!(|data: &[u8]| support::with_memory_limit(data, CONSTANT, check));
 fn check(data: &[u8]) {
     let text = String::from_utf8_lossy(data);
     let (definition, documents) = text.split_once("\n---\n").unwrap_or((&text, ""));
-    let definition = match Definition::parse(definition) {
+    let definition = match FullDefinition::parse(definition) {
         Ok(definition) => definition,
         Err(error) => {
             assert!(error.reason == Reason::InvalidRequest && !error.to_string().is_empty(), "{error:?}");
@@ -43,11 +43,11 @@ fn check(data: &[u8]) {
     };
     let kept = definition.to_json();
     assert!(!kept.contains('\n'), "the stored form must have one line: {kept}");
-    assert_eq!(Definition::parse(&kept).as_ref(), Ok(&definition), "{kept}");
+    assert_eq!(FullDefinition::parse(&kept).as_ref(), Ok(&definition), "{kept}");
     assert!(!definition.source_tables().is_empty());
     let documents: Vec<&[u8]> = documents.lines().take(DOCUMENTS_MAX).map(str::as_bytes).collect();
     for edition in [Edition::First, Edition::Second, Edition::Third, Edition::NEWEST] {
-        let projector = Projector::new(&definition, edition).expect("an accepted definition can be compiled");
+        let projector = Projector::compile(&definition, edition).expect("an accepted definition can be compiled");
         for source in 0..definition.sources.len() {
             follow((&definition, edition), &projector, source, &documents);
         }
@@ -58,7 +58,12 @@ fn check(data: &[u8]) {
 }
 
 /// Projects the successive documents of one key, and finally its deletion.
-fn follow((definition, edition): (&Definition, Edition), projector: &Projector, source: usize, documents: &[&[u8]]) {
+fn follow(
+    (definition, edition): (&FullDefinition, Edition),
+    projector: &Projector,
+    source: usize,
+    documents: &[&[u8]],
+) {
     let (mut rows, mut gathered) = (Rows::default(), Vec::new());
     let mut before = None;
     for after in documents.iter().copied().map(Some).chain([None]) {
@@ -80,7 +85,7 @@ fn follow((definition, edition): (&Definition, Edition), projector: &Projector, 
         }
         rows.carry_out(&projected.effects);
         gathered.extend(projected.effects);
-        let mut alone = Recompute::new(definition, edition).expect("an accepted definition can be compiled");
+        let mut alone = Recompute::compile(definition, edition).expect("an accepted definition can be compiled");
         after.into_iter().for_each(|after| alone.add(source, KEY, after).expect("rows in memory can be read"));
         assert_eq!(rows.0, alone.rows().expect("rows in memory can be read"), "{:?} after {:?}", after, before);
         before = after;
