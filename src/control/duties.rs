@@ -25,6 +25,8 @@ const FORMER_REQUESTS_KEPT_MS: u64 = 3 * trivet_shard::REQUEST_RETENTION_MS;
 const VIEWS_WAIT: Duration = Duration::from_millis(200);
 /// Interval after a failed check. It is longer because the check may have been expensive.
 const VIEWS_FAILED_WAIT: Duration = Duration::from_secs(1);
+/// A check that fails after this time is logged as a warning.
+const LONG_CHECK: Duration = Duration::from_secs(60);
 /// Maximum number of views checked at the same time. It is small because each comparison holds rows in memory.
 const VIEWS_AT_ONCE: usize = 4;
 
@@ -94,8 +96,13 @@ pub async fn look_after_views(writer: Arc<CatalogWriter>) {
             looked.insert(view, node.clock().now());
             let writer = &writer;
             looking.push(async move {
+                let began = node.clock().now();
                 let wait = match look_after_view(writer, view).await {
                     Ok(()) => VIEWS_WAIT,
+                    Err(error) if node.clock().now() - began >= LONG_CHECK => {
+                        tracing::warn!(%view, %error, "a long comparison of a new view failed; it begins again");
+                        VIEWS_FAILED_WAIT
+                    }
                     Err(error) => {
                         tracing::debug!(%view, %error, "a new view could not be checked; retrying");
                         VIEWS_FAILED_WAIT

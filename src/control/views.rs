@@ -7,11 +7,12 @@
 //! The leader of shard 0 waits until a new view has caught up with its sources, compares the view with them, and marks
 //! it as ready. Until then, the view refuses reads with a freshness guarantee.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::future::{join_all, try_join_all};
 use trivet_base::catalog::TableEntry;
 use trivet_base::catalog::change;
 use trivet_base::keyspace::Watermark;
@@ -21,7 +22,8 @@ use trivet_base::types::{
 };
 use trivet_node::Node;
 use trivet_node::views::{
-    BadDocument, ChangeViewAsk, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck, WatermarksAnswer, on_view_thread,
+    BadDocument, ChangeViewAsk, Difference, ShardChecks, VerifyAsk, ViewCheck, WatermarksAnswer, on_view_thread,
+    verify_on,
 };
 use trivet_projection::{Definition, Projector};
 use trivet_wire::admin::{
@@ -32,7 +34,7 @@ use trivet_wire::proto::v1::DescribeViewRequest;
 
 use crate::conditions::Conditions;
 use crate::documents::documents_of;
-use crate::requests::{VERB_TIMEOUT, ask_leader};
+use crate::requests::{VERB_TIMEOUT, ask_leader, led_by, report_within};
 use crate::revisions::{wait_for_newest, wait_for_revision};
 use crate::tables::{CreateAsk, create_asked, table_details, tables};
 use crate::view_samples::{hidden_rows, sample_new_view};
@@ -42,6 +44,8 @@ use crate::writer::CatalogWriter;
 const DOCUMENTS_TIME: Duration = Duration::from_secs(1);
 /// Time limit for examining documents when all views are listed.
 const ALL_DOCUMENTS_TIME: Duration = Duration::from_millis(500);
+/// Maximum number of leaders that compare a view at the same time while an operator waits.
+const LEADERS_AT_ONCE: usize = 4;
 
 /// How a view is compared with its sources.
 #[derive(Clone, Copy)]
@@ -196,7 +200,13 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
         let text = format!("{name} has no such shard; `trivet view describe {name}` shows them");
         return Err(Error::new(Reason::UnknownShard, text));
     }
-    let all = verify_shards(node, entry.descriptor.id, &shards, VerifyOptions { repair, gently: false }).await?;
+    let checks = verify_shards(node, entry.descriptor.id, &shards, VerifyOptions { repair, gently: false }).await?;
+    let shards = checks.shards.into_iter().map(|(shard, check)| (shard, verification(node, check))).collect();
+    Ok(ViewVerification { shards, ..verification(node, checks.all) })
+}
+
+/// The result of a comparison as clients get it.
+fn verification(node: &Node, all: ViewCheck) -> ViewVerification {
     let samples = all.samples.into_iter().map(|(key, difference)| {
         let difference = match difference {
             Difference::Missing => RowDifference::Missing,
@@ -206,7 +216,7 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
         (Bytes::from(key), difference)
     });
     let bad_samples = all.unfit_samples.into_iter().filter_map(|bad| bad_document_details(node, bad));
-    Ok(ViewVerification {
+    ViewVerification {
         unfit: all.unfit,
         unfit_samples: bad_samples.collect(),
         rows: all.rows,
@@ -215,7 +225,8 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
         other: all.other,
         repaired: all.repaired,
         samples: samples.collect(),
-    })
+        shards: Vec::new(),
+    }
 }
 
 /// Asks the leaders of these shards to compare them with the sources. Each leader gets one request for all its
@@ -225,30 +236,60 @@ async fn verify_shards(
     view: TableId,
     shards: &[&Arc<ShardDescriptor>],
     options: VerifyOptions,
-) -> Result<ViewCheck> {
-    let mut by_leader: BTreeMap<Option<NodeId>, Vec<&Arc<ShardDescriptor>>> = BTreeMap::new();
-    for shard in shards {
-        let leader = node.member().current_replica(shard).and_then(|replica| replica.leader());
-        by_leader.entry(leader.map(|(_, node)| node)).or_default().push(shard);
+) -> Result<ShardChecks> {
+    let by_leader = Vec::from_iter(by_leader(node, shards).await);
+    let mut all = ShardChecks::default();
+    for leaders in by_leader.chunks(if options.gently { 1 } else { LEADERS_AT_ONCE }) {
+        let asked = leaders.iter().map(|(leader, shards)| verify_led(node, view, *leader, shards, options));
+        try_join_all(asked).await?.into_iter().for_each(|checks| all.add(checks));
     }
-    let mut all = ViewCheck::default();
-    for (leader, shards) in by_leader {
-        if let Some(leader) = leader.filter(|_| shards.len() > 1) {
-            let ids = shards.iter().map(|shard| shard.id).collect();
-            let question = VerifyAsk { view, shards: ids, repair: options.repair, gently: options.gently };
-            match node.member().peers().ask_for(leader, &question, VERIFY_TIMEOUT).await {
-                Ok(check) => {
-                    all.add(check);
-                    continue;
-                }
-                // The leaders of some shards have changed. The calls below search for the new ones.
-                Err(error) if is_elsewhere(&error) => {}
-                Err(error) => return Err(error),
-            }
+    Ok(all)
+}
+
+/// Groups shards by their leaders. The reports of other nodes name the leaders that no local replica knows.
+async fn by_leader(
+    node: &Node,
+    shards: &[&Arc<ShardDescriptor>],
+) -> BTreeMap<Option<NodeId>, Vec<Arc<ShardDescriptor>>> {
+    let known = |shard: &ShardDescriptor| Some(node.member().current_replica(shard)?.leader()?.1);
+    let mut hosts = BTreeSet::new();
+    for shard in shards {
+        if shards.len() > 1 && known(shard).is_none() {
+            hosts.extend(shard.voter_nodes());
         }
-        for shard in shards {
-            all.add(verify_shard(node, view, shard, options).await?);
+    }
+    let reports = join_all(hosts.into_iter().map(|id| report_within(node, id))).await;
+    let reports = reports.into_iter().flatten().map(|report| (report.node, report)).collect();
+
+    let mut by_leader: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for &shard in shards {
+        let leader = known(shard).or_else(|| Some(led_by(shard.id, &reports)?.0));
+        by_leader.entry(leader).or_default().push(shard.clone());
+    }
+    by_leader
+}
+
+/// Compares shards that probably have the same leader.
+async fn verify_led(
+    node: &Node,
+    view: TableId,
+    leader: Option<NodeId>,
+    shards: &[Arc<ShardDescriptor>],
+    options: VerifyOptions,
+) -> Result<ShardChecks> {
+    if let Some(leader) = leader.filter(|_| shards.len() > 1) {
+        let ids = shards.iter().map(|shard| shard.id).collect();
+        let question = VerifyAsk { view, shards: ids, repair: options.repair, gently: options.gently };
+        match verify_on(node.member(), leader, &question).await {
+            // The leaders of some shards have changed. The calls below search for the new ones.
+            Err(error) if is_elsewhere(&error) => {}
+            compared => return compared,
         }
+    }
+
+    let mut all = ShardChecks::default();
+    for shard in shards {
+        all.add(verify_shard(node, view, shard, options).await?);
     }
     Ok(all)
 }
@@ -259,7 +300,7 @@ async fn verify_shard(
     view: TableId,
     shard: &ShardDescriptor,
     options: VerifyOptions,
-) -> Result<ViewCheck> {
+) -> Result<ShardChecks> {
     let question = VerifyAsk { view, shards: vec![shard.id], repair: options.repair, gently: options.gently };
     let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
     let known = node.member().current_replica(shard).and_then(|replica| replica.leader());
@@ -267,7 +308,7 @@ async fn verify_shard(
     let mut last = node.member().no_leader(shard);
     while let Some(id) = next {
         left.retain(|&other| other != id);
-        match node.member().peers().ask_for(id, &question, VERIFY_TIMEOUT).await {
+        match verify_on(node.member(), id, &question).await {
             Ok(check) => return Ok(check),
             Err(error) if is_elsewhere(&error) => {
                 next = error.leader.filter(|leader| left.contains(leader)).or_else(|| left.pop());
@@ -298,7 +339,7 @@ pub async fn look_after_view(writer: &CatalogWriter, id: TableId) -> Result<()> 
         return Ok(());
     }
     let shards: Vec<_> = entry.shards.iter().collect();
-    let check = verify_shards(node, id, &shards, BACKGROUND_REPAIR).await?;
+    let check = verify_shards(node, id, &shards, BACKGROUND_REPAIR).await?.all;
     if check.differing() > 0 {
         let ViewCheck { missing, invented, other, .. } = check;
         tracing::error!(
@@ -329,7 +370,7 @@ pub async fn repair_view(node: &Node, id: TableId) -> Result<()> {
     let directory = node.directory();
     let Some(entry) = directory.table(id) else { return Ok(()) };
     let shards: Vec<_> = entry.shards.iter().collect();
-    let check = verify_shards(node, id, &shards, BACKGROUND_REPAIR).await?;
+    let check = verify_shards(node, id, &shards, BACKGROUND_REPAIR).await?.all;
     if check.repaired < check.differing() {
         let text = format!("rows of {} changed while they were being repaired", entry.descriptor.name);
         return Err(Error::new(Reason::ViewBehind, text));
@@ -352,7 +393,7 @@ async fn sections_of(node: &Node, entry: &TableEntry) -> Result<Vec<(WatermarksA
         let sections = answer.sections(&start, &end)?;
         Ok((answer, sections))
     });
-    futures::future::try_join_all(asked).await
+    try_join_all(asked).await
 }
 
 async fn view_named(node: &Node, name: &str) -> Result<(Arc<TableEntry>, ViewDescriptor)> {

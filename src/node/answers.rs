@@ -27,7 +27,7 @@ use crate::router::{NewestAsk, NewestOfOneAsk, SurveyAsk, answer_one, answer_sev
 use crate::rules::{CountAsk, DemandAsk, RowBytesAsk, TrialAsk};
 use crate::security::CallersAsk;
 use crate::transactions::{CommitRecordAsk, HostsKeyAsk};
-use crate::views::{CensusAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
+use crate::views::{CensusAsk, PinAsk, ProgressAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
@@ -175,7 +175,9 @@ impl Answers for Node {
                 }
                 StopsAsk::KIND => reply::<StopsAsk>(views.stops.answer(decode(&body)?)),
                 CensusAsk::KIND => reply::<CensusAsk>(views.censuses.answer(decode(&body)?).await),
-                VerifyAsk::KIND => reply::<VerifyAsk>(views.comparison.verify(decode(&body)?).await),
+                VerifyAsk::KIND => Ok(encode(&views.comparison.verify_each(decode(&body)?).await?)),
+                ProgressAsk::KIND => reply::<ProgressAsk>(Ok(views.comparison.pages(decode(&body)?))),
+                PinAsk::KIND => reply::<PinAsk>(decode(&body).map(|pins| views.comparison.pin(pins))),
                 NewestAsk::KIND => reply::<NewestAsk>(Ok(answer_several(member, decode(&body)?, deadline).await)),
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
                 FeedTimesAsk::KIND => reply::<FeedTimesAsk>(Ok(member.feed_ages(decode(&body)?))),

@@ -6,10 +6,14 @@
 //! - Counts and sums are linear. Each adds its value times a hash of its tag, modulo a prime. So the documents of a
 //!   group add as much as its totals do, in any order.
 //! - The visible row of a group follows from its totals and members. These are adjacent to it, so it is computed again.
+//!
+//! The sum has many *buckets*, and a hash of its key assigns each row to one. The buckets that differ ([`Suspects`])
+//! contain all wrong rows, so a search can skip the others.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use bytes::Bytes;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Result;
 
 use super::apply::Totals;
@@ -18,28 +22,42 @@ use super::decimal::Decimal;
 use super::definition::Kind;
 use super::key;
 use super::projector::Projector;
-use super::window::{Group, RowSum, is_of_group};
+use super::window::{Group, Window, is_of_group};
 
-/// The modulus of the sum of totals. The checksum misses wrong totals with a probability of about 1 / `PRIME`.
+/// The modulus of the sums. A bucket misses wrong rows with a probability of about 1 / `PRIME`.
 const PRIME: u64 = (1 << 61) - 1;
 
 /// A checksum of the rows in a range of a view. It is comparable only within one process.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ViewSum {
-    /// The checksum of the rows that depend on one document.
-    pub singles: RowSum,
-    totals: u128,
+    kind: Kind,
+    buckets: Vec<u64>,
 }
 
 impl ViewSum {
-    /// Adds the contribution of a document to a view of this kind.
-    pub fn add(&mut self, kind: Kind, part: &Contribution) {
+    /// Begins without rows. Only sums with the same number of buckets are comparable.
+    pub fn new(kind: Kind, buckets: usize) -> ViewSum {
+        ViewSum { kind, buckets: vec![0; buckets.max(1)] }
+    }
+
+    /// Adds the contribution of a document.
+    pub fn add(&mut self, part: &Contribution) {
         for (rest, value) in &part.rows {
-            self.singles.add(&key::under(&part.tag, rest), value);
+            self.add_single(&key::under(&part.tag, rest), value);
         }
-        if kind == Kind::Aggregate {
+        if self.kind == Kind::Aggregate {
             self.add_totals(&part.tag, part.count, &part.sums);
+        }
+    }
+
+    fn add_single(&mut self, row_key: &[u8], value: &[u8]) {
+        let term = u128::from(hash_of((row_key, value)));
+        self.add_term(row_key, term);
+
+        // The row of a group may agree with a wrong member, and is then wrong too.
+        if self.kind != Kind::Rekeyed
+            && let Some((tag, _)) = split_key(row_key)
+        {
+            self.add_term(tag, term);
         }
     }
 
@@ -48,11 +66,55 @@ impl ViewSum {
         let values = std::iter::once(count).chain(sums.iter().map(|sum| sum.residue(PRIME)));
 
         for (place, value) in values.enumerate() {
-            let mut weight = DefaultHasher::new();
-            (tag, place).hash(&mut weight);
-            self.totals = (self.totals + u128::from(weight.finish()) * u128::from(value)) % u128::from(PRIME);
+            self.add_term(tag, u128::from(hash_of((tag, place))) * u128::from(value));
         }
     }
+
+    fn add_term(&mut self, name: &[u8], term: u128) {
+        let bucket = bucket_of(name, self.buckets.len());
+        self.buckets[bucket] = ((u128::from(self.buckets[bucket]) + term) % u128::from(PRIME)) as u64;
+    }
+}
+
+/// The buckets that contain wrong or missing rows.
+#[derive(Clone)]
+pub struct Suspects(Vec<bool>);
+
+impl Suspects {
+    /// Whether all rows are right.
+    pub fn is_empty(&self) -> bool {
+        !self.0.contains(&true)
+    }
+
+    /// Whether the row with this key may be wrong or missing.
+    pub fn contains(&self, row_key: &[u8]) -> bool {
+        self.0[bucket_of(bucket_name(row_key), self.0.len())]
+    }
+
+    /// Adds the suspect rows of a contribution to a window.
+    pub fn add_to(&self, window: &mut Window, part: &Contribution) {
+        window.add_where(part, |row_key| self.contains(row_key));
+    }
+
+    fn insert(&mut self, name: &[u8]) {
+        let bucket = bucket_of(name, self.0.len());
+        self.0[bucket] = true;
+    }
+}
+
+fn hash_of(value: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// The bytes that choose the bucket of a row: the tag for the rows of a group, and otherwise the whole key.
+fn bucket_name(row_key: &[u8]) -> &[u8] {
+    split_key(row_key).filter(|_| is_of_group(row_key)).map_or(row_key, |(tag, _)| tag)
+}
+
+fn bucket_of(name: &[u8], buckets: usize) -> usize {
+    hash_of(name) as usize % buckets
 }
 
 /// Computes the [`ViewSum`] of stored rows, and checks the rows of each group against each other.
@@ -71,28 +133,29 @@ struct StoredGroup {
 }
 
 /// Findings about the stored rows in a range of a view.
-#[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct StoredRows {
     /// The number of rows, hidden ones included.
     pub count: u64,
-    /// Their checksum.
-    pub sum: ViewSum,
-    has_broken_group: bool,
+    sum: ViewSum,
+    /// The buckets of the groups whose rows contradict each other.
+    broken: Suspects,
 }
 
 impl StoredRows {
-    /// Whether the rows are exactly those of the documents with this checksum.
-    pub fn agree_with(&self, expected: &ViewSum) -> bool {
-        !self.has_broken_group && self.sum == *expected
+    /// The buckets whose rows are not exactly those of the documents with this checksum.
+    pub fn suspects(&self, expected: &ViewSum) -> Suspects {
+        let sums = self.sum.buckets.iter().zip(&expected.buckets);
+        Suspects(sums.zip(&self.broken.0).map(|((stored, right), &is_broken)| is_broken || stored != right).collect())
     }
 }
 
 impl StoredSum {
     /// Begins without rows.
-    pub fn new(projector: Projector) -> StoredSum {
+    pub fn new(projector: Projector, buckets: usize) -> StoredSum {
         let member_sets = projector.member_sets();
-        StoredSum { projector, member_sets, open: None, found: StoredRows::default() }
+        let sum = ViewSum::new(projector.kind(), buckets);
+        let broken = Suspects(vec![false; sum.buckets.len()]);
+        StoredSum { projector, member_sets, open: None, found: StoredRows { count: 0, sum, broken } }
     }
 
     /// Adds the next row in the order of encoded keys.
@@ -100,11 +163,13 @@ impl StoredSum {
         let is_single = !is_of_group(row_key);
         self.found.count += 1;
         if is_single {
-            self.found.sum.singles.add(row_key, &value);
+            self.found.sum.add_single(row_key, &value);
         }
 
         let Some((tag, rest)) = split_key(row_key).filter(|_| self.projector.kind() != Kind::Rekeyed) else {
-            self.found.has_broken_group |= !is_single;
+            if !is_single {
+                self.found.broken.insert(bucket_name(row_key));
+            }
             return Ok(());
         };
         if let Some(complete) = self.open.take_if(|open| open.group.tag != tag) {
@@ -142,16 +207,20 @@ impl StoredSum {
         if self.projector.kind() == Kind::Aggregate {
             let parsed = totals.as_ref().and_then(|stored| Totals::parse(stored, self.projector.sum_count()));
             let Some(Totals { count, sums }) = parsed else {
-                self.found.has_broken_group = true;
+                self.found.broken.insert(&group.tag);
                 return Ok(());
             };
             self.found.sum.add_totals(&group.tag, count, &sums);
             group = Group { count, sums, ..group };
         }
 
+        let tag = group.tag.clone();
         // The visible row sorts before the totals, which a merged document lacks.
         let mut computed = group.rows(&self.projector)?.into_iter().map(|(_, value)| value);
-        self.found.has_broken_group |= computed.next().flatten() != visible || computed.next().flatten() != totals;
+        let shows_other = computed.next().flatten() != visible && !planted::is(Bug::UncheckedGroupRow);
+        if shows_other || computed.next().flatten() != totals {
+            self.found.broken.insert(&tag);
+        }
         Ok(())
     }
 }
@@ -172,6 +241,7 @@ mod tests {
     use super::*;
     use crate::{Definition, Recompute};
 
+    const BUCKETS: usize = 64;
     const SUMS: &str = "[aggregates]\nn = 'count'\nsum = 'sum(n)'\nother = 'sum(m)'";
     const EXTREMES: &str = "[aggregates]\nleast = 'min(n)'\nmean = 'avg(n)'\nmost = 'max(m)'\ntop = 'max(n)'";
     /// The user and the fields `n` and `m` of each document.
@@ -193,22 +263,26 @@ mod tests {
     fn view_of(definition: &Definition, documents: &[(u32, &str, &str)]) -> (BTreeMap<Bytes, Bytes>, ViewSum) {
         let projector = Projector::compile(definition, Edition::NEWEST).unwrap();
         let mut model = Recompute::compile(definition, Edition::NEWEST).unwrap();
-        let mut sum = ViewSum::default();
+        let mut sum = ViewSum::new(projector.kind(), BUCKETS);
 
         for ((user, n, m), key) in documents.iter().zip(b'a'..) {
             let document = format!(r#"{{"user":{user},"n":{n},"m":{m}}}"#);
             model.add(0, &[key], document.as_bytes()).unwrap();
             for part in projector.contributions(0, &[key], document.as_bytes()).unwrap() {
-                sum.add(projector.kind(), &part);
+                sum.add(&part);
             }
         }
         (model.rows().unwrap(), sum)
     }
 
     fn agree(definition: &Definition, rows: &BTreeMap<Bytes, Bytes>, expected: &ViewSum) -> bool {
-        let mut stored = StoredSum::new(Projector::compile(definition, Edition::NEWEST).unwrap());
+        suspects(definition, rows, expected).is_empty()
+    }
+
+    fn suspects(definition: &Definition, rows: &BTreeMap<Bytes, Bytes>, expected: &ViewSum) -> Suspects {
+        let mut stored = StoredSum::new(Projector::compile(definition, Edition::NEWEST).unwrap(), BUCKETS);
         rows.iter().for_each(|(key, value)| stored.add(key, value.clone()).unwrap());
-        stored.finish().unwrap().agree_with(expected)
+        stored.finish().unwrap().suspects(expected)
     }
 
     #[test]
@@ -225,9 +299,23 @@ mod tests {
                     let mut rows = right.clone();
                     rows.remove(key);
                     rows.extend(value.map(|value| (key.clone(), value.clone())));
-                    assert_eq!(agree(&definition, &rows, &expected), rows == right, "{kind} {key:?} {value:?}");
+                    let found = suspects(&definition, &rows, &expected);
+                    assert_eq!(found.is_empty(), rows == right, "{kind} {key:?} {value:?}");
+                    assert_eq!(found.contains(key), rows != right, "{kind} {key:?} {value:?}");
                 }
             }
+        }
+    }
+
+    #[test]
+    fn all_rows_of_a_lost_document_are_suspects() {
+        for (kind, rest) in [("aggregate", EXTREMES), ("merged", "as = 'p'")] {
+            let definition = definition(kind, rest);
+            let (right, expected) = view_of(&definition, &DOCUMENTS);
+            let (rows, _) = view_of(&definition, &DOCUMENTS[..5]);
+
+            let found = suspects(&definition, &rows, &expected);
+            assert!(right.keys().all(|key| rows.contains_key(key) || found.contains(key)), "{kind}");
         }
     }
 

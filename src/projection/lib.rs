@@ -59,7 +59,7 @@ mod window;
 
 pub use apply::{Members, apply};
 pub use census::{Census, Surveyor};
-pub use checksum::{StoredRows, StoredSum, ViewSum};
+pub use checksum::{StoredRows, StoredSum, Suspects, ViewSum};
 pub use contribution::Contribution;
 pub use definition::{
     Aggregate, BadDocuments, DEFINITION_BYTES_MAX, Definition, Function, Kind, stops_at_bad_documents,

@@ -124,19 +124,26 @@ impl Window {
 
     /// Adds a contribution of a document. Adds the rows that depend on it alone to `sum`, even if they lie outside the
     /// window.
-    pub fn add(&mut self, part: &Contribution, mut sum: Option<&mut RowSum>) {
+    pub fn add(&mut self, part: &Contribution, sum: Option<&mut RowSum>) {
+        if let Some(sum) = sum {
+            part.rows.iter().for_each(|(rest, value)| sum.add(&key::under(&part.tag, rest), value));
+        }
+        self.add_where(part, |_| true);
+    }
+
+    /// Adds a contribution to the rows whose keys are wanted. The totals of a group are wanted with its visible row.
+    pub(crate) fn add_where(&mut self, part: &Contribution, is_wanted: impl Fn(&[u8]) -> bool) {
         for (rest, value) in &part.rows {
             let key = key::under(&part.tag, rest);
-            if let Some(sum) = &mut sum {
-                sum.add(&key, value);
-            }
-            if !self.only_groups {
+            if !self.only_groups && is_wanted(&key) {
                 self.change(&key, |_| Row::Single(value.clone()));
             }
         }
-        if self.projector.kind() != Kind::Rekeyed {
-            self.add_to_group(part, b"");
+
+        if self.projector.kind() == Kind::Rekeyed || !is_wanted(&key::under(&part.tag, b"")) {
+            return;
         }
+        self.add_to_group(part, b"");
         if self.projector.kind() == Kind::Aggregate {
             self.add_to_group(part, &key::totals());
         }

@@ -3,7 +3,7 @@
 //! The leader advances the horizon of its shard in steps, each by an entry of the log, so that all replicas trim the
 //! same history. The horizon stays behind the current time by the table's history window, and it does not pass *pinned*
 //! history. A view that is being built pins the history of its source: it reads the source as of one time, and then all
-//! changes since, which may take longer than the window.
+//! changes since, which may take longer than the window. A requested comparison of a view pins history too.
 //!
 //! A pin is a request by a view worker on this node, and expires soon after its last renewal. So nothing has to be
 //! cleaned up if the worker disappears. Pins are not replicated, so a new leader has none. Normally the workers renew
@@ -33,14 +33,26 @@ const PIN_LASTS: Duration = Duration::from_secs(60);
 /// with a longer history window.
 const PINNED_MAX_MS: u64 = 24 * 3_600_000;
 
-/// The pins of a shard: for each view that is being built, the start of the history that it still has to read, and the
-/// time of its last renewal.
+/// The owner of a pin.
+#[derive(PartialEq, Eq, Hash)]
+enum Holder {
+    /// A view that is being built. Its pin moves forward.
+    View(TableId),
+    /// All comparisons of views that read this version.
+    Readers(Timestamp),
+}
+
+/// The pins of a shard: for each holder, the start of the history that it still has to read, and the time of its last
+/// renewal.
 #[derive(Default)]
-pub(super) struct Pins(Mutex<HashMap<TableId, (Timestamp, Instant)>>);
+pub(super) struct Pins(Mutex<HashMap<Holder, (Timestamp, Instant)>>);
 
 impl Pins {
-    fn set(&self, holder: TableId, from: Timestamp, now: Instant) {
-        self.0.lock().insert(holder, (from, now));
+    fn set(&self, holder: Holder, from: Timestamp, now: Instant) {
+        let mut pins = self.0.lock();
+        // A follower never calls `bound`.
+        pins.retain(|_, (_, renewed)| now.saturating_duration_since(*renewed) < PIN_LASTS);
+        pins.insert(holder, (from, now));
     }
 
     /// The latest horizon that the pins and `held` allow, at most `wanted`, which is the horizon without them. `held` is
@@ -58,7 +70,12 @@ impl Shard {
     /// Keeps the shard's history from this version on, for a view that is being built. The pin expires unless the view
     /// worker calls this again in time. Only pins on the leader have an effect.
     pub fn pin_history(&self, holder: TableId, from: Timestamp) {
-        self.pins.set(holder, from, self.clock.now());
+        self.pins.set(Holder::View(holder), from, self.clock.now());
+    }
+
+    /// Like [`Shard::pin_history`], for a comparison that reads this version.
+    pub fn pin_version(&self, version: Timestamp) {
+        self.pins.set(Holder::Readers(version), version, self.clock.now());
     }
 
     /// Regular maintenance: drops old checksum marks and searches and, on the leader, measures the shard's size and
@@ -119,16 +136,20 @@ mod tests {
         let wanted = at(PINNED_MAX_MS * 2);
         assert_eq!(pins.bound(wanted, None, now), wanted);
         let (one, other) = (at(wanted.millis() - 5_000), at(wanted.millis() - 9_000));
-        pins.set(TableId(7), one, now);
-        pins.set(TableId(8), other, now);
+        pins.set(Holder::View(TableId(7)), one, now);
+        pins.set(Holder::View(TableId(8)), other, now);
         assert_eq!(pins.bound(wanted, None, now), other);
         // The worker renews its pin with its new position.
-        pins.set(TableId(8), at(wanted.millis() + 1), now + PIN_LASTS / 2);
+        pins.set(Holder::View(TableId(8)), at(wanted.millis() + 1), now + PIN_LASTS / 2);
         assert_eq!(pins.bound(wanted, None, now + PIN_LASTS / 2), one);
         assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), wanted, "one has expired, the other is later");
         assert_eq!(pins.bound(wanted, Some(other), now + PIN_LASTS), other, "held for a backup");
+        // A later comparison does not release the history of one that still runs.
+        pins.set(Holder::Readers(other), other, now + PIN_LASTS);
+        pins.set(Holder::Readers(one), one, now + PIN_LASTS);
+        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), other);
         // A pin holds back at most one day of history beyond the window.
-        pins.set(TableId(9), at(1), now + PIN_LASTS);
+        pins.set(Holder::View(TableId(9)), at(1), now + PIN_LASTS);
         assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), at(wanted.millis() - PINNED_MAX_MS));
     }
 }

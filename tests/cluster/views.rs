@@ -392,6 +392,37 @@ async fn damage_rows(cluster: &mut Cluster, client: &Client, settings: &[&str]) 
     cluster.healthy().await;
 }
 
+/// The writes leave the shards of the view at different versions of the source.
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn each_leader_scans_the_sources_once_for_a_comparison_during_writes() {
+    const QUIET_ORDERS: u64 = 600;
+    const CHANGING_ORDERS: u64 = 80;
+    const SCANNED: &str = "trivet_view_source_rows_scanned_total";
+
+    let mut cluster = Cluster::of_nodes(3, |node| node.settings.push("views.scrub_percent=0".into()));
+    cluster.ids().into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+    cluster.trivet(&["cluster", "pause"]).ok();
+    cluster.create_hash_table("orders", 2).await;
+    let client = connect(&cluster).await;
+    fill(&client, QUIET_ORDERS).await;
+    create(&cluster, &STATS.replace("shards = 2", "shards = 9"), true);
+
+    let scanned = || futures::future::join_all(cluster.ids().into_iter().map(|id| cluster.metric(id, SCANNED)));
+    let orders = Orders::start(&client, 2);
+    for _ in 0..8 {
+        orders.progress(20).await;
+        let before = scanned().await;
+        let found = cluster.trivet(&["view", "verify", "user_stats", "-o", "json"]).json();
+        assert_eq!(found["shards"].as_array().map(Vec::len), Some(9), "{found}");
+
+        let most = scanned().await.iter().zip(before).map(|(after, before)| (after - before) as u64).max();
+        assert!(most.is_some_and(|rows| (QUIET_ORDERS..=QUIET_ORDERS + CHANGING_ORDERS).contains(&rows)), "{most:?}");
+    }
+    orders.finish(0).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
 async fn altered_missing_and_extra_rows_of_a_view_are_found_and_repaired() {

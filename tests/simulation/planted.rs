@@ -87,6 +87,7 @@ found! {
     a_group_that_misses_its_new_maximum_is_found: UnmovedExtreme;
     a_product_in_floating_point_is_found: ProductThroughDouble;
     a_time_zone_from_the_build_is_found: ZoneFromBuild;
+    a_comparison_that_misses_a_damaged_group_is_found: UncheckedGroupRow;
     a_stale_group_in_the_cache_is_found: StaleGroup;
     a_node_that_follows_a_wrong_clock_is_found: ClockFollowedAnywhere;
     a_write_refused_after_it_was_sent_is_found: RefusedAfterSending;

@@ -190,7 +190,7 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         // No simulated run exposes this fault, because it needs a disk that compaction has cleared.
         Bug::SilentTrim => plan,
         // The ordinary calls suffice: documents that move to another user, reads with a token.
-        Bug::SkippedViewEvent | Bug::TokenOfTheView => plan.views(false),
+        Bug::SkippedViewEvent | Bug::TokenOfTheView | Bug::UncheckedGroupRow => plan.views(false),
         // View maintenance must be interrupted between the two commands.
         Bug::CursorBeforeRows => plan.views(false).faults(&[Crash, Transfer]),
         // The new leader of a source must send an update while that of the old leader is not yet applied.

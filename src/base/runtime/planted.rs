@@ -139,6 +139,8 @@ pub enum Bug {
     ProductThroughDouble,
     /// A view takes the offsets of a time zone from the node's build, and not from its definition.
     ZoneFromBuild,
+    /// The checksum of a view covers the totals of a group, but not its visible row.
+    UncheckedGroupRow,
 }
 
 impl Bug {
@@ -181,7 +183,7 @@ impl Bug {
     ];
 
     /// The other planted faults.
-    const OTHERS: [Bug; 26] = [
+    const OTHERS: [Bug; 27] = [
         Bug::CommitWithoutVote,
         Bug::CommitBeforePrepare,
         Bug::TransactionTwice,
@@ -208,6 +210,7 @@ impl Bug {
         Bug::BackupWithoutDeletions,
         Bug::ProductThroughDouble,
         Bug::ZoneFromBuild,
+        Bug::UncheckedGroupRow,
     ];
 
     /// All planted faults.
@@ -278,6 +281,7 @@ impl Bug {
             Bug::BackupWithoutDeletions => "backup-without-deletions",
             Bug::ProductThroughDouble => "product-through-double",
             Bug::ZoneFromBuild => "zone-from-build",
+            Bug::UncheckedGroupRow => "unchecked-group-row",
         }
     }
 }

@@ -67,6 +67,8 @@ impl Level {
     pub const ZSTD: Level = Level(4);
     /// From this level on, every leader of the catalog keeps the tables of the order service on the same nodes.
     pub const TABLE_GROUPS: Level = Level(4);
+    /// The comparison of a view reports the result of each shard.
+    pub const SHARD_RESULTS: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

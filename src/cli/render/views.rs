@@ -428,6 +428,7 @@ mod tests {
                 samples,
                 unfit: 0,
                 unfit_samples: vec![],
+                shards: vec![],
             };
             Finding { shard: ShardId(shard), check }
         };

@@ -1,15 +1,16 @@
 //! `view verify`: compares a view with its sources.
 //!
-//! `verify` makes a separate call for each shard of the view. So it can show progress, and an error names the shard. A
-//! split or merge during the comparison gives a shard a new range and epoch. So `verify` continues until it has
-//! compared every shard at its current epoch.
+//! `verify` asks for the whole view in one call, so that each leader reads the sources once. It makes a call for each
+//! shard that this leaves without a result. A split or merge during the comparison gives a shard a new range and epoch.
+//! So `verify` continues until it has compared every shard at its current epoch.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use indicatif::ProgressBar;
-use trivet_base::types::{Epoch, Error, Reason, ShardId};
+use trivet_base::types::{Epoch, Error, Level, Reason, ShardId};
 use trivet_client::Client;
-use trivet_wire::admin::ViewState;
+use trivet_wire::admin::{ViewState, ViewVerification};
 
 use super::progress::bar;
 use super::table_of_view;
@@ -17,7 +18,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::render::{self, Finding};
 
-/// Deadline for comparing one shard. It is the longest that nodes accept.
+/// Deadline of one call. It is the longest that nodes accept.
 const VERIFY_TIME: Duration = Duration::from_secs(600);
 /// Maximum number of rounds in which `verify` compares shards. Each round compares only the shards that were split or
 /// merged during the previous one, so a few rounds are enough.
@@ -89,10 +90,17 @@ async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec
             return Ok(findings);
         }
         bar.set_length((seen.len() + new.len()) as u64);
+        let mut results =
+            if seen.is_empty() && new.len() > 1 { compare_at_once(client, args, bar).await? } else { BTreeMap::new() };
+
         for shard in new {
             bar.set_message(format!("shard {}", shard.id.0));
             seen.push((shard.id, shard.epoch));
-            match admin.verify_view(&args.name, Some(shard.id), args.repair).await {
+            let compared = match results.remove(&shard.id) {
+                Some(check) => Ok(check),
+                None => admin.verify_view(&args.name, Some(shard.id), args.repair).await,
+            };
+            match compared {
                 Ok(check) => {
                     // A shard is compared again after a split or merge. If the first comparison found differences, the
                     // report keeps them.
@@ -109,6 +117,26 @@ async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec
     }
     let text = format!("the shards of {} kept changing during the comparison; try again", args.name);
     Err(Error::new(Reason::Conflict, text).into())
+}
+
+/// Compares all shards in one call. Returns no results if the cluster cannot report them, or not within the deadline.
+async fn compare_at_once(
+    client: &Client,
+    args: &Verify,
+    bar: &ProgressBar,
+) -> Ended<BTreeMap<ShardId, ViewVerification>> {
+    if client.level() < Level::SHARD_RESULTS {
+        return Ok(BTreeMap::new());
+    }
+
+    bar.set_message("all shards");
+    match client.admin().within(VERIFY_TIME).verify_view(&args.name, None, args.repair).await {
+        Ok(found) => Ok(found.shards.into_iter().collect()),
+        Err(error) if matches!(error.reason, Reason::DeadlineExceeded | Reason::ResultUndetermined) => {
+            Ok(BTreeMap::new())
+        }
+        Err(error) => Err(error.into()),
+    }
 }
 
 /// After a repair, compares again the shards that had differing rows.

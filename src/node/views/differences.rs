@@ -4,50 +4,37 @@
 use bytes::Bytes;
 use trivet_base::keyspace::Layout;
 use trivet_base::types::Result;
-use trivet_projection::{Projector, StoredSum, Window, is_of_group};
+use trivet_projection::{Suspects, Window};
 
-use super::verify::{Difference, Pass, SAMPLES_MAX, ViewCheck};
+use super::verify::{Difference, SAMPLES_MAX, ViewCheck};
 
-/// The comparison of one shard in one pass.
+/// The comparison of the suspect rows of one shard in one pass.
 pub(super) struct Differences {
     layout: Layout,
-    only_groups: bool,
+    suspects: Suspects,
     /// The computed rows that are not compared yet.
     pub window: Window,
-    /// The counts of rows and differences.
+    /// The counts of differences.
     pub check: ViewCheck,
-    /// How many of the counted rows depend on all documents of their tag.
-    pub group_rows: u64,
-    /// In the first pass: the checksum of the stored rows.
-    pub stored: Option<StoredSum>,
     /// For each row that differs: its encoded key, and the correct value or `None` if the row must not exist.
     pub wrong: Vec<(Bytes, Option<Bytes>)>,
 }
 
 impl Differences {
     /// Begins without findings.
-    pub fn new(projector: &Projector, layout: Layout, window: Window, pass: &Pass) -> Differences {
-        let stored = pass.is_first().then(|| StoredSum::new(projector.clone()));
-        let check = ViewCheck::default();
-        Differences { layout, only_groups: pass.only_groups, window, check, group_rows: 0, stored, wrong: Vec::new() }
+    pub fn new(layout: Layout, window: Window, suspects: Suspects) -> Differences {
+        Differences { layout, suspects, window, check: ViewCheck::default(), wrong: Vec::new() }
     }
 
     /// Compares the next stored row.
     pub fn add_stored(&mut self, encoded: Bytes, value: Option<Bytes>) -> Result<()> {
         let key = self.layout.decode(&encoded)?;
-        let is_single = !is_of_group(&key);
-        if let Some(stored) = &mut self.stored {
-            stored.add(&key, value.clone().unwrap_or_default())?;
-        }
-        if (is_single && self.only_groups) || self.window.end().is_some_and(|end| encoded >= *end) {
+        if !self.suspects.contains(&key) || self.window.end().is_some_and(|end| encoded >= *end) {
             return Ok(());
         }
         self.add_missing_before(&encoded)?;
         // No key lies between a key and that key with a zero byte appended.
         let expected = self.window.take_before(&[&encoded[..], &[0]].concat())?.map(|(_, value)| value);
-        if expected.is_some() {
-            self.count(&key);
-        }
         match expected {
             None => self.note(&key, Difference::Invented, encoded, None),
             Some(_) if expected == value => {}
@@ -60,15 +47,9 @@ impl Differences {
     pub fn add_missing_before(&mut self, before: &[u8]) -> Result<()> {
         while let Some((encoded, value)) = self.window.take_before(before)? {
             let key = self.layout.decode(&encoded)?;
-            self.count(&key);
             self.note(&key, Difference::Missing, encoded, Some(value));
         }
         Ok(())
-    }
-
-    fn count(&mut self, key: &[u8]) {
-        self.check.rows += 1;
-        self.group_rows += u64::from(is_of_group(key));
     }
 
     fn note(&mut self, key: &[u8], difference: Difference, encoded: Bytes, value: Option<Bytes>) {
@@ -89,58 +70,97 @@ mod tests {
     use std::collections::BTreeMap;
 
     use trivet_base::types::{Edition, Partitioning, TableId};
-    use trivet_projection::{Definition, Recompute};
+    use trivet_projection::{Contribution, Definition, Projector, Recompute, StoredSum, ViewSum};
 
     use super::*;
 
-    #[test]
-    fn each_damaged_row_is_found_in_exactly_one_pass() {
-        let text = "name = 'v'\nkind = 'aggregate'\n[[sources]]\ntable = 't'\npartition_by = 'user'\n\
-                    [aggregates]\nmost = 'max(n)'";
-        let definition = Definition::parse(text).expect("a definition");
-        let projector = Projector::compile(&definition, Edition::NEWEST).expect("a definition");
-        let layout = Layout { table: TableId(7), partitioning: Partitioning::Hash };
-        let documents: Vec<_> =
-            (0..12).map(|n| (format!("k{n}"), format!(r#"{{"user":{},"n":{n}}}"#, n % 3))).collect();
-        let mut model = Recompute::compile(&definition, Edition::NEWEST).expect("a definition");
-        documents.iter().for_each(|(key, value)| model.add(0, key.as_bytes(), value.as_bytes()).expect("added"));
-        let right: BTreeMap<Bytes, Bytes> =
-            model.rows().expect("rows").into_iter().map(|(key, value)| (layout.encode(&key), value)).collect();
-        let keys: Vec<&Bytes> = right.keys().collect();
-        for (number, bytes_max) in (0..keys.len()).flat_map(|number| [(number, 1), (number, 1_500), (number, 1 << 20)])
-        {
-            let mut stored = right.clone();
+    const LAYOUT: Layout = Layout { table: TableId(7), partitioning: Partitioning::Hash };
+
+    /// An aggregate with three groups.
+    struct View {
+        projector: Projector,
+        parts: Vec<Contribution>,
+        right: BTreeMap<Bytes, Bytes>,
+    }
+
+    impl View {
+        fn of(documents: u32) -> View {
+            let text = "name = 'v'\nkind = 'aggregate'\n[[sources]]\ntable = 't'\npartition_by = 'user'\n\
+                        [aggregates]\nmost = 'max(n)'";
+            let definition = Definition::parse(text).unwrap();
+            let projector = Projector::compile(&definition, Edition::NEWEST).unwrap();
+
+            let mut model = Recompute::compile(&definition, Edition::NEWEST).unwrap();
+            let mut parts = Vec::new();
+            for n in 0..documents {
+                let (key, value) = (format!("k{n}"), format!(r#"{{"user":{},"n":{n}}}"#, n % 3));
+                model.add(0, key.as_bytes(), value.as_bytes()).unwrap();
+                parts.extend(projector.contributions(0, key.as_bytes(), value.as_bytes()).unwrap());
+            }
+
+            let right = model.rows().unwrap().into_iter().map(|(key, value)| (LAYOUT.encode(&key), value)).collect();
+            View { projector, parts, right }
+        }
+
+        fn suspects(&self, stored: &BTreeMap<Bytes, Bytes>, buckets: usize) -> Suspects {
+            let mut expected = ViewSum::new(self.projector.kind(), buckets);
+            self.parts.iter().for_each(|part| expected.add(part));
+
+            let mut sum = StoredSum::new(self.projector.clone(), buckets);
+            stored.iter().for_each(|(key, value)| sum.add(&LAYOUT.decode(key).unwrap(), value.clone()).unwrap());
+            sum.finish().unwrap().suspects(&expected)
+        }
+
+        /// Damages three rows that `number` chooses, and asserts that the search finds them. Returns its passes.
+        fn passes(&self, number: usize, buckets: usize, bytes_max: usize) -> usize {
+            let keys: Vec<&Bytes> = self.right.keys().collect();
+            let mut stored = self.right.clone();
             stored.remove(keys[number]);
             stored.insert(keys[(number + 5) % keys.len()].clone(), "damaged".into());
-            stored.insert(layout.encode(format!("{{{number}}}/invented").as_bytes()), "1".into());
-            let (mut all, mut repaired, mut next) = (ViewCheck::default(), stored.clone(), Some(Bytes::new()));
+            stored.insert(LAYOUT.encode(format!("{{{number}}}/invented").as_bytes()), "1".into());
+            let suspects = self.suspects(&stored, buckets);
+
+            let mut all = ViewCheck::default();
+            let mut passes = 0;
+            let mut next = Some(Bytes::new());
             while let Some(start) = next {
-                let pass = Pass { start, only_groups: false, bytes_max };
-                let mut window = Window::new(projector.clone(), layout.clone(), pass.start.clone(), false, bytes_max);
-                for (key, value) in &documents {
-                    let parts = projector.contributions(0, key.as_bytes(), value.as_bytes()).expect("not bad");
-                    parts.iter().for_each(|part| window.add(part, None));
-                }
+                let mut window = Window::new(self.projector.clone(), LAYOUT, start.clone(), false, bytes_max);
+                self.parts.iter().for_each(|part| suspects.add_to(&mut window, part));
                 next = window.end().cloned();
-                let mut found = Differences::new(&projector, layout.clone(), window, &pass);
-                for (key, value) in stored.range(pass.start.clone()..) {
-                    found.add_stored(key.clone(), Some(value.clone())).expect("compared");
+                passes += 1;
+
+                let mut found = Differences::new(LAYOUT, window, suspects.clone());
+                for (key, value) in stored.range(start..) {
+                    found.add_stored(key.clone(), Some(value.clone())).unwrap();
                 }
-                found.add_missing_before(b"\xff").expect("compared");
+                found.add_missing_before(b"\xff").unwrap();
                 for (key, value) in found.wrong {
-                    match value {
-                        Some(value) => repaired.insert(key, value),
-                        None => repaired.remove(&key),
-                    };
+                    stored.remove(&key);
+                    stored.extend(value.map(|value| (key, value)));
                 }
                 all.add(found.check);
             }
-            assert_eq!(
-                (all.rows, all.missing, all.invented, all.other),
-                (right.len() as u64, 1, 1, 1),
-                "{number}, {bytes_max}"
-            );
-            assert_eq!(repaired, right);
+
+            assert_eq!((all.missing, all.invented, all.other), (1, 1, 1), "{number}, {buckets}, {bytes_max}");
+            assert_eq!(stored, self.right);
+            passes
         }
+    }
+
+    #[test]
+    fn each_damaged_row_is_found_in_exactly_one_pass() {
+        let view = View::of(12);
+        for number in 0..view.right.len() {
+            for (buckets, bytes_max) in [(1, 1), (1, 1_500), (8, 1), (64, 1_500), (64, 1 << 20)] {
+                view.passes(number, buckets, bytes_max);
+            }
+        }
+    }
+
+    #[test]
+    fn one_pass_finds_a_few_damaged_rows_in_a_view_that_fills_many_windows() {
+        let view = View::of(1_000);
+        assert!(view.passes(500, 1, 10_000) > 20);
+        assert_eq!(view.passes(500, 1_024, 10_000), 1);
     }
 }

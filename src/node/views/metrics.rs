@@ -12,6 +12,8 @@ pub const VIEW_BAD_DOCUMENTS: &str = "trivet_view_bad_documents_total";
 pub const VIEW_FELL_BEHIND: &str = "trivet_view_fell_behind_total";
 /// Rows of views compared with their sources.
 pub const VIEW_ROWS_VERIFIED: &str = "trivet_view_rows_verified_total";
+/// Rows of sources that comparisons of views have scanned.
+pub const VIEW_SOURCE_ROWS_SCANNED: &str = "trivet_view_source_rows_scanned_total";
 /// Rows of views that differed from their sources.
 pub const VIEW_MISMATCHES: &str = "trivet_view_mismatches_total";
 /// Rows of views repaired.
@@ -32,6 +34,7 @@ pub fn describe() {
         "How often a source had already trimmed changes that a view still needed"
     );
     metrics::describe_counter!(VIEW_ROWS_VERIFIED, "Rows of views compared with their sources");
+    metrics::describe_counter!(VIEW_SOURCE_ROWS_SCANNED, "Rows of sources that comparisons of views have scanned");
     metrics::describe_counter!(VIEW_MISMATCHES, "Rows of views that differed from their sources");
     metrics::describe_counter!(VIEW_REPAIRS, "Rows of views repaired");
     metrics::describe_counter!(VIEW_SCRUBS, "Automatic comparisons of views with their sources");

@@ -17,9 +17,9 @@
 //! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
 //! - `lag` measures how far views lag behind their sources, and `problems` reports those that lag or have stopped.
-//! - `verify` compares views with their sources and repairs them. `expected` computes the correct rows,
-//!   `differences` finds those that differ, `time_share` limits the processor time, and `scrub` runs comparisons
-//!   automatically.
+//! - `verify` compares views with their sources. `readings` and `source_pages` read the sources, `expected` computes
+//!   the correct rows, and `search` repairs the `differences`. `time_share` limits the processor time, `progress` lets
+//!   long comparisons finish, and `scrub` runs comparisons automatically.
 //! - `projector` compiles definitions, and has the threads on which all of these evaluate them.
 //! - `meter` measures the load of clients.
 //! - `bad_documents` reports the bad document at which a view has stopped, and `census` counts bad documents: those
@@ -40,9 +40,13 @@ mod meter;
 pub mod metrics;
 mod page;
 mod problems;
+mod progress;
 mod projector;
+mod readings;
 mod scrub;
+mod search;
 mod shards;
+mod source_pages;
 mod throttle;
 mod time_share;
 mod verify;
@@ -51,10 +55,12 @@ mod workers;
 
 pub use bad_documents::{BadDocument, Stops, StopsAsk};
 pub use census::{CensusAsk, Censuses, SourceCensus};
+pub use progress::verify_on;
+pub(crate) use progress::{PinAsk, ProgressAsk};
 pub use projector::on_view_thread;
 pub use scrub::ScrubOptions;
 pub use shards::{VIEW_COMMAND, ViewShards, WatermarksAnswer, WatermarksAsk};
-pub use verify::{Comparison, Difference, VERIFY_TIMEOUT, VerifyAsk, ViewCheck};
+pub use verify::{Comparison, Difference, ShardChecks, VERIFY_TIMEOUT, VerifyAsk, ViewCheck};
 
 use std::sync::Arc;
 

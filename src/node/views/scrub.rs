@@ -78,6 +78,7 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
             let percent = shares.get(&entry.descriptor.id).copied().unwrap_or(options.percent);
             let share = TimeShare::background(member.clock(), percent);
             let compared = comparison.verify_shards(&entry, &shards, OnDifference::Repair, share).await;
+            let compared = compared.map(|checks| checks.all);
             let now = member.clock().now();
             let next = now + after(&entry, &compared, options.every);
             shares.insert(entry.descriptor.id, next_share(percent, options.percent, &compared));

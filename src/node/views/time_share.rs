@@ -5,19 +5,17 @@
 //! - The comparison of a view that was just built is in between: it should end soon, and clients of this node should
 //!   not notice it. It uses a small share while the node gets many client requests, and all of the time otherwise. At
 //!   the start it always runs at full speed for a short time ([`AT_FIRST`]), which is enough for a view with few rows
-//!   or with sources that are still empty. After half of its timeout, it runs at full speed again, so that it ends in
-//!   time.
+//!   or with sources that are still empty. After [`GENTLE_MAX`], it runs at full speed again, so that a large view does
+//!   not stay unready for hours.
 //!
 //! A comparison pauses in proportion to the time that each page took, so a busy machine slows it down further.
 
 use std::time::Duration;
 
 use trivet_base::runtime::{Clock, Instant, sleep, yield_now};
-use trivet_base::types::{Error, Reason, Result};
 use trivet_shard::Registry;
 
 use super::meter::{Asked, Meter};
-use super::verify::VERIFY_TIMEOUT;
 
 /// Rows read at once at full speed.
 const PAGE_ROWS: usize = 1_000;
@@ -33,12 +31,14 @@ const BUSY_PER_SECOND: f64 = 200.0;
 const BESIDE_CLIENTS: u32 = 10;
 /// How long a comparison runs at full speed at the start. This is too short for clients to notice.
 const AT_FIRST: Duration = Duration::from_millis(250);
+/// How long the comparison of a new view gives way to clients.
+const GENTLE_MAX: Duration = Duration::from_secs(300);
 
 /// Limits the time of one comparison.
 pub(super) struct TimeShare {
     clock: Clock,
     page_began: Instant,
-    deadline: Option<Instant>,
+    began: Instant,
     /// Percentage of the time in which the comparison works. It pauses for the rest of the time.
     percent: u32,
     beside: Option<Beside>,
@@ -57,26 +57,20 @@ impl TimeShare {
     /// Allows all of the thread's time, for a comparison whose caller waits.
     pub fn asked(clock: &Clock) -> TimeShare {
         let now = clock.now();
-        TimeShare {
-            clock: clock.clone(),
-            page_began: now,
-            deadline: Some(now + VERIFY_TIMEOUT),
-            percent: 100,
-            beside: None,
-        }
+        TimeShare { clock: clock.clone(), page_began: now, began: now, percent: 100, beside: None }
     }
 
     /// Allows all of the thread's time, but only a small share while these replicas get many client requests.
     pub fn beside_clients(clock: &Clock, replicas: &Registry) -> TimeShare {
         let now = clock.now();
-        let hurry_from = now + VERIFY_TIMEOUT / 2;
+        let hurry_from = now + GENTLE_MAX;
         let beside = Beside { meter: Meter::new(now, Asked::of_all(replicas)), at_first: AT_FIRST, hurry_from };
         TimeShare { beside: Some(beside), ..TimeShare::asked(clock) }
     }
 
-    /// Allows this percentage of the thread's time, without a deadline.
+    /// Allows this percentage of the thread's time.
     pub fn background(clock: &Clock, percent: u32) -> TimeShare {
-        TimeShare { percent: percent.clamp(1, 100), deadline: None, ..TimeShare::asked(clock) }
+        TimeShare { percent: percent.clamp(1, 100), ..TimeShare::asked(clock) }
     }
 
     /// Maximum number of rows to read at once.
@@ -84,17 +78,14 @@ impl TimeShare {
         if self.percent < 100 { GENTLE_PAGE_ROWS } else { PAGE_ROWS }
     }
 
+    /// The time since the comparison began.
+    pub fn elapsed(&self) -> Duration {
+        self.clock.now() - self.began
+    }
+
     /// Pauses after a page.
-    ///
-    /// Errors: `DEADLINE_EXCEEDED` if the comparison has reached its timeout.
-    pub async fn rest(&mut self, replicas: &Registry) -> Result<()> {
+    pub async fn rest(&mut self, replicas: &Registry) {
         let now = self.clock.now();
-        if self.deadline.is_some_and(|deadline| now > deadline) {
-            return Err(Error::new(
-                Reason::DeadlineExceeded,
-                "comparing the view with its sources took too long; run it again while the cluster is less busy",
-            ));
-        }
         let took = now - self.page_began;
         if let Some(beside) = &mut self.beside {
             self.percent = beside.percent(now, took, || Asked::of_all(replicas));
@@ -107,7 +98,6 @@ impl TimeShare {
             sleep(rest).await;
         }
         self.page_began = self.clock.now();
-        Ok(())
     }
 }
 
@@ -141,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_view_comparison_yields_to_clients_until_half_of_its_timeout_has_passed() {
+    fn a_view_comparison_yields_to_clients_for_a_limited_time() {
         let began = Clock::system().now();
         let second = Duration::from_secs(1);
         let asked = |requests| move || Asked { requests, written: 0 };

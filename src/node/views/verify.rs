@@ -4,17 +4,11 @@
 //! watermark that the shard had at exactly that version. The watermark says up to which version of each source the
 //! shard had applied the changes. The sources still keep the history of that version. So the node reads their rows as
 //! they were at that version (`as_of`), and computes the view from them with the same functions that maintain it
-//! (`expected`). Then it compares the stored and the computed rows one by one, hidden rows included. Writes continue
-//! during the comparison.
+//! (`expected`). Writes continue during the comparison.
 //!
-//! A row that differs is repaired only if it has not changed since the compared version ([`Repair`]). If view
-//! maintenance has changed it, the next comparison checks it.
-//!
-//! The first pass compares a checksum of all rows (`projection::ViewSum`), and only the first rows one by one. So a
-//! correct view takes one pass, however large it is. If the checksum differs, further passes find the rows. Each holds
-//! about [`PASS_BYTES`] of computed rows, and the next begins with the first row that did not fit ([`Pass`]). Each pass
-//! compares the shards at the version that they have when the pass begins. It reads the sources only once, for all
-//! shards that are at the same position in them.
+//! One pass compares a checksum of all rows, hidden ones included (`projection::ViewSum`). It scans the sources once
+//! for all shards (`readings`). If the checksum differs, `search` finds the rows and repairs them. A comparison may take
+//! any time while it makes `progress`.
 //!
 //! The caller of [`VerifyAsk`] waits for the result, so the comparison runs at full speed; with `gently`, it is slower
 //! while clients send many requests. `scrub` compares automatically and slowly.
@@ -32,38 +26,37 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::Watermark;
 use trivet_base::runtime::timeout;
 use trivet_base::types::{Error, ReadLevel, Reason, Result, ShardId, TableId, Timestamp};
-use trivet_projection::{StoredSum, Window};
-use trivet_shard::{PageRequest, Repair, Shard, ViewCommand};
+use trivet_projection::{StoredRows, StoredSum, Suspects, ViewSum};
+use trivet_shard::{PageRequest, Shard, ShardPage};
 
 use super::bad_documents::BadDocument;
-use super::differences::Differences;
-use super::expected::Expected;
+use super::expected::Totals;
 use super::metrics;
+use super::progress::Progress;
 use super::projector::Compiled;
+use super::readings::Reading;
 use super::shards::ViewShards;
 use super::time_share::TimeShare;
 use crate::membership::Member;
 use crate::peers::ask::{ASK_TIMEOUT, Question};
 use crate::router::Routing;
 
-/// Timeout of a comparison.
+/// How long a caller waits for a comparison that shows no progress. Nodes up to 0.4.0 show none, and stop by then.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(600);
-/// Approximate size of the rows held in the first pass, in bytes. A small view needs no second one for a repair.
-const FIRST_PASS_BYTES: usize = 1 << 20;
-/// Approximate size of the rows held in each further pass, in bytes.
-const PASS_BYTES: usize = 64 << 20;
+/// Number of buckets in the checksums of all compared shards together. Each takes 18 bytes.
+const BUCKETS: usize = 1 << 16;
+/// Maximum size of the changes that a comparison holds, in bytes. Beyond it, each version needs a scan of its own.
+const CHANGES_BYTES_MAX: usize = 16 << 20;
+/// Approximate number of samples of each kind in the results of all shards of one answer.
+const SHARD_SAMPLES_MAX: usize = 400;
 /// Maximum number of requested comparisons that run at a time. Others wait. `scrub` runs one more.
 const COMPARISONS_MAX: usize = 4;
 /// Bytes read at once.
-const PAGE_BYTES: usize = 1 << 20;
+pub(super) const PAGE_BYTES: usize = 1 << 20;
 /// Timeout for reading a page.
 pub(super) const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of differences, and of bad documents, listed in a result.
 pub(super) const SAMPLES_MAX: usize = 20;
-/// Maximum number of rows that one command repairs.
-const REPAIR_ROWS: usize = 200;
-/// A command takes no more rows to repair once their values have this many bytes.
-const REPAIR_BYTES: usize = 1 << 20;
 
 /// Asks a node to compare shards of a view with the sources. The node must lead these shards.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -143,31 +136,48 @@ impl ViewCheck {
     }
 }
 
+/// The answer to a [`VerifyAsk`]. It can also be decoded as a [`ViewCheck`], and the other way round.
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[non_exhaustive]
+pub struct ShardChecks {
+    /// The sum over all shards.
+    #[serde(flatten)]
+    pub all: ViewCheck,
+    /// The result of each shard. Nodes up to 0.4.0 send none.
+    #[serde(default)]
+    pub shards: Vec<(ShardId, ViewCheck)>,
+}
+
+impl ShardChecks {
+    /// Adds the results of other shards.
+    pub fn add(&mut self, other: ShardChecks) {
+        self.all.add(other.all);
+        self.shards.extend(other.shards);
+
+        let samples_max = SHARD_SAMPLES_MAX.div_ceil(self.shards.len().max(1));
+        for (_, check) in &mut self.shards {
+            check.samples.truncate(samples_max);
+            check.unfit_samples.truncate(samples_max);
+        }
+    }
+}
+
 /// A shard of a view, as of the version at which it is compared.
 pub(super) struct Moment {
-    shard: Arc<Shard>,
-    start: Bytes,
-    end: Bytes,
-    at: Timestamp,
-    /// The positions of the shard's ranges in the sources.
-    pub sections: Vec<Watermark>,
-}
-
-/// The rows compared in one pass.
-pub(super) struct Pass {
-    /// The encoded key at which the pass begins. Empty for the first pass.
+    pub shard: Arc<Shard>,
     pub start: Bytes,
-    /// Whether the pass leaves out the rows that depend on one document, because their checksum has agreed.
-    pub only_groups: bool,
-    /// The pass ends when its computed rows have this size.
-    pub bytes_max: usize,
+    pub end: Bytes,
+    pub at: Timestamp,
+    /// The positions of the shard's ranges in the sources.
+    sections: Vec<Watermark>,
 }
 
-impl Pass {
-    /// Whether this is the first pass, which also computes the totals of the shards.
-    pub fn is_first(&self) -> bool {
-        self.start.is_empty()
-    }
+/// A shard whose checksum was compared.
+pub(super) struct Compared {
+    pub moment: Moment,
+    pub suspects: Suspects,
+    /// `rows` counts the stored rows.
+    pub check: ViewCheck,
 }
 
 /// What a comparison does with the rows that differ.
@@ -181,14 +191,15 @@ pub(super) enum OnDifference {
 pub struct Comparison {
     pub(super) member: Arc<Member>,
     pub(super) routing: Arc<Routing>,
-    shards: Arc<ViewShards>,
+    pub(super) shards: Arc<ViewShards>,
+    pub(super) progress: Progress,
     running: Semaphore,
 }
 
 impl Comparison {
     /// Creates a `Comparison` that reads the sources through `routing`, whichever nodes host them.
     pub fn new(member: Arc<Member>, routing: Arc<Routing>, shards: Arc<ViewShards>) -> Comparison {
-        Comparison { member, routing, shards, running: Semaphore::new(COMPARISONS_MAX) }
+        Comparison { member, routing, shards, progress: Progress::default(), running: Semaphore::new(COMPARISONS_MAX) }
     }
 
     /// Compares shards of a view that this node leads.
@@ -196,6 +207,11 @@ impl Comparison {
     /// Errors: `NOT_LEADER`; `VIEW_BEHIND` while the view is being built; `HISTORY_TRIMMED` if the sources have trimmed
     /// the versions that the view is at.
     pub async fn verify(&self, question: VerifyAsk) -> Result<ViewCheck> {
+        Ok(self.verify_each(question).await?.all)
+    }
+
+    /// Like [`Self::verify`], with the result of each shard.
+    pub(crate) async fn verify_each(&self, question: VerifyAsk) -> Result<ShardChecks> {
         let known = || self.member.directory().table(question.view).cloned();
         let entry = match known() {
             Some(entry) => entry,
@@ -210,18 +226,28 @@ impl Comparison {
         };
         let shards = question.shards.into_iter().map(|shard| self.member.hosted(shard)).collect::<Result<Vec<_>>>()?;
         let on_difference = if question.repair { OnDifference::Repair } else { OnDifference::Report };
-        let _running = timeout(VERIFY_TIMEOUT, self.running.acquire()).await.ok_or_else(|| {
-            Error::new(Reason::DeadlineExceeded, "the node is busy with comparisons of views; try again later")
-        })?;
-        if question.gently {
-            let share = TimeShare::beside_clients(self.member.clock(), self.member.replicas());
-            match self.verify_shards(&entry, &shards, on_difference, share).await {
-                // The sources trimmed their history before the slow comparison ended. Run it at full speed.
-                Err(error) if error.reason == Reason::HistoryTrimmed => {}
-                compared => return compared,
+
+        let _requested = self.progress.register(question.view);
+        let _running = self.running.acquire().await;
+        let compared = async {
+            if question.gently {
+                let share = TimeShare::beside_clients(self.member.clock(), self.member.replicas());
+                match self.verify_shards(&entry, &shards, on_difference, share).await {
+                    // The sources trimmed their history before the slow comparison ended. Run it at full speed.
+                    Err(error) if error.reason == Reason::HistoryTrimmed => {}
+                    compared => return compared,
+                }
             }
+            self.verify_shards(&entry, &shards, on_difference, TimeShare::asked(self.member.clock())).await
+        };
+
+        let moments = self.moments(&shards).await?;
+        let readings = self.readings(&entry, &moments)?;
+        tokio::select! {
+            biased;
+            compared = Box::pin(compared) => compared,
+            dropped = self.keep_history(question.view, &moments, &readings) => Err(dropped),
         }
-        self.verify_shards(&entry, &shards, on_difference, TimeShare::asked(self.member.clock())).await
     }
 
     /// Like [`Self::verify`], with a limit on the time that the comparison uses.
@@ -231,30 +257,70 @@ impl Comparison {
         shards: &[Arc<Shard>],
         on_difference: OnDifference,
         mut share: TimeShare,
-    ) -> Result<ViewCheck> {
+    ) -> Result<ShardChecks> {
         let compiled = Compiled::of(entry, &self.member.directory()).await?;
-        let mut all = ViewCheck::default();
-        let mut next = Some(Pass { start: Bytes::new(), only_groups: false, bytes_max: FIRST_PASS_BYTES });
-        while let Some(pass) = next {
-            let (check, after) = self.compare((entry, &compiled), shards, pass, on_difference, &mut share).await?;
-            all.add(check);
-            next = after;
+        let mut compared = self.compare_checksums((entry, &compiled), shards, &mut share).await?;
+        self.search((entry, &compiled), &mut compared, on_difference, &mut share).await?;
+
+        // An alert can see the first increase of a counter only if the counter was exported with 0.
+        ::metrics::counter!(metrics::VIEW_MISMATCHES).increment(0);
+        ::metrics::counter!(metrics::VIEW_REPAIRS).increment(0);
+
+        let mut checks = ShardChecks::default();
+        for Compared { moment, mut check, .. } in compared {
+            check.rows = (check.rows + check.missing).saturating_sub(check.invented);
+            ::metrics::counter!(metrics::VIEW_ROWS_VERIFIED).increment(check.rows);
+            checks.add(ShardChecks { all: check.clone(), shards: vec![(moment.shard.id(), check)] });
         }
-        Ok(all)
+        Ok(checks)
     }
 
-    /// Compares the shards in one pass. Returns the result, and the next pass if one is needed.
-    async fn compare(
+    async fn compare_checksums(
         &self,
         (entry, compiled): (&TableEntry, &Compiled),
         shards: &[Arc<Shard>],
-        pass: Pass,
-        on_difference: OnDifference,
         share: &mut TimeShare,
-    ) -> Result<(ViewCheck, Option<Pass>)> {
+    ) -> Result<Vec<Compared>> {
+        let moments = self.moments(shards).await?;
+
+        // The changes come first, while the sources still have them in memory.
+        let mut readings = Vec::new();
+        let mut bytes_left = CHANGES_BYTES_MAX;
+        for reading in self.readings(entry, &moments)? {
+            match self.with_changes(reading.clone(), &mut bytes_left).await {
+                Some(shared) => readings.push(shared),
+                None => readings.extend(reading.by_version()),
+            }
+        }
+
+        // The stored rows come next, so that the view's shards may split or move while the sources are read.
+        let buckets = BUCKETS / moments.len().max(1);
+        let mut stored = Vec::new();
+        let mut totals = Vec::new();
+        for moment in &moments {
+            stored.push(self.stored_rows((entry, compiled), moment, buckets, share).await?);
+            totals.push(Totals {
+                sum: ViewSum::new(compiled.projector.kind(), buckets),
+                bad: 0,
+                bad_samples: Vec::new(),
+            });
+        }
+        let totals = self.expected((entry, compiled), readings, totals, share).await?;
+
+        let compared = moments.into_iter().zip(stored).zip(totals).map(|((moment, stored), totals)| {
+            let Totals { sum, bad: unfit, bad_samples: unfit_samples } = totals;
+            let check = ViewCheck { rows: stored.count, at: moment.at, unfit, unfit_samples, ..ViewCheck::default() };
+            Compared { moment, suspects: stored.suspects(&sum), check }
+        });
+        Ok(compared.collect())
+    }
+
+    /// The current state of these shards, in the order of their keys.
+    pub(super) async fn moments(&self, shards: &[Arc<Shard>]) -> Result<Vec<Moment>> {
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
         try_join_all(shards.iter().map(|shard| shard.confirm(deadline))).await?;
-        // Read all states at once, so that most ranges are at the same position.
+
+        // Read all states at once, so that few changes lie between their positions.
         let moments = shards.iter().map(|shard| {
             let state = shard.state();
             Moment {
@@ -266,107 +332,69 @@ impl Comparison {
             }
         });
         let mut moments: Vec<Moment> = moments.collect();
-        // The window yields its rows in the order of their keys.
         moments.sort_by(|one, other| one.start.cmp(&other.start));
         moments.dedup_by(|one, other| one.start == other.start);
-        let Expected { mut window, totals } = self.expected((entry, compiled), &moments, &pass, share).await?;
-        let end = window.end().cloned();
-
-        let mut checks = Vec::new();
-        let mut singles_agree = true;
-        let mut is_proven = true;
-        for (moment, totals) in moments.iter().zip(totals) {
-            let found = self.differences((entry, compiled), moment, window, &pass, on_difference, share).await?;
-            window = found.window;
-
-            let stored = found.stored.map(StoredSum::finish).transpose()?;
-            let agrees = stored.is_some_and(|stored| stored.agree_with(&totals.sum));
-            let has_all_rows = pass.is_first() && end.is_none();
-            debug_assert!(!has_all_rows || agrees == (found.check.differing() == 0), "checksum and rows disagree");
-            is_proven &= agrees;
-            singles_agree &= stored.is_some_and(|stored| stored.sum.singles == totals.sum.singles);
-
-            let check =
-                ViewCheck { at: moment.at, unfit: totals.bad, unfit_samples: totals.bad_samples, ..found.check };
-            checks.push((check, stored.unwrap_or_default(), found.group_rows));
-        }
-
-        let mut all = ViewCheck::default();
-        for (moment, (mut check, stored, group_rows)) in moments.iter().zip(checks) {
-            // No later pass counts the rows that a checksum has covered.
-            if is_proven {
-                check.rows = stored.count;
-            } else if singles_agree {
-                check.rows = stored.sum.singles.rows + group_rows;
-            }
-            note(entry, moment, &check);
-            all.add(check);
-        }
-
-        let only_groups = pass.only_groups || singles_agree;
-        Ok((all, end.filter(|_| !is_proven).map(|start| Pass { start, only_groups, bytes_max: PASS_BYTES })))
+        Ok(moments)
     }
 
-    /// Compares the rows of a shard with those in the window, and repairs them page by page if requested.
-    async fn differences(
+    /// The ranges of the sources from which these shards were derived.
+    pub(super) fn readings(&self, entry: &TableEntry, moments: &[Moment]) -> Result<Vec<Reading>> {
+        let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
+        let layouts = sources.map(|&id| Ok(self.source(id)?.layout.clone())).collect::<Result<Vec<_>>>()?;
+        let sections: Vec<_> = moments.iter().map(|moment| &moment.sections[..]).collect();
+
+        Reading::plan(&layouts, &sections).ok_or_else(|| {
+            let text = format!("{} is catching up; try again in a moment", entry.descriptor.name);
+            Error::new(Reason::ViewBehind, text).with_retry_after(Duration::from_millis(200))
+        })
+    }
+
+    /// Computes the checksum of the rows that a shard stores.
+    async fn stored_rows(
         &self,
         (entry, compiled): (&TableEntry, &Compiled),
         moment: &Moment,
-        window: Window,
-        pass: &Pass,
-        on_difference: OnDifference,
+        buckets: usize,
         share: &mut TimeShare,
-    ) -> Result<Differences> {
-        // The first pass reads the whole shard for its checksum.
-        let end = window.end().filter(|_| !pass.is_first()).map_or(&moment.end, |end| end.min(&moment.end)).clone();
-        let mut from = Some((&moment.start).max(&pass.start).clone()).filter(|start| *start < end);
-        let mut found = Differences::new(&compiled.projector, entry.layout.clone(), window, pass);
+    ) -> Result<StoredRows> {
+        let mut sum = StoredSum::new(compiled.projector.clone(), buckets);
+        let mut from = Some(moment.start.clone());
         while let Some(start) = from {
-            let request = page_request(start, end.clone(), moment.at, share.page_rows());
-            let began = self.member.clock().now();
-            let epoch = moment.shard.state().epoch;
-            let page = moment.shard.scan(epoch, request, began + PAGE_TIMEOUT).await?.body;
+            let page = self.stored_page(moment, start, moment.end.clone(), share).await?;
             from = page.next;
-            let (mut rows, last_before) = (page.rows.into_iter(), from.is_none().then(|| end.clone()));
-            let step = move |found: &mut Differences| match (rows.next(), &last_before) {
-                (Some((key, version)), _) => found.add_stored(key, version.value).map(|()| true),
-                (None, Some(end)) => found.add_missing_before(end).map(|()| false),
-                (None, None) => Ok(false),
+
+            let layout = entry.layout.clone();
+            let mut rows = page.rows.into_iter();
+            let step = move |sum: &mut StoredSum| {
+                let Some((key, version)) = rows.next() else { return Ok(false) };
+                sum.add(&layout.decode(&key)?, version.value.unwrap_or_default()).map(|()| true)
             };
-            found = compiled.repeat(self.member.clock(), found, step).await?;
-            let wrong = std::mem::take(&mut found.wrong);
-            if on_difference == OnDifference::Repair {
-                found.check.repaired += self.repair_rows(entry, moment, wrong).await?;
-            }
-            share.rest(self.member.replicas()).await?;
+            sum = compiled.repeat(self.member.clock(), sum, step).await?;
+            self.end_page(share).await;
         }
-        Ok(found)
+        sum.finish()
     }
 
-    /// Repairs rows in groups, with one command for each group. Returns the number of rows in the groups that were
-    /// repaired completely.
-    async fn repair_rows(
+    /// Reads the first rows of a range of a view's shard.
+    pub(super) async fn stored_page(
         &self,
-        entry: &TableEntry,
         moment: &Moment,
-        wrong: Vec<(Bytes, Option<Bytes>)>,
-    ) -> Result<u64> {
-        let (mut repaired, mut left) = (0, &wrong[..]);
-        while !left.is_empty() {
-            let mut bytes = 0;
-            let full = left.iter().take(REPAIR_ROWS).position(|(_, value)| {
-                bytes += value.as_ref().map_or(0, Bytes::len);
-                bytes >= REPAIR_BYTES
-            });
-            let rows;
-            (rows, left) = left.split_at(full.map_or(left.len().min(REPAIR_ROWS), |last| last + 1));
-            let command = ViewCommand::Repair(Repair { seen: moment.at, rows: rows.to_vec() });
-            // Rows that have changed meanwhile stay as they are. The next comparison checks them.
-            if self.shards.send(entry, &rows[0].0, &command).await? {
-                repaired += rows.len() as u64;
-            }
-        }
-        Ok(repaired)
+        start: Bytes,
+        end: Bytes,
+        share: &TimeShare,
+    ) -> Result<ShardPage> {
+        let request = page_request(start, end, moment.at, share.page_rows());
+        let deadline = self.member.clock().now() + PAGE_TIMEOUT;
+        // A shard gets a new replica when it joins or leaves a carrier, and keeps its history.
+        let shard = self.member.hosted(moment.shard.id())?;
+        let epoch = shard.state().epoch;
+        Ok(shard.scan(epoch, request, deadline).await?.body)
+    }
+
+    /// Counts a page as progress, and pauses.
+    pub(super) async fn end_page(&self, share: &mut TimeShare) {
+        self.progress.count_page();
+        share.rest(self.member.replicas()).await;
     }
 }
 
@@ -383,16 +411,19 @@ pub(super) fn page_request(start: Bytes, end: Bytes, at: Timestamp, rows_max: us
     }
 }
 
-/// Updates the metrics and logs the differences.
-fn note(entry: &TableEntry, moment: &Moment, check: &ViewCheck) {
-    ::metrics::counter!(metrics::VIEW_ROWS_VERIFIED).increment(check.rows);
-    ::metrics::counter!(metrics::VIEW_MISMATCHES).increment(check.differing());
-    ::metrics::counter!(metrics::VIEW_REPAIRS).increment(check.repaired);
-    if check.differing() > 0 {
-        let ViewCheck { missing, invented, other, repaired, .. } = check;
-        tracing::error!(
-            view = entry.descriptor.name, shard = %moment.shard.id(), missing, invented, other, repaired,
-            "a view differs from its sources"
-        );
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::peers::ask::{decode, encode};
+
+    #[test]
+    fn nodes_with_and_without_results_of_shards_understand_each_other() {
+        let samples = vec![(b"{a}".to_vec(), Difference::Other)];
+        let all = ViewCheck { rows: 7, other: 1, samples, at: Timestamp::MAX, ..ViewCheck::default() };
+        let checks = ShardChecks { all: all.clone(), shards: vec![(ShardId(3), all.clone())] };
+
+        assert_eq!(decode(&encode(&checks)), Ok(checks.clone()));
+        assert_eq!(decode(&encode(&checks)), Ok(all.clone()));
+        assert_eq!(decode(&encode(&all)), Ok(ShardChecks { all, shards: Vec::new() }));
     }
 }

@@ -4,7 +4,7 @@
 //! A definition is plain text in this module. Only the components that maintain views interpret it.
 
 use trivet_base::text;
-use trivet_base::types::{Error, Result};
+use trivet_base::types::{Error, Result, ShardId};
 
 use super::{TableDetails, ViewDocuments};
 use crate::proto::v1;
@@ -231,6 +231,8 @@ pub struct ViewVerification {
     pub unfit: u64,
     /// Some of the bad documents.
     pub unfit_samples: Vec<BadDocumentDetails>,
+    /// The result of each shard. It lacks the shards that a node of release 0.4 or older has compared.
+    pub shards: Vec<(ShardId, ViewVerification)>,
 }
 
 impl ViewVerification {
@@ -314,6 +316,7 @@ impl From<ViewVerification> for v1::VerifyViewResponse {
             samples: found.samples.into_iter().map(sample).collect(),
             unfit: found.unfit,
             unfit_samples: found.unfit_samples.into_iter().map(Into::into).collect(),
+            shards: found.shards.into_iter().map(encode_shard).collect(),
         }
     }
 }
@@ -332,8 +335,24 @@ impl TryFrom<v1::VerifyViewResponse> for ViewVerification {
             samples: found.samples.into_iter().map(sample).collect::<Result<_>>()?,
             unfit: found.unfit,
             unfit_samples: found.unfit_samples.into_iter().map(Into::into).collect(),
+            shards: found.shards.into_iter().map(decode_shard).collect::<Result<_>>()?,
         })
     }
+}
+
+fn encode_shard((ShardId(shard), found): (ShardId, ViewVerification)) -> v1::ShardVerification {
+    let v1::VerifyViewResponse { rows, missing, invented, other, repaired, samples, unfit, unfit_samples, .. } =
+        found.into();
+    v1::ShardVerification { shard, rows, missing, invented, other, repaired, samples, unfit, unfit_samples }
+}
+
+fn decode_shard(found: v1::ShardVerification) -> Result<(ShardId, ViewVerification)> {
+    let v1::ShardVerification { shard, rows, missing, invented, other, repaired, samples, unfit, unfit_samples } =
+        found;
+    let shards = Vec::new();
+    let found =
+        v1::VerifyViewResponse { rows, missing, invented, other, repaired, samples, unfit, unfit_samples, shards };
+    Ok((ShardId(shard), found.try_into()?))
 }
 
 #[cfg(test)]
@@ -444,7 +463,9 @@ mod tests {
             ],
             unfit: 7,
             unfit_samples: vec![bad_document("o-3"), bad_document("o-4")],
+            shards: Vec::new(),
         };
+        let found = ViewVerification { shards: vec![(ShardId(4), found.clone())], ..found };
         assert_eq!(found.differing(), 6);
         assert_eq!(ViewVerification::try_from(v1::VerifyViewResponse::from(found.clone())), Ok(found));
 

@@ -13,6 +13,7 @@
 //! the sources: every row was correct at some time, and none is older than allowed or stated.
 
 pub mod clerk;
+mod damage;
 pub mod extra;
 pub mod judge;
 pub mod marks;

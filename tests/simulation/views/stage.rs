@@ -14,6 +14,7 @@ use trivet::types::{Kind, Reason, ScanBounds, TableId};
 use trivet::wire::admin::{NewTable, NewView};
 
 use super::clerk::Clerk;
+use super::damage;
 use super::extra::EXTRA;
 use super::{
     BY_USER, ClerkHistory, ORDERS, PAGES, PROFILES, STATS, STOCK, Shared, Versions, ViewPlan, judge, naive, table_of,
@@ -321,9 +322,11 @@ pub async fn settle(
             return Ok(());
         }
     }
+    let stats = wanted[STATS].rows.clone();
     let (asking, asked, task_report) = (client.clone(), plan.clone(), report.clone());
     let agreed = scope.spawn(async move { agree(&asking, &asked, &wanted, &task_report).await });
     agreed.await.map_err(|error| error.to_string())??;
+    damage::is_repaired(cluster, scope, client, &stats, report).await?;
     report.event(format_args!("judging {} reads of views by {} orders", book.looks.len(), book.writes.len()));
     judge::judge(book, &versions, report)
 }
