@@ -19,17 +19,16 @@ use trivet_base::types::{
 };
 use trivet_node::peers::ask::Question;
 use trivet_node::replicas::TransferAsk;
-use trivet_node::{Node, NodeReport, ProcessorReport, ProcessorTime, ShardReport};
+use trivet_node::{Node, NodeReport};
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
 use crate::carriers::{Planned, any_is_abandoned, plan_carriers};
 use crate::guests::{carrier_of, leave_carriers};
+use crate::measurements::Measurements;
 use crate::moves::is_free_for;
 use crate::node_states::put_spare_into_service;
 use crate::order_tables;
-use crate::placement::balance::{
-    self, Bounds, Faults, Inventory, NodeEntry, Plan, Processors, ReplicaEntry, ShardEntry, Step,
-};
+use crate::placement::balance::{self, Bounds, Faults, Inventory, NodeEntry, Plan, ReplicaEntry, ShardEntry, Step};
 use crate::placement::carriers::Planner;
 use crate::placement::table_group::GroupPlanner;
 use crate::requests::{led_by, report_of};
@@ -41,11 +40,6 @@ use crate::zones::outranked;
 const LOOK_WAIT: Duration = Duration::from_secs(1);
 /// Interval between rounds while there is nothing to do.
 const REST_WAIT: Duration = Duration::from_secs(3);
-/// Weight that older measurements keep in the moving average after one second. With 0.9, the average covers about ten
-/// seconds.
-const RATE_KEPT: f64 = 0.9;
-/// Shortest interval, in seconds, from which a rate is computed. From a shorter interval, the rate would fluctuate.
-const RATE_AFTER: f64 = 0.5;
 /// How long the leader of shard 0 may take to report the balance.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -64,32 +58,10 @@ pub struct Balancer {
 struct BalancerState {
     /// The time since which each silent node has been silent.
     silent: HashMap<NodeId, Instant>,
-    /// Requests per second of each shard, measured at its leader.
-    rates: HashMap<ShardId, Rate>,
-    /// Processor use of each node.
-    processors: HashMap<NodeId, Busy>,
+    /// The load of shards and nodes.
+    measured: Measurements,
     /// Whether the tables of the order service stay together.
     order_tables: GroupPlanner,
-}
-
-/// Requests per second to the leader of a shard, smoothed.
-struct Rate {
-    leader: NodeId,
-    requests: u64,
-    at: Instant,
-    per_second: f64,
-    /// How much of the moving average has been measured, from 0 to 1. So the rate of a new shard is right from its first
-    /// measurement on.
-    measured: f64,
-    /// The end of the shard's range. It changes in splits and merges, which make older measurements useless.
-    end: Vec<u8>,
-}
-
-/// Processor use of a node: `used` in cores, `idle` as a fraction of the machine.
-struct Busy {
-    read: ProcessorTime,
-    used: f64,
-    idle: f64,
 }
 
 /// A request for the balance of the cluster, sent to the leader of shard 0. If it names a node and a state, the
@@ -198,6 +170,14 @@ impl Balancer {
         planner.may_change()
     }
 
+    /// Whether the table group only waits for the observations after which it gathers.
+    fn group_is_about_to_gather(&self, directory: &Directory, picture: &Inventory) -> bool {
+        let node = self.writer.node();
+        let tables = order_tables::group(node, directory);
+        let now = node.clock().now().saturating_duration_since(self.started);
+        self.state.lock().order_tables.is_about_to_gather(&tables, picture, &node.tuning().sizes.get(), now)
+    }
+
     /// The tables that belong on one set of nodes now.
     fn together(&self, directory: &Directory, picture: &Inventory) -> BTreeSet<TableId> {
         let tables = order_tables::group(self.writer.node(), directory);
@@ -212,6 +192,8 @@ impl Balancer {
             change::set_node_state(&directory, id, state)?;
         }
         let (picture, _, reports) = self.picture(&directory, what_if).await;
+        // A round may decide to gather between these two calls. In this order, one of them shows it.
+        let will_gather = self.group_is_about_to_gather(&directory, &picture);
         let together = self.together(&directory, &picture);
         let plan = balance::plan_around(&faults(node, &reports), &together, &picture, &bounds(node));
         let now = node.clock().now();
@@ -223,12 +205,13 @@ impl Balancer {
             replaced_in: silent(share.node).map(|silent| delay.saturating_sub(silent)),
             ..share
         });
+        let gathering = will_gather.then(|| "gather the tables of orders if their load stays low".to_owned());
         Ok(BalanceReport {
             paused: directory.balancing_is_paused(),
             // A draining node is empty only when the carriers that its shards have left are gone too.
-            settled: plan.settled && !any_is_abandoned(&directory),
+            settled: plan.settled && !will_gather && !any_is_abandoned(&directory),
             moving: picture.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
-            steps: plan.steps.iter().map(|step| describe(step, &directory, &together)).collect(),
+            steps: plan.steps.iter().map(|step| describe(step, &directory, &together)).chain(gathering).collect(),
             nodes: nodes.collect(),
             stuck: plan.stuck.into_iter().chain(sizes.notes().cloned()).collect(),
         })
@@ -275,7 +258,7 @@ impl Balancer {
                 reachable: reports.contains_key(&row.id),
                 leaves: state == catalog::NodeState::Draining,
                 spare: state == catalog::NodeState::Spare,
-                processors: reports.get(&row.id).and_then(|report| memory.processors(report)),
+                processors: reports.get(&row.id).and_then(|report| memory.measured.processors(report)),
             }
         });
         let nodes = nodes.collect();
@@ -293,7 +276,7 @@ impl Balancer {
             .map(|shard| {
                 let led = led_by(shard.id, &reports);
                 let table = directory.descriptor(shard.table);
-                let load = led.map_or(0.0, |(leader, report)| memory.rate(shard, leader, report, now));
+                let load = led.map_or(0.0, |(leader, report)| memory.measured.rate(shard, leader, report, now));
                 let waits_for_lost = shard.replicas.iter().any(|replica| lost.contains(&replica.node));
                 // The catalog may list a voter that the group has not accepted yet. If the voter's node is lost, the
                 // voter does not count towards the quorum.
@@ -328,8 +311,7 @@ impl Balancer {
                 }
             })
             .collect();
-        memory.rates.retain(|shard, _| directory.shard(*shard).is_some());
-        memory.processors.retain(|node, _| reports.contains_key(node));
+        memory.measured.forget_others(directory, &reports);
         (Inventory { nodes, shards }, lost, reports)
     }
 }
@@ -438,62 +420,6 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
     };
     if let Err(error) = done {
         tracing::debug!(%step, %error, "a balancing step could not begin; the next round plans again");
-    }
-}
-
-impl BalancerState {
-    /// The processor use of a node, smoothed. `None` until there are two reports, or if the node does not report its
-    /// use.
-    fn processors(&mut self, report: &NodeReport) -> Option<Processors> {
-        let ProcessorReport { threads, time } = report.processors?;
-        let fresh = Busy { read: time, used: f64::NAN, idle: f64::NAN };
-        let busy = self.processors.entry(report.node).or_insert(fresh);
-        let since = |now: u64, before: u64| now.checked_sub(before).map(|ms| ms as f64 / 1_000.0);
-        // The number of cores changes when the node's quota does.
-        let all = since(time.all_ms, busy.read.all_ms).filter(|_| time.cores == busy.read.cores);
-        let passed = all.map(|all| all / f64::from(time.cores.max(1)));
-        match (passed, since(time.used_ms, busy.read.used_ms), since(time.idle_ms, busy.read.idle_ms)) {
-            (Some(passed), Some(used), Some(idle)) if passed >= RATE_AFTER => {
-                let kept = RATE_KEPT.powf(passed);
-                let smooth = |known: f64, seen: f64| match known.is_nan() {
-                    true => seen,
-                    false => kept * known + (1.0 - kept) * seen,
-                };
-                let idle = idle / (passed * f64::from(time.cores.max(1)));
-                *busy = Busy { read: time, used: smooth(busy.used, used / passed), idle: smooth(busy.idle, idle) };
-            }
-            (Some(_), Some(_), Some(_)) => {}
-            // The counters cannot be compared, for example because the process was restarted.
-            _ => busy.read = time,
-        }
-        let thousandths = |number: f64| (number * 1_000.0) as u64;
-        (!busy.used.is_nan()).then(|| Processors {
-            usable: u64::from(threads.min(time.cores)) * 1_000,
-            used: thousandths(busy.used),
-            idle: thousandths(busy.idle),
-        })
-    }
-
-    /// Requests per second to a shard's leader, smoothed. Stores the leader's counter for the next call.
-    fn rate(&mut self, shard: &ShardDescriptor, leader: NodeId, report: &ShardReport, now: Instant) -> f64 {
-        let (requests, end) = (report.requests, &shard.end);
-        let fresh = || Rate { leader, requests, at: now, per_second: 0.0, measured: 0.0, end: end.clone() };
-        let rate = self.rates.entry(shard.id).or_insert_with(fresh);
-        let passed = now.saturating_duration_since(rate.at).as_secs_f64();
-        if rate.end != *end {
-            *rate = Rate { per_second: rate.per_second, ..fresh() };
-        } else if rate.leader != leader || requests < rate.requests {
-            // Another replica leads, with a counter of its own, or the leader restarted. The known rate of the shard
-            // stays valid for now.
-            (rate.leader, rate.requests, rate.at) = (leader, requests, now);
-        } else if passed >= RATE_AFTER {
-            let seen = (requests - rate.requests) as f64 / passed;
-            let kept = RATE_KEPT.powf(passed);
-            let (old, new) = (kept * rate.measured, 1.0 - kept);
-            rate.per_second = (old * rate.per_second + new * seen) / (old + new);
-            (rate.requests, rate.at, rate.measured) = (requests, now, old + new);
-        }
-        rate.per_second
     }
 }
 

@@ -22,6 +22,7 @@
 //!   logins; `links`: creates and changes links, and reads what their runners report; `settings` of the cluster.
 //! - `approvals`: stores the plans that need a second user, and starts their steps.
 //! - `zones`: evacuations and the preferred zone; `mirror`: the role of the cluster in a pair of clusters.
+//! - `measurements`: moving averages of the load of shards and nodes.
 //! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
 //!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
 //!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed;
@@ -61,6 +62,7 @@ mod issued;
 mod lag;
 mod levels;
 mod links;
+mod measurements;
 mod members;
 mod merges;
 mod mirror;

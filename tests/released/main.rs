@@ -46,6 +46,7 @@ mod flags;
 mod levels;
 mod messages;
 mod mirror;
+mod order_placement;
 mod orders;
 mod projection;
 mod record;

@@ -169,7 +169,7 @@ async fn gather(cluster: &mut Cluster, current: &Path) {
 }
 
 /// Stops a node, starts it with this binary, and waits until the cluster is healthy.
-async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
+pub async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
     println!("  node {id} restarts with {}", program.display());
     assert_eq!(cluster.stop(id), 0, "node {id} must stop cleanly:\n{}", cluster.node(id).log_tail(20));
     cluster.node_mut(id).program = program.to_owned();
@@ -215,7 +215,7 @@ async fn secure_beside_client(released: PathBuf) {
 
 /// Output of a command, run with the binary of either build. The command must succeed.
 #[track_caller]
-fn say(cluster: &Cluster, program: &Path, arguments: &[&str]) -> String {
+pub fn say(cluster: &Cluster, program: &Path, arguments: &[&str]) -> String {
     attempt(&cluster.endpoints(), program, arguments).ok()
 }
 

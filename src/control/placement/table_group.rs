@@ -37,7 +37,7 @@ impl CommonSet {
 /// The decision about a group, and the observations that can change it. Times are counted from any fixed moment.
 #[derive(Debug, Default)]
 pub struct GroupPlanner {
-    /// `None` before the first observation. The placement then shows what an earlier leader has decided.
+    /// Whether the group should be on one set of nodes. `None` before the first observation.
     is_together: Option<bool>,
     /// The number of observations in a row that contradict the decision.
     contradictions: u32,
@@ -46,7 +46,10 @@ pub struct GroupPlanner {
 }
 
 impl GroupPlanner {
-    /// Whether the tables belong on one set of nodes now.
+    /// Whether the balancer should put the tables on one set of nodes.
+    ///
+    /// The decision is not stored, so a new leader of shard 0 infers it from the placement: the group counts as together
+    /// if at least half of its shards have the same nodes.
     pub fn is_together(&self, tables: &BTreeSet<TableId>, inventory: &Inventory) -> bool {
         self.is_together.unwrap_or_else(|| {
             let sets = shards_of(tables, inventory).map(|shard| shard.replicas.iter().map(|one| one.node).collect());
@@ -65,7 +68,7 @@ impl GroupPlanner {
         let contradicts = if was_together {
             exceeds_a_carrier(tables, inventory, sizes)
         } else if fits_a_carrier(tables, inventory, sizes) {
-            self.needed_more.is_none_or(|at| now.saturating_sub(at) >= sizes.merge_after)
+            self.has_cooled_down(sizes, now)
         } else {
             self.needed_more = self.needed_more.and(Some(now));
             false
@@ -77,6 +80,22 @@ impl GroupPlanner {
             let needed_more = was_together.then_some(now);
             *self = GroupPlanner { is_together: Some(!was_together), contradictions: 0, needed_more };
         }
+    }
+
+    /// Whether the group is spread, and will gather once enough observations have confirmed this inventory.
+    pub fn is_about_to_gather(
+        &self,
+        tables: &BTreeSet<TableId>,
+        inventory: &Inventory,
+        sizes: &Sizes,
+        now: Duration,
+    ) -> bool {
+        let is_spread = shards_of(tables, inventory).next().is_some() && !self.is_together(tables, inventory);
+        is_spread && self.has_cooled_down(sizes, now) && fits_a_carrier(tables, inventory, sizes)
+    }
+
+    fn has_cooled_down(&self, sizes: &Sizes, now: Duration) -> bool {
+        self.needed_more.is_none_or(|at| now.saturating_sub(at) >= sizes.merge_after)
     }
 
     /// Whether further observations may soon change the decision.
@@ -156,6 +175,15 @@ mod tests {
             }
         }
 
+        fn is_about_to_gather(&self, table: u32) -> bool {
+            self.planner.is_about_to_gather(
+                &[TableId(table)].into(),
+                &self.cluster.picture,
+                &Sizes::default(),
+                self.now,
+            )
+        }
+
         fn is_together_after(&mut self, seconds: u32) -> bool {
             let tables = [TableId(1)].into();
             for _ in 0..seconds {
@@ -180,8 +208,21 @@ mod tests {
         assert!(!watched.is_together_after(4_000));
 
         watched.load(1, 100);
+        assert!(!watched.is_about_to_gather(1), "it has to stay calm for an hour");
         assert!(!watched.is_together_after(3_600));
         assert!(watched.is_together_after(10));
+    }
+
+    #[test]
+    fn a_spread_group_is_about_to_gather_from_before_its_first_observation() {
+        let mut watched = Watched::on(9);
+        assert!(!watched.is_about_to_gather(3), "there is no such table");
+
+        for observations in 1..=10 {
+            assert!(watched.is_about_to_gather(1));
+            assert_eq!(watched.is_together_after(1), observations == 10);
+        }
+        assert!(!watched.is_about_to_gather(1));
     }
 
     #[test]

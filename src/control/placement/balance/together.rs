@@ -1,7 +1,11 @@
 //! Moves the shards of a table group to one set of nodes, its *home*, where they can share a carrier.
 //!
-//! The home is the set of one of these shards: the set that needs the fewest moves. So it follows the repairs of stronger
-//! needs, and its zones are as distinct as theirs. Each move lowers the number of replicas outside the home.
+//! The planner chooses the home in each round. The candidates are the sets of nodes that shards of the group already
+//! have, except sets with a lost or draining node. It takes the candidate whose nodes hold the most replicas of the
+//! group, because that needs the fewest moves.
+//!
+//! When a node of the home is lost, the usual repair moves its replicas first, and the set of a repaired shard becomes
+//! the new home. A move to the home never makes the zones of a shard less distinct.
 
 use super::Why;
 use super::model::{Model, Shard};
