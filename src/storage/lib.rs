@@ -53,6 +53,7 @@
 //! a replica with damaged bytes is replaced from its peers. Two engines fulfil the contract: [`Rocks`] on disk, and
 //! [`Memory`], the reference implementation for tests, which can simulate a crash.
 
+pub mod budget;
 pub mod changes;
 mod delays;
 mod engine;
