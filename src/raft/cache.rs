@@ -6,6 +6,8 @@
 
 use std::collections::VecDeque;
 
+use trivet_storage::budget::allocated;
+
 use super::types::LogEntry;
 
 /// The newest entries of the log, without gaps.
@@ -16,9 +18,14 @@ pub struct Cache {
 }
 
 fn size(entry: &LogEntry) -> usize {
-    /// Approximate memory that an entry needs besides its encoded bytes.
+    /// Approximate size of an entry in a read, besides its encoded bytes.
     const OVERHEAD: usize = 128;
     OVERHEAD + entry.encoded.as_ref().map_or(0, |bytes| bytes.len())
+}
+
+/// The memory of an entry, with its place in a queue that may be half empty.
+fn memory(entry: &LogEntry) -> usize {
+    2 * size_of::<LogEntry>() + entry.encoded.as_ref().map_or(0, |bytes| allocated(bytes.len()))
 }
 
 impl Cache {
@@ -27,8 +34,7 @@ impl Cache {
         self.entries.front().map(|entry| entry.id.index)
     }
 
-    /// Size of the cached entries in bytes.
-    #[cfg(test)]
+    /// Memory of the cached entries in bytes.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
@@ -40,30 +46,35 @@ impl Cache {
             self.entries.clear();
             self.bytes = 0;
         }
-        self.bytes += size(&entry);
+        self.bytes += memory(&entry);
         self.entries.push_back(entry);
     }
 
     /// Drops the entries from `index` on.
     pub fn truncate(&mut self, index: u64) {
         while self.entries.back().is_some_and(|last| last.id.index >= index) {
-            self.bytes -= self.entries.pop_back().as_ref().map_or(0, size);
+            self.bytes -= self.entries.pop_back().as_ref().map_or(0, memory);
         }
     }
 
     /// Drops the entries up to and including `index`.
     pub fn purge(&mut self, index: u64) {
         while self.entries.front().is_some_and(|first| first.id.index <= index) {
-            self.bytes -= self.entries.pop_front().as_ref().map_or(0, size);
+            self.bytes -= self.entries.pop_front().as_ref().map_or(0, memory);
         }
     }
 
     /// Drops the oldest entries until at most `bytes_max` bytes are cached. Keeps the entries after the index
     /// `written`, because the log writer has not written them yet.
     pub fn shrink(&mut self, bytes_max: usize, written: u64) {
-        while self.bytes > bytes_max && self.entries.front().is_some_and(|first| first.id.index <= written) {
-            self.bytes -= self.entries.pop_front().as_ref().map_or(0, size);
+        // The written index of an empty log is 0 too, so it does not show whether entry 0 is written.
+        if written == 0 || self.bytes <= bytes_max {
+            return;
         }
+        while self.bytes > bytes_max && self.entries.front().is_some_and(|first| first.id.index <= written) {
+            self.bytes -= self.entries.pop_front().as_ref().map_or(0, memory);
+        }
+        self.entries.shrink_to(3 * self.entries.len());
     }
 
     /// The entries of `[start, end)`. Stops after the entry that reaches `bytes_max` bytes, so it returns at least one
@@ -183,10 +194,14 @@ mod tests {
         (10..20).for_each(|index| cache.push(entry(index, 1_000)));
         cache.shrink(0, 14);
         assert_eq!(cache.first(), Some(15));
-        cache.shrink(3_500, 19);
+        cache.shrink(3 * memory(&entry(0, 1_000)), 19);
         assert_eq!(cache.first(), Some(17));
         cache.shrink(0, 19);
         assert_eq!((cache.first(), cache.bytes()), (None, 0));
+
+        cache.push(entry(0, 1_000));
+        cache.shrink(0, 0);
+        assert_eq!(cache.first(), Some(0));
     }
 
     #[test]
@@ -210,7 +225,7 @@ mod tests {
         cache.purge(3);
         assert_eq!(indexes(&cache.read(4, 100, usize::MAX)), [4, 5, 6, 7]);
         cache.push(entry(100, 10));
-        assert_eq!((cache.first(), cache.bytes()), (Some(100), size(&entry(100, 10))));
+        assert_eq!((cache.first(), cache.bytes()), (Some(100), memory(&entry(100, 10))));
     }
 
     #[test]

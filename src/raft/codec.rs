@@ -196,10 +196,12 @@ pub fn decode_confirmation(bytes: Bytes) -> Option<Vote> {
 /// Decodes an append request and the index of the last entry that all members hold.
 pub fn decode_append(bytes: Bytes) -> Result<(AppendRequest, u64)> {
     let message: proto::AppendRequest = decode("an append request", bytes)?;
+    // In the log's cache, a slice would keep the whole network buffer in memory, with the messages of other groups.
+    let copies = message.entries.iter().map(|entry| Bytes::copy_from_slice(entry));
     let request = AppendRequest {
         vote: vote_from_proto(message.vote)?,
         prev_log_id: message.previous.map(log_id_from_proto),
-        entries: message.entries.into_iter().map(decode_entry).collect::<Result<_>>()?,
+        entries: copies.map(decode_entry).collect::<Result<_>>()?,
         leader_commit: message.commit.map(log_id_from_proto),
     };
     Ok((request, message.held))
@@ -345,7 +347,9 @@ mod tests {
             entries: entries.clone(),
             leader_commit: None,
         };
-        let (decoded, held) = decode_append(encode_append(&append, 77)).expect("decodes");
+        let received = encode_append(&append, 77);
+        let (decoded, held) = decode_append(received.clone()).expect("decodes");
+        assert!(received.is_unique(), "the entries keep no network buffer in memory");
         assert_eq!(held, 77);
         assert_eq!((decoded.vote, decoded.prev_log_id, decoded.leader_commit), (append.vote, append.prev_log_id, None));
         assert_eq!(decoded.entries, entries);

@@ -17,11 +17,11 @@ use futures::future::Either;
 use futures::{Stream, StreamExt};
 use openraft::storage::{IOFlushed, LogState, RaftLogStorage};
 use openraft::{OptionalSend, RaftLogReader};
-use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::CancellationToken;
 use trivet_base::runtime;
 use trivet_base::types::ShardId;
+use trivet_storage::budget::{self, Budgeted, Evict};
 use trivet_storage::{self as storage, Engine, Family, LogChange, LogOp, LogWriter, Lookup, Tier, Written, log_keys};
 
 use super::cache::{Cache, Sizes};
@@ -31,7 +31,7 @@ use super::types::{Command, LogEntry, LogId, Payload, TypeConfig, Vote};
 use super::{codec, metrics};
 
 /// Limit of a group's cache in bytes. It is many times what is usually in flight to the followers and to the state
-/// machine.
+/// machine. The caches of all groups also share [`budget::LOGS`].
 const CACHE_BYTES_MAX: usize = 2 << 20;
 /// Bytes after which one read of entries ends. So this is also the approximate size limit of an append request and of a
 /// batch to apply.
@@ -53,7 +53,7 @@ struct Shared {
     bounds: LogBounds,
     /// Factor for the bounds of the log that is kept for lagging members.
     factor: AtomicU64,
-    state: Mutex<State>,
+    state: Budgeted<State>,
     /// Notified when the log is large enough to be trimmed.
     full: Notify,
     /// Index of the last entry that every member of the group is known to hold; 0 if there is none.
@@ -68,9 +68,20 @@ struct State {
     /// Log id of the last entry, or of the last purged one if the log is empty.
     last: Option<LogId>,
     cache: Cache,
+    written: Arc<Written>,
     sizes: Sizes,
     /// Whether `full` was notified since the last trim.
     notified: bool,
+}
+
+impl Evict for State {
+    fn memory(&self) -> usize {
+        self.cache.bytes()
+    }
+
+    fn evict_to(&mut self, bytes_max: usize) {
+        self.cache.shrink(bytes_max, self.written.index());
+    }
 }
 
 fn after(id: Option<LogId>) -> u64 {
@@ -99,15 +110,16 @@ impl LogStore {
         let newest = newest_entry(&*engine, group).map_err(|error| storage::Error::corruption(error.to_string()))?;
         // Entries at or before the purged one do not belong to the log any more.
         let last = newest.map(|entry| entry.id).filter(|id| id.index >= after(purged)).or(purged);
+        let written = writer.written(group);
         let state = State {
             vote,
             purged,
             last,
             cache: Cache::default(),
+            written: written.clone(),
             sizes: Sizes::new(bounds.keep_bytes.min(bounds.held_keep_bytes)),
             notified: false,
         };
-        let written = writer.written(group);
         let shared = Shared {
             group,
             engine,
@@ -115,7 +127,7 @@ impl LogStore {
             written,
             bounds,
             factor: AtomicU64::new(1),
-            state: Mutex::new(state),
+            state: Budgeted::new(&budget::LOGS, state),
             full: Notify::new(),
             held: AtomicU64::new(0),
             promises: Promises::new(vote),
@@ -436,7 +448,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
                 appended.push((entry.id.index, bytes));
                 state.cache.push(entry);
             }
-            state.cache.shrink(CACHE_BYTES_MAX, self.shared.written.index());
+            state.evict_to(CACHE_BYTES_MAX);
             let LogBounds { bytes_max, held_bytes_max, .. } = self.shared.bounds;
             if !state.notified && state.sizes.bytes() > bytes_max.min(held_bytes_max) {
                 state.notified = true;

@@ -62,11 +62,15 @@ pub struct Config {
     pub join: Vec<String>,
     /// The state of a node that joins a cluster for the first time: `serving` or `spare`. Later starts ignore it.
     pub join_as: NodeState,
-    /// Memory for blocks that were read from disk, in MiB. `trivet serve` defaults to 1/16 of the memory, up to 1,024.
+    /// The memory budget of the node, in MiB, from which all caches get their sizes. 0 means three quarters of the
+    /// memory of the machine or cgroup.
+    pub memory_mb: u64,
+    /// Memory for blocks that were read from disk, in MiB. `trivet serve` defaults to a share of `memory_mb`.
     pub block_cache_mb: u64,
-    /// Memory for recently read rows, in MiB; 0 for none. `trivet serve` defaults to 1/8 of the memory, up to 1,024.
+    /// Memory for recently read rows, in MiB; 0 for none. `trivet serve` defaults to a share of `memory_mb`.
     pub row_cache_mb: u64,
     /// Memory for writes that RocksDB has not flushed to a file yet, in MiB. When it is full, further writes wait.
+    /// `trivet serve` defaults to a share of `memory_mb`, up to 128.
     pub write_buffer_mb: u64,
     /// Number of worker threads; 0 means one per core, but only one on a machine with two cores. On such a machine,
     /// nodes and their clients share the cores, and one worker thread does 1.6 times as many calls per CPU second as
@@ -217,6 +221,7 @@ impl Default for Config {
             found: Vec::new(),
             join: Vec::new(),
             join_as: NodeState::Serving,
+            memory_mb: 0,
             block_cache_mb: 64,
             row_cache_mb: 64,
             write_buffer_mb: 128,
@@ -379,6 +384,9 @@ impl Config {
                 problem(key, format!("is {value}, must be from {low} to {high}"));
             }
         };
+        if self.memory_mb != 0 {
+            within("memory_mb", self.memory_mb, memory::BUDGET_MB_MIN, MEMORY_MB_MAX);
+        }
         within("block_cache_mb", self.block_cache_mb, BLOCK_CACHE_MB_MIN, MEMORY_MB_MAX);
         within("row_cache_mb", self.row_cache_mb, 0, MEMORY_MB_MAX);
         within("write_buffer_mb", self.write_buffer_mb, WRITE_BUFFER_MB_MIN, MEMORY_MB_MAX);

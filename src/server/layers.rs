@@ -66,7 +66,7 @@ enum Origin {
 }
 
 /// Merges defaults, file, environment and flags. The path of the file comes from the flags or the environment. A
-/// cache whose size none of them sets grows with the memory of the machine or its cgroup.
+/// cache whose size none of them sets gets its share of the memory budget.
 pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Result<Config, ConfigError> {
     merge_layers(flags, environment)?.finish(memory::available())
 }
@@ -204,9 +204,7 @@ impl Merged {
         config.complete();
         let problems = config.problems();
         if problems.is_empty() {
-            if let Some(bytes) = memory_bytes {
-                memory::grow(&mut config, bytes, |key| self.origins.contains_key(key));
-            }
+            memory::derive(&mut config, memory_bytes, |key| self.origins.contains_key(key));
             return Ok(config);
         }
         let problems = problems.into_iter().map(|problem| match self.origins.get(problem.key) {
@@ -436,6 +434,7 @@ mod tests {
             set("timers=1"),
             "--set timers: there is no such key; `trivet serve --check-config` prints all keys"
         );
+        assert_eq!(set("memory_mb=100"), "--set memory_mb: is 100, must be from 160 to 1048576");
         assert_eq!(set("zone"), "--set zone: is not of the form key=value");
         assert_eq!(set("timers.drain_ms=999999999"), "--set timers.drain_ms: is 999999999, must be from 0 to 600000");
         assert!(set("id=-1").starts_with("--set id: "), "{}", set("id=-1"));

@@ -9,6 +9,7 @@
 //!   binds both ports first, so that a port in use is found before anything is changed. /readyz shows the progress.
 //!   Stopping uses the opposite order.
 //! - `settings`: overrides the configuration with the settings of the cluster while the node runs.
+//! - `memory_budget`: sets the limits of the caches, and shows their sizes as metrics.
 //! - `capacity`: reads the system for the capacity report, and shows the report as metrics.
 //! - [`signals`](run): runs a node as a process until a signal stops it.
 //! - [`links`](Links): the link runner beside that process, and the metrics of links.
@@ -31,6 +32,7 @@ mod flags;
 mod instructions;
 mod layers;
 mod links;
+mod memory_budget;
 pub mod metrics;
 mod monitoring;
 mod readiness;

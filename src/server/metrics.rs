@@ -34,6 +34,7 @@ fn describe() {
     ops::metrics::describe();
     service::metrics::describe();
     super::capacity::describe();
+    super::memory_budget::describe();
 }
 
 #[cfg(test)]

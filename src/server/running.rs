@@ -21,12 +21,12 @@ use super::links::Supervisor;
 use super::readiness::{Readiness, check_node};
 use super::settings::Settings;
 use super::settings::effects::{scrub, sizes};
-use super::{ConfigError, Error, damaged_store, metrics};
+use super::{ConfigError, Error, damaged_store, memory_budget, metrics};
 use crate::ops::{self, Balancing, Checks, Endpoints, Http, Recorder};
 use crate::rest::Gateway;
 use crate::service::{EntryPoint, Grpc, GrpcOptions, Health};
 
-/// How often the storage gauges are updated.
+/// How often the gauges of storage and memory are updated.
 const STORAGE_INTERVAL: Duration = Duration::from_secs(5);
 /// How long connections may take to close after all calls were answered. The node then aborts the remaining ones,
 /// because they may carry endless streams, such as those of other nodes.
@@ -123,6 +123,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
 
     let recorder = Recorder::install();
     metrics::declare();
+    memory_budget::apply(&config);
     let (live, ready) = (Checks::new(), Readiness::default());
     ready.fail("storage", "the storage is being opened");
     // The other checks do not exist until the node does.
@@ -361,7 +362,7 @@ fn timers(config: &Config) -> raft::Timers {
     }
 }
 
-/// Keeps grpc.health.v1 equal to /readyz, adds histogram samples to their buckets, and updates the storage gauges.
+/// Keeps grpc.health.v1 equal to /readyz, adds histogram samples to their buckets, and updates the gauges of sizes.
 async fn watch(recorder: Recorder, ready: Readiness, health: Health, storage: Weak<Rocks>) {
     let note = async {
         // `gauges` reads from the file system, so it runs on a thread for blocking work.
@@ -371,6 +372,7 @@ async fn watch(recorder: Recorder, ready: Readiness, health: Health, storage: We
             for (name, value) in gauges {
                 ::metrics::gauge!(name).set(value);
             }
+            memory_budget::maintain();
             runtime::sleep(STORAGE_INTERVAL).await;
         }
     };

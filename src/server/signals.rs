@@ -19,8 +19,8 @@ const SECOND_SIGNAL_EXIT: i32 = 1;
 ///
 /// With `links.connections`, it starts the binary of this process again, with the arguments of `trivet link run`.
 pub fn serve(flags: &Flags) -> Result<(), Error> {
-    let mut config = load(flags, &|name| std::env::var_os(name))?;
-    let memory_warning = memory::available().and_then(|limit| memory::fit(&mut config, limit));
+    let config = load(flags, &|name| std::env::var_os(name))?;
+    let memory_warning = memory::warning(&config, memory::available());
     if flags.check_config {
         config.security(&trivet_base::runtime::Clock::system())?;
         for warning in memory_warning.into_iter().chain(config.links.check_files().err()) {

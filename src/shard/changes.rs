@@ -108,6 +108,7 @@ impl Shard {
                     // A request with progress to report does not wait beyond its deadline.
                     let found =
                         if request.position == began { Some(search.await) } else { timeout_at(deadline, search).await };
+                    self.searches.count_pages();
                     let so_far = || ShardChanges { changes: Vec::new(), position: request.position.clone() };
                     (found.transpose()?.unwrap_or_else(so_far), Rest::Here)
                 }

@@ -14,6 +14,7 @@ use trivet_base::runtime::Clock;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Outcomes, ShardId, TableId};
 use trivet_raft::{Cutter, Entry, Machine};
+use trivet_storage::budget::{self, Budgeted};
 use trivet_storage::{self as storage, Batch, Engine, Family, Mutation};
 
 use super::carrier::Guests;
@@ -33,7 +34,7 @@ pub struct ShardMachine {
     own: Ledger,
     /// The guests, if the shard is a carrier.
     guests: Option<Arc<Guests>>,
-    recent: RecentOutcomes,
+    recent: Budgeted<RecentOutcomes>,
     clock: Clock,
     home: Home,
 }
@@ -58,7 +59,7 @@ impl ShardMachine {
         own.publish_horizon(&*engine);
         let is_carrier = own.state.table == TableId::CARRIERS;
         let guests = if is_carrier { Some(Arc::new(Guests::load(&*engine, shard, own.state.joint_at)?)) } else { None };
-        let recent = empty_cache(&own, guests.as_deref());
+        let recent = Budgeted::new(&budget::OUTCOMES, empty_cache(&own, guests.as_deref()));
         Ok(ShardMachine { engine, own, guests, recent, clock, home })
     }
 
@@ -80,10 +81,12 @@ impl ShardMachine {
         end: BatchEnd,
     ) -> storage::Result<Vec<Outcomes>> {
         let engine = &*self.engine;
+        // The lock keeps the memory budget from evicting an outcome before it is stored.
+        let mut recent = self.recent.lock();
         let mut work = Work {
             engine,
             home: &self.home,
-            recent: &mut self.recent,
+            recent: &mut recent,
             scratch: Scratch::new(engine),
             batch: Batch::new(),
             events: Vec::new(),
@@ -113,7 +116,7 @@ impl ShardMachine {
             }
         }
 
-        let Work { mut batch, events, mut late, commands, scratch, .. } = work;
+        let Work { mut batch, events, mut late, commands, scratch, recent, .. } = work;
         let is_full = scratch.is_full();
         drop(scratch);
         self.own.state.mark = Some(mark_after(all.len()));
@@ -137,7 +140,7 @@ impl ShardMachine {
         }
         self.own.publish(engine, now);
         self.home.notify(events);
-        self.recent.trim();
+        recent.trim();
         if commands > 0 {
             ::metrics::counter!(metrics::COMMANDS_APPLIED).increment(commands as u64);
         }
@@ -212,7 +215,7 @@ impl Machine for ShardMachine {
             events.push(ReplicaEvent::Guests);
         }
         self.own.replace(installed.state.with_pending(engine)?, engine, now);
-        self.recent = empty_cache(&self.own, self.guests.as_deref());
+        *self.recent.lock() = empty_cache(&self.own, self.guests.as_deref());
         self.home.notify(events);
         Ok(())
     }

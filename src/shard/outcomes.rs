@@ -26,6 +26,7 @@ use prost::Message;
 use trivet_base::catalog::SeenRequests;
 use trivet_base::keyspace::side;
 use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
+use trivet_storage::budget::{Evict, allocated};
 use trivet_storage::mvcc::{self, Origin};
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
@@ -238,6 +239,8 @@ pub struct RecentOutcomes {
     records_max: usize,
     /// The size of the values in `records`.
     observed_bytes: usize,
+    /// The memory of `records`, with these values.
+    memory: usize,
 }
 
 /// Result of a lookup in the cache.
@@ -261,6 +264,7 @@ impl RecentOutcomes {
             covered_from_ms: if issued_max_ms == 0 { 0 } else { issued_max_ms.saturating_add(1) },
             records_max,
             observed_bytes: 0,
+            memory: 0,
         }
     }
 
@@ -304,29 +308,56 @@ impl RecentOutcomes {
             }
             self.observed_bytes += value.len();
         }
-        let replaced = self.records.insert((request.issued_ms, request, Bytes::copy_from_slice(&anchor)), record);
-        self.note_removed(replaced);
+        self.memory += memory_of(&anchor, &record);
+        let key = (request.issued_ms, request, Bytes::copy_from_slice(&anchor));
+        if let Some(replaced) = self.records.insert(key, record) {
+            self.note_removed(&anchor, replaced);
+        }
     }
 
-    fn note_removed(&mut self, mut record: Option<Record>) {
-        self.observed_bytes -=
-            record.as_mut().and_then(|record| observed_value(&mut record.verdict)).map_or(0, |value| value.len());
+    fn note_removed(&mut self, anchor: &[u8], mut record: Record) {
+        self.memory -= memory_of(anchor, &record);
+        self.observed_bytes -= observed_value(&mut record.verdict).map_or(0, |value| value.len());
     }
 
     /// Drops the oldest records until the cache is within its limits. Store all inserted records first, because the
     /// shard reads a dropped record from the disk.
     pub fn trim(&mut self) {
+        self.evict_to(usize::MAX);
+    }
+}
+
+impl Evict for RecentOutcomes {
+    fn memory(&self) -> usize {
+        self.memory
+    }
+
+    fn evict_to(&mut self, bytes_max: usize) {
         while let Some((&(issued_ms, ..), _)) = self.records.first_key_value() {
-            if self.records.len() > self.records_max || self.observed_bytes > OBSERVED_BYTES_MAX {
+            let is_full = self.records.len() > self.records_max || self.observed_bytes > OBSERVED_BYTES_MAX;
+            if is_full || self.memory > bytes_max {
                 // The other records of this millisecond go too, because the cache no longer covers it.
                 self.covered_from_ms = self.covered_from_ms.max(issued_ms.saturating_add(1));
             } else if issued_ms >= self.covered_from_ms {
                 break;
             }
-            let oldest = self.records.pop_first();
-            self.note_removed(oldest.map(|(_, record)| record));
+            if let Some(((.., anchor), oldest)) = self.records.pop_first() {
+                self.note_removed(&anchor, oldest);
+            }
         }
     }
+}
+
+/// The memory of a cached record. Keys arrive in ascending order, which leaves the nodes of the tree half empty.
+fn memory_of(anchor: &[u8], record: &Record) -> usize {
+    let details = match &record.verdict {
+        Ok(outcome) => {
+            let current = outcome.observed.as_ref().and_then(|observed| observed.current.as_ref());
+            size_of_val(outcome.integers.as_slice()) + current.map_or(0, |current| allocated(current.value.len()))
+        }
+        Err(error) => error.message.len(),
+    };
+    2 * size_of::<(ByAge, Record)>() + allocated(anchor.len()) + details
 }
 
 /// The value that an outcome reports for an unmet condition.
@@ -423,5 +454,19 @@ mod tests {
             assert!(cache.records.len() <= 4);
         }
         assert_eq!(cache.find(&at(99, 71)), Recent::Unseen);
+    }
+
+    #[test]
+    fn requests_that_the_memory_budget_evicts_are_looked_up_on_the_disk() {
+        let mut cache = RecentOutcomes::new(0, 100);
+        (1..=10).for_each(|number| cache.insert(at(number, number), record()));
+
+        cache.evict_to(cache.memory() / 2);
+        assert_eq!(cache.find(&at(5, 5)), Recent::Unknown);
+        assert_eq!(cache.find(&at(6, 6)), Recent::Seen(&record()));
+
+        cache.evict_to(0);
+        assert_eq!([cache.find(&at(10, 10)), cache.find(&at(11, 11))], [Recent::Unknown, Recent::Unseen]);
+        assert_eq!(cache.memory(), 0);
     }
 }

@@ -12,10 +12,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
-use parking_lot::Mutex;
 use tokio_util::task::AbortOnDropHandle;
 use trivet_base::runtime::{Instant, Pool, spawn};
 use trivet_base::types::{Epoch, Error, Position, Result, Timestamp};
+use trivet_storage::budget::{self, Budgeted, Evict};
 use trivet_storage::changes::PageLimits;
 
 use super::changes_page::{FollowRequest, ShardChanges};
@@ -55,16 +55,41 @@ struct Remembered {
     positions: [Position; 2],
     search: Search,
     used: Instant,
+    /// The memory of the page, once a request has received it.
+    memory: usize,
 }
 
-/// The searches of one shard, the least recently used first.
-#[derive(Default)]
-pub(super) struct Searches(Mutex<Vec<Remembered>>);
+/// Searches, the least recently used first.
+struct ByUse(Vec<Remembered>);
+
+impl Evict for ByUse {
+    fn memory(&self) -> usize {
+        self.0.iter().map(|known| known.memory).sum()
+    }
+
+    /// Drops only pages that a request has received, so a slow search is never lost.
+    fn evict_to(&mut self, bytes_max: usize) {
+        while self.memory() > bytes_max
+            && let Some(oldest) = self.0.iter().position(|known| known.memory > 0)
+        {
+            self.0.remove(oldest);
+        }
+    }
+}
+
+/// The searches of one shard.
+pub(super) struct Searches(Budgeted<ByUse>);
+
+impl Default for Searches {
+    fn default() -> Searches {
+        Searches(Budgeted::new(&budget::SEARCHES, ByUse(Vec::new())))
+    }
+}
 
 impl Searches {
     /// The search whose result is the page after `position`, if there is one and it has not failed.
     pub fn find(&self, subject: &Subject, position: &Position, now: Instant) -> Option<Search> {
-        let mut all = self.0.lock();
+        let all = &mut self.0.lock().0;
         all.retain(|known| match known.search.peek() {
             None => true,
             // A consumer that sends the position at the end of a page has received this page.
@@ -90,23 +115,34 @@ impl Searches {
         let failed =
             || Error::internal("a search for changes did not finish: the node is stopping or has failed; see its log");
         let search = async move { task.await.ok().flatten().ok_or_else(failed)? }.boxed().shared();
-        let mut all = self.0.lock();
+        let all = &mut self.0.lock().0;
         if all.len() >= SEARCHES_MAX {
             all.remove(0);
         }
-        all.push(Remembered { subject: subject.clone(), positions, search: search.clone(), used: now });
+        all.push(Remembered { subject: subject.clone(), positions, search: search.clone(), used: now, memory: 0 });
         search
+    }
+
+    /// Counts the pages that requests have received against the memory budget.
+    pub fn count_pages(&self) {
+        for known in self.0.lock().0.iter_mut().filter(|known| known.memory == 0) {
+            if let Some(Ok(page)) = known.search.peek() {
+                known.memory = page.changes.iter().map(|change| size_of_val(change) + change.bytes()).sum();
+            }
+        }
     }
 
     /// Forgets the searches of consumers that have left.
     pub fn forget_unused(&self, now: Instant) {
-        self.0.lock().retain(|known| now.saturating_duration_since(known.used) < UNUSED_MAX);
+        self.0.lock().0.retain(|known| now.saturating_duration_since(known.used) < UNUSED_MAX);
     }
 }
 
 #[cfg(test)]
 mod tests {
     use trivet_base::runtime::Clock;
+    use trivet_storage::changes::ChangedVersion;
+    use trivet_storage::mvcc::Version;
 
     use super::*;
 
@@ -132,7 +168,7 @@ mod tests {
             assert_eq!(searches.find(&subject(1), &position, now).expect("remembered").await, page(3));
         }
         assert!(searches.find(&subject(1), &at(3), now).is_none());
-        assert!(searches.0.lock().is_empty(), "the page has arrived");
+        assert!(searches.0.lock().0.is_empty(), "the page has arrived");
     }
 
     #[tokio::test]
@@ -146,6 +182,22 @@ mod tests {
         assert!(searches.find(&subject(1), &at(0), now).is_none());
         assert!(searches.find(&subject(1), &at(1), now + UNUSED_MAX / 2).is_some());
         searches.forget_unused(now + UNUSED_MAX);
-        assert_eq!(searches.0.lock().len(), 1);
+        assert_eq!(searches.0.lock().0.len(), 1);
+    }
+
+    #[tokio::test]
+    async fn the_memory_budget_evicts_received_pages_and_no_abandoned_search() {
+        static SMALL: budget::Share = budget::Share::new("test", 100);
+        let (searches, now) = (Searches(Budgeted::new(&SMALL, ByUse(Vec::new()))), Clock::system().now());
+        let large = || {
+            let version = Version { timestamp: Timestamp(9), value: Some(vec![0; 1_000].into()), expires_ms: None };
+            let change = ChangedVersion { key: "k".into(), version, replaced: None };
+            Ok(ShardChanges { changes: vec![change], position: at(9) })
+        };
+        drop(searches.start(&subject(1), [at(1), at(1)], now, large));
+        searches.start(&subject(1), [at(2), at(2)], now, large).await.expect("found");
+
+        searches.count_pages();
+        assert_eq!([1, 2].map(|after| searches.find(&subject(1), &at(after), now).is_some()), [true, false]);
     }
 }

@@ -10,6 +10,7 @@ use trivet_base::catalog::SeenRequests;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Epoch, Timestamp};
 use trivet_storage::Reader;
+use trivet_storage::budget::{self, Budgeted};
 
 use super::replaced::Replaced;
 use super::state::State;
@@ -51,7 +52,7 @@ pub struct Shared {
     /// Number of checksum marks set so far. Receivers are notified of each new mark.
     pub marked: watch::Sender<u64>,
     /// Recent changes, for consumers that follow the shard. Locked while the applied state is replaced.
-    pub tail: Mutex<Tail>,
+    pub tail: Budgeted<Tail>,
     /// Finds the versions that the changes in the tail have replaced.
     pub replaced: Replaced,
     /// The request ids that the shard had seen when this replica last applied a fence.
@@ -72,7 +73,7 @@ impl Shared {
             state: ArcSwap::from_pointee(state),
             marks: Mutex::new(Vec::new()),
             marked: watch::Sender::new(0),
-            tail: Mutex::default(),
+            tail: Budgeted::new(&budget::CHANGES, Tail::default()),
             replaced: Replaced::default(),
             before_fence: Mutex::default(),
             clients_ahead: Mutex::default(),

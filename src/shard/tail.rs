@@ -12,58 +12,31 @@
 //! - The tail costs nothing if no consumer follows the shard. Otherwise it holds at most [`TAIL_BYTES_MAX`], however
 //!   slow the consumers are. A consumer that is too slow for the tail has to search the versions.
 //! - A mirror *holds* the tails of all shards: they stay even without reads. To bound their memory, held tails drop the
-//!   changes that their consumers have read, and share one budget.
+//!   changes that their consumers have read.
+//! - All tails share one part of the memory budget. An eviction drops the oldest changes of the largest tails.
 //!
 //! Out of scope: the versions that a change replaced (`replaced`).
 
 use std::collections::VecDeque;
 use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use bytes::Bytes;
 use trivet_base::runtime::Instant;
 use trivet_base::types::Timestamp;
+use trivet_storage::budget::{Evict, allocated};
 use trivet_storage::mvcc::Version;
 
 /// Maximum size of the keys and values in the tail of one shard, in bytes.
 pub const TAIL_BYTES_MAX: usize = 8 << 20;
-/// Approximate memory overhead of a change, in bytes.
+/// Approximate size of a change in a page, besides its key and value, in bytes.
 const CHANGE_BYTES: usize = 96;
 /// A tail that no consumer has read for this long is dropped.
 const IDLE_MAX: Duration = Duration::from_secs(30);
 /// How long [`Tail::hold`] lasts.
 const HOLD_LASTS: Duration = Duration::from_secs(3_600);
-/// The budget for all tails of a process, in bytes. Above it, each held tail shrinks to an equal share when it gets its
-/// next change. Idle tails do not shrink, so the total can reach about twice the budget.
-const HELD_BYTES_MAX: usize = 128 << 20;
-
-static BUDGET: Budget = Budget::new(HELD_BYTES_MAX);
-
-/// The memory of several tails.
-#[derive(Debug)]
-struct Budget {
-    bytes_max: usize,
-    bytes: AtomicUsize,
-    tails: AtomicUsize,
-}
-
-impl Budget {
-    const fn new(bytes_max: usize) -> Budget {
-        Budget { bytes_max, bytes: AtomicUsize::new(0), tails: AtomicUsize::new(0) }
-    }
-
-    /// Whether the budget is used up, and a tail of `bytes` has more than its share.
-    fn is_exceeded_by(&self, bytes: usize) -> bool {
-        self.bytes.load(Relaxed) > self.bytes_max && bytes > self.bytes_max / self.tails.load(Relaxed).max(1)
-    }
-}
-
-/// The bytes in all tails of this process.
-pub fn bytes_in_use() -> usize {
-    BUDGET.bytes.load(Relaxed)
-}
+/// Memory of a change besides its key and value, with that of its command, in bytes.
+const CHANGE_MEMORY: usize = 192;
 
 /// The changes with one timestamp.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,19 +62,30 @@ impl Applied {
             |(key, version): &(Bytes, Version)| CHANGE_BYTES + key.len() + version.value.as_ref().map_or(0, Bytes::len);
         self.versions.iter().map(one).sum()
     }
+
+    fn memory(&self) -> usize {
+        let length = |(key, version): &(Bytes, Version)| key.len() + version.value.as_ref().map_or(0, Bytes::len);
+        self.versions.iter().map(|change| CHANGE_MEMORY + allocated(length(change))).sum()
+    }
 }
 
 /// The tail of one replica.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Tail {
     kept: Option<Kept>,
     held_until: Option<Instant>,
-    budget: &'static Budget,
 }
 
-impl Default for Tail {
-    fn default() -> Tail {
-        Tail { kept: None, held_until: None, budget: &BUDGET }
+impl Evict for Tail {
+    fn memory(&self) -> usize {
+        self.kept.as_ref().map_or(0, |kept| kept.memory)
+    }
+
+    fn evict_to(&mut self, bytes_max: usize) {
+        if let Some(kept) = &mut self.kept {
+            kept.shrink_while(|kept, _| kept.memory > bytes_max);
+            kept.commands.shrink_to(3 * kept.commands.len());
+        }
     }
 }
 
@@ -111,7 +95,7 @@ struct Kept {
     from: Timestamp,
     commands: VecDeque<Arc<Applied>>,
     bytes: usize,
-    budget: &'static Budget,
+    memory: usize,
     looked_at: Instant,
     /// The oldest position that any consumer has requested since `released_at`.
     needed: Timestamp,
@@ -122,18 +106,20 @@ impl Kept {
     /// Drops the oldest command while it meets a condition.
     fn shrink_while(&mut self, condition: impl Fn(&Kept, &Applied) -> bool) {
         while let Some(oldest) = self.commands.front().filter(|oldest| condition(self, oldest)) {
-            let (bytes, timestamp) = (oldest.bytes(), oldest.timestamp);
+            self.bytes -= oldest.bytes();
+            self.memory -= oldest.memory();
+            self.from = oldest.timestamp;
             self.commands.pop_front();
-            self.budget.bytes.fetch_sub(bytes, Relaxed);
-            (self.bytes, self.from) = (self.bytes - bytes, timestamp);
         }
     }
-}
 
-impl Drop for Kept {
-    fn drop(&mut self) {
-        self.budget.bytes.fetch_sub(self.bytes, Relaxed);
-        self.budget.tails.fetch_sub(1, Relaxed);
+    /// At most once in [`IDLE_MAX`], drops the changes that no consumer has needed since the last time. The changes
+    /// after `position` count as needed in the next period.
+    fn release(&mut self, position: Timestamp, now: Instant) {
+        if now.saturating_duration_since(self.released_at) > IDLE_MAX {
+            self.shrink_while(|kept, oldest| oldest.timestamp <= kept.needed);
+            (self.needed, self.released_at) = (position, now);
+        }
     }
 }
 
@@ -147,20 +133,21 @@ impl Tail {
     /// consumer has needed lately. `now_at` is the timestamp of the applied state.
     pub fn hold(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) {
         self.held_until = Some(now + HOLD_LASTS);
-        let kept = self.note_consumer(position, now_at, now);
-        if now.saturating_duration_since(kept.released_at) > IDLE_MAX {
-            kept.shrink_while(|kept, oldest| oldest.timestamp <= kept.needed);
-            (kept.needed, kept.released_at) = (position, now);
+        self.note_consumer(position, now_at, now).release(position, now);
+    }
+
+    /// Releases the changes that no consumer has needed lately, unless the tail is held.
+    pub fn release_unneeded(&mut self, now_at: Timestamp, now: Instant) {
+        if let Some(kept) = self.kept.as_mut().filter(|_| self.held_until < Some(now)) {
+            kept.release(now_at, now);
         }
     }
 
     /// Records the position of a consumer. The first call starts the tail.
     fn note_consumer(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) -> &mut Kept {
-        let budget = self.budget;
         let kept = self.kept.get_or_insert_with(|| {
-            budget.tails.fetch_add(1, Relaxed);
             let commands = VecDeque::new();
-            Kept { from: now_at, commands, bytes: 0, budget, looked_at: now, needed: position, released_at: now }
+            Kept { from: now_at, commands, bytes: 0, memory: 0, looked_at: now, needed: position, released_at: now }
         });
         (kept.looked_at, kept.needed) = (now, kept.needed.min(position));
         kept
@@ -174,13 +161,13 @@ impl Tail {
             self.kept = None;
             return;
         }
-        let bytes_before = kept.bytes;
         for mut command in applied {
             if command.timestamp <= kept.from {
                 continue;
             }
             command.detach();
             kept.bytes += command.bytes();
+            kept.memory += command.memory();
             // A transaction finishes late, and may have the timestamp of another command.
             let later = kept.commands.iter().rev().take_while(|other| other.timestamp >= command.timestamp).count();
             let place = kept.commands.len() - later;
@@ -189,8 +176,7 @@ impl Tail {
                 None => kept.commands.insert(place, Arc::new(command)),
             }
         }
-        kept.budget.bytes.fetch_add(kept.bytes - bytes_before, Relaxed);
-        kept.shrink_while(|kept, _| kept.bytes > TAIL_BYTES_MAX || is_held && kept.budget.is_exceeded_by(kept.bytes));
+        kept.shrink_while(|kept, _| kept.bytes > TAIL_BYTES_MAX);
     }
 
     /// Clears the tail and restarts it at the timestamp `now_at`. Call this after a change of the state that was not
@@ -233,6 +219,7 @@ impl Tail {
 #[cfg(test)]
 mod tests {
     use trivet_base::runtime::Clock;
+    use trivet_storage::budget::{Budgeted, Share};
 
     use super::*;
 
@@ -296,28 +283,43 @@ mod tests {
     }
 
     #[test]
-    fn held_tails_share_a_budget_and_return_their_part_of_it() {
-        static SMALL: Budget = Budget::new(100_000);
-        let (now, used) = (Clock::system().now(), || SMALL.bytes.load(Relaxed));
-        let mut tails: Vec<Tail> = (0..10).map(|_| Tail { budget: &SMALL, ..Tail::default() }).collect();
-        for tail in &mut tails {
-            tail.hold(Timestamp(0), Timestamp(0), now);
-        }
-        tails[0].push((1..=80).map(|at| applied(at, 1_000)).collect(), now);
-        assert!(tails[0].after(Timestamp(0), Timestamp(80), now, ALL).is_some(), "one busy shard may use the budget");
-        for at in 81..200 {
-            for tail in &mut tails {
-                tail.push(vec![applied(at, 1_000)], now);
-                assert!(used() <= 2 * SMALL.bytes_max);
+    fn tails_share_a_budget_and_never_hide_an_evicted_change() {
+        static SMALL: Share = Share::new("test", 100_000);
+        let now = Clock::system().now();
+        let tails: Vec<_> = (0..10).map(|_| Budgeted::new(&SMALL, Tail::default())).collect();
+        let read = |tail: &Budgeted<Tail>, after| times(tail.lock().after(Timestamp(after), Timestamp(0), now, ALL));
+
+        for (earlier, tail) in tails.iter().enumerate() {
+            assert_eq!(read(tail, 0), Some(vec![]));
+            for at in 1..=80 {
+                tail.lock().push(vec![applied(at, 1_000)], now);
+                assert!(SMALL.used() <= SMALL.limit());
             }
+            assert_eq!(read(tail, 0).is_some(), earlier == 0, "only a single busy shard may use the whole budget");
         }
-        assert!(used() <= SMALL.bytes_max, "{}", used());
-        for tail in &mut tails {
-            assert_eq!(times(tail.after(Timestamp(191), Timestamp(199), now, ALL)), Some((192..200).collect()));
+        for tail in &tails {
+            assert_eq!([read(tail, 60), read(tail, 75)], [None, Some((76..=80).collect())]);
         }
-        tails[0].restart(Timestamp(200));
-        tails.truncate(1);
-        assert_eq!((used(), SMALL.tails.load(Relaxed)), (0, 1));
+
+        tails.iter().for_each(|tail| tail.lock().restart(Timestamp(200)));
+        assert_eq!(SMALL.used(), 0);
+    }
+
+    #[test]
+    fn changes_that_all_consumers_have_read_are_released_unless_the_tail_is_held() {
+        for (is_held, expected) in [(false, 3), (true, 9)] {
+            let (start, mut tail) = (Clock::system().now(), Tail::default());
+            tail.after(Timestamp(0), Timestamp(0), start, ALL);
+            if is_held {
+                tail.hold(Timestamp(0), Timestamp(0), start);
+            }
+            tail.push((1..=9).map(|at| applied(at, 1)).collect(), start);
+
+            tail.release_unneeded(Timestamp(9), start + 2 * IDLE_MAX);
+            tail.after(Timestamp(6), Timestamp(9), start + 3 * IDLE_MAX, ALL);
+            tail.release_unneeded(Timestamp(9), start + 4 * IDLE_MAX);
+            assert_eq!(tail.memory(), expected * applied(1, 1).memory());
+        }
     }
 
     #[test]

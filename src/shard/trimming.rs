@@ -18,10 +18,11 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use trivet_base::runtime::{Instant, spawn_blocking};
 use trivet_base::types::{TableId, Timestamp};
+use trivet_storage::budget::CHANGES;
 
 use super::handle::Shard;
+use super::metrics;
 use super::proposer::PendingKind;
-use super::{metrics, tail};
 
 /// How long a checksum mark is kept for late requests.
 const CHECKSUM_MARK_AGE_MAX: Duration = Duration::from_secs(60);
@@ -91,8 +92,12 @@ impl Shard {
         let now = self.clock.now();
         self.shared.marks.lock().retain(|mark| now.saturating_duration_since(mark.noted) < CHECKSUM_MARK_AGE_MAX);
         self.searches.forget_unused(now);
-        ::metrics::gauge!(metrics::RECENT_CHANGES_BYTES).set(tail::bytes_in_use() as f64);
+        ::metrics::gauge!(metrics::RECENT_CHANGES_BYTES).set(CHANGES.used() as f64);
         let state = self.state();
+        // While memory is plentiful, old changes stay for consumers that ask rarely.
+        if CHANGES.used() > CHANGES.limit() / 2 {
+            self.shared.tail.lock().release_unneeded(state.last_timestamp, now);
+        }
         self.ahead.note(&state, self.clock.wall_ms(), false);
         if !self.is_leader() {
             return;

@@ -56,6 +56,7 @@ mod links;
 mod load;
 mod long;
 mod lookups;
+mod memory_budget;
 mod merges;
 mod mirror;
 mod moments;

@@ -20,7 +20,7 @@ REQUIRED = {"id": "1", "data": "data"}
 # The binary prints these keys with the value of another one, which replaces their empty default.
 COMPLETED = {"advertise"}
 # The defaults of these keys depend on the memory of the machine.
-SIZED = {"block_cache_mb", "row_cache_mb"}
+SIZED = {"memory_mb", "block_cache_mb", "row_cache_mb", "write_buffer_mb"}
 # The largest integer of TOML.
 LARGEST = 2**63 - 1
 
@@ -94,7 +94,7 @@ def variable(key: str) -> str:
 def default_of(key: str, printed: object) -> str:
     """Describes the default of a key, for which the binary has printed this value."""
     if key in SIZED:
-        return "[automatic](../operate/deploy.md#machines)"
+        return "[automatic](../operate/memory.md)"
     return "none" if key in REQUIRED else f"`{json.dumps('' if key in COMPLETED else printed)}`"
 
 

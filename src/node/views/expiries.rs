@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
+use trivet_storage::budget::Evict;
 
 /// Approximate memory of an entry beside its key, in bytes.
 const ENTRY_BYTES: usize = 160;
@@ -35,13 +36,7 @@ impl Expiries {
         self.bytes += ENTRY_BYTES + key.len();
         self.by_key.insert(key.clone(), expires_ms);
         self.by_time.insert((expires_ms, key));
-        while self.bytes > self.bytes_max
-            && let Some((last_ms, key)) = self.by_time.pop_last()
-        {
-            self.bytes -= ENTRY_BYTES + key.len();
-            self.by_key.remove(&key);
-            self.forgotten_ms = Some(self.forgotten_ms.map_or(last_ms, |known_ms| known_ms.min(last_ms)));
-        }
+        self.evict_to(self.bytes_max);
     }
 
     /// The keys of up to `rows_max` rows that have expired.
@@ -61,6 +56,24 @@ impl Expiries {
     }
 }
 
+impl Evict for Expiries {
+    fn memory(&self) -> usize {
+        self.bytes
+    }
+
+    /// Keeps the first expiry, so that every scan leads to a deletion.
+    fn evict_to(&mut self, bytes_max: usize) {
+        while self.bytes > bytes_max
+            && self.by_time.len() > 1
+            && let Some((last_ms, key)) = self.by_time.pop_last()
+        {
+            self.bytes -= ENTRY_BYTES + key.len();
+            self.by_key.remove(&key);
+            self.forgotten_ms = Some(self.forgotten_ms.map_or(last_ms, |known_ms| known_ms.min(last_ms)));
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -75,6 +88,10 @@ mod tests {
             let expires_ms = (now_ms % 7 != 0).then_some(now_ms + 1 + now_ms * 31 % 40);
             stored.insert(key, expires_ms);
             expiries.note(&[key], expires_ms);
+            if now_ms % 10 == 0 {
+                expiries.evict_to(0);
+                assert!(expiries.memory() <= ENTRY_BYTES + 1);
+            }
             loop {
                 for key in expiries.due(now_ms, usize::MAX) {
                     assert!(stored.remove(&key[0]).flatten().is_some_and(|expires_ms| expires_ms <= now_ms));

@@ -20,6 +20,7 @@ use bytes::Bytes;
 use trivet_base::runtime::{Instant, Task, sleep, spawn, yield_now};
 use trivet_base::types::{Epoch, MirrorRole, Position, ReadLevel, Result, ShardId};
 use trivet_shard::{FollowRequest, PageRequest, Shard};
+use trivet_storage::budget::{self, Budgeted};
 use trivet_storage::changes::{ChangedVersion, PageLimits};
 
 use super::expiries::Expiries;
@@ -82,7 +83,7 @@ async fn run(member: Arc<Member>, fitness: Arc<Fitness>, shard: Arc<Shard>) {
             range: (state.start.clone(), state.end.clone()),
             position: Position::after(state.resolved()),
             scan: Some((state.start.clone(), member.clock().now())),
-            expiries: Expiries::new(EXPIRIES_BYTES_MAX),
+            expiries: Budgeted::new(&budget::EXPIRIES, Expiries::new(EXPIRIES_BYTES_MAX)),
         };
         // The position must stay within the range and the history of the shard.
         while deleter.is_current() {
@@ -110,7 +111,7 @@ struct Deleter<'a> {
     position: Position,
     /// If a scan is in progress: the start of its next page, and when that may be read.
     scan: Option<(Bytes, Instant)>,
-    expiries: Expiries,
+    expiries: Budgeted<Expiries>,
 }
 
 impl Deleter<'_> {
@@ -129,7 +130,7 @@ impl Deleter<'_> {
             Some(row) if row.role == MirrorRole::Mirror => now_ms.min(row.keep_from.millis()),
             Some(_) => 0,
         };
-        let due = self.expiries.due(now_ms, BATCH_ROWS);
+        let due = self.expiries.lock().due(now_ms, BATCH_ROWS);
         let has_more_due = due.len() == BATCH_ROWS;
         if !due.is_empty() {
             self.delete(due).await?;
@@ -137,7 +138,7 @@ impl Deleter<'_> {
         if has_more_due {
             return Ok(Duration::ZERO);
         }
-        if self.scan.is_none() && self.expiries.begin_scan_if_needed(now_ms) {
+        if self.scan.is_none() && self.expiries.lock().begin_scan_if_needed(now_ms) {
             self.scan = Some((self.range.0.clone(), clock.now()));
         }
         self.scan_page().await?;
@@ -161,7 +162,7 @@ impl Deleter<'_> {
         };
         let page = self.shard.changes(self.epoch, request, self.member.clock().now()).await?.body;
         for change in &page.changes {
-            self.expiries.note(&change.key, change.version.expires_ms);
+            self.expiries.lock().note(&change.key, change.version.expires_ms);
         }
         self.position = page.position;
         let bytes: usize = page.changes.iter().map(ChangedVersion::bytes).sum();
@@ -183,7 +184,7 @@ impl Deleter<'_> {
         };
         let page = self.shard.scan_stored(self.epoch, request, began + ASK_TIMEOUT).await?.body;
         for (key, version) in &page.rows {
-            self.expiries.note(key, version.expires_ms);
+            self.expiries.lock().note(key, version.expires_ms);
         }
         let now = self.member.clock().now();
         self.scan = page.next.map(|next| (next, now + (now - began) * SCAN_REST));
@@ -193,15 +194,15 @@ impl Deleter<'_> {
     /// Deletes rows, unless one of them has not expired.
     async fn delete(&mut self, keys: Vec<Bytes>) -> Result<()> {
         self.fitness.refuse_write(self.shard)?;
-        let earliest_ms = self.expiries.earliest_ms().unwrap_or_default();
+        let earliest_ms = self.expiries.lock().earliest_ms().unwrap_or_default();
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
         let Some(observed) = self.shard.delete_expired(self.epoch, &keys, earliest_ms, deadline).await? else {
-            keys.iter().for_each(|key| self.expiries.note(key, None));
+            keys.iter().for_each(|key| self.expiries.lock().note(key, None));
             return Ok(());
         };
         if let Some(key) = keys.get(observed.condition as usize) {
             // A client has written the row again. The next step deletes the other rows.
-            self.expiries.note(key, observed.current.and_then(|current| current.expires_ms));
+            self.expiries.lock().note(key, observed.current.and_then(|current| current.expires_ms));
         }
         Ok(())
     }

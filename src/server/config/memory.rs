@@ -1,21 +1,49 @@
-//! Sizes the caches of a node. They grow with the available memory, and shrink if there is little, because the kernel
-//! kills a process that exceeds its limit.
+//! Divides the memory budget of a node, `memory_mb`.
+//!
+//! The process and a reserve come first. Each cache then gets a fixed part of the budget. If these parts do not fit
+//! beside the sizes that the operator has set, they all shrink in proportion.
 
-use super::Config;
+use trivet_storage::budget::{self, Share};
 
-/// Memory that the process needs without caches and replicas, in MiB.
-const PROCESS_MB: u64 = 64;
-/// The caches and the write buffer get at most one part in this many of the remaining memory. Replicas and the calls in
-/// progress need the rest.
-const CACHES_PART: u64 = 2;
-/// No size shrinks below this many MiB, which is valid for all of them.
-const SIZE_MB_MIN: u64 = 8;
-/// The row cache grows to one part in this many of the memory.
-const ROW_CACHE_PART: u64 = 8;
-/// The block cache grows to one part in this many of the memory. The kernel caches the same blocks in compressed form.
-const BLOCK_CACHE_PART: u64 = 16;
-/// No cache grows beyond this many MiB, because a node may share a large machine with other programs.
-const GROWN_MB_MAX: u64 = 1_024;
+use super::{Config, MEMORY_MB_MAX};
+
+/// The smallest budget, in MiB. It holds the process and the smallest size of each cache.
+pub(super) const BUDGET_MB_MIN: u64 = 160;
+/// The default budget in percent of the available memory. The kernel caches the store's files in the rest.
+const DEFAULT_PERCENT: u64 = 75;
+/// The default budget if the available memory is unknown, and the smallest one with the full limits for calls, in MiB.
+const USUAL_BUDGET_MB: u64 = 1_536;
+/// With smaller limits for calls, the largest valid request could be refused by an idle node.
+const CALLS_PERCENT_MIN: u64 = 50;
+/// Memory that the process needs without caches, with a few hundred replicas, in MiB.
+const PROCESS_MB: u64 = 96;
+/// One of this many parts of the remaining budget is for calls, compactions and the free pages of the allocator.
+const RESERVE_PART: u64 = 3;
+
+/// The row cache gets one of this many parts of the budget.
+const ROW_CACHE_PART: u64 = 6;
+/// The same for the block cache. The kernel caches the same blocks in compressed form.
+const BLOCK_CACHE_PART: u64 = 12;
+/// The same for the write buffer.
+const WRITE_BUFFER_PART: u64 = 6;
+/// The limit of both caches with the default budget, in MiB. A node may share a large machine with other programs.
+const DEFAULT_CACHE_MB_MAX: u64 = 1_024;
+/// No size with a key shrinks below this many MiB, which is valid for all of them.
+const KEY_MB_MIN: u64 = 8;
+/// No share shrinks below this many MiB.
+const SHARE_MB_MIN: u64 = 2;
+
+/// The shares without a key. Each gets one of this many parts of the budget, up to its ceiling.
+pub static SHARES: [(&Share, u64); 8] = [
+    (&budget::CHANGES, 12),
+    (&budget::GROUPS, 24),
+    (&budget::COMPARISONS, 24),
+    (&budget::LOGS, 48),
+    (&budget::OUTCOMES, 48),
+    (&budget::EXPIRIES, 96),
+    (&budget::REPLACED, 96),
+    (&budget::SEARCHES, 96),
+];
 
 /// The memory of the machine, or the limit of the cgroup if that is lower, in bytes.
 pub fn available() -> Option<u64> {
@@ -28,49 +56,81 @@ fn machine_bytes(meminfo: &str) -> Option<u64> {
     total.strip_suffix("kB")?.trim().parse::<u64>().ok()?.checked_mul(1 << 10)
 }
 
-/// The share of the caches and the write buffer together, in MiB.
-fn budget_mb(memory_mb: u64) -> u64 {
-    memory_mb.saturating_sub(PROCESS_MB) / CACHES_PART
+/// The configured budget or the default one, in MiB.
+pub fn budget_mb(config: &Config, available_bytes: Option<u64>) -> u64 {
+    let wanted = match config.memory_mb {
+        0 => available_bytes.map_or(USUAL_BUDGET_MB, |bytes| (bytes >> 20) * DEFAULT_PERCENT / 100),
+        chosen => chosen,
+    };
+    wanted.clamp(BUDGET_MB_MIN, MEMORY_MB_MAX)
 }
 
-/// Grows the caches whose keys the operator has not set. They take only memory that the other sizes leave, so growth
-/// never makes [`fit`] shrink a size. The configuration must be valid.
-pub fn grow(config: &mut Config, memory_bytes: u64, is_set: impl Fn(&str) -> bool) {
-    let memory_mb = memory_bytes >> 20;
-    let taken = config.block_cache_mb + config.row_cache_mb + config.write_buffer_mb;
-    let mut spare = budget_mb(memory_mb).saturating_sub(taken);
-    let caches = [
-        ("row_cache_mb", &mut config.row_cache_mb, ROW_CACHE_PART),
-        ("block_cache_mb", &mut config.block_cache_mb, BLOCK_CACHE_PART),
+/// The part of a budget for all caches and the write buffer, in MiB.
+fn caches_mb(budget_mb: u64) -> u64 {
+    let remaining = budget_mb - PROCESS_MB;
+    remaining - remaining / RESERVE_PART
+}
+
+/// The sum of the sizes that have keys, in MiB.
+fn keys_mb(config: &Config) -> u64 {
+    config.block_cache_mb + config.row_cache_mb + config.write_buffer_mb
+}
+
+/// The sizes of [`SHARES`] if none has to shrink, in MiB.
+fn full_shares_mb(budget_mb: u64) -> [u64; 8] {
+    SHARES.map(|(share, part)| (budget_mb / part).min(share.ceiling() as u64 >> 20))
+}
+
+/// Sets the budget, and the sizes whose keys the operator has not set. The configuration must be valid.
+pub fn derive(config: &mut Config, available_bytes: Option<u64>, is_set: impl Fn(&str) -> bool) {
+    let cache_mb_max = if config.memory_mb == 0 { DEFAULT_CACHE_MB_MAX } else { MEMORY_MB_MAX };
+    let buffer_mb_max = Config::default().write_buffer_mb;
+    let budget = budget_mb(config, available_bytes);
+    config.memory_mb = budget;
+
+    let sizes = [
+        ("row_cache_mb", &mut config.row_cache_mb, (budget / ROW_CACHE_PART).min(cache_mb_max)),
+        ("block_cache_mb", &mut config.block_cache_mb, (budget / BLOCK_CACHE_PART).min(cache_mb_max)),
+        ("write_buffer_mb", &mut config.write_buffer_mb, (budget / WRITE_BUFFER_PART).min(buffer_mb_max)),
     ];
-    for (_, size, part) in caches.into_iter().filter(|(key, ..)| !is_set(key)) {
-        let more = (memory_mb / part).min(GROWN_MB_MAX).saturating_sub(*size).min(spare);
-        *size += more;
-        spare -= more;
+    let (chosen, automatic): (Vec<_>, Vec<_>) = sizes.into_iter().partition(|(key, ..)| is_set(key));
+
+    let taken: u64 = chosen.iter().map(|(_, size, _)| **size).sum();
+    let wanted: u64 = automatic.iter().map(|(.., full)| *full).chain(full_shares_mb(budget)).sum();
+    let granted = caches_mb(budget).saturating_sub(taken).min(wanted);
+    for (_, size, full) in automatic {
+        *size = (full * granted / wanted).max(KEY_MB_MIN);
     }
 }
 
-/// Shrinks the sizes that have their default values, in proportion, until they fit. Other sizes are the operator's
-/// choice and stay. Returns a warning if the result is still too large for the limit.
-pub fn fit(config: &mut Config, limit_bytes: u64) -> Option<String> {
-    let defaults = Config::default();
-    let mut sizes = [
-        (&mut config.block_cache_mb, defaults.block_cache_mb),
-        (&mut config.row_cache_mb, defaults.row_cache_mb),
-        (&mut config.write_buffer_mb, defaults.write_buffer_mb),
-    ];
-    let limit_mb = limit_bytes >> 20;
-    let all: u64 = sizes.iter().map(|(size, _)| **size).sum();
-    let flexible: u64 = sizes.iter().filter(|(size, default)| **size == *default).map(|(size, _)| **size).sum();
-    let left = budget_mb(limit_mb).saturating_sub(all - flexible);
-    for (size, default) in sizes.iter_mut().filter(|(size, default)| **size == *default && left < flexible) {
-        **size = (*default * left / flexible).max(SIZE_MB_MIN);
+/// The sizes of [`SHARES`] beside the sizes that have keys, in MiB.
+pub fn shares_mb(config: &Config, budget_mb: u64) -> [u64; 8] {
+    let full = full_shares_mb(budget_mb);
+    let wanted: u64 = full.iter().sum();
+    let granted = caches_mb(budget_mb).saturating_sub(keys_mb(config)).min(wanted);
+    full.map(|size| (size * granted / wanted).max(SHARE_MB_MIN))
+}
+
+/// The percentage of their full size that the limits on requests and answers get.
+pub fn calls_percent(budget_mb: u64) -> usize {
+    (100 * budget_mb / USUAL_BUDGET_MB).clamp(CALLS_PERCENT_MIN, 100) as usize
+}
+
+/// A warning if the budget exceeds the available memory, or the sizes exceed their part of the budget.
+pub fn warning(config: &Config, available_bytes: Option<u64>) -> Option<String> {
+    let budget = budget_mb(config, available_bytes);
+    if let Some(limit) = available_bytes.map(|bytes| bytes >> 20).filter(|limit| *limit < budget) {
+        return Some(format!(
+            "this node may need {budget} MiB, but its machine or cgroup allows {limit} MiB: add memory, or lower \
+             memory_mb"
+        ));
     }
-    let needed = PROCESS_MB + sizes.iter().map(|(size, _)| **size).sum::<u64>();
-    (needed > limit_mb).then(|| {
+
+    let taken = keys_mb(config);
+    (taken > caches_mb(budget)).then(|| {
         format!(
-            "this node may need more than {needed} MiB, but its machine or cgroup allows {limit_mb} MiB: add memory, \
-             or lower block_cache_mb, row_cache_mb and write_buffer_mb"
+            "this node may need more than its budget of {budget} MiB, because block_cache_mb, row_cache_mb and \
+             write_buffer_mb take {taken} MiB and leave too little for the other caches: lower them, or raise memory_mb"
         )
     })
 }
@@ -79,31 +139,57 @@ pub fn fit(config: &mut Config, limit_bytes: u64) -> Option<String> {
 mod tests {
     use super::*;
 
-    /// The three sizes for a limit in MiB, and whether there is a warning.
-    fn fitted(block_cache_mb: u64, limit_mb: u64) -> ([u64; 3], bool) {
-        let mut config = Config { block_cache_mb, ..Config::default() };
-        let warning = fit(&mut config, limit_mb << 20);
-        ([config.block_cache_mb, config.row_cache_mb, config.write_buffer_mb], warning.is_some())
+    const LARGE_MACHINE_MB: u64 = 1 << 20;
+
+    fn derived(memory_mb: u64, row_cache_mb: Option<u64>, available_mb: u64) -> Config {
+        let mut config = Config { memory_mb, row_cache_mb: row_cache_mb.unwrap_or_default(), ..Config::default() };
+        derive(&mut config, Some(available_mb << 20), |key| key == "row_cache_mb" && row_cache_mb.is_some());
+        config
     }
 
-    /// The three sizes in a cgroup with this limit in MiB.
-    fn grown(row_cache_mb: Option<u64>, limit_mb: u64) -> [u64; 3] {
-        let mut config = Config::default();
-        config.row_cache_mb = row_cache_mb.unwrap_or(config.row_cache_mb);
-        grow(&mut config, limit_mb << 20, |key| key == "row_cache_mb" && row_cache_mb.is_some());
-        assert_eq!(fit(&mut config, limit_mb << 20), None);
-        [config.block_cache_mb, config.row_cache_mb, config.write_buffer_mb]
+    fn sizes(config: &Config) -> [u64; 4] {
+        [config.memory_mb, config.row_cache_mb, config.block_cache_mb, config.write_buffer_mb]
+    }
+
+    fn all_caches_mb(config: &Config) -> u64 {
+        keys_mb(config) + shares_mb(config, config.memory_mb).iter().sum::<u64>()
     }
 
     #[test]
-    fn caches_grow_with_the_memory_unless_they_are_set() {
-        assert_eq!(grown(None, 256), [24, 24, 48]);
-        assert_eq!(grown(None, 576), [64, 64, 128]);
-        assert_eq!(grown(None, 580), [64, 66, 128]);
-        assert_eq!(grown(None, 2_048), [128, 256, 128]);
-        assert_eq!(grown(None, 1 << 20), [1_024, 1_024, 128]);
-        assert_eq!(grown(Some(0), 2_048), [128, 0, 128]);
-        assert_eq!(grown(Some(790), 2_048), [74, 790, 128]);
+    fn the_default_budget_grows_with_the_memory_and_a_chosen_one_ignores_it() {
+        assert_eq!(sizes(&derived(0, None, 2_048)), [1_536, 256, 128, 128]);
+        assert_eq!(sizes(&derived(0, None, 8_192)), [6_144, 1_024, 512, 128]);
+        assert_eq!(sizes(&derived(0, None, 65_536)), [49_152, 1_024, 1_024, 128]);
+        assert_eq!(sizes(&derived(49_152, None, 65_536)), [49_152, 8_192, 4_096, 128]);
+        assert_eq!(sizes(&derived(512, None, 65_536)), [512, 71, 35, 71]);
+        assert_eq!([512, 1_152, 1_536, 49_152].map(calls_percent), [50, 75, 100, 100]);
+    }
+
+    #[test]
+    fn all_caches_fit_into_every_budget() {
+        for budget in (BUDGET_MB_MIN..4_096).chain([MEMORY_MB_MAX]) {
+            let config = derived(budget, None, LARGE_MACHINE_MB);
+            // The smallest sizes take a part of the reserve of a tiny budget.
+            let allowed = if budget < 320 { budget - PROCESS_MB } else { caches_mb(budget) };
+            assert!(all_caches_mb(&config) <= allowed, "{budget} MiB");
+            assert_eq!(warning(&config, Some(LARGE_MACHINE_MB << 20)), None);
+        }
+    }
+
+    #[test]
+    fn a_chosen_size_stays_and_the_others_shrink_around_it() {
+        assert_eq!(sizes(&derived(0, Some(0), 2_048)), [1_536, 0, 128, 128]);
+
+        let config = derived(0, Some(650), 2_048);
+        assert_eq!(sizes(&config), [1_536, 650, 64, 64]);
+        assert_eq!(shares_mb(&config, 1_536), [64, 32, 32, 16, 16, 8, 6, 8]);
+    }
+
+    #[test]
+    fn a_budget_or_a_size_that_does_not_fit_gives_a_warning() {
+        let warned = |config: Config| warning(&config, Some(512 << 20)).unwrap_or_default();
+        assert!(warned(derived(600, None, 512)).contains("allows 512 MiB"));
+        assert!(warned(derived(0, Some(300), 512)).contains("budget of 384 MiB"));
     }
 
     #[test]
@@ -113,15 +199,5 @@ mod tests {
             assert_eq!(machine_bytes(broken), None, "{broken:?}");
         }
         assert!(available().is_some());
-    }
-
-    #[test]
-    fn default_sizes_shrink_to_the_memory_limit_and_chosen_ones_stay() {
-        assert_eq!(fitted(64, 1 << 20), ([64, 64, 128], false));
-        assert_eq!(fitted(64, 576), ([64, 64, 128], false));
-        assert_eq!(fitted(64, 256), ([24, 24, 48], false));
-        assert_eq!(fitted(64, 64), ([8, 8, 8], true));
-        assert_eq!(fitted(128, 512), ([128, 32, 64], false));
-        assert_eq!(fitted(1_024, 512), ([1_024, 8, 8], true));
     }
 }

@@ -21,12 +21,11 @@ use quick_cache::unsync::Cache;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Epoch, Result, Timestamp};
 use trivet_projection::{Members, hidden_prefix};
+use trivet_storage::budget::GROUPS;
 
 use super::known_rows::{End, Group};
 use crate::state::State;
 
-/// Maximum memory of the cached groups of all replicas in this process, in bytes.
-const CACHE_BYTES_MAX: usize = 24 << 20;
 /// Larger groups are not cached. Each would evict many small ones.
 const GROUP_BYTES_MAX: usize = 16 << 10;
 /// Expected size of a group. It determines how many evicted keys the cache remembers.
@@ -38,7 +37,7 @@ const ENTRY_BYTES: usize = 224;
 type Key = (u64, Bytes);
 
 static CACHE: LazyLock<Mutex<Cache<Key, Group, BySize>>> = LazyLock::new(|| {
-    Mutex::new(Cache::with_weighter(CACHE_BYTES_MAX / GROUP_BYTES_USUAL, CACHE_BYTES_MAX as u64, BySize))
+    Mutex::new(Cache::with_weighter(GROUPS.limit() / GROUP_BYTES_USUAL, GROUPS.limit() as u64, BySize))
 });
 static NEXT_GENERATION: AtomicU64 = AtomicU64::new(0);
 
@@ -108,7 +107,9 @@ impl CachedRows<'_> {
         for (prefix, mut group) in taken {
             group.trim();
             if group.bytes() <= GROUP_BYTES_MAX {
-                CACHE.lock().insert((self.generation, prefix), group);
+                let mut cache = CACHE.lock();
+                cache.insert((self.generation, prefix), group);
+                GROUPS.set_used(cache.weight() as usize);
             }
         }
     }
