@@ -11,6 +11,7 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::types::{Error, Reason, Result};
 use trivet_projection::Window;
 use trivet_shard::{Repair, ViewCommand};
+use trivet_storage::budget::COMPARISONS;
 
 use super::differences::Differences;
 use super::expected::SuspectRows;
@@ -20,8 +21,12 @@ use super::readings::Reading;
 use super::time_share::TimeShare;
 use super::verify::{Compared, Comparison, Moment, OnDifference, ViewCheck};
 
-/// Approximate size of the rows held in one pass, in bytes.
+/// Approximate size of the rows held in one pass, in bytes, if the memory budget has that much free.
 const PASS_BYTES: usize = 64 << 20;
+/// A pass gets at least one of this many parts of the share of comparisons, even if others have taken all of it.
+const PASS_PARTS_MAX: usize = 8;
+/// The least size of a pass, in bytes.
+const PASS_BYTES_MIN: usize = 1 << 20;
 /// Maximum number of rows that one command repairs.
 const REPAIR_ROWS: usize = 200;
 /// A command takes no more rows to repair once their values have this many bytes.
@@ -55,8 +60,15 @@ impl Comparison {
 
             // A repair relies only on scans, and not on the changes from which the wrong rows were made.
             let readings = self.readings(entry, &moments)?.into_iter().flat_map(Reading::by_version).collect();
+            let memory = COMPARISONS.reserve(PASS_BYTES_MIN.max(COMPARISONS.limit() / PASS_PARTS_MAX), PASS_BYTES);
             let rows = SuspectRows {
-                window: Window::new(compiled.projector.clone(), entry.layout.clone(), start.clone(), false, PASS_BYTES),
+                window: Window::new(
+                    compiled.projector.clone(),
+                    entry.layout.clone(),
+                    start.clone(),
+                    false,
+                    memory.bytes(),
+                ),
                 suspects: differing.iter().map(|shard| shard.suspects.clone()).collect(),
             };
             let mut window = self.expected((entry, compiled), readings, rows, share).await?.window;

@@ -28,6 +28,7 @@ use trivet_base::runtime::timeout;
 use trivet_base::types::{Error, ReadLevel, Reason, Result, ShardId, TableId, Timestamp};
 use trivet_projection::{StoredRows, StoredSum, Suspects, ViewSum};
 use trivet_shard::{PageRequest, Shard, ShardPage};
+use trivet_storage::budget::COMPARISONS;
 
 use super::bad_documents::BadDocument;
 use super::expected::Totals;
@@ -43,8 +44,10 @@ use crate::router::Routing;
 
 /// How long a caller waits for a comparison that shows no progress. Nodes up to 0.4.0 show none, and stop by then.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(600);
-/// Number of buckets in the checksums of all compared shards together. Each takes 18 bytes.
+/// Number of buckets in the checksums of all compared shards together.
 const BUCKETS: usize = 1 << 16;
+/// Memory of a bucket: two sums and two flags.
+const BUCKET_BYTES: usize = 18;
 /// Maximum size of the changes that a comparison holds, in bytes. Beyond it, each version needs a scan of its own.
 const CHANGES_BYTES_MAX: usize = 16 << 20;
 /// Approximate number of samples of each kind in the results of all shards of one answer.
@@ -284,14 +287,17 @@ impl Comparison {
         let moments = self.moments(shards).await?;
 
         // The changes come first, while the sources still have them in memory.
+        let allowed = COMPARISONS.limit().saturating_sub(COMPARISONS.used()).clamp(PAGE_BYTES, CHANGES_BYTES_MAX);
+        let mut bytes_left = allowed;
         let mut readings = Vec::new();
-        let mut bytes_left = CHANGES_BYTES_MAX;
         for reading in self.readings(entry, &moments)? {
             match self.with_changes(reading.clone(), &mut bytes_left).await {
                 Some(shared) => readings.push(shared),
                 None => readings.extend(reading.by_version()),
             }
         }
+        let held = allowed - bytes_left + BUCKETS * BUCKET_BYTES;
+        let _memory = COMPARISONS.reserve(held, held);
 
         // The stored rows come next, so that the view's shards may split or move while the sources are read.
         let buckets = BUCKETS / moments.len().max(1);
