@@ -83,7 +83,9 @@ impl Links {
         let nodes = model.nodes.len();
         let mut shards = vec![None; nodes * nodes];
         for (at, shard) in model.shards.iter().enumerate() {
-            let Some(from) = shard.leader.filter(|_| model.is_steady(at) && !shard.is_guest) else { continue };
+            // A shard of the table group waits to join its carrier, and each new leader would restart that wait.
+            let stays_alone = !shard.is_guest && !model.tables[shard.table].is_grouped;
+            let Some(from) = shard.leader.filter(|_| model.is_steady(at) && stays_alone) else { continue };
             for to in shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node) {
                 let link = &mut shards[from * nodes + to];
                 let open = link.is_none() && to != from && model.nodes[from].can_lead() && model.nodes[to].can_lead();

@@ -77,6 +77,20 @@ mod tests {
         shards.map(|shard| shard.replicas.iter().map(|replica| replica.node).collect()).collect()
     }
 
+    #[test]
+    fn the_shards_of_a_group_keep_their_leaders_while_they_wait_for_a_carrier() {
+        let mut cluster = Cluster::default();
+        (1..=3).for_each(|id| cluster.add_node(id, "z", 1, false));
+        cluster.add_table(1, 6, 3).unwrap();
+        cluster.picture.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
+
+        cluster.group = [TableId(1)].into();
+        assert!(cluster.run().unwrap().transfers.is_empty());
+
+        cluster.group.clear();
+        assert!(!cluster.run().unwrap().transfers.is_empty());
+    }
+
     proptest! {
         #![proptest_config(ProptestConfig { cases: 48, failure_persistence: None, ..ProptestConfig::default() })]
 
