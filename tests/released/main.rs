@@ -37,6 +37,8 @@ mod library_5c46e29;
 #[path = "5c46e29/mocks.rs"]
 #[rustfmt::skip]
 mod mocks_5c46e29;
+#[path = "5c46e29/projection.rs"]
+mod projection_5c46e29;
 
 mod archive;
 mod binary;
@@ -48,7 +50,6 @@ mod messages;
 mod mirror;
 mod order_placement;
 mod orders;
-mod projection;
 mod record;
 mod rolling;
 mod routes;

@@ -314,8 +314,14 @@ impl Comparison {
         let totals = self.expected((entry, compiled), readings, totals, share).await?;
 
         let compared = moments.into_iter().zip(stored).zip(totals).map(|((moment, stored), totals)| {
-            let Totals { sum, bad: unfit, bad_samples: unfit_samples } = totals;
-            let check = ViewCheck { rows: stored.count, at: moment.at, unfit, unfit_samples, ..ViewCheck::default() };
+            let Totals { sum, bad, bad_samples } = totals;
+            let check = ViewCheck {
+                rows: stored.count,
+                at: moment.at,
+                unfit: bad,
+                unfit_samples: bad_samples,
+                ..ViewCheck::default()
+            };
             Compared { moment, suspects: stored.suspects(&sum), check }
         });
         Ok(compared.collect())

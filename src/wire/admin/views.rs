@@ -341,17 +341,54 @@ impl TryFrom<v1::VerifyViewResponse> for ViewVerification {
 }
 
 fn encode_shard((ShardId(shard), found): (ShardId, ViewVerification)) -> v1::ShardVerification {
-    let v1::VerifyViewResponse { rows, missing, invented, other, repaired, samples, unfit, unfit_samples, .. } =
-        found.into();
-    v1::ShardVerification { shard, rows, missing, invented, other, repaired, samples, unfit, unfit_samples }
+    let v1::VerifyViewResponse {
+        rows,
+        missing,
+        invented,
+        other,
+        repaired,
+        samples,
+        unfit: bad,
+        unfit_samples: examples,
+        ..
+    } = found.into();
+    v1::ShardVerification {
+        shard,
+        rows,
+        missing,
+        invented,
+        other,
+        repaired,
+        samples,
+        unfit: bad,
+        unfit_samples: examples,
+    }
 }
 
 fn decode_shard(found: v1::ShardVerification) -> Result<(ShardId, ViewVerification)> {
-    let v1::ShardVerification { shard, rows, missing, invented, other, repaired, samples, unfit, unfit_samples } =
-        found;
+    let v1::ShardVerification {
+        shard,
+        rows,
+        missing,
+        invented,
+        other,
+        repaired,
+        samples,
+        unfit: bad,
+        unfit_samples: examples,
+    } = found;
     let shards = Vec::new();
-    let found =
-        v1::VerifyViewResponse { rows, missing, invented, other, repaired, samples, unfit, unfit_samples, shards };
+    let found = v1::VerifyViewResponse {
+        rows,
+        missing,
+        invented,
+        other,
+        repaired,
+        samples,
+        unfit: bad,
+        unfit_samples: examples,
+        shards,
+    };
     Ok((ShardId(shard), found.try_into()?))
 }
 
