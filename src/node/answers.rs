@@ -13,6 +13,7 @@ use crate::canaries::{CanaryAsk, ProbeAsk};
 use crate::checks::{AgreedAsk, DiffersAsk, PieceAsk};
 use crate::membership::feed_times::FeedTimesAsk;
 use crate::membership::lineage::{self, StartAsk};
+use crate::membership::quiet_spans::QuietSpansAsk;
 use crate::membership::{DamageAsk, FenceAsk, LevelAsk, RevisionAsk, level};
 use crate::monitor::{HealthAsk, LoadAsk, SamplesAsk, SlowEntriesAsk};
 use crate::peers::Sign;
@@ -180,6 +181,7 @@ impl Answers for Node {
                 PinAsk::KIND => reply::<PinAsk>(decode(&body).map(|pins| views.comparison.pin(pins))),
                 NewestAsk::KIND => reply::<NewestAsk>(Ok(answer_several(member, decode(&body)?, deadline).await)),
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
+                QuietSpansAsk::KIND => reply::<QuietSpansAsk>(member.quiet_spans(&decode(&body)?).await),
                 FeedTimesAsk::KIND => reply::<FeedTimesAsk>(Ok(member.feed_ages(decode(&body)?))),
                 HostsKeyAsk::KIND => reply::<HostsKeyAsk>(self.router().transactions().hosts_key(decode(&body)?)),
                 CommitRecordAsk::KIND => {

@@ -5,6 +5,8 @@
 //! created. Such a reader requests a proof of age (see `age`) from the leaders of all shards of the view's sources, and
 //! the request says that a reader waits. The view worker runs on the same node as the leader, so this needs no extra
 //! message.
+//!
+//! This notifies the workers of all views. From feature level 4 on, readers ask only the workers of their own view.
 
 use std::time::Duration;
 

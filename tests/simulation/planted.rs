@@ -81,6 +81,9 @@ found! {
     a_view_row_left_in_its_old_partition_is_found: SkippedViewEvent;
     a_watermark_stored_before_its_rows_is_found: CursorBeforeRows;
     a_watermark_that_moves_back_is_found: WatermarkFallsBack;
+    an_effect_that_counts_as_empty_is_found: EffectCountedAsEmpty;
+    quiet_spans_beyond_the_projected_changes_are_found: AnswerBeforeProjection;
+    a_quiet_span_used_by_a_lagging_replica_is_found: QuietSpanFromAnywhere;
     a_view_update_applied_twice_is_found: IntakeTwice;
     a_token_compared_with_versions_of_the_view_is_found: TokenOfTheView;
     a_view_that_stops_at_a_replaced_document_is_found: StopAtReplaced;

@@ -195,6 +195,10 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::CursorBeforeRows => plan.views(false).faults(&[Crash, Transfer]),
         // The new leader of a source must send an update while that of the old leader is not yet applied.
         Bug::WatermarkFallsBack | Bug::IntakeTwice => plan.views(false).sync_ms(20).faults(&[Transfer, SlowDisk]),
+        // A read must confirm the sources faster than the view applies an update.
+        Bug::EffectCountedAsEmpty | Bug::AnswerBeforeProjection => plan.views_with_quiet_shards().fast().sync_ms(20),
+        // A follower of the view must lag by more than one page.
+        Bug::QuietSpanFromAnywhere => plan.views_with_quiet_shards().fast().faults(&[SlowDisk, Partition]),
         Bug::StopAtReplaced => plan.views(true),
         // An order must change only its time, and a read must come before the next change of its group.
         Bug::UnmovedExtreme => plan.views(false).fast(),
@@ -397,5 +401,11 @@ impl Plan {
     fn views(self, stops: bool) -> Plan {
         let views = ViewPlan { users: 3, orders: 8, shards: (1, 1), clerks: 2, created_after: None, stops };
         Plan { views: Some(views), ..self }
+    }
+
+    /// Views with several shards, so that most changes leave some of them as they are.
+    fn views_with_quiet_shards(self) -> Plan {
+        let plan = self.views(false);
+        Plan { views: plan.views.map(|views| ViewPlan { shards: (1, 3), ..views }), ..plan }
     }
 }

@@ -141,6 +141,12 @@ pub enum Bug {
     ZoneFromBuild,
     /// The checksum of a view covers the totals of a group, but not its visible row.
     UncheckedGroupRow,
+    /// A view worker tells readers that a range needs no update, while that update is in flight.
+    EffectCountedAsEmpty,
+    /// The leader of a source reports quiet spans up to a version whose effects the worker has not computed.
+    AnswerBeforeProjection,
+    /// A replica of a view uses a quiet span although it lacks the last update before the span.
+    QuietSpanFromAnywhere,
 }
 
 impl Bug {
@@ -183,7 +189,7 @@ impl Bug {
     ];
 
     /// The other planted faults.
-    const OTHERS: [Bug; 27] = [
+    const OTHERS: &[Bug] = &[
         Bug::CommitWithoutVote,
         Bug::CommitBeforePrepare,
         Bug::TransactionTwice,
@@ -211,11 +217,14 @@ impl Bug {
         Bug::ProductThroughDouble,
         Bug::ZoneFromBuild,
         Bug::UncheckedGroupRow,
+        Bug::EffectCountedAsEmpty,
+        Bug::AnswerBeforeProjection,
+        Bug::QuietSpanFromAnywhere,
     ];
 
     /// All planted faults.
     pub fn all() -> impl Iterator<Item = Bug> {
-        Bug::ALL.into_iter().chain(Bug::OTHERS)
+        Bug::ALL.into_iter().chain(Bug::OTHERS.iter().copied())
     }
 
     /// The name of the fault in `TRIVET_PLANTED`.
@@ -282,6 +291,9 @@ impl Bug {
             Bug::ProductThroughDouble => "product-through-double",
             Bug::ZoneFromBuild => "zone-from-build",
             Bug::UncheckedGroupRow => "unchecked-group-row",
+            Bug::EffectCountedAsEmpty => "effect-counted-as-empty",
+            Bug::AnswerBeforeProjection => "answer-before-projection",
+            Bug::QuietSpanFromAnywhere => "quiet-span-from-anywhere",
         }
     }
 }

@@ -69,6 +69,8 @@ impl Level {
     pub const TABLE_GROUPS: Level = Level(4);
     /// The comparison of a view reports the result of each shard.
     pub const SHARD_RESULTS: Level = Level(4);
+    /// From this level on, all nodes read views whose watermarks advance late where no row changes.
+    pub const QUIET_SPANS: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

@@ -1,6 +1,10 @@
 //! View maintenance in cases where the result depends on which worker learns of which change.
 
+use std::collections::BTreeSet;
+
 use bytes::Bytes;
+use trivet_node::router::newest_of_shards;
+use trivet_node::views::ChangeViewAsk;
 use trivet_shard::{PageRequest, Reset, Shard, ViewCommand};
 use trivet_wire::admin::NewView;
 
@@ -180,40 +184,99 @@ fn view_maintenance_batches_changes_under_load() {
     });
 }
 
-/// A read that waits for a view must not wait for a batch of changes to fill, whichever node receives the read and
-/// whichever nodes lead the sources.
+/// Below feature level 4, the request for the newest versions tells the workers that a reader waits.
 #[test]
-fn view_maintenance_is_notified_of_reads_that_wait_for_the_view() {
+fn view_maintenance_is_notified_of_awaited_requests_from_any_node() {
     let (house, ..) = house_with_a_view();
-    let read = |id: u64, level| {
-        let node = house.node(id);
-        let context = Context { forwarded: true, ..Context::new(node.clock().now() + TIMEOUT, Rank::TOP) };
-        let read = Read { keys: vec!["{u1}k1".into()], level, any_replica: true };
-        let process = &house.life(id).expect("it runs").process;
-        process.block_on(node.router().execute("v", Request::Read(read), context)).ok()
-    };
-    let awaited_since = |since| {
-        let awaited_since = |source: &Arc<Shard>| {
-            let process = &house.life(1).expect("it runs").process;
-            process.block_on(source.awaited().since(since, since))
-        };
-        sources(&house).iter().map(awaited_since).collect::<Vec<_>>()
-    };
-    for id in 1..=3 {
+    for (id, awaited) in [(1, false), (1, true), (2, true), (3, true), (3, false)] {
+        pass(LOOK_EVERY * 3);
         let began = now();
-        eventually("it answers", || read(id, ReadLevel::Linearizable));
-        assert_eq!(awaited_since(began), [true; 4], "node {id}");
+        let process = &house.life(id).expect("it runs").process;
+        process.block_on(newest_of_shards(house.node(id).member(), house.shards().iter(), awaited)).expect("answered");
+
+        for source in sources(&house) {
+            assert_eq!(process.block_on(source.awaited().since(began, began)), awaited, "node {id}");
+        }
     }
-    // A read that accepts data of any age must not count as a waiting reader.
-    pass(LOOK_EVERY * 3);
-    let began = now();
-    for id in 1..=3 {
-        eventually("it answers", || read(id, ReadLevel::Any));
+}
+
+/// Creates a view with eight shards that counts the documents of each user.
+fn create_counting_view(house: &House, name: &str) {
+    let definition = format!(
+        r#"{{"name": "{name}", "kind": "aggregate", "shards": 8, "aggregates": {{"n": "count"}},
+            "sources": [{{"table": "t", "partition_by": "user"}}]}}"#
+    );
+    house.ask(3, async |control| control.create_view(NewView::of(&definition)).await).expect("created");
+    eventually("the view is ready", || {
+        house.node(3).directory().table_by_name(name)?.descriptor.view.as_ref()?.ready.then_some(())
+    });
+    pass(SETTLED_AFTER);
+}
+
+/// Whether a linearizable read on this node finds the user in the view `counts`.
+fn is_counted(house: &House, id: u64, user: &str) -> Result<bool> {
+    let node = house.node(id);
+    let context = Context { forwarded: true, ..Context::new(node.clock().now() + TIMEOUT, Rank::TOP) };
+    let read = Read { keys: vec![format!("{{{user}}}").into()], level: ReadLevel::Linearizable, any_replica: true };
+    let process = &house.life(id).expect("it runs").process;
+    match process.block_on(node.router().execute("counts", Request::Read(read), context))? {
+        Response::Values(values) => Ok(values[0].body.is_some()),
+        other => panic!("a read is answered with {other:?}"),
     }
-    // Each of these reads also requests a proof of age in the background. That request must not count as a waiting
-    // reader either.
-    pass(SETTLED_AFTER / 4);
-    assert_eq!(awaited_since(began), [false; 4]);
+}
+
+/// The newest version of each shard of a view, on node 3. Every update changes it.
+fn versions_of(house: &House, view: &str) -> Vec<(ShardId, u64)> {
+    let node = house.node(3);
+    let directory = node.directory();
+    let shards = directory.table_by_name(view).expect("it exists").shards.iter();
+    shards.map(|shard| (shard.id, node.replicas().get(shard.id).expect("hosted").state().last_timestamp.0)).collect()
+}
+
+#[test]
+fn a_change_updates_only_its_shards_of_the_view_that_is_read() {
+    const ROUNDS: usize = 100;
+    let (house, ..) = house_with_a_view();
+    create_counting_view(&house, "counts");
+    let sources = sources(&house);
+
+    let mut updates = BTreeSet::new();
+    let mut unread_updates = BTreeSet::new();
+    for round in 0..ROUNDS {
+        // Simulates many clients, so that the workers collect changes unless a reader waits.
+        sources.iter().for_each(|source| (0..100).for_each(|_| source.load().count(&source.state().start)));
+        house.put("k0", format!(r#"{{"user": "new{round}"}}"#), None);
+
+        let node = 1 + round as u64 % 3;
+        assert_eq!(is_counted(&house, node, &format!("absent{round}")), Ok(false));
+        assert_eq!(is_counted(&house, node, &format!("new{round}")), Ok(true));
+        assert_eq!(is_counted(&house, node, &format!("new{}", round.wrapping_sub(1))), Ok(false));
+        updates.extend(versions_of(&house, "counts"));
+        unread_updates.extend(versions_of(&house, "v"));
+    }
+
+    // Each change has effects on two users. Updates of all shards would be eight.
+    assert!(updates.len() <= 3 * ROUNDS, "{} updates", updates.len());
+    assert!(unread_updates.len() <= ROUNDS * 3 / 4, "{} updates of the view that nobody reads", unread_updates.len());
+}
+
+#[test]
+fn all_shards_of_a_view_that_is_paused_after_its_last_change_stay_readable() {
+    let (house, ..) = house_with_a_view();
+    create_counting_view(&house, "counts");
+    for user in ["first", "second"] {
+        house.put("k0", format!(r#"{{"user": "{user}"}}"#), None);
+        assert_eq!(is_counted(&house, 1, user), Ok(true));
+    }
+
+    let pause = ChangeViewAsk { paused: Some(true), ..ChangeViewAsk::of("counts") };
+    let process = &house.life(3).expect("it runs").process;
+    process.block_on(house.node(3).member().ask_system_leader(&pause)).expect("paused");
+    pass(SETTLED_AFTER);
+
+    for user in 0..32 {
+        assert_eq!(is_counted(&house, 2, &format!("absent{user}")), Ok(false));
+    }
 }
 
 /// A node of the first release creates no row for a document on which its older rules cannot evaluate `where`. It would

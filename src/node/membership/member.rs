@@ -15,6 +15,7 @@ use super::damage::Damage;
 use super::feed_times::FeedTimes;
 use super::identity::Identity;
 use super::options::MemberOptions;
+use super::quiet_spans::WorkerBoards;
 use super::recovery;
 use crate::peers::{Peers, Sign};
 
@@ -33,11 +34,12 @@ pub struct Member {
     life: Lifecycle,
     damage: Arc<Damage>,
     pub(super) feed_times: FeedTimes,
+    pub(crate) view_boards: WorkerBoards,
 }
 
 trivet_base::thread_safe!(
     Member: options, incarnation, identity, recovery, engine, peers, replicas, directory, directory_changed, life,
-    damage, feed_times
+    damage, feed_times, view_boards
 );
 
 impl Member {
@@ -62,6 +64,7 @@ impl Member {
             directory_changed: watch::Sender::new(Timestamp::ZERO),
             life: Lifecycle::default(),
             feed_times: FeedTimes::default(),
+            view_boards: WorkerBoards::default(),
             options,
         });
         if let Some(identity) = stored {

@@ -15,6 +15,7 @@
 //! - `reach`: whether this node reaches the majorities that it needs to serve.
 //! - `clocks`: compares the wall clocks of the members.
 //! - `feed_times`: when the feeds of links were proposed, which proves the source age of answers.
+//! - `quiet_spans`: the ranges of views that recent changes have left as they are.
 //!
 //! Invariants: the identity of a data directory never changes. A node that starts again proves to the others that its
 //! data directory is the newest one before any of its replicas takes part.
@@ -36,6 +37,7 @@ pub mod metrics;
 mod neighbours;
 mod options;
 mod outage;
+pub(crate) mod quiet_spans;
 mod reach;
 pub mod records;
 pub mod recovery;

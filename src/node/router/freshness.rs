@@ -6,12 +6,15 @@
 //! age of the replica is then the time since the request. This holds for leaders and followers, so any replica can give
 //! a linearizable answer if the proof was requested after the read arrived. No clock of another node is involved.
 //!
+//! A range of the view gets no update for changes that leave it as it is. A reader that finds its replica behind
+//! therefore asks the view's workers which versions the replica really lacks (`view_spans`).
+//!
 //! Reads share requests. While a request is in flight, newly arriving reads wait for the next one, and then all use its
 //! result.
 //!
 //! If links feed the sources, a proof also shows the source age of the replicas that have reached it (`source_age`).
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -26,16 +29,18 @@ use trivet_projection::stops_at_bad_documents;
 use trivet_shard::{Shard, name_changes};
 
 use super::newest::{NewestAnswer, newest_of_shards};
-use super::source_age::{SourceAge, is_fed};
+use super::source_age::is_fed;
+use super::view_proofs::{KeptProofs, Proof, Purpose, has_reached, sections};
+use super::view_spans::{SpanCollector, has_quiet_spans};
 use crate::membership::Member;
-use crate::membership::feed_times::{ReadSeries, densest};
+use crate::membership::feed_times::ReadSeries;
 use crate::peers::ask::ASK_TIMEOUT;
 
-/// Maximum number of proofs kept for one view. The older ones show the age of replicas that lag.
-const PROOFS_MAX: usize = 32;
 /// Maximum age of the newest proof while a view is read at level `any`. Such a read reports the age that a proof shows.
 /// Without regular new proofs, the reported age would be much greater than the real one.
 const ANY_AGE_PROVEN: Duration = Duration::from_millis(100);
+/// Shortest time between two proofs in the background. With their timeout, it bounds the number of their tasks.
+const MEASUREMENT_INTERVAL_MIN: Duration = Duration::from_millis(10);
 /// Retry delay for clients that read a view while it is being built.
 const BUILT_RETRY: Duration = Duration::from_secs(1);
 /// How long a read waits for a follower to catch up.
@@ -47,34 +52,15 @@ const HEADROOM: Duration = Duration::from_millis(50);
 /// Maximum number of source ranges named in an error.
 const NAMED_MAX: usize = 5;
 
-/// The newest versions of a view's sources at one moment.
-#[derive(Debug)]
-struct Proof {
-    /// When the versions were requested. They cover every write acknowledged before.
-    asked: Instant,
-    /// Ranges of encoded keys of the sources, each with its newest version.
-    newest: Vec<(Bytes, Bytes, Timestamp)>,
-    /// The greatest source age of the fed shards at these versions.
-    source_age: SourceAge,
-}
-
-/// Why the newest versions of the sources are requested.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Purpose {
-    /// A reader waits until the view has applied these versions, so view maintenance sends them at once.
-    WaitingReader,
-    /// They only show how old the view is.
-    Measurement,
-}
-
 /// The proofs of one view.
 #[derive(Default)]
 struct Known {
-    proofs: Mutex<VecDeque<Arc<Proof>>>,
+    proofs: KeptProofs,
+    spans: SpanCollector,
     /// Locked while a request to the sources is in flight.
     asking: tokio::sync::Mutex<()>,
-    /// When the newest proof was requested that found a fed shard without a mark.
-    unmarked: Mutex<Option<Instant>>,
+    /// When the last proof was requested in the background. Those of readers may lack the spans of other ranges.
+    measured: Mutex<Option<Instant>>,
     reads: Mutex<ReadSeries>,
 }
 
@@ -139,7 +125,7 @@ impl Freshness {
             Box::pin(self.renew_source_age(entry, &known, shard, deadline)).await;
         }
         let proven = self.reach_level(entry, &known, shard, level, deadline).await?;
-        let source_time = proven.filter(|_| is_fed).and_then(|proven| known.source_time(proven));
+        let source_time = proven.filter(|_| is_fed).and_then(|proven| known.proofs.source_time(proven));
         Ok(Reached { level: ReadLevel::Any, proven, source_time })
     }
 
@@ -156,13 +142,13 @@ impl Freshness {
             return self.prove_in_background(entry, known, ANY_AGE_PROVEN);
         };
         let since = now.checked_sub(ANY_AGE_PROVEN).unwrap_or(now);
-        if known.newest_within(shard).is_some_and(|asked| asked >= since) {
+        if known.proofs.newest_within(shard).is_some_and(|asked| asked >= since) {
             return;
         }
         if let Some(Ok(proof)) =
             timeout_at(until, self.sources_since(entry, known, since, Purpose::WaitingReader)).await
         {
-            proof.wait_until_reached(shard, Timestamp::MAX, until).await;
+            timeout_at(until, self.reach_proof(entry, known, &proof, shard, Timestamp::MAX)).await;
         }
     }
 
@@ -185,12 +171,12 @@ impl Freshness {
             ReadLevel::AsOf(_) => return Ok(None),
             ReadLevel::Any => {
                 self.prove_in_background(entry, known, ANY_AGE_PROVEN);
-                return Ok(known.newest_within(shard));
+                return Ok(known.proofs.newest_within(shard));
             }
             ReadLevel::MaxAge(age) => {
                 // Request the next proof when half of the allowed age has passed, so that later reads need not wait.
                 self.prove_in_background(entry, known, age / 2);
-                let proven = known.newest_within(shard);
+                let proven = known.proofs.newest_within(shard);
                 if proven.is_some_and(|asked| now.saturating_duration_since(asked) <= age) {
                     return Ok(proven);
                 }
@@ -199,7 +185,7 @@ impl Freshness {
             ReadLevel::AtLeast(token)
                 if (self.ranges_of_sources(entry)).is_some_and(|ranges| has_taken(shard, &ranges, token.timestamp)) =>
             {
-                return Ok(known.newest_within(shard));
+                return Ok(known.proofs.newest_within(shard));
             }
             ReadLevel::AtLeast(_) | ReadLevel::Linearizable => Duration::ZERO,
         };
@@ -226,12 +212,62 @@ impl Freshness {
             ReadLevel::AtLeast(token) => token.timestamp,
             _ => Timestamp::MAX,
         };
-        if !proof.wait_until_reached(shard, upto, deadline).await {
+        if timeout_at(deadline, self.reach_proof(entry, known, &proof, shard, upto)).await != Some(true) {
             return Err(behind(Some(&proof)));
         }
         // If the replica has applied only some of the versions of this proof, this proof does not show the age of the
         // replica, but an older one may.
-        Ok((upto == Timestamp::MAX).then_some(proof.asked).or_else(|| known.newest_within(shard)))
+        Ok((upto == Timestamp::MAX).then_some(proof.asked).or_else(|| known.proofs.newest_within(shard)))
+    }
+
+    /// Waits until the replica has [reached](Proof::is_reached_by) the proof. False if the replica ends before.
+    async fn reach_proof(
+        &self,
+        entry: &TableEntry,
+        known: &Known,
+        proof: &Proof,
+        shard: &Shard,
+        upto: Timestamp,
+    ) -> bool {
+        let mut applied = shard.applied();
+        let mut lacks_spans = !known.spans.share_with(proof) && has_quiet_spans(&self.member.directory(), entry);
+        let mut collecting = None;
+        loop {
+            applied.borrow_and_update();
+            if proof.is_reached_by(&sections(shard), upto) {
+                return true;
+            }
+            if shard.has_ended() {
+                return false;
+            }
+
+            let collect = || Box::pin(known.spans.complete(&self.member, entry, proof, Purpose::WaitingReader));
+            tokio::select! {
+                biased;
+                is_complete = async { collecting.get_or_insert_with(collect).await }, if lacks_spans => {
+                    lacks_spans = !is_complete;
+                    collecting = None;
+                }
+                changed = applied.changed() => if changed.is_err() {
+                    return false;
+                }
+            }
+        }
+    }
+
+    /// Requests a new proof with its quiet spans, without hurrying view maintenance.
+    #[doc(hidden)]
+    pub async fn measure(&self, entry: &TableEntry) -> Result<Proof> {
+        let proof = self.newest_of_sources(entry, Purpose::Measurement).await?;
+        self.measure_spans(entry, &SpanCollector::default(), &proof).await;
+        Ok(proof)
+    }
+
+    /// Makes one attempt to give a proof its quiet spans. Without them, it shows a greater age than the real one.
+    async fn measure_spans(&self, entry: &TableEntry, collector: &SpanCollector, proof: &Proof) {
+        if has_quiet_spans(&self.member.directory(), entry) {
+            collector.complete(&self.member, entry, proof, Purpose::Measurement).await;
+        }
     }
 
     /// The key ranges of all sources of a view. `None` while this node's catalog cache is too old to contain all
@@ -250,16 +286,16 @@ impl Freshness {
         since: Instant,
         purpose: Purpose,
     ) -> Result<Arc<Proof>> {
-        let newest = || known.proofs.lock().back().filter(|proof| proof.asked >= since).cloned();
+        let newest = || known.proofs.newest().filter(|proof| proof.asked >= since);
         loop {
             let _asking = known.asking.lock().await;
             if let Some(proof) = newest() {
                 return Ok(proof);
             }
-            match self.newest_of_sources(entry, purpose).await {
+            match Box::pin(self.newest_of_sources(entry, purpose)).await {
                 Ok(proof) => {
                     let proof = Arc::new(proof);
-                    known.keep(proof.clone());
+                    known.proofs.keep(proof.clone());
                     return Ok(proof);
                 }
                 Err(error) if error.reason == Reason::UnknownTable => return Err(error),
@@ -271,20 +307,23 @@ impl Freshness {
         }
     }
 
-    /// Requests a proof in the background if the newest one is older than `age`.
+    /// Requests a proof in the background if the last such proof is older than `age`.
     fn prove_in_background(self: &Arc<Self>, entry: &TableEntry, known: &Arc<Known>, age: Duration) {
         let now = self.member.clock().now();
-        let old = known.proofs.lock().back().is_none_or(|proof| now.saturating_duration_since(proof.asked) > age);
-        if !old || known.asking.try_lock().is_err() {
+        let mut measured = known.measured.lock();
+        if measured.is_some_and(|last| now.saturating_duration_since(last) <= age.max(MEASUREMENT_INTERVAL_MIN)) {
             return;
         }
+        *measured = Some(now);
+        drop(measured);
+
         if let Some(entry) = self.member.directory().table(entry.descriptor.id).cloned() {
             let (freshness, known) = (self.clone(), known.clone());
-            spawn(async move {
-                let _ =
-                    timeout_at(now + ASK_TIMEOUT, freshness.sources_since(&entry, &known, now, Purpose::Measurement))
-                        .await;
-            });
+            spawn(timeout_at(now + ASK_TIMEOUT, async move {
+                if let Ok(proof) = freshness.sources_since(&entry, &known, now, Purpose::Measurement).await {
+                    freshness.measure_spans(&entry, &known.spans, &proof).await;
+                }
+            }));
         }
     }
 
@@ -292,7 +331,8 @@ impl Freshness {
     async fn newest_of_sources(&self, entry: &TableEntry, purpose: Purpose) -> Result<Proof> {
         let asked = self.member.clock().now();
         let directory = self.member.directory();
-        let awaited = purpose == Purpose::WaitingReader;
+        // This flag hurries all views of a source. A request for quiet spans hurries only its own.
+        let awaited = purpose == Purpose::WaitingReader && !has_quiet_spans(&directory, entry);
         let (mut all, mut source_age) = (Vec::new(), None);
         for source in entry.descriptor.view.iter().flat_map(|view| &view.sources) {
             let source = directory.table(*source).ok_or_else(|| {
@@ -326,7 +366,7 @@ impl Freshness {
             }
             all.extend(ranges);
         }
-        Ok(Proof { asked, newest: all, source_age: source_age.unwrap_or_default() })
+        Ok(Proof::new(asked, all, source_age.unwrap_or_default()))
     }
 
     /// The error for a read that has waited too long. It names the sources that the view lags behind.
@@ -342,12 +382,8 @@ impl Freshness {
             );
         };
         let directory = self.member.directory();
-        let sections = sections(shard);
         let mut lagging: Vec<String> = Vec::new();
-        for (start, end, at) in &proof.newest {
-            if sections.iter().all(|section| has_reached(section, start, end, *at)) {
-                continue;
-            }
+        for (start, end, _) in proof.lags(&sections(shard)) {
             let source = directory.tables().find(|table| {
                 let (from, to) = table.layout.table_range();
                 from <= *start && *end <= to
@@ -376,20 +412,11 @@ impl Freshness {
     /// Returns the sources that these sections of a view lag behind. A section is a range of the view with its own
     /// positions in the sources. Queries all shards of the sources.
     pub async fn view_is_behind(&self, entry: &TableEntry, sections: &[Watermark]) -> Result<Vec<SourceLag>> {
-        let newest = self.newest_of_sources(entry, Purpose::Measurement).await?.newest;
+        let proof = self.measure(entry).await?;
         let directory = self.member.directory();
         let mut lags: Vec<SourceLag> = Vec::new();
-        for (start, end, at) in &newest {
-            let behind: Vec<_> = sections.iter().filter(|section| !has_reached(section, start, end, *at)).collect();
-            if behind.is_empty() {
-                continue;
-            }
-            let building = behind.iter().any(|section| {
-                section
-                    .within(start, end)
-                    .iter()
-                    .any(|part| part.position.as_ref().is_some_and(|at| at.after == Timestamp::ZERO))
-            });
+        for (start, end, position) in proof.lags(sections) {
+            let building = position == Timestamp::ZERO;
             let table = directory.tables().find(|table| {
                 let (from, to) = table.layout.table_range();
                 from <= *start && *end <= to
@@ -413,54 +440,6 @@ impl Freshness {
     }
 }
 
-impl Known {
-    /// Adds a proof. If there are too many, drops one so that some proof stays close to the age of any replica.
-    fn keep(&self, proof: Arc<Proof>) {
-        let mut proofs = self.proofs.lock();
-        if proofs.len() >= PROOFS_MAX
-            && let Some(place) = densest(1..proofs.len() - 1, |place| proofs[place].asked, proof.asked)
-        {
-            proofs.remove(place);
-        }
-        if proof.source_age.is_unmarked() {
-            *self.unmarked.lock() = Some(proof.asked);
-        }
-        proofs.push_back(proof);
-        assert!(proofs.len() <= PROOFS_MAX, "{} proofs of a view are kept, more than {PROOFS_MAX}", proofs.len());
-    }
-
-    /// Returns [`Reached::source_time`] for a replica that has reached the proof that was requested at this time.
-    fn source_time(&self, proven: Instant) -> Option<Instant> {
-        let proofs = self.proofs.lock();
-        let unmarked = *self.unmarked.lock();
-        // Of several proofs with the same time, the replica may have reached only the first.
-        let reached = proofs.iter().take(proofs.partition_point(|proof| proof.asked < proven) + 1);
-        let mut valid = reached.rev().filter(|proof| unmarked < Some(proof.asked) && proof.asked <= proven);
-        valid.find_map(|proof| match proof.source_age {
-            SourceAge::Known(age) => proof.asked.checked_sub(age),
-            SourceAge::Forgotten | SourceAge::Unmarked => None,
-        })
-    }
-
-    /// Returns the latest known time for which this holds: the replica contains every write to the sources that was
-    /// acknowledged before that time.
-    fn newest_within(&self, shard: &Shard) -> Option<Instant> {
-        let proofs = self.proofs.lock();
-        let sections = sections(shard);
-        proofs.iter().rfind(|proof| proof.is_reached_by(&sections, Timestamp::MAX)).map(|proof| proof.asked)
-    }
-}
-
-fn sections(shard: &Shard) -> Vec<Watermark> {
-    let state = shard.state();
-    state.watermarks.sections(&state.start, &state.end)
-}
-
-fn has_reached(section: &Watermark, start: &Bytes, end: &Bytes, at: Timestamp) -> bool {
-    let mut parts = section.within(start, end).into_iter();
-    parts.all(|part| part.position.is_some_and(|position| position.covers(at)))
-}
-
 /// Whether this replica has applied everything up to a version, in all of these ranges of the sources.
 fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool {
     if planted::is(Bug::TokenOfTheView) {
@@ -470,73 +449,7 @@ fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool
     sources.iter().all(|(start, end)| sections.iter().all(|section| has_reached(section, start, end, upto)))
 }
 
-impl Proof {
-    /// Waits until the replica has [reached](Proof::is_reached_by) the proof. False if it has not by the deadline.
-    async fn wait_until_reached(&self, shard: &Shard, upto: Timestamp, deadline: Instant) -> bool {
-        let mut applied = shard.applied();
-        loop {
-            applied.borrow_and_update();
-            if self.is_reached_by(&sections(shard), upto) {
-                return true;
-            }
-            if shard.has_ended() || !matches!(timeout_at(deadline, applied.changed()).await, Some(Ok(()))) {
-                return false;
-            }
-        }
-    }
-
-    /// Whether these sections of a view have applied the versions of the proof, or at least everything up to `upto`.
-    fn is_reached_by(&self, sections: &[Watermark], upto: Timestamp) -> bool {
-        let mut newest = self.newest.iter();
-        newest.all(|(start, end, at)| sections.iter().all(|section| has_reached(section, start, end, (*at).min(upto))))
-    }
-}
-
 /// The error for a read that a paused view cannot serve.
 fn paused(name: &str) -> Error {
     Error::new(Reason::ViewBehind, format!("the view {name} is paused: `trivet view resume {name}` lets it catch up"))
-}
-
-#[cfg(test)]
-mod tests {
-    use trivet_base::runtime::Clock;
-
-    use super::*;
-
-    #[test]
-    fn a_proven_source_age_survives_a_new_leader_but_not_a_removed_mark() {
-        let (known, began) = (Known::default(), Clock::system().now());
-        let at = |seconds| began + Duration::from_secs(seconds);
-        let keep = |asked, source_age| known.keep(Arc::new(Proof { asked: at(asked), newest: Vec::new(), source_age }));
-        let second = SourceAge::Known(Duration::from_secs(1));
-        keep(10, second);
-        keep(20, second);
-        keep(30, second.max(SourceAge::Forgotten));
-        assert_eq!([10, 20, 30].map(|proven| known.source_time(at(proven))), [9, 19, 19].map(|time| Some(at(time))));
-        keep(40, SourceAge::Forgotten.max(SourceAge::Unmarked));
-        keep(50, second);
-        assert_eq!([20, 40, 50].map(|proven| known.source_time(at(proven))), [None, None, Some(at(49))]);
-    }
-
-    #[test]
-    fn each_kept_freshness_proof_is_at_most_twice_as_old_as_the_next_newer_one() {
-        const EVERY: Duration = Duration::from_millis(100);
-        const ROUNDS: u32 = 20_000;
-        let (known, began) = (Known::default(), Clock::system().now());
-        for round in 0..=ROUNDS {
-            known.keep(Arc::new(Proof {
-                asked: began + EVERY * round,
-                newest: Vec::new(),
-                source_age: SourceAge::Unmarked,
-            }));
-        }
-        let now = began + EVERY * ROUNDS;
-        let ages: Vec<Duration> = known.proofs.lock().iter().rev().map(|proof| now - proof.asked).collect();
-        assert!(
-            ages.len() <= PROOFS_MAX && ages[0] == Duration::ZERO && ages.last() == Some(&(EVERY * ROUNDS)),
-            "{ages:?}"
-        );
-        // A replica that lags by slightly more than one proof gets the age of the next older one.
-        assert!(ages[1..].windows(2).all(|pair| pair[1] <= pair[0] * 2), "{ages:?}");
-    }
 }

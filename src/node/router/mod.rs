@@ -13,7 +13,8 @@
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
 //! - `lookup`: scans of a view that select rows by their values.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
-//!   newest versions of the view's sources.
+//!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
+//!   them need no update of the replica.
 //! - `source_age`: how far an answer can be behind the sources of links.
 //! - `roles`: reads in a pair of clusters; `at_cut`: those of a mirror; `cuts`: what a node knows about the cut;
 //!   `confirming`: how it learns that.
@@ -41,6 +42,8 @@ mod roles;
 mod routing;
 mod source_age;
 mod survey;
+mod view_proofs;
+mod view_spans;
 mod writing;
 
 pub use budget::ANSWER_BYTES_MAX;
@@ -53,3 +56,4 @@ pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_o
 pub(crate) use routing::RoutePolicy;
 pub use routing::{Context, Routed, Routing};
 pub use survey::{SurveyAnswer, SurveyAsk};
+pub(crate) use view_spans::has_quiet_spans;

@@ -2,9 +2,11 @@
 //!
 //! Feeds that reach the same position are joined, so that each page is read and projected only once, for all of them.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use trivet_base::runtime::Instant;
-use trivet_base::types::Position;
+use trivet_base::types::{Position, Timestamp};
 
 /// A feed: ranges of the view that are at the same position in the same part of the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,9 +19,23 @@ pub(super) struct Feed {
     pub far: bool,
     /// When the last page was read.
     pub read: Option<Instant>,
+    /// The stored positions of the ranges that the last pages have skipped, by their first keys.
+    pub quiet: BTreeMap<Bytes, Timestamp>,
+    /// Until this time, pages may skip the ranges on which they have no effect.
+    pub skips_until: Option<Instant>,
 }
 
 impl Feed {
+    /// A feed of ranges that have stored this position.
+    pub fn at(source: (Bytes, Bytes), position: Position, views: Vec<(Bytes, Bytes)>) -> Feed {
+        Feed { source, position, views, far: false, read: None, quiet: BTreeMap::new(), skips_until: None }
+    }
+
+    /// The position that a range of the feed has stored.
+    pub fn stored(&self, view: &(Bytes, Bytes)) -> Position {
+        self.quiet.get(&view.0).map_or_else(|| self.position.clone(), |since| Position::after(*since))
+    }
+
     /// Removes `some` ranges of the view from the feed, starting with number `first` and wrapping around. Returns them
     /// and, if ranges are left, the remaining feed.
     pub fn take_ranges(mut self, first: u64, some: usize) -> (Vec<Lost>, Option<Feed>) {
@@ -51,6 +67,8 @@ pub(super) fn join(feeds: &mut Vec<Feed>) {
                 known.views.extend(feed.views);
                 known.far &= feed.far;
                 known.read = known.read.max(feed.read);
+                known.quiet.extend(feed.quiet);
+                known.skips_until = known.skips_until.min(feed.skips_until);
             }
             None => joined.push(feed),
         }
@@ -64,6 +82,7 @@ pub(super) fn join(feeds: &mut Vec<Feed>) {
                 && known.position == feed.position
                 && between_steps
                 && known.views == feed.views
+                && known.quiet == feed.quiet
         });
         match beside {
             Some(known) => known.source.1 = feed.source.1,
@@ -74,18 +93,11 @@ pub(super) fn join(feeds: &mut Vec<Feed>) {
 
 #[cfg(test)]
 mod tests {
-    use trivet_base::types::Timestamp;
-
     use super::*;
 
     fn feed(source: (&'static str, &'static str), after: u64, views: &[(&'static str, &'static str)]) -> Feed {
-        Feed {
-            source: (source.0.into(), source.1.into()),
-            position: Position::after(Timestamp(after)),
-            views: views.iter().map(|&(start, end)| (start.into(), end.into())).collect(),
-            far: false,
-            read: None,
-        }
+        let views = views.iter().map(|&(start, end)| (start.into(), end.into())).collect();
+        Feed::at((source.0.into(), source.1.into()), Position::after(Timestamp(after)), views)
     }
 
     #[test]

@@ -13,7 +13,7 @@
 //! Parts:
 //! - `workers` starts the workers. A `worker` updates one view from one source shard, one `page` at a time. It sends
 //!   changes together to all ranges of the view that are at the same position in the source (`feed`), and slows down
-//!   under client load (`throttle`).
+//!   under client load (`throttle`). `delivery` sends a page to the ranges that it changes.
 //! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
 //! - `lag` measures how far views lag behind their sources, and `problems` reports those that lag or have stopped.
@@ -29,6 +29,7 @@
 
 mod bad_documents;
 mod census;
+mod delivery;
 mod differences;
 mod expected;
 mod expiries;

@@ -5,8 +5,6 @@
 //! position. A bad document is one that the definition of the view cannot use. It counts as absent, or the view stops
 //! at it (`bad`).
 
-use std::time::Duration;
-
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::timeout_at;
@@ -114,11 +112,12 @@ impl Worker {
         }
         let position = feed.position.clone();
         let request = FollowRequest { start, end, position, with_replaced: true, limits, until, with_progress: true };
-        let wait = match until {
-            Some(_) => Duration::ZERO,
-            None => self.changes_wait(),
+        let deadline = match until {
+            Some(_) => now,
+            None if feed.quiet.is_empty() => now + self.changes_wait(),
+            None => feed.skips_until.unwrap_or(now),
         };
-        let page = self.shard.changes(epoch, request, now + wait).await?.body;
+        let page = self.shard.changes(epoch, request, deadline).await?.body;
         let changes = page.changes.into_iter().map(|change| Changed {
             key: change.key,
             before: change.replaced,

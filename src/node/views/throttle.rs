@@ -14,8 +14,8 @@
 //!   that case the pages grow until they are fast enough.
 //!
 //! A worker that has caught up also waits a short time between two pages, so that changes collect: a page with one
-//! change costs the nodes as much as a page with twenty. The wait ends early if a reader waits for the changes. A page
-//! sends an update to every range of the view. So under many writes, the wait grows with the number of ranges.
+//! change costs the nodes as much as a page with twenty. The wait ends early if a reader waits for the changes. Under
+//! many writes, a page has effects on every range of the view. So the wait then grows with the number of ranges.
 
 use std::time::Duration;
 

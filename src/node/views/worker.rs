@@ -3,7 +3,8 @@
 //! The ranges of a view may be at different positions in the source, because some have applied more changes than
 //! others. Ranges at the same position need the same changes next, and form a *feed* ([`Feed`]). A worker first asks
 //! all shards of the view for their positions, which usually gives a single feed. In each step of a feed, the worker
-//! reads one page of changes, computes their effects once, and sends each range the effects on its rows.
+//! reads one page of changes, computes their effects once, and sends each range the effects on its rows
+//! (`delivery`).
 //!
 //! - The ranges that have applied these effects stay together in the feed, at the new position.
 //! - A range may fail to apply them, because its shard has no leader, was split, or has already received them from
@@ -17,7 +18,7 @@
 //!
 //! A worker that lags is throttled while clients use the source ([`Throttle`]). A worker that has caught up with a busy
 //! source waits a short time between two pages, so that changes collect. The wait ends early if a reader needs these
-//! changes in the view ([`Shard::awaited`]).
+//! changes in the view.
 //!
 //! Memory: each feed holds one page. The number of feeds is limited by the number of the view's shards, times the
 //! number of parts of the source's range that have different positions.
@@ -36,12 +37,11 @@ use futures::future::{BoxFuture, FutureExt, join_all};
 use futures::stream::FuturesUnordered;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::{Layout, Part};
-use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{random_u64, sleep, sleep_until, yield_now};
+use trivet_base::runtime::{Instant, random_u64, sleep, sleep_until, yield_now};
 use trivet_base::types::{Epoch, Error, Position, Reason, Result, Step, TableId, Timestamp};
 use trivet_client::bulk::is_history_gone;
 use trivet_projection::BadDocuments;
-use trivet_shard::{Reset, Shard, ViewCommand, ViewUpdate};
+use trivet_shard::{Reset, Shard, ViewCommand};
 
 use super::bad_documents::{STOPPED_WAIT, Stops};
 use super::feed::{Feed, Lost, join};
@@ -51,8 +51,9 @@ use super::page::{Changed, Page};
 use super::projector::Compiled;
 use super::shards::ViewShards;
 use super::throttle::Throttle;
-use super::{ChangeViewAsk, faults, metrics};
+use super::{ChangeViewAsk, metrics};
 use crate::membership::Member;
+use crate::membership::quiet_spans::WorkerBoard;
 use crate::peers::ask::ASK_TIMEOUT;
 
 /// Longest time that a step waits for changes. After it, the worker checks whether shards have changed. It also asks
@@ -94,6 +95,9 @@ pub(super) struct Worker {
     pub(super) stops: bool,
     /// The view contains the values that expire after this time; none if it is [`Timestamp::MAX`].
     pub(super) expiring_after: Timestamp,
+    /// The range of the source shard when the worker began.
+    pub(super) range: (Bytes, Bytes),
+    pub(super) board: Arc<WorkerBoard>,
     /// The position of the slowest feed.
     progress: Progress,
     pace: Throttle,
@@ -106,6 +110,7 @@ pub(super) async fn run(
     source: usize,
     shard: Arc<Shard>,
     progress: Progress,
+    board: Arc<WorkerBoard>,
 ) {
     let member = maintenance.member.clone();
     // Keeps the definition compiled between two rounds.
@@ -138,6 +143,7 @@ pub(super) async fn run(
         let stops = compiled.definition.on_bad_document == BadDocuments::Stop;
         let (maintenance, shard, progress) = (maintenance.clone(), shard.clone(), progress.clone());
         let pace = Throttle::new(member.clock().now(), Asked::of(&shard));
+        let state = shard.state();
         let worker = Worker {
             maintenance,
             entry,
@@ -148,6 +154,8 @@ pub(super) async fn run(
             compiled,
             stops,
             expiring_after,
+            range: (state.start.clone(), state.end.clone()),
+            board: board.clone(),
             progress,
             pace,
         };
@@ -196,8 +204,7 @@ impl Worker {
     /// Runs the feeds. Returns when the view, its shards or the source shard have changed, or with an error that
     /// affects all feeds.
     async fn work(&self, epoch: Epoch) -> Result<()> {
-        let state = self.shard.state();
-        let source = (state.start.clone(), state.end.clone());
+        let source = self.range.clone();
         let mut running: FuturesUnordered<BoxFuture<'_, Result<Event>>> = FuturesUnordered::new();
         let mut under_way: Vec<(u64, Feed)> = Vec::new();
         let mut ready: Vec<Feed> = Vec::new();
@@ -345,13 +352,12 @@ impl Worker {
                     Ok(answer) if answer.start <= view.0 && view.1 <= answer.end => {
                         for section in answer.sections(&view.0, &view.1)? {
                             for part in section.within(&source.0, &source.1) {
-                                event.ready.push(Feed {
-                                    source: (part.start, part.end),
-                                    position: part.position.unwrap_or_default(),
-                                    views: vec![(section.start.clone(), section.end.clone())],
-                                    far: false,
-                                    read: None,
-                                });
+                                let views = vec![(section.start.clone(), section.end.clone())];
+                                event.ready.push(Feed::at(
+                                    (part.start, part.end),
+                                    part.position.unwrap_or_default(),
+                                    views,
+                                ));
                             }
                         }
                     }
@@ -371,6 +377,16 @@ impl Worker {
         .boxed()
     }
 
+    /// Pauses until `latest`, or until a reader waits for changes after the last page. That page was read at the time
+    /// `read`, and ends with the version `after`.
+    async fn pause_unless_awaited(&self, after: Timestamp, read: Instant, latest: Instant) {
+        tokio::select! {
+            biased;
+            () = self.board.await_reader(after) => {}
+            _ = self.shard.awaited().since(read, latest) => {}
+        }
+    }
+
     /// Reads one page for a feed and sends its effects to the view.
     async fn step(&self, number: u64, feed: Feed, until: Option<Timestamp>) -> Result<Event> {
         assert!(!feed.views.is_empty(), "step {number} is for a feed without ranges of the view");
@@ -379,16 +395,18 @@ impl Worker {
             event.lost = self.continue_reset(&feed).await;
             return Ok(event);
         }
+        self.publish(feed.position.after, Vec::new());
+
         let newest = self.shard.state().last_timestamp;
         let now = self.maintenance.member.clock().now();
         let mut gait = self.pace.gait(now, Asked::of(&self.shard), &feed.position, newest);
         if let (Some(last), None, false) = (feed.read, until, feed.far) {
             // This feed has caught up. Let changes collect, unless a reader waits for them.
-            self.shard.awaited().since(last, gait.gathers_until(last, feed.views.len())).await;
+            self.pause_unless_awaited(feed.position.after, last, gait.gathers_until(last, feed.views.len())).await;
         }
         let began = self.maintenance.member.clock().now();
         let (mut changes, mut to) = self.page(&feed, gait.limits, until).await?;
-        if changes.is_empty() && to == feed.position {
+        if changes.is_empty() && to == feed.position && feed.quiet.is_empty() {
             if until.is_some() {
                 // The previous leader of the source shard has already sent these changes to other ranges, but this
                 // replica has not applied them yet.
@@ -413,41 +431,14 @@ impl Worker {
             (changes, to) = self.page(&feed, gait.limits, until).await?;
         };
         self.stop_at(bad).await?;
-        let sent = feed.views.iter().zip(effects).map(|(view, effects)| {
-            let mut update = ViewUpdate {
-                view: view.clone(),
-                source: feed.source.clone(),
-                from: feed.position.clone(),
-                to: to.clone(),
-                effects,
-            };
-            async move {
-                if planted::is(Bug::CursorBeforeRows)
-                    && !faults::advance_first(&self.maintenance.shards, &self.entry, &mut update).await?
-                {
-                    return Ok(false);
-                }
-                self.maintenance.shards.send(&self.entry, &view.0, &ViewCommand::Update(update)).await
-            }
-        });
-        let mut moved = Vec::new();
-        for (view, taken) in feed.views.iter().zip(join_all(sent).await) {
-            if let Err(error) = &taken {
-                tracing::debug!(view = self.entry.descriptor.name, %error, "a shard of a view did not apply an update");
-            }
-            match taken {
-                Ok(true) => moved.push(view.clone()),
-                _ => event.lost.push(Lost { view: view.clone(), source: feed.source.clone() }),
-            }
+
+        let after = to.after;
+        let (feed, lost) = self.deliver(feed, to, effects, until.is_none()).await;
+        event.lost = lost;
+        if !feed.views.is_empty() {
+            event.ready.push(Feed { far: is_full, read: Some(began), ..feed });
         }
-        // A range that is neither in a feed nor requested again would get no more updates.
-        let (ranges, applied, lost) = (feed.views.len(), moved.len(), event.lost.len());
-        assert!(applied + lost == ranges, "of {ranges} ranges, {applied} applied an update and {lost} did not");
-        ::metrics::counter!(metrics::VIEW_INTAKES).increment(moved.len() as u64);
-        ::metrics::counter!(metrics::VIEW_INTAKES_REFUSED).increment(event.lost.len() as u64);
-        if !moved.is_empty() {
-            event.ready.push(Feed { position: to, views: moved, far: is_full, read: Some(began), ..feed });
-        }
+
         if is_full {
             // Many changes are left. Pause, so that client requests can use the processor and the disk first.
             let now = self.maintenance.member.clock().now();
@@ -455,7 +446,7 @@ impl Worker {
             if gait.late {
                 sleep_until(rested).await;
             } else {
-                self.shard.awaited().since(began, rested).await;
+                self.pause_unless_awaited(after, began, rested).await;
             }
         }
         Ok(event)

@@ -10,11 +10,13 @@ use trivet_base::runtime::{Task, sleep, spawn};
 use trivet_base::types::{Edition, Problem, ShardId, TableId};
 use trivet_shard::Shard;
 
+use super::delivery::store_watermarks;
 use super::expiry::Deleters;
 use super::lag::{Lags, Progress};
 use super::metrics;
 use super::projector::edition_of;
 use super::worker::{self, Maintenance};
+use crate::membership::quiet_spans::WorkerBoard;
 use crate::replicas::Fitness;
 
 /// Interval at which the node checks which workers it needs.
@@ -49,6 +51,7 @@ struct Worker {
     edition: Edition,
     replica: Arc<Shard>,
     progress: Progress,
+    board: Arc<WorkerBoard>,
     task: Task<()>,
 }
 
@@ -77,18 +80,22 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
         });
         if !same {
             worker.task.abort();
+            member.view_boards.close(key.0, key.1);
+            spawn(store_watermarks(maintenance.clone(), key.0, worker.board.published()));
         }
         same
     });
     for (key, (entry, view, source, replica)) in wanted {
         workers.entry(key).or_insert_with(|| {
             let progress = Progress::default();
+            let board = member.view_boards.open(key.0, key.1);
             Worker {
                 definition: view.definition.clone(),
                 edition: edition_of(view, &directory),
                 replica: replica.clone(),
                 progress: progress.clone(),
-                task: spawn(worker::run(maintenance.clone(), entry.descriptor.id, source, replica, progress)),
+                board: board.clone(),
+                task: spawn(worker::run(maintenance.clone(), entry.descriptor.id, source, replica, progress, board)),
             }
         });
     }

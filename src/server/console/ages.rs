@@ -14,7 +14,6 @@ use trivet_base::keyspace::Watermark;
 use trivet_base::runtime::{sleep, timeout_at};
 use trivet_base::types::{Result, TableId, Timestamp};
 use trivet_node::Node;
-use trivet_node::router::newest_of_shards;
 
 /// The pauses before each look at the positions of a view. After the last look, the view counts as behind.
 const PAUSES_MS: [u64; 4] = [0, 50, 200, 750];
@@ -43,15 +42,14 @@ pub(super) async fn of_views(node: &Node) -> Vec<Age> {
 }
 
 async fn measure(node: &Node, view: &TableEntry) -> Result<Age> {
-    let (id, directory, asked) = (view.descriptor.id, node.directory(), node.clock().now());
-    let sources = view.descriptor.view.iter().flat_map(|view| &view.sources);
-    let shards: Vec<_> = sources.flat_map(|source| directory.shards_of(*source)).cloned().collect();
-    let newest = newest_of_shards(node.member(), shards.iter(), false).await?;
-    let newest: Vec<_> = newest.into_iter().map(|shard| (shard.start.into(), shard.end.into(), shard.at)).collect();
+    let id = view.descriptor.id;
+    let asked = node.clock().now();
+    let proof = node.freshness().measure(view).await?;
+
     let mut oldest = Timestamp::ZERO;
     for pause in PAUSES_MS {
         sleep(Duration::from_millis(pause)).await;
-        match oldest_lagging(&sections(node, view).await?, &newest) {
+        match proof.oldest_lagging(&sections(node, view).await?) {
             Some(position) => oldest = position,
             None => {
                 return Ok(Age {
@@ -72,13 +70,4 @@ async fn sections(node: &Node, view: &TableEntry) -> Result<Vec<Watermark>> {
         answer.sections(&Bytes::copy_from_slice(&shard.start), &Bytes::copy_from_slice(&shard.end))
     });
     Ok(try_join_all(asked).await?.into_iter().flatten().collect())
-}
-
-/// The oldest position among those that have not reached the newest version of their range of a source.
-fn oldest_lagging(sections: &[Watermark], newest: &[(Bytes, Bytes, Timestamp)]) -> Option<Timestamp> {
-    let lagging = newest.iter().flat_map(|(start, end, at)| {
-        let positions = sections.iter().flat_map(|section| section.within(start, end)).map(|part| part.position);
-        positions.filter(|position| !position.as_ref().is_some_and(|position| position.covers(*at)))
-    });
-    lagging.map(|position| position.map_or(Timestamp::ZERO, |position| position.after)).min()
 }

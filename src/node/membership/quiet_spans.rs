@@ -1,0 +1,231 @@
+//! What the view workers of this node know beyond the stored watermarks.
+//!
+//! Most changes of a source affect few ranges of a view. A worker sends the other ranges nothing, so their watermarks
+//! stay behind. It publishes a *quiet span* for each of them instead: "the changes after this watermark, up to that
+//! version, have no effect on the range". A replica anywhere in a span therefore has the rows of its end.
+//!
+//! A span is a fact about committed changes. It stays true whoever leads the shards, so it needs no confirmation and no
+//! expiry. If it is lost, readers wait until a worker has stored the watermarks.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use tokio::sync::watch;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::timeout_at;
+use trivet_base::types::{Result, ShardId, TableId, Timestamp};
+
+use super::Member;
+use crate::peers::ask::Question;
+
+/// Longest wait for the workers, before a request gets the spans that they have published so far.
+pub(crate) const PROJECTION_WAIT: Duration = Duration::from_millis(500);
+
+/// A range of a view that has needed no update since its watermark.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct QuietRange {
+    #[serde(with = "key_range")]
+    pub view: (Bytes, Bytes),
+    /// The stored position of the range.
+    pub since: Timestamp,
+}
+
+/// The quiet spans of one view in one range of a source. All end at the same version.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct QuietSpans {
+    #[serde(with = "key_range")]
+    pub source: (Bytes, Bytes),
+    /// The worker has computed the effects of all changes up to this version.
+    pub upto: Timestamp,
+    /// In ascending order. All other ranges of the view get an update.
+    pub ranges: Vec<QuietRange>,
+}
+
+impl QuietSpans {
+    /// Whether all of `[start, end)` of the view has a span that begins at or before this position.
+    pub fn continue_from(&self, start: &Bytes, end: &Bytes, position: Timestamp) -> bool {
+        let first = self.ranges.partition_point(|range| range.view.1 <= *start);
+        let mut covered = start;
+        for range in &self.ranges[first..] {
+            let is_inside = range.since <= position || planted::is(Bug::QuietSpanFromAnywhere);
+            if covered >= end || range.view.0 > *covered || !is_inside {
+                break;
+            }
+            covered = &range.view.1;
+        }
+        covered >= end
+    }
+}
+
+/// The state that one worker shares with the readers of its view.
+#[derive(Default)]
+pub(crate) struct WorkerBoard {
+    published: watch::Sender<Arc<QuietSpans>>,
+    /// The newest version of the source that a reader has waited for.
+    awaited: watch::Sender<Timestamp>,
+}
+
+impl WorkerBoard {
+    /// Publishes spans, and returns true. Returns false if the published ones reach as far: their readers do not ask
+    /// again, and wait for an update of all other ranges.
+    pub fn publish(&self, spans: QuietSpans) -> bool {
+        assert!(spans.ranges.is_sorted_by_key(|range| &range.view.0), "the quiet ranges of a view are not in order");
+        self.published.send_if_modified(|published| {
+            let is_newer = spans.upto > published.upto;
+            if is_newer {
+                *published = Arc::new(spans);
+            }
+            is_newer
+        })
+    }
+
+    /// The newest spans.
+    pub fn published(&self) -> Arc<QuietSpans> {
+        self.published.borrow().clone()
+    }
+
+    /// Waits until a reader needs a change after this version.
+    pub async fn await_reader(&self, after: Timestamp) {
+        // The sender is a field of the board, so the channel stays open.
+        let _ = self.awaited.subscribe().wait_for(|awaited| *awaited > after).await;
+    }
+
+    fn note_reader(&self, version: Timestamp) {
+        self.awaited.send_if_modified(|awaited| std::mem::replace(awaited, version.max(*awaited)) < version);
+    }
+
+    async fn await_projection(&self, version: Timestamp) {
+        let _ = self.published.subscribe().wait_for(|spans| spans.upto >= version).await;
+    }
+}
+
+/// The boards of the running workers, by view and source shard.
+#[derive(Default)]
+pub(crate) struct WorkerBoards(Mutex<HashMap<(TableId, ShardId), Arc<WorkerBoard>>>);
+
+impl WorkerBoards {
+    /// Creates the board of a new worker.
+    pub fn open(&self, view: TableId, source: ShardId) -> Arc<WorkerBoard> {
+        let board = Arc::<WorkerBoard>::default();
+        self.0.lock().insert((view, source), board.clone());
+        board
+    }
+
+    /// Removes the board of a worker that has stopped.
+    pub fn close(&self, view: TableId, source: ShardId) {
+        self.0.lock().remove(&(view, source));
+    }
+}
+
+/// Requests the quiet spans of a view from the node that leads some of its source shards.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct QuietSpansAsk {
+    pub view: TableId,
+    /// The source shards, each with the version that its spans should reach.
+    pub shards: Vec<(ShardId, Timestamp)>,
+    /// Whether a reader waits, so that the workers must stop collecting changes.
+    pub awaited: bool,
+}
+
+impl Question for QuietSpansAsk {
+    const KIND: &'static str = "quiet_spans";
+    /// One entry for each of the shards that has a worker.
+    type Answer = Vec<QuietSpans>;
+}
+
+impl Member {
+    /// Answers a [`QuietSpansAsk`].
+    ///
+    /// Errors: `NOT_LEADER` or `SHARD_NOT_HERE` unless this node leads all the shards.
+    pub(crate) async fn quiet_spans(&self, question: &QuietSpansAsk) -> Result<Vec<QuietSpans>> {
+        let mut boards = Vec::with_capacity(question.shards.len());
+        for &(shard, version) in &question.shards {
+            let replica = self.hosted(shard)?;
+            if !replica.is_leader() {
+                return Err(replica.not_leader());
+            }
+            let board = self.view_boards.0.lock().get(&(question.view, shard)).cloned();
+            boards.extend(board.map(|board| (board, version)));
+        }
+
+        if question.awaited {
+            boards.iter().for_each(|(board, version)| board.note_reader(*version));
+        }
+
+        let deadline = self.clock().now() + PROJECTION_WAIT;
+        let mut all = Vec::with_capacity(boards.len());
+        for (board, version) in boards {
+            if planted::is(Bug::AnswerBeforeProjection) {
+                all.push(QuietSpans { upto: version, ..QuietSpans::clone(&board.published()) });
+                continue;
+            }
+            timeout_at(deadline, board.await_projection(version)).await;
+            all.push(QuietSpans::clone(&board.published()));
+        }
+        Ok(all)
+    }
+}
+
+/// Serializes a range of encoded keys.
+mod key_range {
+    use bytes::Bytes;
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    pub fn serialize<S: Serializer>((start, end): &(Bytes, Bytes), serializer: S) -> Result<S::Ok, S::Error> {
+        (&start[..], &end[..]).serialize(serializer)
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<(Bytes, Bytes), D::Error> {
+        let (start, end) = <(Vec<u8>, Vec<u8>)>::deserialize(deserializer)?;
+        Ok((start.into(), end.into()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    fn key(number: u8) -> Bytes {
+        Bytes::from(vec![number])
+    }
+
+    #[test]
+    fn a_section_is_quiet_if_each_of_its_keys_has_a_span_from_its_position() {
+        // Four ranges of two keys. Each has no span, or one since version 1 or 2.
+        for layout in 0..3u64.pow(4) {
+            let since_of = |range: u8| Timestamp(layout / 3u64.pow(range.into()) % 3);
+            let ranges = (0..4).map(|at| QuietRange { view: (key(2 * at), key(2 * at + 2)), since: since_of(at) });
+            let ranges = ranges.filter(|range| range.since != Timestamp::ZERO).collect();
+            let spans = QuietSpans { ranges, ..QuietSpans::default() };
+
+            for (start, end) in (0..8).flat_map(|start| (start + 1..=8).map(move |end| (start, end))) {
+                for position in [1, 2, 3].map(Timestamp) {
+                    let expected = (start..end).all(|key| (Timestamp(1)..=position).contains(&since_of(key / 2)));
+                    assert_eq!(
+                        spans.continue_from(&key(start), &key(end), position),
+                        expected,
+                        "{start}..{end} {spans:?}"
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_board_only_moves_forward() {
+        let board = WorkerBoard::default();
+        let publish = |upto| board.publish(QuietSpans { upto: Timestamp(upto), ..QuietSpans::default() });
+        assert_eq!([5, 5, 4, 6].map(publish), [true, false, false, true]);
+
+        board.note_reader(Timestamp(8));
+        board.note_reader(Timestamp(7));
+        assert!(board.await_reader(Timestamp(7)).now_or_never().is_some());
+        assert!(board.await_reader(Timestamp(8)).now_or_never().is_none());
+    }
+}

@@ -1,0 +1,215 @@
+//! Proofs of the age of a view's replicas: the newest versions of the sources at one moment, and whether a replica
+//! has reached them.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use trivet_base::keyspace::Watermark;
+use trivet_base::runtime::Instant;
+use trivet_base::types::{Position, Timestamp};
+use trivet_shard::Shard;
+
+use super::source_age::SourceAge;
+use crate::membership::feed_times::densest;
+use crate::membership::quiet_spans::QuietSpans;
+
+/// Maximum number of proofs kept for one view. The older ones show the age of replicas that lag.
+const PROOFS_MAX: usize = 32;
+
+/// The quiet spans of a view, by the first key of their range of a source.
+pub(super) type SpansBySource = BTreeMap<Bytes, Arc<QuietSpans>>;
+
+/// Why a proof is requested.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// A reader waits until the view has applied its versions, so view maintenance sends them at once.
+    WaitingReader,
+    /// It only shows how old the view is.
+    Measurement,
+}
+
+/// The newest versions of a view's sources at one moment.
+#[derive(Debug)]
+pub struct Proof {
+    /// When the versions were requested. They cover every write acknowledged before.
+    pub(super) asked: Instant,
+    /// Ranges of encoded keys of the sources, each with its newest version.
+    pub(super) newest: Vec<(Bytes, Bytes, Timestamp)>,
+    /// The greatest source age of the fed shards at these versions.
+    source_age: SourceAge,
+    spans: Mutex<Arc<SpansBySource>>,
+}
+
+impl Proof {
+    /// Creates a proof without quiet spans.
+    pub(super) fn new(asked: Instant, newest: Vec<(Bytes, Bytes, Timestamp)>, source_age: SourceAge) -> Proof {
+        Proof { asked, newest, source_age, spans: Mutex::default() }
+    }
+
+    /// The first keys of the source ranges whose spans are missing or end too early, with the versions of the proof.
+    pub(super) fn without_spans(&self) -> impl Iterator<Item = (&Bytes, Timestamp)> {
+        let spans = self.spans.lock().clone();
+        let versions = self.newest.iter().map(|(start, _, at)| (start, *at));
+        versions.filter(move |(start, at)| spans.get(*start).map_or(Timestamp::ZERO, |spans| spans.upto) < *at)
+    }
+
+    /// Takes these spans if its own are incomplete, and returns whether they are complete now. Complete ones stay,
+    /// because later ones may begin at positions that a replica has not reached.
+    pub(super) fn offer_spans(&self, spans: Arc<SpansBySource>) -> bool {
+        if self.without_spans().next().is_none() {
+            return true;
+        }
+        *self.spans.lock() = spans;
+        self.without_spans().next().is_none()
+    }
+
+    /// Whether these sections of a view have applied the versions of the proof, or at least everything up to `upto`.
+    pub(super) fn is_reached_by(&self, sections: &[Watermark], upto: Timestamp) -> bool {
+        let mut newest = self.newest.iter();
+        newest.all(|(start, end, at)| sections.iter().all(|section| self.shows(section, start, end, (*at).min(upto))))
+    }
+
+    /// The ranges of the sources that some of these sections lag behind, each with the oldest position of those.
+    pub(super) fn lags(&self, sections: &[Watermark]) -> Vec<(&Bytes, &Bytes, Timestamp)> {
+        let lags = self.newest.iter().filter_map(|(start, end, at)| {
+            let behind = sections.iter().filter(|section| !self.shows(section, start, end, *at));
+            let parts = behind.flat_map(|section| section.within(start, end));
+            Some((start, end, parts.map(|part| part.position.unwrap_or_default().after).min()?))
+        });
+        lags.collect()
+    }
+
+    /// The oldest position of the sections that have not reached the proof. `None` if all have.
+    pub fn oldest_lagging(&self, sections: &[Watermark]) -> Option<Timestamp> {
+        self.lags(sections).into_iter().map(|(_, _, position)| position).min()
+    }
+
+    /// Whether a section has the effects of all changes in `[start, end)` of a source up to a version.
+    fn shows(&self, section: &Watermark, start: &Bytes, end: &Bytes, version: Timestamp) -> bool {
+        let Some(position) = single_position(section, start, end) else {
+            return has_reached(section, start, end, version);
+        };
+        let leads_there = |spans: &Arc<QuietSpans>| {
+            *end <= spans.source.1
+                && version <= spans.upto
+                && spans.continue_from(&section.start, &section.end, position)
+        };
+        position >= version || self.spans.lock().get(start).is_some_and(leads_there)
+    }
+}
+
+/// The position of a section in `[start, end)` of a source, if that is the same version for all keys.
+fn single_position(section: &Watermark, start: &Bytes, end: &Bytes) -> Option<Timestamp> {
+    let part = section.parts.get(section.parts.partition_point(|part| part.end <= *start))?;
+    match part.position {
+        Some(Position { after, step: None }) if part.start <= *start && *end <= part.end => Some(after),
+        _ => None,
+    }
+}
+
+/// Whether the stored position of a section in `[start, end)` of a source has reached a version.
+pub(super) fn has_reached(section: &Watermark, start: &Bytes, end: &Bytes, at: Timestamp) -> bool {
+    let mut parts = section.within(start, end).into_iter();
+    parts.all(|part| part.position.is_some_and(|position| position.covers(at)))
+}
+
+/// The sections of a replica of a view.
+pub(super) fn sections(shard: &Shard) -> Vec<Watermark> {
+    let state = shard.state();
+    state.watermarks.sections(&state.start, &state.end)
+}
+
+/// The recent proofs of one view.
+#[derive(Default)]
+pub(super) struct KeptProofs {
+    proofs: Mutex<VecDeque<Arc<Proof>>>,
+    /// When the newest proof was requested that found a fed shard without a mark.
+    unmarked: Mutex<Option<Instant>>,
+}
+
+impl KeptProofs {
+    /// The newest proof.
+    pub fn newest(&self) -> Option<Arc<Proof>> {
+        self.proofs.lock().back().cloned()
+    }
+
+    /// Adds a proof. If there are too many, drops one so that some proof stays close to the age of any replica.
+    pub fn keep(&self, proof: Arc<Proof>) {
+        let mut proofs = self.proofs.lock();
+        if proofs.len() >= PROOFS_MAX
+            && let Some(place) = densest(1..proofs.len() - 1, |place| proofs[place].asked, proof.asked)
+        {
+            proofs.remove(place);
+        }
+        if proof.source_age.is_unmarked() {
+            *self.unmarked.lock() = Some(proof.asked);
+        }
+        proofs.push_back(proof);
+        assert!(proofs.len() <= PROOFS_MAX, "{} proofs of a view are kept, more than {PROOFS_MAX}", proofs.len());
+    }
+
+    /// Returns [`Reached::source_time`](super::freshness::Reached::source_time) for a replica that has reached the proof that was requested at this time.
+    pub fn source_time(&self, proven: Instant) -> Option<Instant> {
+        let proofs = self.proofs.lock();
+        let unmarked = *self.unmarked.lock();
+        // Of several proofs with the same time, the replica may have reached only the first.
+        let reached = proofs.iter().take(proofs.partition_point(|proof| proof.asked < proven) + 1);
+        let mut valid = reached.rev().filter(|proof| unmarked < Some(proof.asked) && proof.asked <= proven);
+        valid.find_map(|proof| match proof.source_age {
+            SourceAge::Known(age) => proof.asked.checked_sub(age),
+            SourceAge::Forgotten | SourceAge::Unmarked => None,
+        })
+    }
+
+    /// Returns the latest known time for which this holds: the replica contains every write to the sources that was
+    /// acknowledged before that time.
+    pub fn newest_within(&self, shard: &Shard) -> Option<Instant> {
+        let proofs = self.proofs.lock();
+        let sections = sections(shard);
+        proofs.iter().rfind(|proof| proof.is_reached_by(&sections, Timestamp::MAX)).map(|proof| proof.asked)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use trivet_base::runtime::Clock;
+
+    use super::*;
+
+    #[test]
+    fn a_proven_source_age_survives_a_new_leader_but_not_a_removed_mark() {
+        let (known, began) = (KeptProofs::default(), Clock::system().now());
+        let at = |seconds| began + Duration::from_secs(seconds);
+        let keep = |asked, source_age| known.keep(Arc::new(Proof::new(at(asked), Vec::new(), source_age)));
+        let second = SourceAge::Known(Duration::from_secs(1));
+        keep(10, second);
+        keep(20, second);
+        keep(30, second.max(SourceAge::Forgotten));
+        assert_eq!([10, 20, 30].map(|proven| known.source_time(at(proven))), [9, 19, 19].map(|time| Some(at(time))));
+        keep(40, SourceAge::Forgotten.max(SourceAge::Unmarked));
+        keep(50, second);
+        assert_eq!([20, 40, 50].map(|proven| known.source_time(at(proven))), [None, None, Some(at(49))]);
+    }
+
+    #[test]
+    fn each_kept_freshness_proof_is_at_most_twice_as_old_as_the_next_newer_one() {
+        const EVERY: Duration = Duration::from_millis(100);
+        const ROUNDS: u32 = 20_000;
+        let (known, began) = (KeptProofs::default(), Clock::system().now());
+        for round in 0..=ROUNDS {
+            known.keep(Arc::new(Proof::new(began + EVERY * round, Vec::new(), SourceAge::Unmarked)));
+        }
+        let now = began + EVERY * ROUNDS;
+        let ages: Vec<Duration> = known.proofs.lock().iter().rev().map(|proof| now - proof.asked).collect();
+        assert!(
+            ages.len() <= PROOFS_MAX && ages[0] == Duration::ZERO && ages.last() == Some(&(EVERY * ROUNDS)),
+            "{ages:?}"
+        );
+        // A replica that lags by slightly more than one proof gets the age of the next older one.
+        assert!(ages[1..].windows(2).all(|pair| pair[1] <= pair[0] * 2), "{ages:?}");
+    }
+}

@@ -1,0 +1,140 @@
+//! Collects the quiet spans of a view from the leaders of its sources, so that a reader waits only for the updates of
+//! its own range.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::join_all;
+use parking_lot::Mutex;
+use trivet_base::catalog::{Directory, TableEntry};
+use trivet_base::runtime::{sleep, timeout};
+use trivet_base::types::{Level, NodeId, ReplicaRole, ShardDescriptor, TableId, Timestamp};
+
+use super::view_proofs::{Proof, Purpose, SpansBySource};
+use crate::membership::Member;
+use crate::membership::quiet_spans::{PROJECTION_WAIT, QuietSpans, QuietSpansAsk};
+
+/// After this time, a request counts as lost. Its shards may have a new leader by then.
+const REQUEST_TIMEOUT: Duration = PROJECTION_WAIT.saturating_mul(2);
+/// Pause of all waiting readers of a view after a request that has left spans missing.
+const RETRY_WAIT: Duration = Duration::from_millis(50);
+
+/// A source shard, and the version that its spans should reach.
+type Wanted = (Arc<ShardDescriptor>, Timestamp);
+
+/// Whether the workers of this view may publish quiet spans in place of updates.
+pub(crate) fn has_quiet_spans(directory: &Directory, view: &TableEntry) -> bool {
+    let is_running = view.descriptor.view.as_ref().is_some_and(|view| view.ready && !view.paused);
+    is_running && directory.level().level >= Level::QUIET_SPANS
+}
+
+/// The newest quiet spans that this node knows of one view.
+#[derive(Default)]
+pub(super) struct SpanCollector {
+    newest: Mutex<Arc<SpansBySource>>,
+    /// Locked while a request for waiting readers is in flight.
+    for_readers: tokio::sync::Mutex<()>,
+    /// The same for measurements. Their requests wait while the workers collect changes, which readers must not.
+    for_measurements: tokio::sync::Mutex<()>,
+}
+
+impl SpanCollector {
+    /// Gives a proof the spans that reach its versions. Returns false if some are still missing.
+    pub async fn complete(&self, member: &Member, view: &TableEntry, proof: &Proof, purpose: Purpose) -> bool {
+        if self.share_with(proof) {
+            return true;
+        }
+        let _asking = match purpose {
+            Purpose::WaitingReader => self.for_readers.lock().await,
+            Purpose::Measurement => self.for_measurements.lock().await,
+        };
+        if self.share_with(proof) {
+            return true;
+        }
+
+        let awaited = purpose == Purpose::WaitingReader;
+        let requests = by_leader(member, view, proof).into_iter().map(|(leader, shards)| async move {
+            let answer = timeout(REQUEST_TIMEOUT, request(member, leader, view.descriptor.id, shards, awaited)).await;
+            self.keep(answer.unwrap_or_default(), proof);
+        });
+        join_all(requests).await;
+
+        let is_complete = self.share_with(proof);
+        if awaited && !is_complete {
+            sleep(RETRY_WAIT).await;
+        }
+        is_complete
+    }
+
+    /// Gives a proof the spans that are known already. Returns whether it has all that it needs.
+    pub fn share_with(&self, proof: &Proof) -> bool {
+        let newest = self.newest.lock().clone();
+        proof.offer_spans(newest)
+    }
+
+    /// Adds spans, and drops those of shards that have been merged.
+    fn keep(&self, received: Vec<QuietSpans>, proof: &Proof) {
+        let mut newest = self.newest.lock();
+        let kept = proof.newest.iter().filter_map(|(start, ..)| Some((start.clone(), newest.get(start)?.clone())));
+        let mut kept: SpansBySource = kept.collect();
+
+        for spans in received {
+            if kept.get(&spans.source.0).is_none_or(|known| known.upto < spans.upto) {
+                kept.insert(spans.source.0.clone(), Arc::new(spans));
+            }
+        }
+        *newest = Arc::new(kept);
+    }
+}
+
+/// The source shards whose spans a proof lacks, by their likely leaders.
+fn by_leader(member: &Member, view: &TableEntry, proof: &Proof) -> BTreeMap<NodeId, Vec<Wanted>> {
+    let directory = member.directory();
+    let shard_at = |key: &Bytes| {
+        let sources = view.descriptor.view.iter().flat_map(|view| &view.sources);
+        let source = sources.filter_map(|source| directory.table(*source)).find(|source| {
+            let (start, end) = source.layout.table_range();
+            (start..end).contains(key)
+        });
+        source.map(|source| source.shards.locate(key).clone())
+    };
+
+    let mut by_leader: BTreeMap<NodeId, Vec<Wanted>> = BTreeMap::new();
+    for (start, version) in proof.without_spans() {
+        let Some(shard) = shard_at(start) else { continue };
+        let known = member.current_replica(&shard).and_then(|replica| replica.leader()).map(|(_, node)| node);
+        let preferred = shard.replicas.iter().find(|replica| replica.role == ReplicaRole::Voter);
+        if let Some(leader) = known.or(preferred.map(|replica| replica.node)) {
+            by_leader.entry(leader).or_default().push((shard, version));
+        }
+    }
+    by_leader
+}
+
+/// Requests the spans of several shards from one node. If that fails, asks the current leader of each shard.
+async fn request(
+    member: &Member,
+    leader: NodeId,
+    view: TableId,
+    shards: Vec<Wanted>,
+    awaited: bool,
+) -> Vec<QuietSpans> {
+    let versions = shards.iter().map(|(shard, version)| (shard.id, *version)).collect();
+    let question = QuietSpansAsk { view, shards: versions, awaited };
+    let answer = match leader {
+        _ if leader == member.id() => member.quiet_spans(&question).await.ok(),
+        _ if member.is_alive(leader) => Box::pin(member.peers().ask(leader, &question)).await.ok(),
+        _ => None,
+    };
+    if let Some(spans) = answer {
+        return spans;
+    }
+
+    let separate = shards.into_iter().map(|(shard, version)| async move {
+        let question = QuietSpansAsk { view, shards: vec![(shard.id, version)], awaited };
+        member.ask_shard_leader(&shard, &question).await.unwrap_or_default()
+    });
+    join_all(separate).await.concat()
+}

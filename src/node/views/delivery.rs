@@ -1,0 +1,152 @@
+//! Sends the effects of a page to the ranges of the view that they change.
+//!
+//! An update is a logged command, also if it only moves a watermark. So a worker skips the ranges without effects, and
+//! publishes quiet spans for their readers (`membership::quiet_spans`). The next update of such a range begins at its
+//! stored position. Every few seconds, all ranges get an update, so that the next leader has little to read again.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::join_all;
+use trivet_base::runtime::Instant;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Position, Result, TableId, Timestamp};
+use trivet_shard::{ViewCommand, ViewUpdate};
+
+use super::feed::{Feed, Lost};
+use super::worker::{Maintenance, Worker};
+use super::{faults, metrics};
+use crate::membership::quiet_spans::{QuietRange, QuietSpans};
+use crate::router::has_quiet_spans;
+
+/// Time between two updates of all ranges, for each range of the view.
+const QUIET_TIME_PER_RANGE: Duration = Duration::from_millis(125);
+/// Shortest and longest time between two updates of all ranges.
+const QUIET_TIME_MIN: Duration = Duration::from_secs(1);
+const QUIET_TIME_MAX: Duration = Duration::from_secs(5);
+/// A source with a shorter history window could trim the changes after a skipped watermark during a failover.
+const HISTORY_MS_MIN: u64 = 30_000;
+
+impl Worker {
+    /// Moves a feed to the position `to`. `effects` has an entry for each of its ranges, and `is_foremost` says that no
+    /// other feed is further. Returns the feed with the ranges that have arrived, and the other ranges.
+    pub(super) async fn deliver(
+        &self,
+        feed: Feed,
+        to: Position,
+        effects: Vec<Vec<Bytes>>,
+        is_foremost: bool,
+    ) -> (Feed, Vec<Lost>) {
+        assert!(
+            effects.len() == feed.views.len(),
+            "{} ranges have {} lists of effects",
+            feed.views.len(),
+            effects.len()
+        );
+        let now = self.maintenance.member.clock().now();
+        let skips =
+            is_foremost && self.may_skip(&feed, &to, now) && self.publish(to.after, quiet_ranges(&feed, &effects));
+
+        let mut views = Vec::with_capacity(feed.views.len());
+        let mut quiet = BTreeMap::new();
+        let mut sent = Vec::new();
+        for (view, effects) in feed.views.iter().zip(effects) {
+            let from = feed.stored(view);
+            if effects.is_empty() && from == to {
+                views.push(view.clone());
+            } else if effects.is_empty() && skips {
+                views.push(view.clone());
+                quiet.insert(view.0.clone(), from.after);
+            } else {
+                let update =
+                    ViewUpdate { view: view.clone(), source: feed.source.clone(), from, to: to.clone(), effects };
+                sent.push(async move { (view, self.send(update).await) });
+            }
+        }
+
+        let updates = sent.len();
+        let mut lost = Vec::new();
+        for (view, applied) in join_all(sent).await {
+            if let Err(error) = &applied {
+                tracing::debug!(view = self.entry.descriptor.name, %error, "a shard of a view did not apply an update");
+            }
+            match applied {
+                Ok(true) => views.push(view.clone()),
+                _ => lost.push(Lost { view: view.clone(), source: feed.source.clone() }),
+            }
+        }
+        ::metrics::counter!(metrics::VIEW_INTAKES).increment((updates - lost.len()) as u64);
+        ::metrics::counter!(metrics::VIEW_INTAKES_REFUSED).increment(lost.len() as u64);
+
+        let skips_until = if skips { feed.skips_until } else { Some(now + quiet_time(views.len())) };
+        (Feed { position: to, views, quiet, skips_until, ..feed }, lost)
+    }
+
+    /// Tells readers that all ranges but these get an update for the changes up to a version. Returns false if readers
+    /// have been told about this version before.
+    pub(super) fn publish(&self, upto: Timestamp, ranges: Vec<QuietRange>) -> bool {
+        self.board.publish(QuietSpans { source: self.range.clone(), upto, ranges })
+    }
+
+    /// Whether a page that leads to this position may skip ranges.
+    fn may_skip(&self, feed: &Feed, to: &Position, now: Instant) -> bool {
+        let directory = self.maintenance.member.directory();
+        let keeps_history = directory.descriptor(self.table).is_some_and(|source| source.history_ms >= HISTORY_MS_MIN);
+        // A reset range is at version zero, so no span may begin there.
+        let is_between_versions =
+            feed.position.after > Timestamp::ZERO && feed.position.step.is_none() && to.step.is_none();
+
+        has_quiet_spans(&directory, &self.entry)
+            && keeps_history
+            && is_between_versions
+            && feed.source == self.range
+            && feed.skips_until.is_some_and(|until| now < until)
+    }
+
+    /// Sends one update, and returns whether it was applied.
+    async fn send(&self, mut update: ViewUpdate) -> Result<bool> {
+        let shards = &self.maintenance.shards;
+        if planted::is(Bug::CursorBeforeRows)
+            && !Box::pin(faults::advance_first(shards, &self.entry, &mut update)).await?
+        {
+            return Ok(false);
+        }
+        let anchor = update.view.0.clone();
+        shards.send(&self.entry, &anchor, &ViewCommand::Update(update)).await
+    }
+}
+
+/// The ranges of a feed that have no effects.
+fn quiet_ranges(feed: &Feed, effects: &[Vec<Bytes>]) -> Vec<QuietRange> {
+    let ranges = feed.views.iter().zip(effects);
+    let quiet = ranges.filter(|(_, effects)| effects.is_empty() || planted::is(Bug::EffectCountedAsEmpty));
+    quiet.map(|(view, _)| QuietRange { view: view.clone(), since: feed.stored(view).after }).collect()
+}
+
+/// How long a feed with this many ranges may skip some of them.
+fn quiet_time(ranges: usize) -> Duration {
+    let time = QUIET_TIME_PER_RANGE.saturating_mul(u32::try_from(ranges).unwrap_or(u32::MAX));
+    time.clamp(QUIET_TIME_MIN, QUIET_TIME_MAX)
+}
+
+/// Moves the watermarks over the last spans of a worker that has stopped. So a paused view shows how far it has come.
+/// A range that has moved meanwhile refuses its update.
+pub(super) async fn store_watermarks(maintenance: Arc<Maintenance>, view: TableId, spans: Arc<QuietSpans>) {
+    let Some(entry) = maintenance.member.directory().table(view).cloned() else { return };
+    let sent = spans.ranges.iter().map(|range| {
+        let update = ViewCommand::Update(ViewUpdate {
+            view: range.view.clone(),
+            source: spans.source.clone(),
+            from: Position::after(range.since),
+            to: Position::after(spans.upto),
+            effects: Vec::new(),
+        });
+        let shards = &maintenance.shards;
+        let entry = &entry;
+        async move { shards.send(entry, &range.view.0, &update).await }
+    });
+    // After a failure, the next worker reads these changes again.
+    join_all(sent).await;
+}
