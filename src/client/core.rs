@@ -1,7 +1,7 @@
 //! Runs one call: selects a node for each attempt and retries until the deadline.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::future::{Either, select};
@@ -21,6 +21,7 @@ use super::known_rules::Manner;
 use super::map::{Anchor, ShardState};
 use super::near::Near;
 use super::origin::Origin;
+use super::own_node::OwnNode;
 use super::replicas::{Requirements, choose};
 use super::retry::{Next, Trouble};
 use super::topologies::Topologies;
@@ -49,6 +50,8 @@ pub(super) struct Core {
     pub(super) hot: Hot,
     pub(super) flights: Flights,
     pub(super) window: UnaryWindow,
+    /// Set in the client of a node.
+    pub(super) own_node: OnceLock<OwnNode>,
     client: u64,
     sequence: AtomicU64,
     /// Number of calls without a user.
@@ -60,7 +63,8 @@ pub(super) struct Core {
 }
 
 trivet_base::thread_safe!(
-    Core: topologies, options, clock, beginnings, near, hot, flights, window, client, sequence, drawn, budget, refused
+    Core: topologies, options, clock, beginnings, near, hot, flights, window, client, sequence, drawn, budget, refused,
+    own_node
 );
 
 /// The node and shard that an attempt is sent to.
@@ -102,6 +106,7 @@ impl Core {
             hot,
             flights,
             window,
+            own_node: OnceLock::new(),
             client,
             sequence,
             drawn,
@@ -230,7 +235,10 @@ impl Core {
                     unless_version: origin.unless_version,
                     address: origin.address,
                 };
-                target.connection.call_with(table, request, until, caller, options).await
+                match self.own_node.get().filter(|own| own.id == target.node) {
+                    Some(own) => Box::pin(own.call(table, request, until, caller, options)).await,
+                    None => target.connection.call_with(table, request, until, caller, options).await,
+                }
             } else {
                 // Boxed, so that this large future does not enlarge that of every pipelined call.
                 Box::pin(target.connection.call_unary_for(origin, table, request, until)).await

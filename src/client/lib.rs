@@ -80,6 +80,7 @@ mod near;
 mod options;
 mod origin;
 mod outage;
+mod own_node;
 mod replicas;
 mod retry;
 mod rights;

@@ -227,6 +227,8 @@ async fn grpc_and_the_command_line_check_out_cancel_and_count_archived_orders() 
     assert_eq!(short.shortage, Some(grpc::Shortage { product_id: "tea".into(), wanted: 2, available: 1 }));
     let poor = service.checkout(request("b", 1, "")).await.expect("answered").into_inner();
     assert_eq!((poor.order, poor.low_balance), (None, Some(200)));
+    // The node has executed the requests of these calls without a connection to itself.
+    assert_eq!(cluster.metric(1, "trivet_client_calls_total").await, 0.0);
     let short = buy("--key b --item tea:2");
     assert!(short.code == 3 && short.err.contains("tea is short: 2 wanted, 1 in stock"), "{short:?}");
 

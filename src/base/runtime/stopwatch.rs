@@ -106,15 +106,15 @@ impl Stopwatch {
         TRACE.get()
     }
 
-    /// Runs one poll of the call, within this trace.
+    /// Runs one poll of the call, within this trace. The call may poll other calls that have their own stopwatches.
     pub fn lap<T>(&mut self, clock: &Clock, trace: Option<TraceParent>, poll: impl FnOnce() -> T) -> T {
         WAIT.set(Wait::Other);
-        PLACE.set(self.place);
-        TRACE.set(trace);
+        let outer_place = PLACE.replace(self.place);
+        let outer_trace = TRACE.replace(trace);
         let polled = poll();
-        TRACE.set(None);
+        TRACE.set(outer_trace);
         self.begin(WAIT.get(), clock.now());
-        self.place = PLACE.get();
+        self.place = PLACE.replace(outer_place);
         polled
     }
 

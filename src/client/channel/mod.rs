@@ -255,19 +255,7 @@ impl Connection {
         }
         let weight = weigh(request)?;
         let write = request.is_write();
-        let mut call = wire::encode_call(0, table, request, timeout, options.forwarded);
-        call.beyond_cut = options.beyond_cut;
-        if let Some(address) = options.address {
-            call.caller_address = address.to_string();
-        }
-        if let Some(wire::proto::v1::call::Call::Get(get)) = &mut call.call {
-            get.unless_version = options.unless_version.map(|version| version.0);
-        }
-        call.rank = caller.rank.number().into();
-        call.user = caller.user.map(str::to_owned).unwrap_or_default();
-        if let Some(trace) = caller.trace.copied().or_else(Stopwatch::current_trace) {
-            call.traceparent = trace.to_string();
-        }
+        let call = encode_call(table.into(), request, timeout, caller, options);
         let waiting = link.flight.submit(call, weight, write, deadline, caller.ruled.unwrap_or(caller.rank))?;
         let answer = waiting.await?;
         wire::decode_answer(answer, write).map_err(|error| wire::explain_old_node(error, request))
@@ -287,13 +275,38 @@ impl Connection {
     }
 }
 
+/// Encodes a call, without its id.
+pub(crate) fn encode_call(
+    table: TableRef<'_>,
+    request: &Request,
+    timeout: Duration,
+    caller: Caller<'_>,
+    options: CallOptions,
+) -> wire::proto::v1::Call {
+    let mut call = wire::encode_call(0, table, request, timeout, options.forwarded);
+    call.beyond_cut = options.beyond_cut;
+    if let Some(address) = options.address {
+        call.caller_address = address.to_string();
+    }
+    if let Some(wire::proto::v1::call::Call::Get(get)) = &mut call.call {
+        get.unless_version = options.unless_version.map(|version| version.0);
+    }
+
+    call.rank = caller.rank.number().into();
+    call.user = caller.user.map(str::to_owned).unwrap_or_default();
+    if let Some(trace) = caller.trace.copied().or_else(Stopwatch::current_trace) {
+        call.traceparent = trace.to_string();
+    }
+    call
+}
+
 /// The error for a call whose deadline passed before it was sent.
 fn late(link: &Link) -> Error {
     Error::new(Reason::DeadlineExceeded, format!("the deadline passed before the call was sent to {}", link.address))
 }
 
 /// Returns an upper estimate of the size of a request on the wire. Fails if the request is too large for any server.
-fn weigh(request: &Request) -> Result<usize> {
+pub(crate) fn weigh(request: &Request) -> Result<usize> {
     /// Upper bound for the protobuf tags, lengths and numbers that accompany one key and its value.
     const AROUND: usize = 48;
     let tested = |condition: &Condition| condition.key.len() + condition.test.bytes() + AROUND;

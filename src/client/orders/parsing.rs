@@ -91,7 +91,7 @@ impl<'de, M: Money<'de>> Visitor<'de> for OrderVisitor<M> {
         let mut user_id = None;
         let mut status = None;
         let mut amount: Option<M> = None;
-        let mut items: Option<Vec<ParsedItem<M>>> = None;
+        let mut items: Option<ParsedItems<M>> = None;
         let mut created_ms = None;
         let mut updated_ms = None;
         let mut trace = None;
@@ -120,18 +120,51 @@ impl<'de, M: Money<'de>> Visitor<'de> for OrderVisitor<M> {
             user_id: user_id.ok_or_else(|| missing("user_id"))?,
             status: status.ok_or_else(|| missing("status"))?,
             amount: amount.ok_or_else(|| missing("amount"))?.amount(),
-            items: Vec::with_capacity(items.as_ref().map_or(0, Vec::len)),
+            items: Vec::new(),
             created_ms: created_ms.ok_or_else(|| missing("created_ms"))?,
             updated_ms: updated_ms.ok_or_else(|| missing("updated_ms"))?,
             trace: trace.unwrap_or_default(),
             fields,
         };
 
-        for parsed in items.ok_or_else(|| missing("items"))? {
-            order.fields = order.fields.with_item(order.items.len(), parsed.fields);
-            order.items.push(parsed.item);
+        let parsed = items.ok_or_else(|| missing("items"))?;
+        order.items = parsed.items;
+        for (index, fields) in parsed.fields {
+            order.fields = order.fields.with_item(index, fields);
         }
         Ok(order)
+    }
+}
+
+/// The items of an order.
+struct ParsedItems<M> {
+    items: Vec<Item>,
+    /// The own fields of the items that have some, with their indexes.
+    fields: Vec<(usize, OwnFields)>,
+    money: PhantomData<M>,
+}
+
+impl<'de, M: Money<'de>> Deserialize<'de> for ParsedItems<M> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_seq(ParsedItems { items: Vec::new(), fields: Vec::new(), money: PhantomData })
+    }
+}
+
+impl<'de, M: Money<'de>> Visitor<'de> for ParsedItems<M> {
+    type Value = Self;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a sequence")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut elements: A) -> Result<Self, A::Error> {
+        while let Some(ParsedItem::<M> { item, fields, .. }) = elements.next_element()? {
+            if !fields.is_wholly_empty() {
+                self.fields.push((self.items.len(), fields));
+            }
+            self.items.push(item);
+        }
+        Ok(self)
     }
 }
 

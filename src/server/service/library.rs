@@ -1,6 +1,8 @@
 //! Runs the calls of services that are libraries on the client: orders, queues and leases.
 //!
-//! These libraries need a client of the cluster. So at the first call, this node connects to its own gRPC port.
+//! These libraries need a client of the cluster. So at the first call, this node connects to its own gRPC port, for the
+//! map of the cluster and the rules. A request for rows on this node uses no connection: it runs in the task of its call.
+//!
 //! That client has the node's certificate and all rights, so `guard` checks the caller's rights first. Its calls name the
 //! caller's address, class and end user, so the rules apply as if the caller had made them.
 
@@ -25,6 +27,7 @@ use super::importance::Importance;
 use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
 use super::parts::Caller;
+use super::pipeline::serve_own_call;
 use super::steering::Asker;
 use super::subjects::LibraryCall;
 
@@ -97,6 +100,11 @@ impl Library {
         let (endpoints, options) =
             ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, tls, ..Options::default() });
         let client = Box::pin(Client::connect_with(&endpoints, options, self.edge.clock().clone())).await?;
+        if let Some((node, _)) = self.edge.entry_point().node() {
+            let edge = self.edge.clone();
+            client.run_inside(node.id(), Arc::new(move |call| Box::pin(serve_own_call(edge.clone(), call))));
+        }
+
         let orders = Orders::with_clock(client.clone(), self.edge.clock().clone());
         Ok(connected.insert(Arc::new(Connected { client, orders, queues: Cache::new(QUEUES_MAX) })).clone())
     }

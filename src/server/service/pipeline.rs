@@ -46,6 +46,7 @@ use trivet_wire::proto::v1::{self, Answer, Call, PipelineResponse};
 use trivet_wire::{self as wire, to_failure, to_status};
 
 use self::gets::{Gets, PlainGet};
+pub(super) use self::work::serve_own_call;
 use self::work::{Done, Finished, Started, Work, serve_call};
 use super::edge::{Edge, stopping_error};
 use super::inbound::{Arrivals, Reservation};

@@ -1,6 +1,6 @@
 //! The entries that run on a stream: calls, batches of gets, the probe, and the wait for new rules.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -195,6 +195,19 @@ pub(super) async fn serve_call(started: Started) -> Finished {
         answer = wire::answer(id, single, Err(error));
     }
     Finished { done: Done::Answer(answer), size, method, at }
+}
+
+/// Executes a call of this node's own client, which has all rights. Limits, rules and metrics apply as on a stream.
+pub(in crate::service) async fn serve_own_call(edge: Edge, call: Box<Call>) -> Answer {
+    let at = edge.clock().now();
+    let work = Work::Call(call, Some(Ipv4Addr::LOCALHOST.into()), None);
+    let finished = serve_call(Started { edge: edge.clone(), work, size: 0, at }).await;
+
+    if let Some(method) = finished.method {
+        edge.answered(method, at);
+    }
+    let Done::Answer(answer) = finished.done else { unreachable!("a call ends with its answer") };
+    answer
 }
 
 /// The size of an answer, or 0 if its call has had an effect.
