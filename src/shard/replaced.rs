@@ -13,22 +13,25 @@ use std::sync::{Arc, LazyLock};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trivet_base::runtime::spawn_blocking;
+use trivet_base::runtime::Pool;
 use trivet_base::types::{Error, Result, Timestamp};
 use trivet_storage::Engine;
-use trivet_storage::changes::{self, ChangedVersion};
+use trivet_storage::budget::{REPLACED, allocated};
+use trivet_storage::changes::ChangedVersion;
 use trivet_storage::mvcc::Version;
 
 use super::changes_page::{FollowRequest, ShardChanges};
 use super::scratch::is_settled;
 
-/// Maximum memory of the cached versions of all replicas in this process, in bytes.
-const CACHE_BYTES_MAX: usize = 12 << 20;
 /// Larger versions are not cached. Each would evict hundreds of small ones.
 const VERSION_BYTES_MAX: usize = 64 << 10;
 /// Approximate overhead of a cache entry, in bytes.
 const ENTRY_BYTES: usize = 256;
 
+/// The threads for the lookups of views. Each thread holds memory, and every source shard would otherwise start one.
+static VIEW_THREADS: Pool = Pool::new(16);
+/// The threads for the lookups of clients.
+static CLIENT_THREADS: Pool = Pool::new(16);
 static CACHE: LazyLock<Mutex<Recent>> = LazyLock::new(Mutex::default);
 static NEXT_REPLICA: AtomicU64 = AtomicU64::new(0);
 
@@ -42,6 +45,7 @@ struct Recent {
     newer: HashMap<Key, Option<Version>>,
     older: HashMap<Key, Option<Version>>,
     newer_bytes: usize,
+    older_bytes: usize,
 }
 
 impl Recent {
@@ -52,16 +56,17 @@ impl Recent {
 
     fn insert(&mut self, replica: u64, change: &ChangedVersion, replaced: Option<&Version>) {
         let value = replaced.and_then(|version| version.value.as_deref());
-        let bytes = ENTRY_BYTES + change.key.len() + value.map_or(0, <[u8]>::len);
+        let bytes = ENTRY_BYTES + change.key.len() + allocated(value.map_or(0, <[u8]>::len));
         if bytes > VERSION_BYTES_MAX {
             return;
         }
-        if self.newer_bytes + bytes > CACHE_BYTES_MAX / 2 {
+        if self.newer_bytes + bytes > REPLACED.limit() / 2 {
             std::mem::swap(&mut self.newer, &mut self.older);
             self.newer.clear();
-            self.newer_bytes = 0;
+            self.older_bytes = std::mem::take(&mut self.newer_bytes);
         }
         self.newer_bytes += bytes;
+        REPLACED.set_used(self.newer_bytes + self.older_bytes);
         // Slices would keep the larger buffers that they belong to in memory.
         let copy = replaced.map(|version| Version { value: value.map(Bytes::copy_from_slice), ..*version });
         self.newer.insert((replica, change.version.timestamp, Bytes::copy_from_slice(&change.key)), copy);
@@ -103,9 +108,11 @@ impl Replaced {
             return Ok(filling.page);
         }
         let engine = engine.clone();
-        let looked_up = spawn_blocking(move || {
+        let threads = if is_view { &VIEW_THREADS } else { &CLIENT_THREADS };
+        let looked_up = threads.run(move || {
+            let mut seek = engine.seeker();
             while let Some(change) = filling.next_change() {
-                let replaced = changes::replaced_by(&*engine, &change.key, change.version.timestamp)?;
+                let replaced = seek(&change.key, change.version.timestamp.previous())?;
                 if is_view {
                     CACHE.lock().insert(replica, change, replaced.as_ref());
                 }
@@ -114,7 +121,7 @@ impl Replaced {
             }
             Ok(filling.page)
         });
-        looked_up.await.map_err(|_| {
+        looked_up.await.ok_or_else(|| {
             Error::internal(
                 "a lookup of replaced versions did not finish: the node is stopping or has failed; see its log",
             )
@@ -219,7 +226,7 @@ mod tests {
 
     #[test]
     fn the_cache_keeps_only_the_latest_replaced_versions() {
-        let (mut cache, last) = (Recent::default(), CACHE_BYTES_MAX as u64 / 1_000);
+        let (mut cache, last) = (Recent::default(), REPLACED.limit() as u64 / 1_000);
         (0..=last).map(change).for_each(|change| cache.insert(0, &change, Some(&change.version)));
         assert_eq!([0, last - 1_000, last].map(|at| cache.get(0, &change(at)).is_some()), [false, true, true]);
     }

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use trivet_base::runtime::block_in_place;
 use trivet_base::types::Timestamp;
 use trivet_storage::mvcc::Version;
-use trivet_storage::{self as storage, Lookup, Reader, Spill, Tier, mvcc};
+use trivet_storage::{self as storage, Reader, Seeker, Spill, mvcc};
 
 use super::work_limits::BATCH_WORK_BYTES_MAX;
 
@@ -14,6 +14,8 @@ use super::work_limits::BATCH_WORK_BYTES_MAX;
 /// stored ones.
 pub struct Scratch<'a> {
     reader: &'a dyn Reader,
+    /// Created by the first lookup.
+    seeker: Option<Seeker<'a>>,
     /// Versions that the batch has written and that are not in `found` yet. The most common writes are unconditional
     /// and need no lookup, so most batches never fill `found`.
     written: Vec<(Bytes, Version)>,
@@ -42,7 +44,14 @@ pub fn is_settled(version: &Version, horizon: Timestamp) -> bool {
 impl<'a> Scratch<'a> {
     /// Creates a `Scratch` for a new batch. It contains only the stored versions.
     pub fn new(reader: &'a dyn Reader) -> Scratch<'a> {
-        Scratch { reader, written: Vec::new(), found: BTreeMap::new(), spill: Spill::new(reader), read_bytes: 0 }
+        Scratch {
+            reader,
+            seeker: None,
+            written: Vec::new(),
+            found: BTreeMap::new(),
+            spill: Spill::new(reader),
+            read_bytes: 0,
+        }
     }
 
     /// Whether the batch has done so much work that it must take no further entry.
@@ -76,11 +85,9 @@ impl<'a> Scratch<'a> {
         {
             return Ok(Some(version.clone()).filter(|version| !is_settled(version, horizon)));
         }
-        match mvcc::newest(self.reader, key, at, Tier::Disk)? {
-            Lookup::Found(version) => Ok(Some(version).filter(|version| !is_settled(version, horizon))),
-            Lookup::Missing => Ok(None),
-            Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
-        }
+
+        let seek = self.seeker.get_or_insert_with(|| self.reader.seeker());
+        Ok(seek(key, at)?.filter(|version| !is_settled(version, horizon)))
     }
 }
 

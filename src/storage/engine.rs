@@ -123,6 +123,13 @@ pub trait Reader: Send + Sync + 'static {
     /// keys fulfil this, because none is a prefix of another. The read uses the prefix bloom filter.
     fn first_version(&self, prefix: &[u8], from: &[u8], tier: Tier) -> Result<Lookup<(Bytes, Bytes)>>;
 
+    /// Returns a function like [`mvcc::newest`] on the disk, which is faster for many keys. Each
+    /// call sees the writes that have returned before it. Drop the function soon, because it can keep old files.
+    #[doc(hidden)]
+    fn seeker(&self) -> Seeker<'_> {
+        Box::new(|key, at| mvcc::from_disk(self.first_version(key, &version::key(key, at), Tier::Disk)?))
+    }
+
     /// A cursor over the keys of `[start, end)` in total order, not positioned yet. It sees the state at its creation.
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a>;
 
@@ -142,6 +149,9 @@ pub trait Reader: Send + Sync + 'static {
         None
     }
 }
+
+/// Finds the newest version of an encoded key at or before a timestamp.
+pub type Seeker<'a> = Box<dyn FnMut(&[u8], Timestamp) -> Result<Option<Version>> + Send + 'a>;
 
 /// Iterates over a range of keys. `entry` returns `None` outside of the range and after an error; `status` returns the
 /// error.

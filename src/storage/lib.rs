@@ -81,7 +81,7 @@ mod tests;
 /// operator.
 pub const STORE: &str = "store";
 
-pub use engine::{Batch, Cursor, Engine, Family, Lookup, Mutation, Ranges, Reader, TableWriter, Tier, joined};
+pub use engine::{Batch, Cursor, Engine, Family, Lookup, Mutation, Ranges, Reader, Seeker, TableWriter, Tier, joined};
 pub use error::{Error, FatalHook, Result, abort_on_fatal};
 pub use horizons::{Horizon, Horizons, Span, Spans};
 pub use log_queue::{Done, LogChange, LogOp};

@@ -259,6 +259,24 @@ impl Reader for Rocks {
         })
     }
 
+    fn seeker(&self) -> crate::Seeker<'_> {
+        // Creating an iterator costs as much as a seek. So it is kept until it may lack a write of the wanted key.
+        let mut iterator = None;
+        let mut created_after = 0;
+        Box::new(move |key, at| {
+            let found = self.rows.first_version(key, &version::key(key, at), Tier::Disk, |from| {
+                iterator.take_if(|_| self.rows.may_have_changed(key, created_after));
+                let iterator = iterator.get_or_insert_with(|| {
+                    created_after = self.rows.last_write();
+                    reader::versions(self.db(), self.database.family(Family::Data), None, Tier::Disk)
+                });
+                reader::seek_version(iterator, key, from)
+            });
+            iterator.take_if(|_| found.is_err());
+            mvcc::from_disk(found?)
+        })
+    }
+
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
         reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::Keep)
     }

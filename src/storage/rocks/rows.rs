@@ -14,6 +14,7 @@
 //! this cache. That changes no response, because readers treat such a version like a missing key.
 
 use std::hash::BuildHasher;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
@@ -46,6 +47,8 @@ pub(super) enum Cached {
 pub(super) struct Rows {
     segments: Box<[Mutex<Segment>]>,
     hasher: DefaultHashBuilder,
+    /// The number of the last write of any key.
+    writes: AtomicU64,
 }
 
 impl Rows {
@@ -53,7 +56,7 @@ impl Rows {
     pub(super) fn new(bytes: usize) -> Rows {
         let count = (bytes / SEGMENT_BYTES_MIN).clamp(1, SEGMENTS_MAX);
         let segments = (0..count).map(|_| Mutex::new(Segment::new(bytes / count))).collect();
-        Rows { segments, hasher: DefaultHashBuilder::default() }
+        Rows { segments, hasher: DefaultHashBuilder::default(), writes: AtomicU64::new(0) }
     }
 
     /// Locks the segment of an encoded key. Also returns the index of the key's write counter.
@@ -125,11 +128,29 @@ impl Rows {
         }
     }
 
+    /// Gives a write its number. The caller holds the lock of the segment, so the segment's counters only grow.
+    fn count_write(&self) -> u64 {
+        self.writes.fetch_add(1, Ordering::SeqCst) + 1
+    }
+
+    /// The number of the last write. An iterator that is created afterwards sees all writes up to this one.
+    pub(super) fn last_write(&self) -> u64 {
+        self.writes.load(Ordering::SeqCst)
+    }
+
+    /// Whether an encoded key may have changed after the write with this number.
+    pub(super) fn may_have_changed(&self, prefix: &[u8], since: u64) -> bool {
+        self.last_write() > since && {
+            let (segment, counter) = self.lock(prefix);
+            segment.writes[counter] > since
+        }
+    }
+
     /// Registers that the version with this data key was stored or removed.
     fn change(&self, key: &[u8], stored: Option<&[u8]>) {
         let Some((prefix, _)) = version::split(key) else { return };
         let (mut segment, counter) = self.lock(prefix);
-        segment.writes[counter] += 1;
+        segment.writes[counter] = self.count_write();
         let Some(stored) = stored else { return segment.remove(prefix) };
         // The lower data key belongs to the newer version, because keys contain inverted timestamps.
         if segment.get(prefix).is_some_and(|old| *key <= old[..key.len()]) {
@@ -140,7 +161,7 @@ impl Rows {
     /// Removes all rows. Call it after a change of a whole range, which is rare. Freeing millions of rows takes long, so
     /// it happens outside the locks, and on another thread if the caller belongs to a runtime.
     pub(super) fn clear(&self) {
-        let taken = self.segments.iter().map(|segment| segment.lock().take());
+        let taken = self.segments.iter().map(|segment| segment.lock().take(self.count_write()));
         let old: Vec<Segment> = taken.filter(|segment| segment.bytes() > 0).collect();
         if !old.is_empty() && tokio::runtime::Handle::try_current().is_ok() {
             spawn_blocking(move || drop(old));

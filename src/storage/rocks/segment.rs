@@ -20,9 +20,7 @@ struct Allocated;
 
 impl Weighter<Bytes, Bytes> for Allocated {
     fn weight(&self, _: &Bytes, row: &Bytes) -> u64 {
-        // jemalloc rounds up to one of four sizes for each power of two.
-        let step = (row.len().next_power_of_two() / 8).max(16);
-        (row.len().next_multiple_of(step) + REFERENCES_BYTES) as u64
+        (crate::budget::allocated(row.len()) + REFERENCES_BYTES) as u64
     }
 }
 
@@ -30,7 +28,7 @@ impl Weighter<Bytes, Bytes> for Allocated {
 pub(super) struct Segment {
     rows: Cache<Bytes, Bytes, Allocated>,
     bytes_max: usize,
-    /// Number of writes, by the hash of their keys.
+    /// The number of the last write, by the hash of its key.
     pub writes: [u64; COUNTERS],
 }
 
@@ -66,9 +64,10 @@ impl Segment {
         self.rows.remove(prefix);
     }
 
-    /// Empties the segment, which counts as a write of every key. Returns the old contents for the caller to free.
-    pub fn take(&mut self) -> Segment {
-        let empty = Segment { writes: self.writes.map(|writes| writes + 1), ..Segment::new(self.bytes_max) };
+    /// Empties the segment, which counts as a write of every key with this number. Returns the old contents for the
+    /// caller to free.
+    pub fn take(&mut self, write: u64) -> Segment {
+        let empty = Segment { writes: [write; COUNTERS], ..Segment::new(self.bytes_max) };
         std::mem::replace(self, empty)
     }
 

@@ -91,3 +91,26 @@ fn a_batch_does_not_cache_a_row_that_was_replaced_while_it_read_another() {
     });
     assert_eq!(mvcc::newest(&*store, &key(1), Timestamp::MAX, Tier::Disk), Ok(Lookup::Found(stored(1, 6))));
 }
+
+#[test]
+fn a_seeker_finds_the_writes_that_follow_its_first_lookup() {
+    let (_directory, store) = cold();
+    let mut seek = store.seeker();
+    assert_eq!(seek(&key(KEYS), Timestamp::MAX).unwrap(), None);
+
+    for number in [KEYS, 3, 100] {
+        put(&*store, number, 7);
+        assert_eq!(seek(&key(number), Timestamp::MAX).unwrap(), Some(stored(number, 7)));
+
+        // The row cache now has the newest version, but not the one before it.
+        put(&*store, number, 8);
+        put(&*store, number, 9);
+        assert_eq!(seek(&key(number), Timestamp(8)).unwrap(), Some(stored(number, 8)));
+    }
+    assert_eq!(seek(&key(4), Timestamp::MAX).unwrap(), Some(stored(4, 5)));
+
+    let mut batch = Batch::new();
+    batch.delete_range(Family::Data, key(0), key(KEYS));
+    store.write(batch).unwrap();
+    assert_eq!(seek(&key(5), Timestamp::MAX).unwrap(), None);
+}
