@@ -13,7 +13,8 @@ from .stores import Store
 HEADINGS = {"cpu_us": "CPU µs", "allocations": "allocations", "system_calls": "system calls",
             "bytes_written": "bytes written", "log_entries": "log entries", "peer_frames": "peer frames"}
 METRICS = {"allocations": "trivet_allocations_total", "log_entries": "trivet_raft_entries_appended_total",
-           "peer_frames": "trivet_peer_frames_sent_total"}
+           "peer_frames": "trivet_peer_frames_sent_total", "view_updates": "trivet_view_intakes_total",
+           "restarts": "trivet_transaction_conflicts_total", "two_phases": 'trivet_transactions_total{path="phases"}'}
 SYSTEM_CALL_EVENT = "raw_syscalls:sys_enter"
 SETTLE_SECONDS_MAX, SETTLE_STEP_SECONDS = 300, 0.1
 BUSY_CORES = 0.06  # an idle server uses less, even while it compares views with their sources

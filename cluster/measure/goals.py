@@ -11,12 +11,23 @@ from .workloads import CALLERS, SHARDS
 KEYS, LARGE_KEYS, LONG_SECONDS = 100_000, 1_000_000, 600
 MANY_SHARDS, MANY_SHARDS_RATIO = 64, 0.85
 VALKEY_RATIO = 2.5
-LARGE_GETS_RATIO = 5
+FRESH_KEYS_RATIO = 3
 P99_RATIO = 0.5
 MIXED_CPU_RATIO, REKEYED_RATIO = 3.5, 0.5
 FEW_NODES, MANY_NODES, MANY_NODES_RATIO = 3, 9, 2.4
 LAST_PERIOD_RATIO = 0.7
 BEYOND_CACHES_MIB = 150
+
+# The goals of orders.
+JOB_RATE_RATIOS = {"job": 1.1, "hot checkout": 3}  # to PostgreSQL
+JOB_CPU_RATIOS = {"create": 0.7, "pay": 0.7, "list": 1.7, "job of one caller": 2}  # to PostgreSQL
+JOB_COUNTS = {("list", "allocations"): 300, ("job of one caller", "view_updates"): 4}
+JOB_NODES_CPU_RATIOS = {5: 1.2}  # to three nodes
+JOB_MANY_NODES_RATIO = 1.8
+COMPACTED_RATIO = 0.7
+RESTARTS = 0.1
+BUILD_ORDERS, BUILD_RATIO = 5_000_000, 1.3
+IMPORT_CPU_RATIO = 2.5
 
 
 def add_ratio(results: Any, name: str, figure: str, pair: Sequence[Series], **bounds: float | None) -> None:

@@ -14,7 +14,7 @@ from .stores import Store
 from .workloads import Calls, Workload
 
 BESIDE_ETCD = ("counts", "tail", "ycsb", "large")  # these groups share their servers and their data
-NAMES = (*BESIDE_ETCD, "views", "long", "scale")
+NAMES = (*BESIDE_ETCD, "fresh", "views", "long", "scale")
 PERIODS = 10  # of the group long
 
 
@@ -72,10 +72,24 @@ class Groups:
         keys = self.wanted.large_keys
         for state, warm in (("just written", False), ("after warming", True)):
             pair = self.measure([Calls(f"get, {keys:,} keys {state}", keys, "read", warm=warm)], targets)
-            goals.add_ratio(self.results, f"linearizable gets ÷ etcd, {keys:,} keys {state}", "rate", pair,
-                            least=goals.LARGE_GETS_RATIO, applies=keys == goals.LARGE_KEYS)
+            goals.add_ratio(self.results, f"linearizable gets ÷ etcd, {keys:,} keys {state}", "rate", pair)
         pair = self.measure([Calls(f"put, {keys:,} keys", keys, "write")], targets)
         goals.add_ratio(self.results, f"puts ÷ etcd, {keys:,} keys", "rate", pair)
+
+    def fresh(self) -> None:
+        keys = self.wanted.large_keys
+        with contextlib.ExitStack() as stack:
+            targets = [stack.enter_context(stores.trivet("trivet", self.binary, self.base))]
+            if self.start_etcd:
+                targets.append(self.start_etcd(stack))
+
+            for call, mix in (("get", "read"), ("put", "write")):
+                pair = [Series(Calls(f"{call}, {keys:,} fresh keys", keys, mix), store) for store in targets]
+                prepare(pair)
+                self.rounds().alternate(pair, traced=False)
+                self.add_rows(pair)
+                goals.add_ratio(self.results, f"{call}s on {keys:,} fresh keys ÷ etcd", "rate", pair,
+                                least=goals.FRESH_KEYS_RATIO, applies=keys == goals.LARGE_KEYS)
 
     def views(self) -> None:
         loads, nodes = orders.workloads(self.wanted.keys), []
@@ -129,17 +143,23 @@ class Groups:
         plan = scaling.Scaling(self.binary, self.rounds(3 * self.wanted.seconds), timeout=self.wanted.spread_seconds,
                                keys=min(self.wanted.keys, scaling.KEYS))
         plan.check_machine(goals.MANY_NODES)
-        pair, nodes = [], []
-        for size in (goals.MANY_NODES, goals.FEW_NODES):
-            [one] = plan.measure(size, ["put"])
-            self.add_rows([one.series])
-            if one.leading < size:
-                raise TimeoutError(f"only {one.leading} of {size} nodes led a shard; raise --spread-seconds")
-            self.results.notes.append(f"scale: {size} nodes led {one.shards} shards and used {one.quota_used:.0%} of their "
-                                      f"quotas, after {one.transfers} transfers of leadership by this script."
-                                      f"{'' if one.calm else ' Balancing had not ended.'}")
-            pair.append(one.series)
-            nodes += one.memory
-        goals.add_ratio(self.results, f"puts with {goals.MANY_NODES} nodes ÷ with {goals.FEW_NODES}, when all nodes lead",
-                        "rate", pair, least=goals.MANY_NODES_RATIO)
+        nodes = []
+        for workload, least in (("put", goals.MANY_NODES_RATIO), ("job", goals.JOB_MANY_NODES_RATIO)):
+            if workload not in self.wanted.scale_loads:
+                continue
+            pair = [self.scaled(plan, size, workload) for size in (goals.MANY_NODES, goals.FEW_NODES)]
+            name = f"{workload}s of {goals.MANY_NODES} nodes ÷ of {goals.FEW_NODES}, equal quotas, three times the callers"
+            goals.add_ratio(self.results, name, "rate", [one.series for one in pair], least=least)
+            nodes += [node for one in pair for node in one.memory]
         goals.add_memory(self.results, "scale", nodes)
+
+    def scaled(self, plan: scaling.Scaling, size: int, workload: str) -> scaling.Scaled:
+        [one] = plan.measure(size, [workload])
+        self.add_rows([one.series])
+        if workload == "put" and one.leading < size:
+            raise TimeoutError(f"only {one.leading} of {size} nodes led a shard; raise --spread-seconds")
+        self.results.notes.append(
+            f"scale, {workload}s: {one.leading} of {size} nodes led {one.shards} shards, after {one.transfers} transfers of "
+            f"leadership by this script. The nodes used {one.quota_used:.0%} of their quotas."
+            f"{'' if one.calm else ' Balancing had not ended; --spread-seconds gives it more time.'}")
+        return one

@@ -9,6 +9,7 @@ from collections.abc import Collection
 from typing import Any
 
 from . import memory, orders, stores, views
+from .order_service import Jobs
 from .rounds import Rounds, Series, prepare
 from .tables import progress
 from .workloads import Calls, Workload
@@ -16,8 +17,10 @@ from .workloads import Calls, Workload
 BASE = 10400  # port numbers start here
 WORKLOADS = ("put", "get", "order")
 CORES, SECONDS, TIMEOUT, KEYS = 0.15, 10, 180, 20_000
+# The callers are given for three nodes, and grow with the cluster. Otherwise more nodes would get smaller batches.
 CALLERS = 1024  # enough to saturate every node, although throttling delays each call
 ORDER_CALLERS = 256  # more would overload the nodes, and calls would wait for many seconds
+JOB_CALLERS, JOB_USERS = 64, 256
 STATUS_ATTEMPTS = 5  # a saturated node may not answer in time
 SHARDS_PER_NODE = 2
 CALM_SECONDS = 25  # a shard that has left a carrier joins the next one after 20 s
@@ -94,11 +97,13 @@ class Scaling:
 
     def workloads(self, nodes: int) -> dict[str, Workload]:
         shards = SHARDS_PER_NODE * nodes
+        callers = CALLERS * nodes // 3
         return {
-            "put": Calls("put", self.keys, "write", callers=CALLERS, shards=shards, slow_calls=True),
-            "get": Calls("get", self.keys, "read", callers=CALLERS, shards=shards, slow_calls=True),
+            "put": Calls("put", self.keys, "write", callers=callers, shards=shards, slow_calls=True),
+            "get": Calls("get", self.keys, "read", callers=callers, shards=shards, slow_calls=True),
             "order": orders.Orders("new order, four rekeyed views", orders.NEW_KEYS, views.FOUR_REKEYED, nodes,
-                                   table="rekeyed", callers=ORDER_CALLERS, shards=shards),
+                                   table="rekeyed", callers=ORDER_CALLERS * nodes // 3, shards=shards),
+            "job": Jobs("job", JOB_USERS, callers=JOB_CALLERS * nodes // 3, shards=nodes),
         }
 
     def spread(self, series: Series) -> bool:
@@ -143,9 +148,12 @@ class Scaling:
             for one in series:
                 if store.first_time("spread", one.workload.table):
                     calm = self.spread(one)
-                    transfers = use_all_nodes(one)
+                    # A transfer would take a table of orders from its carrier, and force two phases on the job.
+                    transfers = 0 if isinstance(one.workload, Jobs) else use_all_nodes(one)
                 results.append(self.measure_placed(one, calm, transfers))
             lift_quotas(store)
             for one in series:
                 views.verify(store, one.workload.tables()[1:])
+                if isinstance(one.workload, Jobs):
+                    one.workload.services[store].check_totals()
             return results

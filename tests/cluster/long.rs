@@ -27,10 +27,14 @@ fn each_benchmark_script_prints_its_result_table() {
     let compare = "--only counts,ycsb,large,views,long --peers none --rounds 1 --seconds 1 --keys 100 \
                    --large-keys 1000 --long-seconds 5";
     let compare: Vec<&str> = compare.split(' ').collect();
-    let scripts: [(&str, &[&str], &str, usize); 18] = [
+    let job = "--only job,phases,build,import-cost --peers none --rounds 1 --nodes 3,5 --job-orders 512 \
+               --build-orders 2000 --import-orders 1000";
+    let job: Vec<&str> = job.split(' ').collect();
+    let scripts: [(&str, &[&str], &str, usize); 19] = [
         ("backups", &["--rows", "400", "--rounds", "1", "--seconds", "1"], " a backup | ", 2),
         ("backups", &["--rows", "400", "--rounds", "1", "--changes"], "| ratio | ", 2),
         ("compare", &compare, " | trivet | ", 26),
+        ("compare", &job, " | Trivet, 3 nodes | ", 6),
         ("cost", &[&binary, "--rounds", "1", "--seconds", "1"], " | nodes | ", 3),
         ("cost", &[&binary, "--rounds", "1", "--orders", "100"], "| order create | ", 1),
         ("failover", &["--kills", "1", "--shards", "4", "--clients", "4"], "| 1 | 4 | ", 1),

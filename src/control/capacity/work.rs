@@ -4,7 +4,7 @@
 //! counts the *rounds* too: log entries, and confirmations of the leadership. A group moves as a whole, with the
 //! batches that it has now.
 //!
-//! The unit of work is one answered call. The weights follow from the profile in docs/reference/performance.md ("Cost
+//! The unit of work is one answered call. The weights follow from the profile in docs/internals/benchmarks.md ("Cost
 //! of shards"), which covers three replicas. They only divide: the *price* of a unit is each node's measured time
 //! divided by its work. So large values, TLS, views and compactions are included, spread over the node's groups.
 
