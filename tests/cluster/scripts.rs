@@ -144,6 +144,19 @@ async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
 }
 
 #[test]
+#[ignore = "slice tools"]
+fn the_sale_is_exact_on_five_nodes_while_the_orders_split() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let local = Local { data: directory.path().join("data"), bases: (free_ports(6), free_ports(6)) };
+    local.script("up", &["--no-demo", "--nodes", "5"]).ok();
+
+    let out = local.script("sale", &["--split", "--buyers", "2000", "--items", "2000", "--time", "15s"]).ok();
+    for words in ["of orders has split", "kill -9 of node", "2000 reservations, 2000 orders, stock 0\nproven"] {
+        assert!(out.contains(words), "{words}: {out}");
+    }
+}
+
+#[test]
 #[ignore = "slice databases"]
 fn the_mysql_demo_survives_its_kills_and_finds_no_difference() {
     let scripts = crate::harness::root().join("cluster");
