@@ -22,14 +22,10 @@ async fn share_of(cluster: &Cluster, node: u64, share: &str) -> (f64, f64) {
     (used, limit)
 }
 
-/// Sends the writes, and returns how many of them are reported as applied.
-async fn applied(cluster: &Cluster, writes: &[WriteRequest]) -> usize {
-    let mut count = 0;
-    for write in writes {
-        let answer = eventually("the write is answered", || async { cluster.kv(1).batch(write.clone()).await }).await;
-        count += usize::from(answer.into_inner().applied);
-    }
-    count
+/// Sends a write, and returns whether it is reported as applied.
+async fn is_applied(cluster: &Cluster, write: &WriteRequest) -> bool {
+    let answer = eventually("the write is answered", || async { cluster.kv(1).batch(write.clone()).await }).await;
+    answer.into_inner().applied
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -55,10 +51,14 @@ async fn caches_stay_within_a_small_budget_and_replicas_with_different_budgets_a
     });
     puts.await;
 
-    // The outcome of an unmet condition contains the value.
-    let insert = |key: &String| batch("t", vec![if_absent(key)], vec![set(key, "{}")]);
-    let inserts: Vec<WriteRequest> = keys.iter().take(ROWS / 2).map(insert).collect();
-    assert_eq!(applied(&cluster, &inserts).await, 0);
+    // The outcome of an unmet condition contains the value. Each id is made just before its write, because the requests
+    // of one millisecond are evicted together.
+    let mut inserts = Vec::new();
+    for key in &keys[..ROWS / 2] {
+        let insert = batch("t", vec![if_absent(key)], vec![set(key, "{}")]);
+        assert!(!is_applied(&cluster, &insert).await);
+        inserts.push(insert);
+    }
 
     for share in ["logs", "outcomes"] {
         eventually(share, || async {
@@ -73,10 +73,10 @@ async fn caches_stay_within_a_small_budget_and_replicas_with_different_budgets_a
     assert!(changes <= limit && limit <= f64::from(8 << 20), "{changes} of {limit} bytes");
 
     // A replica that took an evicted request for a new one would now insert its row.
-    for key in &keys[..ROWS / 8] {
+    for (key, insert) in keys.iter().zip(&inserts).take(ROWS / 8) {
         table.delete(key.clone()).await.expect("deleted");
+        assert!(!is_applied(&cluster, insert).await);
     }
-    assert_eq!(applied(&cluster, &inserts[..ROWS / 8]).await, 0);
     cluster.checksums_equal("t").await;
     cluster.checksums_equal("v").await;
     cluster.trivet(&["view", "verify", "v"]).ok();
