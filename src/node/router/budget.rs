@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use trivet_base::types::{Error, Reason, Result};
+use trivet_storage::budget::calls_percent;
 
 /// A response larger than this is replaced by an error. The limit is below that of a message, because a message can
 /// contain several responses.
@@ -13,6 +14,11 @@ pub const ANSWER_BYTES_MAX: usize = trivet_wire::RESPONSE_BYTES_MAX - (2 << 20);
 const NODE_BYTES_MAX: usize = 4 * ANSWER_BYTES_MAX;
 /// Pause before a client repeats a read for which the node had no memory.
 const RETRY_AFTER: Duration = Duration::from_millis(50);
+
+/// [`NODE_BYTES_MAX`], or less with a small memory budget.
+fn node_bytes_max() -> usize {
+    NODE_BYTES_MAX * calls_percent() / 100
+}
 
 /// The bytes that one read holds. They count for the node until this is dropped.
 pub(super) struct Budget<'a> {
@@ -58,7 +64,7 @@ impl Share<'_> {
                  `partial` and request the missing ones in further calls"
             )));
         }
-        if of_node > NODE_BYTES_MAX {
+        if of_node > node_bytes_max() {
             let text = "this node is reading too many large values at once: retry, or request fewer keys at once";
             return Err(Error::new(Reason::Overloaded, text).with_retry_after(RETRY_AFTER));
         }
@@ -72,7 +78,7 @@ pub(super) fn groups_at_once(mut keys: impl ExactSizeIterator<Item = usize>, val
     let (groups, mut bytes) = (keys.len(), 0);
     let too_many = keys.position(|keys| {
         bytes += keys.saturating_mul(value_bytes_max).min(ANSWER_BYTES_MAX);
-        bytes > NODE_BYTES_MAX
+        bytes > node_bytes_max()
     });
     too_many.unwrap_or(groups)
 }

@@ -17,11 +17,13 @@
 //! change costs the nodes as much as a page with twenty. The wait ends early if a reader waits for the changes. Under
 //! many writes, a page has effects on every range of the view. So the wait then grows with the number of ranges.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Position, Timestamp};
+use trivet_storage::budget::CHANGES;
 use trivet_storage::changes::PageLimits;
 
 use super::meter::{Asked, Meter, Rates};
@@ -59,6 +61,14 @@ const FLOODED_RANGE_INTERVAL: Duration = Duration::from_millis(30);
 /// Longest time between two pages of a flooded source. It is well below [`BEHIND`].
 const FLOODED_INTERVAL_MAX: Duration = Duration::from_millis(250);
 
+/// The memory budget does not shrink a page below this many bytes.
+const PAGE_BYTES_MIN: usize = 16 << 10;
+/// A page is in memory about this many times on its way: as changes or effects, and as a log entry.
+const PAGE_COPIES: usize = 2;
+
+/// The number of workers in this process.
+static WORKERS: AtomicUsize = AtomicUsize::new(0);
+
 /// The throttle of one worker.
 pub(super) struct Throttle(Mutex<Pace>);
 
@@ -83,9 +93,16 @@ pub(super) struct PageSettings {
     whole: bool,
 }
 
+impl Drop for Throttle {
+    fn drop(&mut self) {
+        WORKERS.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
 impl Throttle {
     /// Starts to measure the load of the source. `asked` is the load counted so far.
     pub fn new(now: Instant, asked: Asked) -> Throttle {
+        WORKERS.fetch_add(1, Ordering::Relaxed);
         Throttle(Mutex::new(Pace { meter: Meter::new(now, asked), smaller: LAGGING_DIVISOR }))
     }
 
@@ -101,6 +118,7 @@ impl Throttle {
             (true, true) => smaller(LAGGING_DIVISOR),
             (true, false) => smaller(pace.smaller),
         };
+        let limits = within_budget(limits, CHANGES.limit(), WORKERS.load(Ordering::Relaxed));
         PageSettings { limits, late, busy, whole }
     }
 
@@ -131,6 +149,12 @@ impl Throttle {
 fn smaller(times: usize) -> PageLimits {
     assert!((1..=LAGGING_DIVISOR).contains(&times), "the page-size divisor {times} is not 1 to {LAGGING_DIVISOR}");
     PageLimits { changes_max: LARGE.changes_max / times, bytes_max: LARGE.bytes_max / times.div_ceil(2) }
+}
+
+/// Shrinks a page, so that one page of each worker fits into `memory` bytes.
+fn within_budget(limits: PageLimits, memory: usize, workers: usize) -> PageLimits {
+    let part = memory / PAGE_COPIES / workers.max(1);
+    PageLimits { bytes_max: limits.bytes_max.min(part.max(PAGE_BYTES_MIN)), ..limits }
 }
 
 impl PageSettings {
@@ -281,5 +305,11 @@ mod tests {
         let alone = pace_of(3, 0, Some(10_000));
         assert_eq!(alone.1.limits, LARGE);
         assert_eq!(rest(&alone, 2_000, 1_000), 0);
+    }
+
+    #[test]
+    fn the_pages_of_many_workers_shrink_to_the_memory_budget() {
+        let sizes = [8, 512, 100_000].map(|workers| within_budget(LARGE, 64 << 20, workers).bytes_max);
+        assert_eq!(sizes, [LARGE.bytes_max, 64 << 10, PAGE_BYTES_MIN]);
     }
 }

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use trivet_base::types::{Error, Limits, Reason, Result};
+use trivet_storage::budget::calls_percent;
 
 use super::lists::list_bytes_max;
 
@@ -40,6 +41,8 @@ pub struct RequestBudget {
     held: AtomicUsize,
     /// The limit for large requests.
     bytes_max: usize,
+    /// How much of a limit the other requests may hold when one is admitted. Any single request fits at any percentage.
+    percent: usize,
 }
 
 /// Bytes of the budget. They return to it when this is dropped.
@@ -53,13 +56,17 @@ impl RequestBudget {
     pub fn new(limits: &Limits) -> Arc<RequestBudget> {
         // Every valid request must fit, also with raised limits.
         let bytes_max = (LARGEST_MESSAGES * request_bytes_max(limits)).max(2 * list_bytes_max(limits));
-        Arc::new(RequestBudget { held: AtomicUsize::new(0), bytes_max })
+        Arc::new(RequestBudget { held: AtomicUsize::new(0), bytes_max, percent: calls_percent() })
     }
 
     /// The further limit for the requests of orders, queues and leases. The node relays them to its own port, where they
     /// need the budget again. If they could hold all of it, none of them would finish.
     pub fn share_of_relayed(&self) -> Arc<RequestBudget> {
-        Arc::new(RequestBudget { held: AtomicUsize::new(0), bytes_max: self.bytes_max / RELAY_PARTS })
+        Arc::new(RequestBudget {
+            held: AtomicUsize::new(0),
+            bytes_max: self.bytes_max / RELAY_PARTS,
+            percent: self.percent,
+        })
     }
 
     /// A reservation without bytes.
@@ -85,7 +92,9 @@ impl Reservation {
             _ => self.budget.bytes_max,
         };
 
-        if self.budget.held.fetch_add(more, Ordering::Relaxed) + more > held_max {
+        let held = self.budget.held.fetch_add(more, Ordering::Relaxed);
+        let others_max = held_max.saturating_mul(self.budget.percent) / 100;
+        if held + more > held_max || held - self.bytes > others_max {
             self.budget.held.fetch_sub(more, Ordering::Relaxed);
             let text = "this node is receiving too many large requests at once: retry, or send less at once";
             return Err(Error::new(Reason::Overloaded, text).with_retry_after(RETRY_AFTER));
@@ -135,5 +144,13 @@ mod tests {
 
         drop(all);
         assert_eq!(budget.held.load(Ordering::Relaxed), 0);
+    }
+
+    #[test]
+    fn a_small_memory_budget_admits_fewer_requests_but_equally_large_ones() {
+        let budget = Arc::new(RequestBudget { held: AtomicUsize::new(0), bytes_max: 128 << 20, percent: 50 });
+        let mut large = budget.reservation();
+        assert!(large.grow(70 << 20).is_ok() && large.grow(10 << 20).is_ok());
+        assert_eq!([1 << 20, SMALL_BYTES_MAX].map(|size| budget.reservation().grow(size).is_ok()), [false, true]);
     }
 }

@@ -11,6 +11,7 @@ use http_body_util::BodyExt;
 use parking_lot::Mutex;
 use trivet_base::runtime::sleep;
 use trivet_base::types::{Error, Reason, Result};
+use trivet_storage::budget::calls_percent;
 
 use super::kinds::CallKind;
 use super::recipient::Recipient;
@@ -40,21 +41,36 @@ pub struct AnswerBudget {
     shared: Arc<Shared>,
 }
 
-#[derive(Default)]
 struct Shared {
+    /// The percentage of each limit that the memory budget allows.
+    percent: usize,
     waiting: AtomicUsize,
     /// The connections that have had a large answer.
     recipients: Mutex<Vec<Weak<Recipient>>>,
 }
 
+impl Default for Shared {
+    fn default() -> Shared {
+        Shared { percent: calls_percent(), waiting: AtomicUsize::new(0), recipients: Mutex::default() }
+    }
+}
+
 impl AnswerBudget {
+    fn scaled(&self, bytes_max: usize) -> usize {
+        bytes_max * self.shared.percent / 100
+    }
+
+    fn has_reached(&self, bytes_max: usize) -> bool {
+        self.waiting() >= self.scaled(bytes_max)
+    }
+
     fn waiting(&self) -> usize {
         self.shared.waiting.load(Ordering::Relaxed)
     }
 
     /// Whether the node refuses large reads.
     pub fn is_used(&self) -> bool {
-        self.waiting() >= READS_BYTES_MAX
+        self.has_reached(READS_BYTES_MAX)
     }
 
     /// Returns when the budget is no longer used. The caller must bound the wait.
@@ -76,7 +92,7 @@ impl AnswerBudget {
     /// Errors: `OVERLOADED`.
     pub fn admit_change(&self, recipient: Option<&Recipient>) -> Result<()> {
         let has_its_share = self.is_used() && recipient.is_some_and(|one| one.bytes() >= RECIPIENT_BYTES_MAX);
-        if has_its_share || self.waiting() >= CHANGES_BYTES_MAX { Err(overloaded()) } else { Ok(()) }
+        if has_its_share || self.has_reached(CHANGES_BYTES_MAX) { Err(overloaded()) } else { Ok(()) }
     }
 
     /// Checks that a frame of this size may wait.
@@ -85,11 +101,11 @@ impl AnswerBudget {
     pub(super) fn admit_frame(&self, kind: CallKind, bytes: usize) -> Result<()> {
         match kind {
             _ if bytes <= UNCOUNTED_BYTES_MAX => Ok(()),
-            _ if bytes <= SMALL_BYTES_MAX && self.waiting() < WAITING_BYTES_MAX => Ok(()),
+            _ if bytes <= SMALL_BYTES_MAX && !self.has_reached(WAITING_BYTES_MAX) => Ok(()),
             CallKind::Read if self.is_used() => Err(overloaded()),
-            CallKind::Topology if self.waiting() >= CHANGES_BYTES_MAX => Err(overloaded()),
-            CallKind::Pages if self.waiting() >= WAITING_BYTES_MAX => Err(overloaded()),
-            CallKind::Write | CallKind::Change if self.waiting() >= WAITING_BYTES_MAX => {
+            CallKind::Topology if self.has_reached(CHANGES_BYTES_MAX) => Err(overloaded()),
+            CallKind::Pages if self.has_reached(WAITING_BYTES_MAX) => Err(overloaded()),
+            CallKind::Write | CallKind::Change if self.has_reached(WAITING_BYTES_MAX) => {
                 let text = "the node has dropped the answer, because too many large answers wait for their readers: \
                             repeat the call with the same request id or key";
                 Err(Error::new(Reason::ResultUndetermined, text))
@@ -155,7 +171,7 @@ impl AnswerBudget {
         let mut left = self.waiting();
         let mut connections = 0;
         for (bytes, recipient) in stalled {
-            if left <= READS_BYTES_MAX / 2 {
+            if left <= self.scaled(READS_BYTES_MAX) / 2 {
                 break;
             }
             recipient.close();
@@ -282,5 +298,12 @@ mod tests {
             assert_eq!(reasons(UNCOUNTED_BYTES_MAX), [None; 6], "{waiting} MiB");
             assert_eq!(budget.admit_change(None).is_ok(), may_change, "{waiting} MiB");
         }
+    }
+
+    #[test]
+    fn a_small_memory_budget_lets_fewer_answers_wait() {
+        let budget = AnswerBudget { shared: Arc::new(Shared { percent: 50, ..Shared::default() }) };
+        let _unread = budget.count(mebibytes(64), None);
+        assert!(budget.is_used() && budget.admit_change(None).is_ok());
     }
 }
