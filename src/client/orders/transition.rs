@@ -1,6 +1,9 @@
 //! Changes an order: reads the order, checks the request (`update`), and writes it with compare-and-swap. If another
 //! write came in between, it tries again.
 //!
+//! The first read does not wait for a quorum: if the write finds the same version, the read was current. Every other
+//! result, such as a refusal or a repeat, rests on a linearizable read.
+//!
 //! The write that changes the status also adds the step to the trace, with its request id. So a repeated request finds
 //! its own step there and returns it. That works even if the first response was lost or the order has moved on since. A
 //! different step under the same request id is rejected. Request ids must be unique only within one order.
@@ -10,12 +13,12 @@
 
 use bytes::Bytes;
 use trivet_base::types::{
-    Action, Answer, Condition, Error, Operation, Outcome, ReadLevel, Reason, Result, Test, Timestamp, Transaction,
-    Write,
+    Action, Answer, Condition, Error, Operation, Outcome, ReadLevel, Reason, Result, Test, Timestamp, Token,
+    Transaction, Write,
 };
 
 use super::changes::Change;
-use super::document::{self, Move, Step};
+use super::document::{self, Move, Order, Step};
 use super::own_fields::CHANGES_FIELD;
 use super::read::Found;
 use super::schema::{ORDER_KEYS, ORDERS};
@@ -26,6 +29,8 @@ use super::{Orders, Status, checkout_hint, hint, keys, returns};
 /// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
 /// succeeded.
 const ATTEMPTS_MAX: usize = 16;
+/// Any state fulfils this level. Unlike a read at `any`, it goes to the leader.
+const UNCONFIRMED: ReadLevel = ReadLevel::AtLeast(Token { timestamp: Timestamp::ZERO });
 
 /// A request to change the status of an order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,6 +66,24 @@ pub struct Updated {
     step: Option<Step>,
 }
 
+/// What a request needs, given one state of its order.
+enum UpdatePlan {
+    Write(PlannedWrite),
+    /// An earlier attempt has made the change.
+    Repeat(Answer<Updated>),
+}
+
+/// The next state of an order.
+struct PlannedWrite {
+    /// The version that the write replaces.
+    version: Timestamp,
+    order: Order,
+    /// The row of `order`.
+    value: Bytes,
+    /// The change of status, if any.
+    step: Option<Step>,
+}
+
 impl Orders {
     /// Changes the status of an order. If the outcome is unknown, repeat the call with the same request id.
     /// A cancellation also returns what the order's checkout has taken.
@@ -90,25 +113,55 @@ impl Orders {
         }
 
         let orders = self.critical(&params.order_id);
+        let mut unconfirmed = orders.plan_unconfirmed(params).await?;
         for _ in 0..ATTEMPTS_MAX {
-            if let Some(answer) = orders.attempt(params).await? {
-                return Ok(answer);
+            let planned = match unconfirmed.take() {
+                Some(planned) => planned,
+                None => match Box::pin(orders.plan_confirmed(params)).await? {
+                    UpdatePlan::Write(planned) => planned,
+                    UpdatePlan::Repeat(answer) => return Ok(answer),
+                },
+            };
+
+            let PlannedWrite { version, order, value, step } = planned;
+            let written = orders.write_step(&params.order_id, version, value, step.as_ref()).await?;
+            if written.body.applied {
+                let found = Found { order, version: written.body.timestamp, archived: false };
+                return Ok(Answer { header: written.header, body: Updated { found, step, repeated: false } });
             }
         }
+
         let text =
             format!("other writes changed the order during all {ATTEMPTS_MAX} attempts: read it, then try again");
         Err(Error::new(Reason::Conflict, text))
     }
 
-    /// Makes one attempt. Returns `None` if another write came in between.
-    async fn attempt(&self, params: &Update) -> Result<Option<Answer<Updated>>> {
+    /// Plans the write from a state of the order that may be outdated. `None` if that state leads to no write.
+    async fn plan_unconfirmed(&self, params: &Update) -> Result<Option<PlannedWrite>> {
+        let read = self.table(ORDERS).get_with(keys::order(&params.order_id), UNCONFIRMED).await.map_err(hint)?;
+        let Some(row) = read.body else { return Ok(None) };
+        let Ok(order) = document::decode(ORDERS, &row.value) else { return Ok(None) };
+
+        let found = Answer { header: read.header, body: Found { order, version: row.timestamp, archived: false } };
+        match self.plan(found, &row.value, params).await {
+            Ok(UpdatePlan::Write(planned)) => Ok(Some(planned)),
+            Err(error) if error.is_outage() => Err(error),
+            Ok(UpdatePlan::Repeat(_)) | Err(_) => Ok(None),
+        }
+    }
+
+    /// Decides about a request from the current state of the order.
+    async fn plan_confirmed(&self, params: &Update) -> Result<UpdatePlan> {
         let found = self.find_stored(&params.order_id, ReadLevel::Linearizable).await.map_err(hint)?;
-        let Some((answer, stored)) = found else {
-            return Err(unknown_order());
-        };
+        let (answer, stored) = found.ok_or_else(unknown_order)?;
+        self.plan(answer, &stored, params).await
+    }
+
+    /// Decides about a request. `stored` is the row of the order.
+    async fn plan(&self, answer: Answer<Found>, stored: &[u8], params: &Update) -> Result<UpdatePlan> {
         let Found { order, version, archived } = &answer.body;
-        if let Some(repeat) = self.as_repeat(&answer.body, &stored, params).await? {
-            return Ok(Some(Answer { header: answer.header, body: repeat }));
+        if let Some(repeat) = self.as_repeat(&answer.body, stored, params).await? {
+            return Ok(UpdatePlan::Repeat(Answer { header: answer.header, body: repeat }));
         }
         if *archived {
             let text = format!("the order is archived as {}: archived orders cannot change", order.status);
@@ -129,13 +182,8 @@ impl Orders {
         let next = params.applied(order, &steps, self.id_owner.as_deref(), self.clock.wall_ms())?;
         let step = next.trace.get(order.trace.len()).cloned();
 
-        let value = document::rewritten(&stored, order, &next, self.id_owner.as_deref())?;
-        let written = self.write_step(&params.order_id, *version, value, step.as_ref()).await?;
-        if !written.body.applied {
-            return Ok(None);
-        }
-        let found = Found { order: next, version: written.body.timestamp, archived: false };
-        Ok(Some(Answer { header: written.header, body: Updated { found, step, repeated: false } }))
+        let value = document::rewritten(stored, order, &next, self.id_owner.as_deref())?;
+        Ok(UpdatePlan::Write(PlannedWrite { version: *version, order: next, value, step }))
     }
 
     /// The response to a request whose id the order has recorded; `None` for a new request.

@@ -27,6 +27,36 @@ async fn the_trace_of_an_order_records_every_status_change() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_payment_needs_no_linearizable_read() {
+    let store = Store::start().await;
+    let id = store.order_moved_through("cart-1", &[]).await;
+
+    let before = store.linearizable_reads();
+    store.transition(&step(&id, Status::Paid, "pay")).await.expect("allowed");
+    assert_eq!(store.linearizable_reads(), before);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_outdated_read_decides_no_transition() {
+    let store = Store::start().await;
+    let known = store.order_moved_through("cart-1", &[]).await;
+    store.freeze_replica();
+    let unknown = store.order_moved_through("cart-2", &[]).await;
+
+    for id in [&known, &unknown] {
+        store.transition(&step(id, Status::Paid, "pay")).await.expect("allowed");
+        assert!(store.transition(&step(id, Status::Paid, "pay")).await.expect("a repeat").repeated);
+        refused(store.transition(&step(id, Status::Cancelled, "cancel")).await, Reason::PreconditionFailed);
+        store.transition(&step(id, Status::Shipped, "ship")).await.expect("allowed");
+    }
+
+    store.freeze_replica();
+    store.transition(&step(&known, Status::Completed, "done")).await.expect("allowed");
+    let repeat = store.transition(&step(&known, Status::Paid, "pay")).await.expect("a repeat");
+    assert_eq!(repeat.found.order.status, Status::Completed);
+}
+
+#[tokio::test(start_paused = true)]
 async fn forbidden_order_transitions_leave_the_order_unchanged() {
     let store = Store::start().await;
     let id = store.order_moved_through("cart-1", &[Status::Paid, Status::Shipped, Status::Refunding]).await;

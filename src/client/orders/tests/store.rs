@@ -9,8 +9,8 @@ use trivet_base::keyspace::{Layout, ScanCursor, tag};
 use trivet_base::runtime::{Clock, ManualClock};
 use trivet_base::types::{
     Action, Answer, ClusterId, Epoch, Error, Header, Incarnation, Level, Limits, NodeId, Observed, Outcome, Page,
-    Partitioning, Reason, ReplicaId, Request, Response, Result, Row, ScanBounds, ScanRequest, ShardId, TableDescriptor,
-    TableId, TableState, Test, Timestamp, Transaction, Versioned, Write,
+    Partitioning, ReadLevel, Reason, ReplicaId, Request, Response, Result, Row, ScanBounds, ScanRequest, ShardId,
+    TableDescriptor, TableId, TableState, Test, Timestamp, Transaction, Versioned, Write,
 };
 use trivet_wire::admin::{NodeDetails, ReplicaDetails, ShardDetails, TableDetails, Topology};
 
@@ -49,6 +49,9 @@ struct State {
     /// Names of the tables, in the order of their ids.
     names: Vec<String>,
     tables: BTreeMap<String, BTreeMap<Bytes, Cell>>,
+    /// If set, reads that are not linearizable see these tables.
+    outdated: Option<BTreeMap<String, BTreeMap<Bytes, Cell>>>,
+    linearizable_reads: usize,
     last: u64,
     now_ms: u64,
     /// Time by which `now_ms` advances after the next write.
@@ -126,6 +129,16 @@ impl Store {
     /// Lets no further write fail.
     pub(super) fn heal(&self) {
         self.state.lock().fault = None;
+    }
+
+    /// From now on, only linearizable reads see further writes.
+    pub(super) fn freeze_replica(&self) {
+        let mut state = self.state.lock();
+        state.outdated = Some(state.tables.clone());
+    }
+
+    pub(super) fn linearizable_reads(&self) -> usize {
+        self.state.lock().linearizable_reads
     }
 
     /// Number of writes received.
@@ -229,8 +242,14 @@ impl State {
     fn answer(&mut self, seen: &Seen) -> Act {
         Act::Answer(match &seen.request {
             Request::Read(read) => {
+                let is_linearizable = read.level == ReadLevel::Linearizable;
+                self.linearizable_reads += usize::from(is_linearizable);
                 let found = |key: &Bytes| {
-                    let body = self.live(&seen.table, key).map(versioned);
+                    let cell = match self.outdated.as_ref().filter(|_| !is_linearizable) {
+                        Some(tables) => tables.get(&seen.table).and_then(|rows| rows.get(key)).cloned(),
+                        None => self.live(&seen.table, key),
+                    };
+                    let body = cell.map(versioned);
                     Answer { header: self.header(), body }
                 };
                 Ok(Response::Values(read.keys.iter().map(found).collect()))
