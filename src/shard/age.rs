@@ -37,6 +37,8 @@ pub struct Proof {
     /// The replica's epoch when the proof was made. The proof holds only for the range that the shard has in this
     /// epoch.
     pub epoch: Epoch,
+    /// The confirmed index of the log, which includes all these writes.
+    pub index: u64,
 }
 
 /// The newest proof of one replica, and when the replica last requested a proof.
@@ -113,7 +115,7 @@ mod tests {
     use super::*;
 
     fn proof(asked: Instant, epoch: u64) -> Proof {
-        Proof { asked, epoch: Epoch(epoch) }
+        Proof { asked, epoch: Epoch(epoch), index: 0 }
     }
 
     #[test]

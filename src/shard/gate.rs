@@ -165,7 +165,7 @@ impl Gate {
             let proof = match index {
                 Ok(index) => self.reach(index).await.map(|()| {
                     let asked = if planted::is(Bug::AgeUnderReported) { self.clock.now() } else { asked };
-                    Proof { asked, epoch: self.shared.state.load().epoch }
+                    Proof { asked, epoch: self.shared.state.load().epoch, index }
                 }),
                 Err(error) => Err(error),
             };

@@ -32,6 +32,7 @@ mod cached;
 mod lookups;
 mod sealed;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -319,11 +320,23 @@ impl Shard {
         self.prove(1, deadline, awaited).await.map(|_| ())
     }
 
+    /// Like [`Shard::catch_up`]. Returns the state at the call, if that already had a version of each of these writes.
+    #[doc(hidden)]
+    pub async fn confirm_state(&self, deadline: Instant, awaited: bool) -> Result<Option<Arc<State>>> {
+        // Read the index first, so that the state includes it.
+        let applied = self.line.group.applied();
+        let state = self.state();
+
+        let proof = self.prove(1, deadline, awaited).await?;
+        let was_current = proof.index <= applied || planted::is(Bug::StateBeforeConfirmation);
+        Ok(Some(state).filter(|state| was_current && state.epoch == proof.epoch && !state.pending.has_locks()))
+    }
+
     /// Waits at the gate for a proof. Afterwards, the state of this replica, whatever its role, contains every write
     /// acknowledged before the call.
     async fn prove(&self, reads: u32, deadline: Instant, awaited: bool) -> Result<Proof> {
         if planted::is(Bug::UnconfirmedRead) && self.is_leader() {
-            return Ok(Proof { asked: self.clock.now(), epoch: self.state().epoch });
+            return Ok(Proof { asked: self.clock.now(), epoch: self.state().epoch, index: 0 });
         }
         let (reader, proven) = oneshot::channel();
         self.line.gate.try_send(Waiting::Reader { proven: reader, reads, awaited }).map_err(|_| {

@@ -84,6 +84,7 @@ found! {
     an_effect_that_counts_as_empty_is_found: EffectCountedAsEmpty;
     quiet_spans_beyond_the_projected_changes_are_found: AnswerBeforeProjection;
     a_quiet_span_used_by_a_lagging_replica_is_found: QuietSpanFromAnywhere;
+    a_source_that_reports_an_unconfirmed_version_is_found: StateBeforeConfirmation;
     a_view_update_applied_twice_is_found: IntakeTwice;
     a_token_compared_with_versions_of_the_view_is_found: TokenOfTheView;
     a_view_that_stops_at_a_replaced_document_is_found: StopAtReplaced;

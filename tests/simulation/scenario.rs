@@ -199,6 +199,8 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::EffectCountedAsEmpty | Bug::AnswerBeforeProjection => plan.views_with_quiet_shards().fast().sync_ms(20),
         // A follower of the view must lag by more than one page.
         Bug::QuietSpanFromAnywhere => plan.views_with_quiet_shards().fast().faults(&[SlowDisk, Partition]),
+        // A view must be read on a node whose replica of the source lags.
+        Bug::StateBeforeConfirmation => plan.views(false).fast().sync_ms(20).faults(&[SlowDisk]),
         Bug::StopAtReplaced => plan.views(true),
         // An order must change only its time, and a read must come before the next change of its group.
         Bug::UnmovedExtreme => plan.views(false).fast(),

@@ -147,6 +147,8 @@ pub enum Bug {
     AnswerBeforeProjection,
     /// A replica of a view uses a quiet span although it lacks the last update before the span.
     QuietSpanFromAnywhere,
+    /// A replica of a source reports the version that it had before its confirmation, although it had to catch up.
+    StateBeforeConfirmation,
 }
 
 impl Bug {
@@ -220,6 +222,7 @@ impl Bug {
         Bug::EffectCountedAsEmpty,
         Bug::AnswerBeforeProjection,
         Bug::QuietSpanFromAnywhere,
+        Bug::StateBeforeConfirmation,
     ];
 
     /// All planted faults.
@@ -294,6 +297,7 @@ impl Bug {
             Bug::EffectCountedAsEmpty => "effect-counted-as-empty",
             Bug::AnswerBeforeProjection => "answer-before-projection",
             Bug::QuietSpanFromAnywhere => "quiet-span-from-anywhere",
+            Bug::StateBeforeConfirmation => "state-before-confirmation",
         }
     }
 }

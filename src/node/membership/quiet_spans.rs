@@ -115,6 +115,10 @@ impl WorkerBoards {
         board
     }
 
+    fn get(&self, view: TableId, source: ShardId) -> Option<Arc<WorkerBoard>> {
+        self.0.lock().get(&(view, source)).cloned()
+    }
+
     /// Removes the board of a worker that has stopped.
     pub fn close(&self, view: TableId, source: ShardId) {
         self.0.lock().remove(&(view, source));
@@ -138,6 +142,15 @@ impl Question for QuietSpansAsk {
 }
 
 impl Member {
+    /// Tells the worker of a view, if it runs here, that a reader waits for all changes of its source shard so far.
+    pub(crate) fn hurry_worker(&self, view: TableId, source: ShardId) {
+        if let Some(board) = self.view_boards.get(view, source)
+            && let Some(replica) = self.replicas().get(source)
+        {
+            board.note_reader(replica.state().last_timestamp);
+        }
+    }
+
     /// Answers a [`QuietSpansAsk`].
     ///
     /// Errors: `NOT_LEADER` or `SHARD_NOT_HERE` unless this node leads all the shards.
@@ -148,8 +161,7 @@ impl Member {
             if !replica.is_leader() {
                 return Err(replica.not_leader());
             }
-            let board = self.view_boards.0.lock().get(&(question.view, shard)).cloned();
-            boards.extend(board.map(|board| (board, version)));
+            boards.extend(self.view_boards.get(question.view, shard).map(|board| (board, version)));
         }
 
         if question.awaited {

@@ -338,6 +338,10 @@ impl Freshness {
             let source = directory.table(*source).ok_or_else(|| {
                 Error::new(Reason::UnknownTable, format!("a source of {} was dropped", entry.descriptor.name))
             })?;
+            if purpose == Purpose::WaitingReader {
+                // The workers of this node can send their updates while the sources are confirmed.
+                source.shards.iter().for_each(|shard| self.member.hurry_worker(entry.descriptor.id, shard.id));
+            }
             let answers = newest_of_shards(&self.member, source.shards.iter(), awaited).await?;
             if directory.mirror().is_some()
                 && answers.iter().any(|answer| answer.claimed_at > Some(directory.revision()))

@@ -63,18 +63,24 @@ pub struct NewestAnswer {
 impl NewestAnswer {
     /// The answer of a replica, once it has proven that it is current and its prepared transactions have ended.
     async fn of(member: &Member, replica: &Shard, awaited: bool, deadline: Instant) -> Result<NewestAnswer> {
-        replica.catch_up(deadline, awaited).await?;
-        replica.await_transactions(deadline).await?;
+        let earlier = replica.confirm_state(deadline, awaited).await?;
+        if earlier.is_none() {
+            replica.await_transactions(deadline).await?;
+        }
+
         let state = replica.state();
         if state.sealed_for.is_some() {
             return Err(Error::new(Reason::WrongEpoch, format!("{} is being merged into another shard", replica.id())));
         }
-        let source_age = SourceAge::of(member, replica.id(), &state).await;
+
+        // Nobody needs to wait for the writes that were applied during the confirmation.
+        let covering = earlier.as_ref().filter(|earlier| earlier.epoch == state.epoch).unwrap_or(&state);
+        let source_age = SourceAge::of(member, replica.id(), covering).await;
         let claimed_at = replica.claimant().map(|(_, revision)| revision);
         Ok(NewestAnswer {
             start: state.start.to_vec(),
             end: state.end.to_vec(),
-            at: state.last_timestamp,
+            at: covering.last_timestamp,
             source_age,
             claimed_at,
             fence: Some(state.fence).filter(|&fence| fence != Timestamp::ZERO),
