@@ -254,7 +254,8 @@ pub fn scan_cached(
 
     let limits = ScanLimits { bytes_max: limits.bytes_max.min(CACHED_BYTES_MAX), ..limits };
     let buffer = BytesMut::with_capacity(CACHED_BUFFER_BYTES);
-    let page = Page { steps_max: CACHED_STEPS_MAX, buffer, ..Page::new(now_ms, limits) };
+    let mut page = Page { steps_max: CACHED_STEPS_MAX, buffer, ..Page::new(now_ms, limits) };
+    page.result.rows.reserve(limits.rows_max);
 
     // `scan` meets any real error again, and reports it.
     let result = page.fill(&mut *cursor, at, reverse).ok()?;

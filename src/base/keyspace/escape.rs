@@ -32,12 +32,13 @@ pub(super) fn put(out: &mut Vec<u8>, key: &[u8]) {
 }
 
 /// Decodes an escaped key; `CORRUPTION` if `escaped` is not one.
-pub(super) fn take(escaped: &[u8]) -> Result<Bytes> {
+/// If the key is a part of `escaped`, `own` turns this part into the result.
+pub(super) fn take_with(escaped: &[u8], own: impl FnOnce(&[u8]) -> Bytes) -> Result<Bytes> {
     let Some(body) = escaped.strip_suffix(&END) else {
         return Err(broken("it has no end"));
     };
     if !body.contains(&0) {
-        return Ok(Bytes::copy_from_slice(body));
+        return Ok(own(body));
     }
     let mut key = Vec::with_capacity(body.len());
     let mut bytes = body.iter();
@@ -60,6 +61,10 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    fn take(escaped: &[u8]) -> Result<Bytes> {
+        take_with(escaped, Bytes::copy_from_slice)
+    }
 
     fn escaped(key: &[u8]) -> Vec<u8> {
         let mut out = Vec::new();

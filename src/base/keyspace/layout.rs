@@ -42,16 +42,25 @@ impl Layout {
 
     /// Decodes an encoded key to the user's key; `CORRUPTION` if it is not a key of this table.
     pub fn decode(&self, encoded: &[u8]) -> Result<Bytes> {
+        self.decode_with(encoded, Bytes::copy_from_slice)
+    }
+
+    /// Like [`Layout::decode`], but the key may share the memory of `encoded`.
+    pub fn decode_shared(&self, encoded: &Bytes) -> Result<Bytes> {
+        self.decode_with(encoded, |key| encoded.slice_ref(key))
+    }
+
+    fn decode_with(&self, encoded: &[u8], own: impl FnOnce(&[u8]) -> Bytes) -> Result<Bytes> {
         let foreign = |what: &str| {
             Error::new(Reason::Corruption, format!("a stored key of table {} is corrupt: {what}", self.table))
         };
         let rest =
             encoded.strip_prefix(&self.table.0.to_be_bytes()).ok_or_else(|| foreign("it belongs to another table"))?;
         match self.partitioning {
-            Partitioning::Range { .. } => escape::take(rest),
+            Partitioning::Range { .. } => escape::take_with(rest, own),
             Partitioning::Hash => {
                 let (stored, rest) = rest.split_first_chunk::<2>().ok_or_else(|| foreign("it has no slot"))?;
-                let key = escape::take(rest)?;
+                let key = escape::take_with(rest, own)?;
                 if Slot(u16::from_be_bytes(*stored)) != slot(&key) {
                     return Err(foreign("it is stored under the wrong slot"));
                 }

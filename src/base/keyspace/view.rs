@@ -14,13 +14,15 @@ use std::borrow::Cow;
 use bytes::Bytes;
 
 use super::tag::explicit_tag;
-use crate::types::{ChangesRequest, Read, Request, ScanBounds, ScanRequest, percent_decoded, percent_encoded};
+use crate::types::{
+    ChangesRequest, Read, Request, ScanBounds, ScanRequest, needs_percent, percent_decoded, percent_encoded,
+};
 
 /// Converts the text in a request to a stored tag. A text that can be a tag stays as it is, except that its escapes are
 /// normalized. Any other text is encoded.
 fn tag_named(text: &[u8]) -> Cow<'_, [u8]> {
     // Bytes that occur in tags: those that encoding does not change, and `%`.
-    let plain = |byte: &u8| percent_encoded(&[*byte]).len() == 1 || *byte == b'%';
+    let plain = |byte: &u8| !needs_percent(*byte) || *byte == b'%';
     let value = percent_decoded(text).filter(|_| text.iter().all(plain));
     let tag = percent_encoded(value.as_deref().unwrap_or(text)).into_bytes();
     if tag == text { Cow::Borrowed(text) } else { Cow::Owned(tag) }

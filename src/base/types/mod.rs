@@ -81,6 +81,7 @@ pub use schema::{
 };
 pub use seen_requests::SeenRequests;
 pub use template::Template;
+pub(crate) use text::needs_percent;
 pub use text::{percent_decoded, percent_encoded};
 pub use timestamp::Timestamp;
 pub use trace::TraceParent;

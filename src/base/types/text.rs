@@ -6,12 +6,17 @@
 pub fn percent_encoded(bytes: &[u8]) -> String {
     let mut out = String::with_capacity(bytes.len());
     for &byte in bytes {
-        match byte {
-            b'%' | b'{' | b'}' | b'/' | 0..=0x20 | 0x7F.. => out.push_str(&format!("%{byte:02X}")),
-            _ => out.push(char::from(byte)),
+        match needs_percent(byte) {
+            true => out.push_str(&format!("%{byte:02X}")),
+            false => out.push(char::from(byte)),
         }
     }
     out
+}
+
+/// Whether [`percent_encoded`] replaces this byte.
+pub(crate) fn needs_percent(byte: u8) -> bool {
+    matches!(byte, b'%' | b'{' | b'}' | b'/' | 0..=0x20 | 0x7F..)
 }
 
 /// Decodes percent-encoded text. None if a `%` is not followed by two hex digits.

@@ -107,7 +107,8 @@ impl<'de, M: Money<'de>> Visitor<'de> for OrderVisitor<M> {
                 OrderField::Items => read_once(&mut entries, "items", &mut items)?,
                 OrderField::CreatedMs => read_once(&mut entries, "created_ms", &mut created_ms)?,
                 OrderField::UpdatedMs => read_once(&mut entries, "updated_ms", &mut updated_ms)?,
-                OrderField::Trace if self.skips_trace => entries.next_value().map(|IgnoredAny| ())?,
+                // To skip the list as one value, the parser would allocate a stack.
+                OrderField::Trace if self.skips_trace => drop(entries.next_value::<Option<Vec<IgnoredAny>>>()?),
                 OrderField::Trace => read_once(&mut entries, "trace", &mut trace)?,
                 OrderField::Own(name) => fields.insert(name, &entries.next_value::<Box<RawValue>>()?),
             }

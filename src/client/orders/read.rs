@@ -261,6 +261,10 @@ impl Orders {
 impl ListParams {
     /// The rows of the view to read. Without times, this is a plain scan, which nodes of every release answer.
     fn bounds(&self) -> ScanBounds {
+        if self.since_ms.is_none() && self.until_ms.is_none() {
+            return ScanBounds::Tag(keys::view_tag(&self.user_id));
+        }
+
         let mut lookup = Lookup::of([self.user_id.as_str()]);
         if let Some(since_ms) = self.since_ms {
             lookup = lookup.at_least("created_ms", since_ms);
@@ -268,7 +272,7 @@ impl ListParams {
         if let Some(until_ms) = self.until_ms {
             lookup = lookup.below("created_ms", until_ms);
         }
-        if lookup.conditions.is_empty() { ScanBounds::Tag(keys::view_tag(&self.user_id)) } else { lookup.into() }
+        lookup.into()
     }
 
     /// The parameters that must be the same for all pages.

@@ -45,7 +45,7 @@ use super::lookup::KeyFormats;
 use super::metrics::Requests;
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
-use super::source_age::is_fed;
+use super::source_age::{is_fed, learn_source_age, source_age};
 use crate::membership::Member;
 use crate::replicas::Fitness;
 use crate::transactions::Transactions;
@@ -337,7 +337,7 @@ impl Router {
                 // The caller matches values to keys by position.
                 let (values, keys) = (served.body.len(), keys.len());
                 assert!(values == keys, "{} returned {values} values for {keys} keys", descriptor.id);
-                if let Some(learning) = self.learn_source_age(&served, descriptor.id, context.deadline) {
+                if let Some(learning) = learn_source_age(&self.member, &served, descriptor.id, context.deadline) {
                     learning.await;
                 }
                 let header = self.header(&served, &descriptor);
@@ -411,7 +411,7 @@ impl Router {
             as_of: if served.as_of == Timestamp::ZERO { self.created(descriptor.table) } else { served.as_of },
             age: served.age,
             degraded: false,
-            source_age: self.source_age(served, descriptor.id),
+            source_age: source_age(&self.member, served, descriptor.id),
         }
     }
 

@@ -22,6 +22,7 @@ use trivet_shard::{PageRequest, Shard};
 use super::entry_point::{Router, mismatched, serves_sealed};
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
+use super::source_age::learn_source_age;
 
 /// Maximum number of pages read for one response if the filter removes all their rows.
 const EMPTY_PAGES_MAX: usize = 16;
@@ -125,7 +126,7 @@ impl Router {
             pages += 1;
             let served = match routed {
                 Routed::Here(served, shard) => {
-                    if let Some(learning) = self.learn_source_age(&served, shard.id, context.deadline) {
+                    if let Some(learning) = learn_source_age(&self.member, &served, shard.id, context.deadline) {
                         learning.await;
                     }
                     header = Some(after_empty_pages(self.header(&served, &shard), header));
@@ -137,8 +138,9 @@ impl Router {
                 }
                 Routed::There(_) => return Err(mismatched()),
             };
+            page.rows.reserve(if scan.count_only { 0 } else { served.rows.len() });
             for (encoded, version) in served.rows {
-                let key = layout.decode(&encoded)?;
+                let key = layout.decode_shared(&encoded)?;
                 // Rows that the view uses internally, such as the members of groups, are not shown.
                 let hidden = is_view && projection::hides(&key);
                 if hidden || plan.filter.as_ref().is_some_and(|filter| !filter.matches(&key)) {

@@ -11,7 +11,6 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::ShardId;
 use trivet_shard::{Served, SourceProof, State};
 
-use super::entry_point::Router;
 use crate::membership::Member;
 use crate::peers::ask::ASK_TIMEOUT;
 
@@ -58,28 +57,26 @@ fn has_its_link(member: &Member, shard: ShardId, state: &State) -> bool {
     link.is_some_and(|(_, row)| Some(row.id) == state.feeds.link())
 }
 
-impl Router {
-    /// Learns what [`Router::source_age`] needs for this response. `None` if it needs nothing.
-    pub(super) fn learn_source_age<'a, T>(
-        &'a self,
-        served: &Served<T>,
-        shard: ShardId,
-        deadline: Instant,
-    ) -> Option<impl Future<Output = ()> + use<'a, T>> {
-        let SourceProof::Mark(mark) = served.source else { return None };
-        Some(Box::pin(self.member.learn_time_of_mark(shard, served.epoch, mark, deadline)))
-    }
+/// Learns what [`source_age`] needs for this response. `None` if it needs nothing.
+pub(super) fn learn_source_age<'a, T>(
+    member: &'a Member,
+    served: &Served<T>,
+    shard: ShardId,
+    deadline: Instant,
+) -> Option<impl Future<Output = ()> + use<'a, T>> {
+    let SourceProof::Mark(mark) = served.source else { return None };
+    Some(Box::pin(member.learn_time_of_mark(shard, served.epoch, mark, deadline)))
+}
 
-    /// The source age for the header of a response.
-    pub(super) fn source_age<T>(&self, served: &Served<T>, shard: ShardId) -> Option<Duration> {
-        let time = match served.source {
-            SourceProof::None => return None,
-            SourceProof::Time(time) => time,
-            SourceProof::Mark(mark) => {
-                self.member.replicas().get(shard).filter(|here| has_its_link(&self.member, shard, &here.state()))?;
-                self.member.time_of_mark(shard, served.epoch, mark)?
-            }
-        };
-        Some(self.member.clock().now().saturating_duration_since(time))
-    }
+/// The source age for the header of a response.
+pub(super) fn source_age<T>(member: &Member, served: &Served<T>, shard: ShardId) -> Option<Duration> {
+    let time = match served.source {
+        SourceProof::None => return None,
+        SourceProof::Time(time) => time,
+        SourceProof::Mark(mark) => {
+            member.replicas().get(shard).filter(|here| has_its_link(member, shard, &here.state()))?;
+            member.time_of_mark(shard, served.epoch, mark)?
+        }
+    };
+    Some(member.clock().now().saturating_duration_since(time))
 }

@@ -150,7 +150,8 @@ impl KeptProofs {
         assert!(proofs.len() <= PROOFS_MAX, "{} proofs of a view are kept, more than {PROOFS_MAX}", proofs.len());
     }
 
-    /// Returns [`Reached::source_time`](super::freshness::Reached::source_time) for a replica that has reached the proof that was requested at this time.
+    /// For a replica that has reached the proof that was requested at this time: the replica contains every change that
+    /// the sources of links had committed at the returned time.
     pub fn source_time(&self, proven: Instant) -> Option<Instant> {
         let proofs = self.proofs.lock();
         let unmarked = *self.unmarked.lock();

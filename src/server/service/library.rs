@@ -95,18 +95,22 @@ impl Library {
         if let Some(connected) = &*connected {
             return Ok(connected.clone());
         }
+        Ok(connected.insert(Box::pin(self.connect()).await?).clone())
+    }
+
+    async fn connect(&self) -> Result<Arc<Connected>> {
         let keeper = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper());
         let tls = keeper.map(|keeper| keeper.certificates().outgoing().clone());
         let (endpoints, options) =
             ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, tls, ..Options::default() });
-        let client = Box::pin(Client::connect_with(&endpoints, options, self.edge.clock().clone())).await?;
+        let client = Client::connect_with(&endpoints, options, self.edge.clock().clone()).await?;
         if let Some((node, _)) = self.edge.entry_point().node() {
             let edge = self.edge.clone();
             client.run_inside(node.id(), Arc::new(move |call| Box::pin(serve_own_call(edge.clone(), call))));
         }
 
         let orders = Orders::with_clock(client.clone(), self.edge.clock().clone());
-        Ok(connected.insert(Arc::new(Connected { client, orders, queues: Cache::new(QUEUES_MAX) })).clone())
+        Ok(Arc::new(Connected { client, orders, queues: Cache::new(QUEUES_MAX) }))
     }
 
     /// Drops the client's connection to this node's own port. Otherwise the closing port would wait for that
