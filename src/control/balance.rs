@@ -30,7 +30,7 @@ use crate::node_states::put_spare_into_service;
 use crate::order_tables;
 use crate::placement::balance::{self, Bounds, Faults, Inventory, NodeEntry, Plan, ReplicaEntry, ShardEntry, Step};
 use crate::placement::carriers::Planner;
-use crate::placement::table_group::GroupPlanner;
+use crate::placement::table_group::{GroupPlanner, TableGroup};
 use crate::requests::{led_by, report_of};
 use crate::sizes::{SizeHistory, plan_sizes};
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
@@ -130,7 +130,13 @@ impl Balancer {
         let faults = faults(node, &reports);
         planner.avoid_leaders(faults.not_leading.clone());
         let group_may_change = self.observe_group(&directory, &picture);
-        let plan = balance::plan_around(&faults, &self.together(&directory, &picture), &picture, &bounds(node));
+        let together = self.together(&directory, &picture);
+        let bound = picture.shards.iter().filter(|shard| together.tables.contains(&shard.table));
+        let bound: BTreeSet<ShardId> = bound.map(|shard| shard.shard).collect();
+        planner.bind(bound.clone());
+        self.sizes.lock().bind(bound);
+
+        let plan = balance::plan_around(&faults, &together.with_views, &picture, &bounds(node));
         let spreading = self.sizes.lock().spreading();
         if directory.balancing_is_paused() {
             let planned = Planned { steps: &[], spreading: &spreading };
@@ -165,9 +171,7 @@ impl Balancer {
         let tables = order_tables::group(node, directory);
         let now = node.clock().now().saturating_duration_since(self.started);
 
-        let planner = &mut self.state.lock().order_tables;
-        planner.observe(&tables, picture, &node.tuning().sizes.get(), now);
-        planner.may_change()
+        self.state.lock().order_tables.observe(&tables, picture, &node.tuning().sizes.get(), now)
     }
 
     /// Whether the table group only waits for the observations after which it gathers.
@@ -179,9 +183,9 @@ impl Balancer {
     }
 
     /// The tables that belong on one set of nodes now.
-    fn together(&self, directory: &Directory, picture: &Inventory) -> BTreeSet<TableId> {
+    fn together(&self, directory: &Directory, picture: &Inventory) -> TableGroup {
         let tables = order_tables::group(self.writer.node(), directory);
-        if self.state.lock().order_tables.is_together(&tables, picture) { tables } else { BTreeSet::new() }
+        self.state.lock().order_tables.together(&tables, picture)
     }
 
     /// Computes the report for [`balance()`], on the leader of shard 0.
@@ -194,7 +198,7 @@ impl Balancer {
         let (picture, _, reports) = self.picture(&directory, what_if).await;
         // A round may decide to gather between these two calls. In this order, one of them shows it.
         let will_gather = self.group_is_about_to_gather(&directory, &picture);
-        let together = self.together(&directory, &picture);
+        let together = self.together(&directory, &picture).with_views;
         let plan = balance::plan_around(&faults(node, &reports), &together, &picture, &bounds(node));
         let now = node.clock().now();
         let delay = node.tuning().replace_lost_after.get();

@@ -12,14 +12,15 @@ use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, PRODUCT_STOCK, TIMEOUTS,
 use trivet_client::queue::queue_of_table;
 use trivet_node::Node;
 
-use crate::placement::table_group::CommonSet;
+use crate::placement::table_group::{CommonSet, TableGroup};
 
 /// The tables and views of the group. Those with other numbers of replicas could not share its carrier.
-pub fn group(node: &Node, directory: &Directory) -> BTreeSet<TableId> {
-    match directory.table_by_name(ORDER_KEYS) {
-        Some(keys) => members(node, directory, keys.descriptor.desired_voters()),
-        None => BTreeSet::new(),
-    }
+pub fn group(node: &Node, directory: &Directory) -> TableGroup {
+    let Some(keys) = directory.table_by_name(ORDER_KEYS) else { return TableGroup::default() };
+    let with_views = members(node, directory, keys.descriptor.desired_voters());
+
+    let is_table = |id: &TableId| directory.descriptor(*id).is_some_and(|table| table.view.is_none());
+    TableGroup { tables: with_views.iter().copied().filter(is_table).collect(), with_views }
 }
 
 /// The nodes for all shards of a new table, if it joins the group and the group is together.
@@ -31,7 +32,8 @@ pub fn home_of(node: &Node, directory: &Directory, table: &NewTable) -> Option<B
     let begins_group = table.name == ORDER_KEYS && !directory.name_is_taken(ORDER_KEYS);
     let tables = match begins_group {
         true => members(node, directory, table.desired_replication),
-        false => group(node, directory),
+        false if table.view.is_some() => group(node, directory).with_views,
+        false => group(node, directory).tables,
     };
 
     let common = common_set(directory, &tables)?;
@@ -42,7 +44,7 @@ pub fn home_of(node: &Node, directory: &Directory, table: &NewTable) -> Option<B
 /// The loads by which a new table is placed. They omit the replicas of a group that is together, as the balancer does.
 pub fn loads_beside_group(node: &Node, directory: &Directory) -> BTreeMap<NodeId, Load> {
     let mut loads = directory.loads();
-    let tables = group(node, directory);
+    let tables = group(node, directory).with_views;
     if common_set(directory, &tables).is_some_and(|common| common.is_home) {
         let shards = tables.iter().flat_map(|&table| directory.shards_of(table));
         for replica in shards.flat_map(|shard| &shard.replicas) {

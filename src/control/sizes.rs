@@ -43,6 +43,8 @@ struct Part {
 /// The observations of shards that are kept between checks.
 #[derive(Default)]
 pub struct SizeHistory {
+    /// The shards that stay on one carrier. Their halves would return to it, so a split cannot divide their load.
+    bound: BTreeSet<ShardId>,
     /// How long each shard has had too much load.
     hot: HashMap<ShardId, HotFor>,
     /// The time since which a shard and its right neighbour have both been small and had little load.
@@ -55,6 +57,11 @@ pub struct SizeHistory {
 }
 
 impl SizeHistory {
+    /// Sets the shards that must not be split for their load.
+    pub fn bind(&mut self, shards: BTreeSet<ShardId>) {
+        self.bound = shards;
+    }
+
     /// Notes for the operator, one sentence each.
     pub fn notes(&self) -> impl Iterator<Item = &String> {
         self.hot_keys.values()
@@ -251,6 +258,7 @@ async fn plan_split(
         Observed { start: &descriptor.start, end: &descriptor.end, bytes: shard.bytes, hot_for, sample: &sample };
     let at = match sizing::split_wanted(&observed, &table.layout, &node.tuning().sizes.get()) {
         Split::Keep => return Ok(false),
+        Split::ForLoad { .. } if history.lock().bound.contains(&shard.shard) => return Ok(false),
         Split::ForLoad { at, left_percent } => {
             tracing::info!(shard = %shard.shard, load = shard.load, left_percent, "a shard has too much load");
             at

@@ -1,16 +1,70 @@
 //! Decides whether a *table group* stays on one set of nodes: tables that share transactions, with their views.
 //!
 //! On one set they share a carrier, and a transaction is one log entry. Anywhere else it takes two phases. So the group
-//! is spread only when one carrier cannot hold or serve it, and returns only well below these limits.
+//! is spread only when one carrier cannot hold or serve it, and returns only well below these limits. The views are
+//! spread first, because they take part in no transaction.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use trivet_base::types::{NodeId, TableId};
 
-use super::balance::{self, Inventory, ShardEntry, WORTH_SPLITTING};
+use super::balance::{self, Inventory, NodeState, ShardEntry, WORTH_SPLITTING};
 use super::carriers::{BYTES_MAX, FILLED_BYTES, folded};
 use super::sizing::Sizes;
+
+/// Load spreads tables that share transactions only over this many nodes. In two phases, the order job costs nearly four
+/// times as much: nine nodes reach less than two thirds of the rate of one carrier.
+const NODES_FOR_TWO_PHASES: usize = 18;
+
+/// The members of a table group.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TableGroup {
+    /// The tables that share transactions.
+    pub tables: BTreeSet<TableId>,
+    /// These tables and their views.
+    pub with_views: BTreeSet<TableId>,
+}
+
+/// Decides which members of a group stay on one set of nodes: all, only the tables, or none.
+#[derive(Debug)]
+pub struct GroupPlanner {
+    tables: SetPlanner,
+    with_views: SetPlanner,
+}
+
+impl Default for GroupPlanner {
+    fn default() -> GroupPlanner {
+        let tables = SetPlanner { nodes_for_load: NODES_FOR_TWO_PHASES, ..SetPlanner::default() };
+        GroupPlanner { tables, with_views: SetPlanner::default() }
+    }
+}
+
+impl GroupPlanner {
+    /// The members that belong on one set of nodes.
+    pub fn together(&self, group: &TableGroup, inventory: &Inventory) -> TableGroup {
+        if self.with_views.is_together(&group.with_views, inventory) {
+            group.clone()
+        } else if self.tables.is_together(&group.tables, inventory) {
+            TableGroup { tables: group.tables.clone(), with_views: group.tables.clone() }
+        } else {
+            TableGroup::default()
+        }
+    }
+
+    /// Takes one measurement into account. Returns whether further ones may soon change the decision.
+    pub fn observe(&mut self, group: &TableGroup, inventory: &Inventory, sizes: &Sizes, now: Duration) -> bool {
+        self.tables.observe(&group.tables, inventory, sizes, now);
+        self.with_views.observe(&group.with_views, inventory, sizes, now);
+        self.tables.contradictions > 0 || self.with_views.contradictions > 0
+    }
+
+    /// Whether some members are spread, and will gather once enough observations have confirmed this inventory.
+    pub fn is_about_to_gather(&self, group: &TableGroup, inventory: &Inventory, sizes: &Sizes, now: Duration) -> bool {
+        self.tables.is_about_to_gather(&group.tables, inventory, sizes, now)
+            || self.with_views.is_about_to_gather(&group.with_views, inventory, sizes, now)
+    }
+}
 
 /// The set of nodes that most shards of a group have.
 pub struct CommonSet {
@@ -34,9 +88,11 @@ impl CommonSet {
     }
 }
 
-/// The decision about a group, and the observations that can change it. Times are counted from any fixed moment.
+/// The decision about some tables, and the observations that can change it. Times are counted from any fixed moment.
 #[derive(Debug, Default)]
-pub struct GroupPlanner {
+struct SetPlanner {
+    /// In a cluster with fewer serving nodes, only the size of the tables decides.
+    nodes_for_load: usize,
     /// Whether the group should be on one set of nodes. `None` before the first observation.
     is_together: Option<bool>,
     /// The number of observations in a row that contradict the decision.
@@ -45,12 +101,12 @@ pub struct GroupPlanner {
     needed_more: Option<Duration>,
 }
 
-impl GroupPlanner {
+impl SetPlanner {
     /// Whether the balancer should put the tables on one set of nodes.
     ///
     /// The decision is not stored, so a new leader of shard 0 infers it from the placement: the group counts as together
     /// if at least half of its shards have the same nodes.
-    pub fn is_together(&self, tables: &BTreeSet<TableId>, inventory: &Inventory) -> bool {
+    fn is_together(&self, tables: &BTreeSet<TableId>, inventory: &Inventory) -> bool {
         self.is_together.unwrap_or_else(|| {
             let sets = shards_of(tables, inventory).map(|shard| shard.replicas.iter().map(|one| one.node).collect());
             CommonSet::among(sets).is_some_and(|set| set.is_home)
@@ -58,16 +114,16 @@ impl GroupPlanner {
     }
 
     /// Takes one measurement of the group into account.
-    pub fn observe(&mut self, tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes, now: Duration) {
+    fn observe(&mut self, tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes, now: Duration) {
         if shards_of(tables, inventory).next().is_none() {
-            *self = GroupPlanner::default();
+            *self = SetPlanner { is_together: None, contradictions: 0, needed_more: None, ..*self };
             return;
         }
 
         let was_together = self.is_together(tables, inventory);
         let contradicts = if was_together {
-            exceeds_a_carrier(tables, inventory, sizes)
-        } else if fits_a_carrier(tables, inventory, sizes) {
+            self.exceeds_a_carrier(tables, inventory, sizes)
+        } else if self.fits_a_carrier(tables, inventory, sizes) {
             self.has_cooled_down(sizes, now)
         } else {
             self.needed_more = self.needed_more.and(Some(now));
@@ -78,12 +134,12 @@ impl GroupPlanner {
 
         if contradicts && self.contradictions >= sizes.split_observations {
             let needed_more = was_together.then_some(now);
-            *self = GroupPlanner { is_together: Some(!was_together), contradictions: 0, needed_more };
+            *self = SetPlanner { is_together: Some(!was_together), contradictions: 0, needed_more, ..*self };
         }
     }
 
     /// Whether the group is spread, and will gather once enough observations have confirmed this inventory.
-    pub fn is_about_to_gather(
+    fn is_about_to_gather(
         &self,
         tables: &BTreeSet<TableId>,
         inventory: &Inventory,
@@ -91,16 +147,26 @@ impl GroupPlanner {
         now: Duration,
     ) -> bool {
         let is_spread = shards_of(tables, inventory).next().is_some() && !self.is_together(tables, inventory);
-        is_spread && self.has_cooled_down(sizes, now) && fits_a_carrier(tables, inventory, sizes)
+        is_spread && self.has_cooled_down(sizes, now) && self.fits_a_carrier(tables, inventory, sizes)
     }
 
     fn has_cooled_down(&self, sizes: &Sizes, now: Duration) -> bool {
         self.needed_more.is_none_or(|at| now.saturating_sub(at) >= sizes.merge_after)
     }
 
-    /// Whether further observations may soon change the decision.
-    pub fn may_change(&self) -> bool {
-        self.contradictions > 0
+    fn exceeds_a_carrier(&self, tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes) -> bool {
+        total(tables, inventory, |shard| shard.bytes) > BYTES_MAX
+            || (self.considers_load(inventory) && overloads_a_log(tables, inventory, sizes))
+    }
+
+    fn fits_a_carrier(&self, tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes) -> bool {
+        total(tables, inventory, |shard| shard.bytes) <= FILLED_BYTES
+            && (!self.considers_load(inventory) || has_little_load(tables, inventory, sizes))
+    }
+
+    fn considers_load(&self, inventory: &Inventory) -> bool {
+        let serving = inventory.nodes.iter().filter(|node| node.standing == NodeState::Serving && !node.spare);
+        serving.count() >= self.nodes_for_load
     }
 }
 
@@ -112,8 +178,8 @@ fn total(tables: &BTreeSet<TableId>, inventory: &Inventory, quantity: impl Fn(&S
     shards_of(tables, inventory).map(quantity).fold(0, u64::saturating_add)
 }
 
-/// Whether the group is too large, or its own load overloads one of its logs.
-fn exceeds_a_carrier(tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes) -> bool {
+/// Whether the group's own load overloads one of its logs.
+fn overloads_a_log(tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes) -> bool {
     // Other guests count as logs of their own, because they can leave the carrier.
     let mut inventory = inventory.clone();
     for other in inventory.shards.iter_mut().filter(|shard| !tables.contains(&shard.table)) {
@@ -126,16 +192,15 @@ fn exceeds_a_carrier(tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &
         true => work.get(&log.shard).is_some_and(|work| work.is_too_much),
         false => log.load > sizes.split_load,
     };
-    total(tables, &inventory, |shard| shard.bytes) > BYTES_MAX || shards_of(tables, &logs).any(is_hot)
+    shards_of(tables, &logs).any(is_hot)
 }
 
-/// Whether one carrier would take the whole group, and could not be hot even at the cost of two phases.
-fn fits_a_carrier(tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes) -> bool {
+/// Whether one carrier with the whole group could not be hot, even at the cost of two phases.
+fn has_little_load(tables: &BTreeSet<TableId>, inventory: &Inventory, sizes: &Sizes) -> bool {
     let work = balance::work(inventory);
     let weight = total(tables, inventory, |shard| work.get(&shard.shard).map_or(0, |work| work.weight));
 
-    total(tables, inventory, |shard| shard.bytes) <= FILLED_BYTES
-        && total(tables, inventory, |shard| shard.load) <= sizes.split_load / 2
+    total(tables, inventory, |shard| shard.load) <= sizes.split_load / 2
         && (!sizes.split_for_work || weight < WORTH_SPLITTING)
 }
 
@@ -150,7 +215,7 @@ mod tests {
     /// A cluster whose table 1 is the group.
     struct Watched {
         cluster: Cluster,
-        planner: GroupPlanner,
+        planner: SetPlanner,
         now: Duration,
     }
 
@@ -159,7 +224,7 @@ mod tests {
             let mut cluster = Cluster::default();
             (1..=nodes).for_each(|id| cluster.add_node(id, "z", 1, false));
             (1..=2).for_each(|table| cluster.add_table(table, 8, 3).unwrap());
-            Watched { cluster, planner: GroupPlanner::default(), now: Duration::ZERO }
+            Watched { cluster, planner: SetPlanner::default(), now: Duration::ZERO }
         }
 
         /// Lets one table have all load, on a carrier whose leader uses this many thousandths of its core.
@@ -211,6 +276,21 @@ mod tests {
         assert!(!watched.is_about_to_gather(1), "it has to stay calm for an hour");
         assert!(!watched.is_together_after(3_600));
         assert!(watched.is_together_after(10));
+    }
+
+    #[test]
+    fn load_spreads_the_views_but_gathers_the_tables_unless_the_cluster_is_large() {
+        let group = TableGroup { tables: [TableId(1)].into(), with_views: [TableId(1), TableId(2)].into() };
+        for (nodes, together) in [(3, &group.tables), (17, &group.tables), (18, &BTreeSet::new())] {
+            let mut watched = Watched::on(nodes);
+            watched.load(1, 950);
+
+            let mut planner = GroupPlanner::default();
+            for second in 0..60 {
+                planner.observe(&group, &watched.cluster.picture, &Sizes::default(), Duration::from_secs(second));
+            }
+            assert_eq!(&planner.together(&group, &watched.cluster.picture).with_views, together, "{nodes} nodes");
+        }
     }
 
     #[test]

@@ -14,6 +14,9 @@
 //!    A carrier without guests is removed.
 //! 5. *Leaders.* A carrier's leadership moves if that makes the numbers of led guests more even.
 //!
+//! The shards of tables that share transactions can be *bound* (`table_group`). They leave neither for heat nor for size,
+//! and return soon after a change, because their transactions take two phases meanwhile.
+//!
 //! Planning ends: a shard that has left waits longer before it joins again, a carrier takes guests only well below the
 //! size at which they leave, and spread members are gathered only long after they were hot.
 
@@ -126,6 +129,8 @@ pub struct Planner {
     empty: BTreeMap<ShardId, Duration>,
     /// The nodes that should get no leaderships.
     avoided: BTreeSet<NodeId>,
+    /// The shards that should share one carrier, whatever their load.
+    bound: BTreeSet<ShardId>,
 }
 
 /// A carrier with its guests.
@@ -150,13 +155,13 @@ impl Loaded<'_> {
         self.guests.iter().map(|guest| guest.group.id).collect()
     }
 
-    /// Guests that together have up to half of a quantity, or the one guest that has more than that.
-    fn half(&self, quantity: impl Fn(&Shard) -> u64) -> Vec<ShardId> {
+    /// Guests that together have up to half of a quantity, or the one guest that has more than that. None is `bound`.
+    fn half(&self, bound: &BTreeSet<ShardId>, quantity: impl Fn(&Shard) -> u64) -> Vec<ShardId> {
         let mut guests = self.guests.clone();
         guests.sort_by_key(|guest| (Reverse(quantity(guest)), guest.group.id));
         let mut rest = guests.iter().map(|guest| quantity(guest)).sum::<u64>() / 2;
         let mut half = Vec::new();
-        for guest in guests.into_iter().filter(|guest| quantity(guest) > 0) {
+        for guest in guests.into_iter().filter(|guest| quantity(guest) > 0 && !bound.contains(&guest.group.id)) {
             if half.is_empty() || quantity(guest) <= rest {
                 rest = rest.saturating_sub(quantity(guest));
                 half.push(guest.group.id);
@@ -172,6 +177,11 @@ impl Planner {
         self.avoided = nodes;
     }
 
+    /// Sets the shards that should share one carrier.
+    pub(crate) fn bind(&mut self, shards: BTreeSet<ShardId>) {
+        self.bound = shards;
+    }
+
     /// Decides on the next steps.
     pub fn plan(&mut self, shards: &[Shard], carriers: &[Carrier], sizes: &Sizes, now: Duration) -> Plan {
         let mut loaded: Vec<Loaded<'_>> = (carriers.iter())
@@ -181,8 +191,9 @@ impl Planner {
                 Loaded { carrier, guests, bytes, is_taken: carrier.is_changing }
             })
             .collect();
-        // The fullest carrier takes guests first, and gives them up last.
-        loaded.sort_by_key(|one| (Reverse(one.guests.len()), one.id()));
+        // The carrier of bound shards, or else the fullest one, takes guests first, and gives them up last.
+        let has_bound = |one: &Loaded<'_>| one.guests.iter().any(|guest| self.bound.contains(&guest.group.id));
+        loaded.sort_by_cached_key(|one| (!has_bound(one), Reverse(one.guests.len()), one.id()));
         self.observe(shards, &loaded, sizes, now);
 
         let mut plan = Plan { steps: Vec::new(), waits: !self.hot_for.is_empty() || !self.empty.is_empty() };
@@ -194,7 +205,8 @@ impl Planner {
             }
         }
         if let Some(after) = sizes.gather_after {
-            self.gather(shards, &mut loaded, after, now, &mut plan);
+            let others = self.gather_bound(shards, &mut loaded, after, now, &mut plan);
+            self.gather(&others, &mut loaded, after, now, &mut plan);
             self.unite(&mut loaded, &mut plan);
             spread_leaders(&mut loaded, &self.avoided, &mut plan);
         }
@@ -231,15 +243,58 @@ impl Planner {
             self.hot_for.remove(&one.id());
             self.relieved.insert(one.id(), now);
             self.spread.insert(one.carrier.group.members.clone(), now);
-            return one.half(|guest| guest.load);
+            return one.half(&self.bound, |guest| guest.load);
         }
-        if one.bytes > BYTES_MAX { one.half(|guest| guest.bytes) } else { Vec::new() }
+        if one.bytes > BYTES_MAX { one.half(&self.bound, |guest| guest.bytes) } else { Vec::new() }
+    }
+
+    /// Brings bound shards to the carrier that has most of them. Returns the shards that are not bound, or whose members
+    /// have no such carrier.
+    fn gather_bound<'a>(
+        &self,
+        shards: &'a [Shard],
+        loaded: &mut [Loaded<'a>],
+        after: Duration,
+        now: Duration,
+        plan: &mut Plan,
+    ) -> Vec<&'a Shard> {
+        let is_bound = |shard: &Shard| self.bound.contains(&shard.group.id);
+        let bound_guests = |one: &Loaded<'_>| -> Vec<ShardId> {
+            one.guests.iter().filter(|guest| is_bound(guest)).map(|guest| guest.group.id).collect()
+        };
+        let with_bound = loaded.iter_mut().filter(|one| one.guests.iter().any(|guest| is_bound(guest)));
+        let mut with_bound: Vec<_> = with_bound.collect();
+        with_bound.sort_by_cached_key(|one| Reverse(bound_guests(one).len()));
+        let Some((home, rest)) = with_bound.split_first_mut() else { return shards.iter().collect() };
+
+        let members = &home.carrier.group.members;
+        let (returning, others): (Vec<_>, Vec<_>) =
+            shards.iter().partition(|shard| is_bound(shard) && shard.group.members == *members);
+        let space = GUESTS_MAX.saturating_sub(home.guests.len());
+        plan.waits |= returning.iter().any(|shard| self.calm.contains_key(&shard.group.id));
+        if home.is_taken || !home.carrier.group.is_steady || space == 0 {
+            return others;
+        }
+
+        for one in rest.iter_mut().filter(|one| one.carrier.group.members == *members && one.carrier.group.is_steady) {
+            if !std::mem::replace(&mut one.is_taken, true) {
+                plan.steps.push(Step::Leave(bound_guests(one)));
+            }
+        }
+
+        let is_due = |id: &ShardId| self.calm.get(id).is_some_and(|&(_, since)| now.saturating_sub(since) >= after);
+        let due: Vec<ShardId> = returning.iter().map(|shard| shard.group.id).filter(is_due).take(space).collect();
+        if !due.is_empty() {
+            home.is_taken = true;
+            plan.steps.push(Step::Join(home.id(), due));
+        }
+        others
     }
 
     /// Lets calm shards join carriers, and creates the carriers that are missing.
     fn gather<'a>(
         &self,
-        shards: &'a [Shard],
+        shards: &[&'a Shard],
         loaded: &mut [Loaded<'a>],
         after: Duration,
         now: Duration,
@@ -248,9 +303,13 @@ impl Planner {
         // The shards that may share a carrier: those with the same members, and the same leader if these are spread.
         let mut sets: BTreeMap<(&Members, Option<NodeId>), Vec<&Shard>> = BTreeMap::new();
         let alone = |shard: &&Shard| self.calm.contains_key(&shard.group.id);
-        for shard in shards.iter().filter(alone).filter(|shard| !shard.group.is_hot && shard.bytes <= FILLED_BYTES) {
-            let Group { members, leader, .. } = &shard.group;
-            sets.entry((members, leader.filter(|_| self.spread.contains_key(members)))).or_default().push(shard);
+        for shard in shards.iter().copied().filter(alone).filter(|shard| shard.bytes <= FILLED_BYTES) {
+            let Group { id, members, leader, is_hot, .. } = &shard.group;
+            if self.bound.contains(id) {
+                sets.entry((members, None)).or_default().push(shard);
+            } else if !is_hot {
+                sets.entry((members, leader.filter(|_| self.spread.contains_key(members)))).or_default().push(shard);
+            }
         }
         let is_due = |shard: &&Shard| {
             let wait = if shard.has_left { after.saturating_mul(REJOIN_FACTOR) } else { after };

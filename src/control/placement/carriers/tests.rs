@@ -160,3 +160,24 @@ fn the_guests_of_a_large_carrier_leave_if_a_member_needs_a_snapshot() {
     cluster.run(3);
     assert!(cluster.carriers.is_empty() && cluster.shards.iter().all(|shard| shard.carrier.is_none()));
 }
+
+#[test]
+fn bound_shards_stay_on_a_hot_carrier_and_return_soon_after_a_change() {
+    let mut cluster = Cluster::of(&[FIRST; 5]);
+    cluster.planner.bind([1, 2, 3].map(ShardId).into());
+    cluster.run(10);
+
+    cluster.carriers[0].group.is_hot = true;
+    cluster.run(100);
+    assert_eq!(cluster.guests(), [vec![1, 2, 3], vec![4, 5]]);
+
+    cluster.take(Step::Leave(vec![ShardId(2)]));
+    cluster.shard(ShardId(2)).group = Group { is_hot: true, ..group(2, FIRST, 3) };
+    cluster.run(3);
+    assert_eq!(cluster.guests()[0], [1, 2, 3]);
+
+    cluster.planner.bind([1, 2, 3, 4].map(ShardId).into());
+    cluster.run(5);
+    assert_eq!(cluster.guests(), [vec![1, 2, 3, 4], vec![5]]);
+    assert_eq!(cluster.run(100), 0);
+}
