@@ -14,6 +14,8 @@
 //! - A source range that no part covers is at the beginning: none of its changes were applied.
 //! - Only [`Watermarks::advance`] moves a position forward, and only if the caller knows the current position.
 
+use std::borrow::Cow;
+
 use bytes::{Buf, BufMut, Bytes};
 
 use super::Part;
@@ -133,6 +135,14 @@ impl Watermarks {
             found.push(nothing(&reached, end));
         }
         found
+    }
+
+    /// Like [`Watermarks::sections`], without a copy if the range is the only section.
+    pub fn borrowed_sections(&self, start: &Bytes, end: &Bytes) -> Cow<'_, [Watermark]> {
+        match &self.sections[..] {
+            [only] if only.start == *start && only.end == *end => Cow::Borrowed(&self.sections),
+            _ => Cow::Owned(self.sections(start, end)),
+        }
     }
 
     /// Whether the whole view range `[view.0, view.1)` has reached exactly this position in the whole source range

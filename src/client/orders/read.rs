@@ -284,7 +284,7 @@ impl ListParams {
             (None, None) => String::new(),
             (since_ms, until_ms) => format!("{}-{}", since_ms.unwrap_or(0), until_ms.unwrap_or(u64::MAX)),
         };
-        format!("list{times} {} {}", statuses.join(","), self.user_id)
+        ["list", &times, " ", &statuses.join(","), " ", &self.user_id].concat()
     }
 }
 

@@ -234,7 +234,7 @@ impl Freshness {
         let mut collecting = None;
         loop {
             applied.borrow_and_update();
-            if proof.is_reached_by(&sections(shard), upto) {
+            if proof.is_reached_by(&sections(&shard.state()), upto) {
                 return true;
             }
             if shard.has_ended() {
@@ -387,7 +387,7 @@ impl Freshness {
         };
         let directory = self.member.directory();
         let mut lagging: Vec<String> = Vec::new();
-        for (start, end, _) in proof.lags(&sections(shard)) {
+        for (start, end, _) in proof.lags(&sections(&shard.state())) {
             let source = directory.tables().find(|table| {
                 let (from, to) = table.layout.table_range();
                 from <= *start && *end <= to
@@ -449,7 +449,8 @@ fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool
     if planted::is(Bug::TokenOfTheView) {
         return shard.state().last_timestamp >= upto;
     }
-    let sections = sections(shard);
+    let state = shard.state();
+    let sections = sections(&state);
     sources.iter().all(|(start, end)| sections.iter().all(|section| has_reached(section, start, end, upto)))
 }
 

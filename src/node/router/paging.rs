@@ -48,7 +48,7 @@ impl Router {
         let is_view = entry.descriptor.view.is_some();
         let all_count = plan.filter.is_none() && !is_view;
         let is_stored = scan.bounds == ScanBounds::Stored;
-        let mut rest = Rest::new(plan.ranges.clone(), scan.reverse, begun);
+        let mut rest = Rest::new(plan.ranges, scan.reverse, begun);
         let cursor_at = |next: Bytes| ScanCursor { next }.encode(layout, &scan.bounds, scan.reverse);
         let limits = &self.limits;
         let rows_max = scan.rows_max.clamp(1, limits.page_rows_max);

@@ -1,6 +1,7 @@
 //! Proofs of the age of a view's replicas: the newest versions of the sources at one moment, and whether a replica
 //! has reached them.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
@@ -9,7 +10,7 @@ use parking_lot::Mutex;
 use trivet_base::keyspace::Watermark;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Position, Timestamp};
-use trivet_shard::Shard;
+use trivet_shard::{Shard, State};
 
 use super::source_age::SourceAge;
 use crate::membership::feed_times::densest;
@@ -116,9 +117,8 @@ pub(super) fn has_reached(section: &Watermark, start: &Bytes, end: &Bytes, at: T
 }
 
 /// The sections of a replica of a view.
-pub(super) fn sections(shard: &Shard) -> Vec<Watermark> {
-    let state = shard.state();
-    state.watermarks.sections(&state.start, &state.end)
+pub(super) fn sections(state: &State) -> Cow<'_, [Watermark]> {
+    state.watermarks.borrowed_sections(&state.start, &state.end)
 }
 
 /// The recent proofs of one view.
@@ -168,7 +168,8 @@ impl KeptProofs {
     /// acknowledged before that time.
     pub fn newest_within(&self, shard: &Shard) -> Option<Instant> {
         let proofs = self.proofs.lock();
-        let sections = sections(shard);
+        let state = shard.state();
+        let sections = sections(&state);
         proofs.iter().rfind(|proof| proof.is_reached_by(&sections, Timestamp::MAX)).map(|proof| proof.asked)
     }
 }
