@@ -27,12 +27,11 @@ use crate::guests::{carrier_of, leave_carriers};
 use crate::measurements::Measurements;
 use crate::moves::is_free_for;
 use crate::node_states::put_spare_into_service;
-use crate::order_tables;
 use crate::placement::balance::{self, Bounds, Faults, Inventory, NodeEntry, Plan, ReplicaEntry, ShardEntry, Step};
 use crate::placement::carriers::Planner;
-use crate::placement::table_group::{GroupPlanner, TableGroup};
 use crate::requests::{led_by, report_of};
 use crate::sizes::{SizeHistory, plan_sizes};
+use crate::table_groups::{self, GroupDecisions, Together};
 use crate::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::zones::outranked;
 
@@ -60,8 +59,8 @@ struct BalancerState {
     silent: HashMap<NodeId, Instant>,
     /// The load of shards and nodes.
     measured: Measurements,
-    /// Whether the tables of the order service stay together.
-    order_tables: GroupPlanner,
+    /// Which tables stay together.
+    groups: GroupDecisions,
 }
 
 /// A request for the balance of the cluster, sent to the leader of shard 0. If it names a node and a state, the
@@ -129,14 +128,16 @@ impl Balancer {
         let (picture, lost, reports) = self.picture(&directory, None).await;
         let faults = faults(node, &reports);
         planner.avoid_leaders(faults.not_leading.clone());
-        let group_may_change = self.observe_group(&directory, &picture);
+
+        table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
+        let group_may_change = self.observe_groups(&directory, &picture);
         let together = self.together(&directory, &picture);
-        let bound = picture.shards.iter().filter(|shard| together.tables.contains(&shard.table));
+        let bound = picture.shards.iter().filter(|shard| together.bound.contains(&shard.table));
         let bound: BTreeSet<ShardId> = bound.map(|shard| shard.shard).collect();
         planner.bind(bound.clone());
         self.sizes.lock().bind(bound);
 
-        let plan = balance::plan_around(&faults, &together.with_views, &picture, &bounds(node));
+        let plan = balance::plan_around(&faults, &together.groups, &picture, &bounds(node));
         let spreading = self.sizes.lock().spreading();
         if directory.balancing_is_paused() {
             let planned = Planned { steps: &[], spreading: &spreading };
@@ -165,27 +166,20 @@ impl Balancer {
         Ok(plan.settled && !watched && !gathers && !group_may_change)
     }
 
-    /// Measures the table group. Returns whether the next rounds may gather or spread it.
-    fn observe_group(&self, directory: &Directory, picture: &Inventory) -> bool {
+    /// Measures the table groups. Returns whether the next rounds may gather or spread one.
+    fn observe_groups(&self, directory: &Directory, picture: &Inventory) -> bool {
         let node = self.writer.node();
-        let tables = order_tables::group(node, directory);
+        let groups = table_groups::find(node, directory);
         let now = node.clock().now().saturating_duration_since(self.started);
-
-        self.state.lock().order_tables.observe(&tables, picture, &node.tuning().sizes.get(), now)
+        self.state.lock().groups.observe(&groups, picture, &node.tuning().sizes.get(), now)
     }
 
-    /// Whether the table group only waits for the observations after which it gathers.
-    fn group_is_about_to_gather(&self, directory: &Directory, picture: &Inventory) -> bool {
+    /// The tables that belong on the same nodes now.
+    fn together(&self, directory: &Directory, picture: &Inventory) -> Together {
         let node = self.writer.node();
-        let tables = order_tables::group(node, directory);
+        let groups = table_groups::find(node, directory);
         let now = node.clock().now().saturating_duration_since(self.started);
-        self.state.lock().order_tables.is_about_to_gather(&tables, picture, &node.tuning().sizes.get(), now)
-    }
-
-    /// The tables that belong on one set of nodes now.
-    fn together(&self, directory: &Directory, picture: &Inventory) -> TableGroup {
-        let tables = order_tables::group(self.writer.node(), directory);
-        self.state.lock().order_tables.together(&tables, picture)
+        self.state.lock().groups.together(&groups, picture, &node.tuning().sizes.get(), now)
     }
 
     /// Computes the report for [`balance()`], on the leader of shard 0.
@@ -196,10 +190,10 @@ impl Balancer {
             change::set_node_state(&directory, id, state)?;
         }
         let (picture, _, reports) = self.picture(&directory, what_if).await;
-        // A round may decide to gather between these two calls. In this order, one of them shows it.
-        let will_gather = self.group_is_about_to_gather(&directory, &picture);
-        let together = self.together(&directory, &picture).with_views;
-        let plan = balance::plan_around(&faults(node, &reports), &together, &picture, &bounds(node));
+        table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
+        let Together { groups, will_gather, .. } = self.together(&directory, &picture);
+        let together = groups.iter().flatten().copied().collect();
+        let plan = balance::plan_around(&faults(node, &reports), &groups, &picture, &bounds(node));
         let now = node.clock().now();
         let delay = node.tuning().replace_lost_after.get();
         let (memory, sizes) = (self.state.lock(), self.sizes.lock());
@@ -209,7 +203,7 @@ impl Balancer {
             replaced_in: silent(share.node).map(|silent| delay.saturating_sub(silent)),
             ..share
         });
-        let gathering = will_gather.then(|| "gather the tables of orders if their load stays low".to_owned());
+        let gathering = will_gather.then(|| "gather tables that share transactions".to_owned());
         Ok(BalanceReport {
             paused: directory.balancing_is_paused(),
             // A draining node is empty only when the carriers that its shards have left are gone too.
@@ -357,7 +351,7 @@ fn describe(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) ->
         Some(match *step {
             Step::Move { replica, to, why, .. } => {
                 let is_gathered = why == balance::Why::ReplicasUneven && together.contains(&table.id);
-                let why = if is_gathered { "the tables of orders stay together".to_owned() } else { why.to_string() };
+                let why = if is_gathered { "its table group stays together".to_owned() } else { why.to_string() };
                 format!("move {shard} from node {} to node {}: {why}", node_of(replica)?, to.0)
             }
             Step::Add { to, voter: true, why, .. } => format!("copy {shard} to node {}: {why}", to.0),

@@ -14,7 +14,8 @@
 //! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
 //! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
 //!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
-//! - `lag`: finds the voters that have not caught up; `order_tables`: the tables that belong on the same nodes.
+//! - `lag`: finds the voters that have not caught up.
+//! - `table_groups`: the tables that belong on the same nodes; `order_tables`: those of the order service.
 //! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
 //!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
 //! - `members`: nodes that join or return; `node_states`: node states that operators request; `levels`: raises the
@@ -86,6 +87,7 @@ mod sizes;
 mod splits;
 mod status;
 mod switches;
+mod table_groups;
 mod tables;
 #[cfg(test)]
 mod tests;

@@ -17,10 +17,10 @@ use crate::placement::table_group::{CommonSet, TableGroup};
 /// The tables and views of the group. Those with other numbers of replicas could not share its carrier.
 pub fn group(node: &Node, directory: &Directory) -> TableGroup {
     let Some(keys) = directory.table_by_name(ORDER_KEYS) else { return TableGroup::default() };
-    let with_views = members(node, directory, keys.descriptor.desired_voters());
+    let members = members(node, directory, keys.descriptor.desired_voters());
 
     let is_table = |id: &TableId| directory.descriptor(*id).is_some_and(|table| table.view.is_none());
-    TableGroup { tables: with_views.iter().copied().filter(is_table).collect(), with_views }
+    TableGroup { bound: members.iter().copied().filter(is_table).collect(), members }
 }
 
 /// The nodes for all shards of a new table, if it joins the group and the group is together.
@@ -32,8 +32,8 @@ pub fn home_of(node: &Node, directory: &Directory, table: &NewTable) -> Option<B
     let begins_group = table.name == ORDER_KEYS && !directory.name_is_taken(ORDER_KEYS);
     let tables = match begins_group {
         true => members(node, directory, table.desired_replication),
-        false if table.view.is_some() => group(node, directory).with_views,
-        false => group(node, directory).tables,
+        false if table.view.is_some() => group(node, directory).members,
+        false => group(node, directory).bound,
     };
 
     let common = common_set(directory, &tables)?;
@@ -44,7 +44,7 @@ pub fn home_of(node: &Node, directory: &Directory, table: &NewTable) -> Option<B
 /// The loads by which a new table is placed. They omit the replicas of a group that is together, as the balancer does.
 pub fn loads_beside_group(node: &Node, directory: &Directory) -> BTreeMap<NodeId, Load> {
     let mut loads = directory.loads();
-    let tables = group(node, directory).with_views;
+    let tables = group(node, directory).members;
     if common_set(directory, &tables).is_some_and(|common| common.is_home) {
         let shards = tables.iter().flat_map(|&table| directory.shards_of(table));
         for replica in shards.flat_map(|shard| &shard.replicas) {
@@ -59,9 +59,14 @@ fn common_set(directory: &Directory, tables: &BTreeSet<TableId>) -> Option<Commo
     CommonSet::among(shards.map(|shard| shard.voter_nodes().collect()))
 }
 
-fn members(node: &Node, directory: &Directory, voters: u32) -> BTreeSet<TableId> {
+/// Whether the cluster keeps any tables together.
+pub fn has_groups(node: &Node, directory: &Directory) -> bool {
     let has_carriers = node.tuning().sizes.get().gather_after.is_some();
-    if !has_carriers || directory.level().level < Level::TABLE_GROUPS {
+    has_carriers && directory.level().level >= Level::TABLE_GROUPS
+}
+
+fn members(node: &Node, directory: &Directory, voters: u32) -> BTreeSet<TableId> {
+    if !has_groups(node, directory) {
         return BTreeSet::new();
     }
 

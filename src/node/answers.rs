@@ -2,6 +2,8 @@
 //!
 //! A request that changes the cluster goes to the handler that `control` has registered.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use trivet_base::types::{Error, Reason, Result, ShardId};
@@ -27,7 +29,7 @@ use crate::replicas::{
 use crate::router::{NewestAsk, NewestOfOneAsk, SurveyAsk, answer_one, answer_several};
 use crate::rules::{CountAsk, DemandAsk, RowBytesAsk, TrialAsk};
 use crate::security::CallersAsk;
-use crate::transactions::{CommitRecordAsk, HostsKeyAsk};
+use crate::transactions::{CommitRecordAsk, HostsKeyAsk, PartnersAsk, TablePair};
 use crate::views::{CensusAsk, PinAsk, ProgressAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
@@ -187,6 +189,7 @@ impl Answers for Node {
                 CommitRecordAsk::KIND => {
                     reply::<CommitRecordAsk>(Ok(self.router().transactions().commit_record(decode(&body)?)))
                 }
+                PartnersAsk::KIND => reply::<PartnersAsk>(Ok(self.exchange_partners(decode(&body)?))),
                 RemovableAsk::KIND => reply::<RemovableAsk>(host.removable(decode(&body)?)),
                 JoinAsk::KIND if member.identity().is_none() => {
                     reply::<JoinAsk>(Ok(JoinAnswer::Empty { node: self.id() }))
@@ -201,6 +204,12 @@ impl Answers for Node {
 }
 
 impl Node {
+    /// Answers a [`PartnersAsk`].
+    #[doc(hidden)]
+    pub fn exchange_partners(&self, question: PartnersAsk) -> Vec<(TablePair, Duration)> {
+        self.router().transactions().exchange_partners(question)
+    }
+
     /// The identity of this node, with its address and the times on its clocks.
     pub fn introduction(&self) -> IdentityAnswer {
         let member = self.member();

@@ -1,8 +1,10 @@
-//! The tables of the order service stay on one set of nodes in a larger cluster.
+//! The tables of the order service, and others that share transactions, stay on one set of nodes in a larger cluster.
 
 use std::collections::BTreeSet;
 
+use futures::StreamExt;
 use trivet::orders::{Amount, CheckedOut, Checkout, Item, NewOrder, Orders, Submission};
+use trivet::types::{Action, Transaction};
 
 use crate::harness::{Cluster, eventually};
 use crate::load::connect;
@@ -12,12 +14,12 @@ const TABLES: [&str; 6] =
 const CHECKOUTS: u32 = 20;
 
 /// Waits until all shards have the same carrier on nodes other than `avoided`, and returns one of these nodes.
-async fn node_of_the_carrier(cluster: &Cluster, avoided: Option<u64>) -> u64 {
+async fn node_of_the_carrier(cluster: &Cluster, tables: &[&str], avoided: Option<u64>) -> u64 {
     cluster.trivet(&["cluster", "balance", "--wait", "200s"]).ok();
     eventually("the tables share a carrier", || async {
         let mut carriers = BTreeSet::new();
         let mut nodes = BTreeSet::new();
-        for table in TABLES {
+        for table in tables {
             let shards = cluster.shards(table).await;
             carriers.extend(shards.iter().map(|shard| shard.carrier));
             nodes.extend(shards.iter().flat_map(|shard| &shard.replicas).map(|replica| replica.node));
@@ -66,7 +68,7 @@ async fn checkouts_on_five_nodes_take_one_phase_also_after_a_drain() {
     let orders = Orders::new(client.clone());
     check_out(&orders, "gathering").await;
 
-    let drained = node_of_the_carrier(&cluster, None).await;
+    let drained = node_of_the_carrier(&cluster, &TABLES, None).await;
     let before = in_two_phases(&cluster).await;
     check_out(&orders, "gathered").await;
     assert_eq!(in_two_phases(&cluster).await, before);
@@ -74,9 +76,46 @@ async fn checkouts_on_five_nodes_take_one_phase_also_after_a_drain() {
     cluster.trivet(&["node", "drain", &drained.to_string()]).ok();
     check_out(&orders, "draining").await;
 
-    node_of_the_carrier(&cluster, Some(drained)).await;
+    node_of_the_carrier(&cluster, &TABLES, Some(drained)).await;
     let before = in_two_phases(&cluster).await;
     check_out(&orders, "drained").await;
     assert_eq!(in_two_phases(&cluster).await, before);
     assert_eq!(stock.get("tea").await.expect("read").body.expect("a counter").value, "0");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
+async fn own_tables_that_share_transactions_gather_on_five_nodes() {
+    const TRANSFERS: u32 = 400;
+    let mut cluster = Cluster::of_nodes(5, |node| node.settings.push("carriers.gather_after_ms=200".into()));
+    cluster.ids().into_iter().for_each(|id| cluster.start(id));
+    cluster.healthy().await;
+    for table in ["accounts", "ledger"] {
+        cluster.create_hash_table(table, 3).await;
+    }
+
+    let client = &connect(&cluster).await;
+    let transfer = |number: u32| async move {
+        let debit = Transaction::default().then("accounts", "ana", Action::Increment { delta: 1 });
+        let both = debit.then("ledger", number.to_string(), Action::Increment { delta: 1 });
+        assert!(client.commit(both).await.expect("committed").body.applied);
+    };
+    futures::stream::iter(0..TRANSFERS).for_each_concurrent(8, transfer).await;
+
+    // The balancer counts the load of these transactions for some seconds more.
+    eventually("the tables begin to gather", || async {
+        let mut sets = BTreeSet::new();
+        for shard in cluster.shards("ledger").await {
+            sets.insert(shard.replicas.iter().map(|replica| replica.node).collect::<BTreeSet<_>>());
+        }
+        (sets.len() == 1).then_some(()).ok_or(sets)
+    })
+    .await;
+    node_of_the_carrier(&cluster, &["accounts", "ledger"], None).await;
+
+    let before = in_two_phases(&cluster).await;
+    futures::stream::iter(0..TRANSFERS).for_each_concurrent(8, transfer).await;
+    assert_eq!(in_two_phases(&cluster).await, before);
+    let total = client.table("accounts").get("ana").await.expect("read").body.expect("a counter");
+    assert_eq!(total.value, (2 * TRANSFERS).to_string());
 }

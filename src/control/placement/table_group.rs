@@ -20,33 +20,33 @@ const NODES_FOR_TWO_PHASES: usize = 18;
 /// The members of a table group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TableGroup {
-    /// The tables that share transactions.
-    pub tables: BTreeSet<TableId>,
-    /// These tables and their views.
-    pub with_views: BTreeSet<TableId>,
+    /// The tables whose main work is transactions with one another.
+    pub bound: BTreeSet<TableId>,
+    /// All tables and views, the bound ones included.
+    pub members: BTreeSet<TableId>,
 }
 
-/// Decides which members of a group stay on one set of nodes: all, only the tables, or none.
+/// Decides which members of a group stay on one set of nodes: all, only the bound ones, or none.
 #[derive(Debug)]
 pub struct GroupPlanner {
-    tables: SetPlanner,
-    with_views: SetPlanner,
+    bound: SetPlanner,
+    members: SetPlanner,
 }
 
 impl Default for GroupPlanner {
     fn default() -> GroupPlanner {
-        let tables = SetPlanner { nodes_for_load: NODES_FOR_TWO_PHASES, ..SetPlanner::default() };
-        GroupPlanner { tables, with_views: SetPlanner::default() }
+        let bound = SetPlanner { nodes_for_load: NODES_FOR_TWO_PHASES, ..SetPlanner::default() };
+        GroupPlanner { bound, members: SetPlanner::default() }
     }
 }
 
 impl GroupPlanner {
     /// The members that belong on one set of nodes.
     pub fn together(&self, group: &TableGroup, inventory: &Inventory) -> TableGroup {
-        if self.with_views.is_together(&group.with_views, inventory) {
+        if self.members.is_together(&group.members, inventory) {
             group.clone()
-        } else if self.tables.is_together(&group.tables, inventory) {
-            TableGroup { tables: group.tables.clone(), with_views: group.tables.clone() }
+        } else if self.bound.is_together(&group.bound, inventory) {
+            TableGroup { bound: group.bound.clone(), members: group.bound.clone() }
         } else {
             TableGroup::default()
         }
@@ -54,15 +54,15 @@ impl GroupPlanner {
 
     /// Takes one measurement into account. Returns whether further ones may soon change the decision.
     pub fn observe(&mut self, group: &TableGroup, inventory: &Inventory, sizes: &Sizes, now: Duration) -> bool {
-        self.tables.observe(&group.tables, inventory, sizes, now);
-        self.with_views.observe(&group.with_views, inventory, sizes, now);
-        self.tables.contradictions > 0 || self.with_views.contradictions > 0
+        self.bound.observe(&group.bound, inventory, sizes, now);
+        self.members.observe(&group.members, inventory, sizes, now);
+        self.bound.contradictions > 0 || self.members.contradictions > 0
     }
 
     /// Whether some members are spread, and will gather once enough observations have confirmed this inventory.
     pub fn is_about_to_gather(&self, group: &TableGroup, inventory: &Inventory, sizes: &Sizes, now: Duration) -> bool {
-        self.tables.is_about_to_gather(&group.tables, inventory, sizes, now)
-            || self.with_views.is_about_to_gather(&group.with_views, inventory, sizes, now)
+        self.bound.is_about_to_gather(&group.bound, inventory, sizes, now)
+            || self.members.is_about_to_gather(&group.members, inventory, sizes, now)
     }
 }
 
@@ -280,8 +280,8 @@ mod tests {
 
     #[test]
     fn load_spreads_the_views_but_gathers_the_tables_unless_the_cluster_is_large() {
-        let group = TableGroup { tables: [TableId(1)].into(), with_views: [TableId(1), TableId(2)].into() };
-        for (nodes, together) in [(3, &group.tables), (17, &group.tables), (18, &BTreeSet::new())] {
+        let group = TableGroup { bound: [TableId(1)].into(), members: [TableId(1), TableId(2)].into() };
+        for (nodes, together) in [(3, &group.bound), (17, &group.bound), (18, &BTreeSet::new())] {
             let mut watched = Watched::on(nodes);
             watched.load(1, 950);
 
@@ -289,7 +289,7 @@ mod tests {
             for second in 0..60 {
                 planner.observe(&group, &watched.cluster.picture, &Sizes::default(), Duration::from_secs(second));
             }
-            assert_eq!(&planner.together(&group, &watched.cluster.picture).with_views, together, "{nodes} nodes");
+            assert_eq!(&planner.together(&group, &watched.cluster.picture).members, together, "{nodes} nodes");
         }
     }
 

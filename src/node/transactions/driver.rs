@@ -102,6 +102,8 @@ impl Transactions {
             count("shard");
             return Ok(served.body);
         }
+
+        self.partners.lock().count(first.table, others.iter().map(|(other, _)| other.table), self.member.clock().now());
         if let Some(guests) = self.guests_beside(shard, others) {
             for (guest, (_, keys)) in guests.iter().zip(others) {
                 guest.admit(rank)?;

@@ -5,19 +5,23 @@
 //!   or in two phases.
 //! - `steps` sends a step to the leader of a shard, and ends attempts.
 //! - `sweeper` ends the attempts that their drivers have left behind, and reports those that it cannot end.
+//! - `partners` finds the tables that often share a transaction.
 //!
 //! Clients send a transaction whole and never hold a lock. The logs contain everything that is needed to end an
 //! attempt, so any driver may disappear at any time.
 
 mod driver;
 pub mod metrics;
+mod partners;
 mod plan;
 mod steps;
 mod sweeper;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::Mutex;
+pub use partners::{PartnersAsk, TablePair};
 pub(crate) use sweeper::CommitRecordAsk;
 pub use sweeper::HostsKeyAsk;
 
@@ -30,12 +34,19 @@ pub struct Transactions {
     fitness: Arc<Fitness>,
     /// A sentence about the transaction that has held its locks longest, if that is too long.
     stuck: Mutex<Option<String>>,
+    partners: Mutex<partners::Partners>,
 }
 
 impl Transactions {
     /// Creates the `Transactions` of a node. [`Transactions::sweep`] must run beside them.
     pub fn new(member: Arc<Member>, fitness: Arc<Fitness>) -> Arc<Transactions> {
-        Arc::new(Transactions { member, fitness, stuck: Mutex::default() })
+        Arc::new(Transactions { member, fitness, stuck: Mutex::default(), partners: Mutex::default() })
+    }
+
+    /// Answers a [`PartnersAsk`].
+    pub(crate) fn exchange_partners(&self, question: PartnersAsk) -> Vec<(TablePair, Duration)> {
+        let directory = self.member.directory();
+        self.partners.lock().exchange(question, |table| directory.table(table).is_some(), self.member.clock().now())
     }
 
     /// A sentence about a transaction that cannot end, which names the shard to repair.

@@ -107,7 +107,7 @@ fn choose(model: &Model<'_>, from: usize, to: usize, table: Option<usize>) -> Op
             Some(table) => shard.table == table,
             None => change_in_table(model, shard.table, from, to) <= 0,
         };
-        if !fits || model.tables[shard.table].is_grouped || !model.is_steady(at) || model.holds(at, to) {
+        if !fits || model.tables[shard.table].group.is_some() || !model.is_steady(at) || model.holds(at, to) {
             continue;
         }
         let Some(replica) = shard.replicas.iter().position(|replica| replica.node == from) else { continue };

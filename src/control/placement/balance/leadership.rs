@@ -84,7 +84,7 @@ impl Links {
         let mut shards = vec![None; nodes * nodes];
         for (at, shard) in model.shards.iter().enumerate() {
             // A shard of the table group waits to join its carrier, and each new leader would restart that wait.
-            let stays_alone = !shard.is_guest && !model.tables[shard.table].is_grouped;
+            let stays_alone = !shard.is_guest && model.tables[shard.table].group.is_none();
             let Some(from) = shard.leader.filter(|_| model.is_steady(at) && stays_alone) else { continue };
             for to in shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node) {
                 let link = &mut shards[from * nodes + to];

@@ -137,7 +137,7 @@ fn hand_over(model: &mut Model<'_>, node: usize) -> bool {
 fn move_away(model: &mut Model<'_>, node: usize) -> bool {
     for shard in warm(model, node, LEADING) {
         let Shard { table, load, .. } = model.shards[shard];
-        if model.tables[table].is_grouped {
+        if model.tables[table].group.is_some() {
             continue;
         }
         let Some(replica) = model.shards[shard].replicas.iter().position(|replica| replica.node == node) else {

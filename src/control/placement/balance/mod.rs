@@ -279,12 +279,12 @@ pub(crate) struct Faults {
 
 /// Decides on the next steps.
 pub fn plan(picture: &Inventory, bounds: &Bounds) -> Plan {
-    plan_around(&Faults::default(), &BTreeSet::new(), picture, bounds)
+    plan_around(&Faults::default(), &[], picture, bounds)
 }
 
-/// Like [`plan`], for a cluster in which some nodes have faults, and a group of tables stays together.
-pub(crate) fn plan_around(faults: &Faults, group: &BTreeSet<TableId>, picture: &Inventory, bounds: &Bounds) -> Plan {
-    let mut model = Model::new(faults, group, picture, bounds);
+/// Like [`plan`], for a cluster in which some nodes have faults, and each group of tables stays together.
+pub(crate) fn plan_around(faults: &Faults, groups: &[BTreeSet<TableId>], picture: &Inventory, bounds: &Bounds) -> Plan {
+    let mut model = Model::new(faults, groups, picture, bounds);
     let nodes = parts(&model);
     // If a need has to wait, the weaker needs up to `spread_replicas` are skipped. Otherwise their moves could use up
     // the limits, or move the very replicas that the stronger need will move.

@@ -68,8 +68,8 @@ impl Node {
 
 /// The distribution of a table over the nodes.
 pub struct Table {
-    /// The table stays on the nodes of its group, so its share of each node is what it has there.
-    pub is_grouped: bool,
+    /// The number of the table's group. It stays on that group's nodes, so its share of a node is what it has there.
+    pub group: Option<usize>,
     /// For each node, the number of its replicas of the table.
     pub held: Vec<u64>,
     /// For each node, the number of its voters of the table.
@@ -155,7 +155,7 @@ pub struct Model<'a> {
 
 impl<'a> Model<'a> {
     /// Builds the model of an inventory.
-    pub fn new(faults: &Faults, group: &BTreeSet<TableId>, picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
+    pub fn new(faults: &Faults, groups: &[BTreeSet<TableId>], picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
         let mut model = Model {
             bounds,
             nodes: Vec::new(),
@@ -175,7 +175,7 @@ impl<'a> Model<'a> {
             transfers: 0,
         };
         let positions = model.read_nodes(picture, faults);
-        model.read_shards(picture, group, &positions);
+        model.read_shards(picture, groups, &positions);
         model.total_load = model.nodes.iter().map(|node| node.load).sum();
         model.heaviest = model.shards.iter().map(|shard| shard.load).max().unwrap_or(0);
         model.serving_capacity = model.nodes.iter().filter(|node| model.serves(node)).map(|node| node.capacity).sum();
@@ -230,7 +230,7 @@ impl<'a> Model<'a> {
         known.into_keys().enumerate().map(|(at, id)| (id, at)).collect()
     }
 
-    fn read_shards(&mut self, picture: &Inventory, group: &BTreeSet<TableId>, positions: &BTreeMap<NodeId, usize>) {
+    fn read_shards(&mut self, picture: &Inventory, groups: &[BTreeSet<TableId>], positions: &BTreeMap<NodeId, usize>) {
         let nodes = self.nodes.len();
         let users = || picture.shards.iter().filter(|shard| shard.shard != ShardId::SYSTEM);
         let mut tables: BTreeMap<TableId, usize> = users().map(|shard| (shard.table, 0)).collect();
@@ -240,7 +240,7 @@ impl<'a> Model<'a> {
         self.tables = tables
             .keys()
             .map(|id| Table {
-                is_grouped: group.contains(id),
+                group: groups.iter().position(|group| group.contains(id)),
                 held: vec![0; nodes],
                 voters: vec![0; nodes],
                 led: vec![0; nodes],
@@ -334,13 +334,13 @@ impl<'a> Model<'a> {
         for (table, whole) in self.tables.iter_mut().zip(&mut wholes) {
             for (at, node) in self.nodes.iter().enumerate() {
                 shares[at] = 0.0;
-                if node.stays() && (table.is_grouped || !node.is_evened()) {
+                if node.stays() && (table.group.is_some() || !node.is_evened()) {
                     whole.fixed[node.zone] += table.held[at];
                     whole.replicas -= table.held[at];
                     shares[at] = table.held[at] as f64;
                 }
             }
-            if !table.is_grouped {
+            if table.group.is_none() {
                 shares::divide(whole, &sharers, &mut shares);
             }
             for (at, &share) in shares.iter().enumerate() {
@@ -354,9 +354,9 @@ impl<'a> Model<'a> {
         }
     }
 
-    /// The number of replicas of the table group on a node.
-    pub fn grouped_on(&self, node: usize) -> u64 {
-        self.tables.iter().filter(|table| table.is_grouped).map(|table| table.held[node]).sum()
+    /// The number of replicas of a table group on a node.
+    pub fn grouped_on(&self, group: usize, node: usize) -> u64 {
+        self.tables.iter().filter(|table| table.group == Some(group)).map(|table| table.held[node]).sum()
     }
 
     /// Whether a node takes part in serving requests.

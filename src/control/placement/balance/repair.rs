@@ -184,9 +184,9 @@ fn refuge(model: &Model<'_>, shard: usize, replica: usize) -> Refuge {
 pub fn emptier(model: &Model<'_>, shard: usize, one: usize, two: usize) -> std::cmp::Ordering {
     let table = &model.tables[model.shards[shard].table];
     let above = |node: usize| !model.nodes[node].spare && table.held[node] >= table.bands[node].high;
-    let by_table = match table.is_grouped {
-        true => model.grouped_on(two).cmp(&model.grouped_on(one)),
-        false => above(one).cmp(&above(two)),
+    let by_table = match table.group {
+        Some(group) => model.grouped_on(group, two).cmp(&model.grouped_on(group, one)),
+        None => above(one).cmp(&above(two)),
     };
     by_table.then_with(|| model.fullness(one).total_cmp(&model.fullness(two))).then_with(|| one.cmp(&two))
 }

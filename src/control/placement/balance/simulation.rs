@@ -25,7 +25,7 @@ pub struct Cluster {
     pub picture: Inventory,
     pub bounds: Bounds,
     /// The tables that stay together.
-    pub group: BTreeSet<TableId>,
+    pub groups: Vec<BTreeSet<TableId>>,
     round: u64,
     /// The round in which the move of each shard is done.
     done: BTreeMap<ShardId, u64>,
@@ -44,7 +44,7 @@ pub struct Measure {
     missing: u64,
     /// Pairs of voters of a shard in one zone.
     zone_pairs: u64,
-    /// Replicas of the table group outside its home.
+    /// Replicas of table groups outside their homes.
     apart: u64,
     /// Load above the lower limits, summed over all nodes.
     load: u64,
@@ -57,9 +57,13 @@ pub struct Measure {
 
 impl Measure {
     pub fn of(cluster: &Cluster) -> Measure {
-        let model = Model::new(&Faults::default(), &cluster.group, &cluster.picture, &cluster.bounds);
-        let home = super::together::home(&model).unwrap_or_default();
-        let apart = (0..model.nodes.len()).filter(|node| !home.contains(node)).map(|node| model.grouped_on(node)).sum();
+        let model = Model::new(&Faults::default(), &cluster.groups, &cluster.picture, &cluster.bounds);
+        let mut apart = 0;
+        for group in 0..cluster.groups.len() {
+            let home = super::together::home(&model, group).unwrap_or_default();
+            let outside = (0..model.nodes.len()).filter(|node| !home.contains(node));
+            apart += outside.map(|node| model.grouped_on(group, node)).sum::<u64>();
+        }
         let mut measure =
             Measure { displaced: 0, missing: 0, zone_pairs: 0, apart, load: 0, replicas: (0, 0), leaders: (0, 0.0) };
         for shard in &model.shards {
@@ -225,7 +229,7 @@ impl Cluster {
         let mut left = BTreeSet::new();
         for rounds in 0..ROUNDS_MAX {
             self.finish_moves();
-            let plan = plan_around(&Faults::default(), &self.group, &self.picture, &self.bounds);
+            let plan = plan_around(&Faults::default(), &self.groups, &self.picture, &self.bounds);
             if plan.settled {
                 run.rounds = rounds;
                 run.stuck = plan.stuck;

@@ -133,7 +133,7 @@ fn a_node_with_a_fault_gets_no_leaderships_and_one_with_a_full_disk_no_replicas(
     cluster.add_node(4, "z", 1, false);
     let targets = |faults: Faults| {
         let (mut leaders, mut replicas) = (BTreeSet::new(), BTreeSet::new());
-        for step in plan_around(&faults, &cluster.group, &cluster.picture, &cluster.bounds).steps {
+        for step in plan_around(&faults, &cluster.groups, &cluster.picture, &cluster.bounds).steps {
             match step {
                 Step::Transfer { to, .. } => leaders.insert(to.0),
                 Step::Move { to, .. } => replicas.insert(to.0),

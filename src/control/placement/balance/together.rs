@@ -7,16 +7,28 @@
 //! When a node of the home is lost, the usual repair moves its replicas first, and the set of a repaired shard becomes
 //! the new home. A move to the home never makes the zones of a shard less distinct.
 
+use std::collections::BTreeSet;
+
 use super::Why;
 use super::model::{Model, Shard};
 
-/// Plans the moves to the home. Returns whether some of them have to wait.
+/// Plans the moves of all groups to their homes. Returns whether some of them have to wait.
 pub fn move_home(model: &mut Model<'_>) -> bool {
-    let Some(home) = home(model) else { return false };
+    let groups: BTreeSet<usize> = model.tables.iter().filter_map(|table| table.group).collect();
+
+    let mut waits = false;
+    for group in groups {
+        waits |= move_group_home(model, group);
+    }
+    waits
+}
+
+fn move_group_home(model: &mut Model<'_>, group: usize) -> bool {
+    let Some(home) = home(model, group) else { return false };
 
     let mut waits = false;
     for shard in 0..model.shards.len() {
-        if !can_join(model, &model.shards[shard]) || !model.is_steady(shard) {
+        if !can_join(model, group, &model.shards[shard]) || !model.is_steady(shard) {
             continue;
         }
         let Some((replica, to)) = next_move(model, shard, &home) else { continue };
@@ -34,9 +46,9 @@ pub fn move_home(model: &mut Model<'_>) -> bool {
 }
 
 /// The nodes of the home, in their order.
-pub fn home(model: &Model<'_>) -> Option<Vec<usize>> {
-    let held: Vec<u64> = (0..model.nodes.len()).map(|node| model.grouped_on(node)).collect();
-    let sets = model.shards.iter().filter(|shard| can_join(model, shard)).map(|shard| {
+pub fn home(model: &Model<'_>, group: usize) -> Option<Vec<usize>> {
+    let held: Vec<u64> = (0..model.nodes.len()).map(|node| model.grouped_on(group, node)).collect();
+    let sets = model.shards.iter().filter(|shard| can_join(model, group, shard)).map(|shard| {
         let mut nodes: Vec<usize> = shard.replicas.iter().map(|replica| replica.node).collect();
         nodes.sort_unstable();
         nodes
@@ -45,8 +57,8 @@ pub fn home(model: &Model<'_>) -> Option<Vec<usize>> {
 }
 
 /// Whether a shard belongs to the group, and no stronger need changes its replicas.
-fn can_join(model: &Model<'_>, shard: &Shard) -> bool {
-    model.tables[shard.table].is_grouped
+fn can_join(model: &Model<'_>, group: usize, shard: &Shard) -> bool {
+    model.tables[shard.table].group == Some(group)
         && shard.replicas.len() == shard.desired
         && shard.replicas.iter().all(|replica| replica.voter && model.nodes[replica.node].stays())
 }
@@ -84,10 +96,10 @@ mod tests {
         cluster.add_table(1, 6, 3).unwrap();
         cluster.picture.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
 
-        cluster.group = [TableId(1)].into();
+        cluster.groups = vec![[TableId(1)].into()];
         assert!(cluster.run().unwrap().transfers.is_empty());
 
-        cluster.group.clear();
+        cluster.groups.clear();
         assert!(!cluster.run().unwrap().transfers.is_empty());
     }
 
@@ -103,11 +115,11 @@ mod tests {
         ) {
             let mut cluster = Cluster::default();
             (1..=nodes).for_each(|id| cluster.add_node(id, &format!("z{}", id % zones), 1, false));
-            (1..=3).for_each(|table| cluster.add_table(table, shards, 3).unwrap());
+            (1..=4).for_each(|table| cluster.add_table(table, shards, 3).unwrap());
             cluster.run().unwrap();
             prop_assert!(sets(&cluster).len() > 1);
 
-            cluster.group = [TableId(1), TableId(2)].into();
+            cluster.groups = vec![[TableId(4)].into(), [TableId(1), TableId(2)].into()];
             cluster.run().unwrap();
             let homes = sets(&cluster);
             prop_assert_eq!(homes.len(), 1);
@@ -119,7 +131,7 @@ mod tests {
             prop_assert_eq!(repaired.len(), 1);
             prop_assert!(!repaired.first().unwrap().contains(&lost));
 
-            cluster.group.clear();
+            cluster.groups.clear();
             cluster.run().unwrap();
             prop_assert!(sets(&cluster).len() > 1);
         }
