@@ -20,7 +20,7 @@ pub fn group(node: &Node, directory: &Directory) -> TableGroup {
     let members = members(node, directory, keys.descriptor.desired_voters());
 
     let is_table = |id: &TableId| directory.descriptor(*id).is_some_and(|table| table.view.is_none());
-    TableGroup { bound: members.iter().copied().filter(is_table).collect(), members }
+    TableGroup { core: members.iter().copied().filter(is_table).collect(), bound: members.clone(), members }
 }
 
 /// The nodes for all shards of a new table, if it joins the group and the group is together.
@@ -33,7 +33,7 @@ pub fn home_of(node: &Node, directory: &Directory, table: &NewTable) -> Option<B
     let tables = match begins_group {
         true => members(node, directory, table.desired_replication),
         false if table.view.is_some() => group(node, directory).members,
-        false => group(node, directory).bound,
+        false => group(node, directory).core,
     };
 
     let common = common_set(directory, &tables)?;

@@ -1,8 +1,8 @@
 //! Finds the table groups of the cluster, and keeps the decisions about them between the balancer's rounds.
 //!
 //! One group has the tables of the order service (`order_tables`). The others consist of *partners*: tables that the
-//! nodes have often seen in one transaction. Nobody knows which share of their load these transactions are. So, like
-//! views, they spread as soon as their carrier is hot.
+//! nodes have often seen in one transaction. Nobody knows which share of their load these transactions are. So they
+//! spread as soon as their carrier is hot.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -69,8 +69,9 @@ pub fn find(node: &Node, directory: &Directory) -> Vec<TableGroup> {
 fn with_partners(orders: TableGroup, partners: impl Iterator<Item = TablePair>) -> Vec<TableGroup> {
     let mut groups = Vec::from_iter(Some(orders).filter(|orders| !orders.members.is_empty()));
     for (one, other) in partners {
-        let mut joined = TableGroup { bound: BTreeSet::new(), members: [one, other].into() };
+        let mut joined = TableGroup { members: [one, other].into(), ..TableGroup::default() };
         for group in groups.extract_if(.., |group| group.members.contains(&one) || group.members.contains(&other)) {
+            joined.core.extend(group.core);
             joined.bound.extend(group.bound);
             joined.members.extend(group.members);
         }
@@ -118,9 +119,9 @@ impl GroupDecisions {
         let mut together = Together::default();
         for group in groups {
             let planner = self.0.get(&identity(group)).unwrap_or(&unobserved);
-            let TableGroup { bound, members } = planner.together(group, inventory);
+            let members = planner.together(group, inventory);
+            together.bound.extend(members.intersection(&group.bound));
             together.groups.push(members);
-            together.bound.extend(bound);
             together.will_gather |= planner.is_about_to_gather(group, inventory, sizes, now);
         }
         together
@@ -134,7 +135,8 @@ mod tests {
     #[test]
     fn partners_of_partners_form_one_group_and_only_the_tables_of_orders_are_bound() {
         let ids = |ids: &[u32]| ids.iter().copied().map(TableId).collect();
-        let group = |bound: &[u32], members: &[u32]| TableGroup { bound: ids(bound), members: ids(members) };
+        let group =
+            |bound: &[u32], members: &[u32]| TableGroup { core: ids(bound), bound: ids(bound), members: ids(members) };
         let partners = [(1, 2), (3, 4), (5, 5), (2, 3), (6, 7)].map(|(one, other)| (TableId(one), TableId(other)));
 
         let groups = with_partners(group(&[7, 8], &[7, 8, 9]), partners.into_iter());

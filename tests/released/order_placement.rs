@@ -29,11 +29,7 @@ async fn placement(cluster: &Cluster) -> (BTreeSet<BTreeSet<u64>>, BTreeSet<Opti
 #[ignore = "slice released"]
 async fn five_upgraded_nodes_gather_the_tables_of_orders_without_a_failed_call() {
     let Some(released) = released_binary("5c46e29") else { return };
-    let mut cluster = Cluster::of_nodes(5, |node| {
-        node.program.clone_from(&released);
-        // With a limit in requests, the decision to gather does not depend on the speed of the machine.
-        node.settings.push("split.requests_per_second=10000".into());
-    });
+    let mut cluster = Cluster::of_nodes(5, |node| node.program.clone_from(&released));
     cluster.ids().into_iter().for_each(|id| cluster.start(id));
     cluster.healthy().await;
     say(&cluster, &released, &["order", "setup", "--shards", "2"]);

@@ -1,8 +1,8 @@
 //! Decides whether a *table group* stays on one set of nodes: tables that share transactions, with their views.
 //!
 //! On one set they share a carrier, and a transaction is one log entry. Anywhere else it takes two phases. So the group
-//! is spread only when one carrier cannot hold or serve it, and returns only well below these limits. The views are
-//! spread first, because they take part in no transaction.
+//! is spread only when one carrier cannot hold or serve it, and returns only well below these limits. It spreads layer
+//! by layer, and the tables that depend most on one log go last.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -13,56 +13,58 @@ use super::balance::{self, Inventory, NodeState, ShardEntry, WORTH_SPLITTING};
 use super::carriers::{BYTES_MAX, FILLED_BYTES, folded};
 use super::sizing::Sizes;
 
-/// Load spreads tables that share transactions only over this many nodes. In two phases, the order job costs nearly four
-/// times as much: nine nodes reach less than two thirds of the rate of one carrier.
-const NODES_FOR_TWO_PHASES: usize = 18;
+/// Load spreads bound tables only over this many nodes. With many logs, the order job costs four to five times as much,
+/// even if only its views are spread. So nine nodes are slower than one carrier.
+const NODES_FOR_SPREADING: usize = 32;
 
-/// The members of a table group.
+/// A table group. Each of its layers includes the one before.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TableGroup {
     /// The tables whose main work is transactions with one another.
+    pub core: BTreeSet<TableId>,
+    /// With their views. All these stay on their carrier while it is hot.
     pub bound: BTreeSet<TableId>,
-    /// All tables and views, the bound ones included.
+    /// All tables and views.
     pub members: BTreeSet<TableId>,
 }
 
-/// Decides which members of a group stay on one set of nodes: all, only the bound ones, or none.
-#[derive(Debug)]
-pub struct GroupPlanner {
-    bound: SetPlanner,
-    members: SetPlanner,
+impl TableGroup {
+    /// The layers, the largest first.
+    fn layers(&self) -> [&BTreeSet<TableId>; 3] {
+        [&self.members, &self.bound, &self.core]
+    }
 }
+
+/// Decides for each layer of a group whether it stays on one set of nodes.
+#[derive(Debug)]
+pub struct GroupPlanner([SetPlanner; 3]);
 
 impl Default for GroupPlanner {
     fn default() -> GroupPlanner {
-        let bound = SetPlanner { nodes_for_load: NODES_FOR_TWO_PHASES, ..SetPlanner::default() };
-        GroupPlanner { bound, members: SetPlanner::default() }
+        let nodes_for_load = [0, NODES_FOR_SPREADING, NODES_FOR_SPREADING];
+        GroupPlanner(nodes_for_load.map(|nodes_for_load| SetPlanner { nodes_for_load, ..SetPlanner::default() }))
     }
 }
 
 impl GroupPlanner {
-    /// The members that belong on one set of nodes.
-    pub fn together(&self, group: &TableGroup, inventory: &Inventory) -> TableGroup {
-        if self.members.is_together(&group.members, inventory) {
-            group.clone()
-        } else if self.bound.is_together(&group.bound, inventory) {
-            TableGroup { bound: group.bound.clone(), members: group.bound.clone() }
-        } else {
-            TableGroup::default()
-        }
+    /// The largest layer that belongs on one set of nodes; empty if none does.
+    pub fn together(&self, group: &TableGroup, inventory: &Inventory) -> BTreeSet<TableId> {
+        let largest = self.0.iter().zip(group.layers()).find(|(planner, layer)| planner.is_together(layer, inventory));
+        largest.map(|(_, layer)| layer.clone()).unwrap_or_default()
     }
 
     /// Takes one measurement into account. Returns whether further ones may soon change the decision.
     pub fn observe(&mut self, group: &TableGroup, inventory: &Inventory, sizes: &Sizes, now: Duration) -> bool {
-        self.bound.observe(&group.bound, inventory, sizes, now);
-        self.members.observe(&group.members, inventory, sizes, now);
-        self.bound.contradictions > 0 || self.members.contradictions > 0
+        for (planner, layer) in self.0.iter_mut().zip(group.layers()) {
+            planner.observe(layer, inventory, sizes, now);
+        }
+        self.0.iter().any(|planner| planner.contradictions > 0)
     }
 
-    /// Whether some members are spread, and will gather once enough observations have confirmed this inventory.
+    /// Whether a layer is spread, and will gather once enough observations have confirmed this inventory.
     pub fn is_about_to_gather(&self, group: &TableGroup, inventory: &Inventory, sizes: &Sizes, now: Duration) -> bool {
-        self.bound.is_about_to_gather(&group.bound, inventory, sizes, now)
-            || self.members.is_about_to_gather(&group.members, inventory, sizes, now)
+        let mut layers = self.0.iter().zip(group.layers());
+        layers.any(|(planner, layer)| planner.is_about_to_gather(layer, inventory, sizes, now))
     }
 }
 
@@ -279,17 +281,22 @@ mod tests {
     }
 
     #[test]
-    fn load_spreads_the_views_but_gathers_the_tables_unless_the_cluster_is_large() {
-        let group = TableGroup { bound: [TableId(1)].into(), members: [TableId(1), TableId(2)].into() };
-        for (nodes, together) in [(3, &group.bound), (17, &group.bound), (18, &BTreeSet::new())] {
+    fn load_spreads_bound_tables_only_in_a_large_cluster_and_size_spreads_the_views_first() {
+        let first = |count| (1..=count).map(TableId).collect::<BTreeSet<_>>();
+        let group = TableGroup { core: first(1), bound: first(2), members: first(3) };
+
+        for (nodes, view_bytes, together) in [(3, 0, 2), (31, 0, 2), (32, 0, 0), (3, BYTES_MAX, 1)] {
             let mut watched = Watched::on(nodes);
+            watched.cluster.add_table(3, 8, 3).unwrap();
             watched.load(1, 950);
+            let picture = &mut watched.cluster.picture;
+            picture.shards.iter_mut().for_each(|shard| shard.bytes = if shard.table.0 == 2 { view_bytes } else { 0 });
 
             let mut planner = GroupPlanner::default();
             for second in 0..60 {
-                planner.observe(&group, &watched.cluster.picture, &Sizes::default(), Duration::from_secs(second));
+                planner.observe(&group, picture, &Sizes::default(), Duration::from_secs(second));
             }
-            assert_eq!(&planner.together(&group, &watched.cluster.picture).members, together, "{nodes} nodes");
+            assert_eq!(planner.together(&group, picture), first(together), "{nodes} nodes");
         }
     }
 
