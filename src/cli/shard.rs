@@ -1,5 +1,6 @@
 //! The subcommands of `trivet shard`.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use clap::Subcommand;
@@ -132,10 +133,12 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     let client = global.connect().await?;
     match verb {
         Verb::List(args) => {
-            let tables = match &args.table {
+            let mut tables = match &args.table {
                 Some(name) => vec![client.admin().table(name).await?],
                 None => client.admin().tables().await?,
             };
+            add_missing_leaders(&client, &mut tables).await;
+
             if global.json() {
                 let of = |table: &TableDetails| -> Vec<_> {
                     table.shards.iter().map(|shard| render::shard_json(Some(&table.table), shard)).collect()
@@ -281,4 +284,24 @@ async fn checksum(args: &Checksum, client: &Client, global: &Global) -> Ended {
         }
     }
     Ok(exit)
+}
+
+/// A node knows only the leaders of its own replicas. Takes the others from the status of the cluster, if the caller may
+/// read it and it arrives soon.
+async fn add_missing_leaders(client: &Client, tables: &mut [TableDetails]) {
+    const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
+
+    let shards = tables.iter_mut().flat_map(|table| &mut table.shards);
+    let mut missing: BTreeMap<_, _> =
+        shards.filter(|shard| shard.leader.is_none()).map(|shard| (shard.id, shard)).collect();
+    if missing.is_empty() {
+        return;
+    }
+
+    let Ok(status) = client.within(STATUS_TIMEOUT).admin().status().await else { return };
+    for reported in status.tables.iter().flat_map(|table| &table.shards) {
+        if let Some(shard) = missing.get_mut(&reported.id) {
+            shard.leader = reported.leader;
+        }
+    }
 }
