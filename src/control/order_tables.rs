@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trivet_base::catalog::change::NewTable;
 use trivet_base::catalog::{Directory, Load};
 use trivet_base::types::{Level, NodeId, TableDescriptor, TableId, ViewDescriptor};
+use trivet_client::leftovers::{STAGING, is_staging};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, PRODUCT_STOCK, TIMEOUTS, USER_BALANCES};
 use trivet_client::queue::queue_of_table;
 use trivet_node::Node;
@@ -16,11 +17,26 @@ use crate::placement::table_group::{CommonSet, TableGroup};
 
 /// The tables and views of the group. Those with other numbers of replicas could not share its carrier.
 pub fn group(node: &Node, directory: &Directory) -> TableGroup {
-    let Some(keys) = directory.table_by_name(ORDER_KEYS) else { return TableGroup::default() };
-    let members = members(node, directory, keys.descriptor.desired_voters());
+    let Some(keys) = table_of_keys(directory) else { return TableGroup::default() };
+    let members = members(node, directory, keys.desired_voters());
 
-    let is_table = |id: &TableId| directory.descriptor(*id).is_some_and(|table| table.view.is_none());
-    TableGroup { core: members.iter().copied().filter(is_table).collect(), bound: members.clone(), members }
+    // The copies that a restore fills must not make those in use spread.
+    let in_use = || members.iter().filter_map(|id| directory.descriptor(*id)).filter(|table| !is_staging(&table.name));
+    let core = in_use().filter(|table| table.view.is_none()).map(|table| table.id).collect();
+    let bound = in_use().map(|table| table.id).collect();
+    TableGroup { core, bound, members }
+}
+
+/// The table of business keys, or else one that a restore fills.
+fn table_of_keys(directory: &Directory) -> Option<&TableDescriptor> {
+    let restored = || directory.tables().find(|entry| final_name(&entry.descriptor.name) == ORDER_KEYS);
+    let entry = directory.table_by_name(ORDER_KEYS).or_else(restored)?;
+    Some(&entry.descriptor)
+}
+
+/// The name that a table has once its restore has ended.
+fn final_name(table: &str) -> &str {
+    table.rsplit_once(STAGING).filter(|_| is_staging(table)).map_or(table, |(name, _)| name)
 }
 
 /// The nodes for all shards of a new table, if it joins the group and the group is together.
@@ -29,10 +45,10 @@ pub fn home_of(node: &Node, directory: &Directory, table: &NewTable) -> Option<B
         return None;
     }
 
-    let begins_group = table.name == ORDER_KEYS && !directory.name_is_taken(ORDER_KEYS);
+    let begins_group = final_name(&table.name) == ORDER_KEYS && table_of_keys(directory).is_none();
     let tables = match begins_group {
         true => members(node, directory, table.desired_replication),
-        false if table.view.is_some() => group(node, directory).members,
+        false if table.view.is_some() || is_staging(&table.name) => group(node, directory).members,
         false => group(node, directory).core,
     };
 
@@ -84,5 +100,6 @@ fn belongs(directory: &Directory, name: &str, view: Option<&ViewDescriptor>) -> 
 }
 
 fn has_order_transactions(table: &str) -> bool {
+    let table = final_name(table);
     [ORDERS, ORDER_KEYS, PRODUCT_STOCK, USER_BALANCES].contains(&table) || queue_of_table(table) == Some(TIMEOUTS)
 }

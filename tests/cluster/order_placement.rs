@@ -119,3 +119,29 @@ async fn own_tables_that_share_transactions_gather_on_five_nodes() {
     let total = client.table("accounts").get("ana").await.expect("read").body.expect("a counter");
     assert_eq!(total.value, (2 * TRANSFERS).to_string());
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice timing"]
+async fn restored_orders_begin_on_one_set_of_nodes_and_every_node_names_their_leaders() {
+    let cluster = Cluster::of(5).await;
+    cluster.trivet(&["order", "setup", "--shards", "2", "--checkout"]).ok();
+    node_of_the_carrier(&cluster, &TABLES, None).await;
+    cluster.trivet(&["cluster", "pause"]).ok();
+
+    let directory = tempfile::tempdir().expect("a directory");
+    let place = directory.path().join("backup").display().to_string();
+    cluster.trivet(&["backup", &place]).ok();
+    cluster.trivet(&["restore", &place, "--replace"]).ok();
+
+    let mut nodes = BTreeSet::new();
+    for table in TABLES {
+        nodes.extend(cluster.shards(table).await.iter().flat_map(|shard| &shard.replicas).map(|replica| replica.node));
+    }
+    assert_eq!(nodes.len(), 3, "{nodes:?}");
+
+    // Each command asks any of the five nodes.
+    for _ in 0..10 {
+        let listed = cluster.trivet(&["shard", "list", "orders", "-o", "json"]).json();
+        assert!(listed[0]["leader"].is_u64(), "{listed}");
+    }
+}
