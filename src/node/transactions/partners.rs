@@ -66,11 +66,11 @@ impl Partners {
     /// Answers a [`PartnersAsk`]. Forgets the pairs with a table that no longer `exists`.
     pub fn exchange(
         &mut self,
-        PartnersAsk(told): PartnersAsk,
+        PartnersAsk(received): PartnersAsk,
         exists: impl Fn(TableId) -> bool,
         now: Instant,
     ) -> Vec<(TablePair, Duration)> {
-        for (pair, left) in told {
+        for (pair, left) in received {
             // Each exchange would otherwise prolong a partnership by the time that its messages take.
             self.keep(pair, now + left.min(PARTNERSHIP_TIME).saturating_sub(COUNTING_TIME));
         }
@@ -97,7 +97,7 @@ mod tests {
     #[test]
     fn frequent_transactions_make_partners_that_other_nodes_keep_until_they_expire() {
         let began = Clock::system().now();
-        let ask = |node: &mut Partners, told, now| node.exchange(PartnersAsk(told), |_| true, now);
+        let ask = |node: &mut Partners, received, now| node.exchange(PartnersAsk(received), |_| true, now);
         let mut first = Partners::default();
         for second in 0..600 {
             first.count(TableId(3), [TableId(4); 8].into_iter(), began + Duration::from_secs(second));
