@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use trivet_base::runtime::{Clock, Instant, timeout_at};
+use trivet_base::runtime::{Clock, Instant, timeout_at, yield_now};
 use trivet_base::types::{Error, NodeId, Reason, Request, Response, Result, TableRef};
 use trivet_wire::proto::v1;
 
@@ -30,6 +30,9 @@ impl OwnNode {
         caller: Caller<'_>,
         options: CallOptions,
     ) -> Result<Response> {
+        // Many calls need no wait at all. A caller that repeats one must not keep timers and other tasks from running.
+        yield_now().await;
+
         let late = || {
             Error::new(
                 Reason::DeadlineExceeded,
