@@ -87,6 +87,22 @@ impl Proof {
         self.lags(sections).into_iter().map(|(_, _, position)| position).min()
     }
 
+    /// The sections of a replica. Where a quiet span leads from a position to the version of the proof, they have that
+    /// version instead.
+    pub(crate) fn advanced_sections(&self, state: &State) -> Vec<Watermark> {
+        let mut advanced = state.watermarks.clone();
+        for section in sections(state).iter() {
+            for (start, end, at) in &self.newest {
+                let behind = single_position(section, start, end).filter(|position| position < at);
+                if let Some(position) = behind.filter(|_| self.shows(section, start, end, *at)) {
+                    let view = (&section.start, &section.end);
+                    advanced.advance(view, (start, end), &Position::after(position), &Position::after(*at));
+                }
+            }
+        }
+        advanced.sections(&state.start, &state.end)
+    }
+
     /// Whether a section has the effects of all changes in `[start, end)` of a source up to a version.
     fn shows(&self, section: &Watermark, start: &Bytes, end: &Bytes, version: Timestamp) -> bool {
         let Some(position) = single_position(section, start, end) else {

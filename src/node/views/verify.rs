@@ -40,7 +40,7 @@ use super::shards::ViewShards;
 use super::time_share::TimeShare;
 use crate::membership::Member;
 use crate::peers::ask::{ASK_TIMEOUT, Question};
-use crate::router::Routing;
+use crate::router::{Freshness, Routing, has_quiet_spans};
 
 /// How long a caller waits for a comparison that shows no progress. Nodes up to 0.4.0 show none, and stop by then.
 pub const VERIFY_TIMEOUT: Duration = Duration::from_secs(600);
@@ -329,6 +329,15 @@ impl Comparison {
 
     /// The current state of these shards, in the order of their keys.
     pub(super) async fn moments(&self, shards: &[Arc<Shard>]) -> Result<Vec<Moment>> {
+        // A change without effects can still add or remove a bad document, so the comparison must include it.
+        let directory = self.member.directory();
+        let view = shards.first().and_then(|shard| directory.table(shard.state().table));
+        let freshness = Freshness::new(self.member.clone());
+        let proof = match view.filter(|view| has_quiet_spans(&directory, view)) {
+            Some(view) => timeout(ASK_TIMEOUT, Box::pin(freshness.measure(view))).await.and_then(Result::ok),
+            None => None,
+        };
+
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
         try_join_all(shards.iter().map(|shard| shard.confirm(deadline))).await?;
 
@@ -340,7 +349,10 @@ impl Comparison {
                 start: state.start.clone(),
                 end: state.end.clone(),
                 at: state.last_timestamp,
-                sections: state.watermarks.sections(&state.start, &state.end),
+                sections: match &proof {
+                    Some(proof) => proof.advanced_sections(&state),
+                    None => state.watermarks.sections(&state.start, &state.end),
+                },
             }
         });
         let mut moments: Vec<Moment> = moments.collect();
