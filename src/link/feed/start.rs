@@ -1,7 +1,8 @@
 //! Starts a link: claims its tables, and opens the logs at the oldest position of their ranges.
 //!
 //! A table without a usable position joins the others where they are, and is copied. Only if no table has one, the
-//! sources begin again.
+//! sources begin again. A returning table that has been further than the others joins at the end of the logs, because
+//! their next events would take its keys back.
 
 use std::sync::Arc;
 
@@ -31,6 +32,14 @@ struct ClaimedTable {
     plan: Plan,
     /// The cursors, if the table can continue at them.
     resumed: Option<Resumed>,
+}
+
+impl ClaimedTable {
+    /// Whether the table begins again, although it has applied events beyond these cursors.
+    fn returns_from_beyond(&self, cursors: &[Cursor]) -> bool {
+        let mut pairs = self.ranges.positions().flat_map(|position| position.cursors.iter().zip(cursors));
+        self.resumed.is_none() && pairs.any(|(former, cursor)| !cursor.includes(former))
+    }
 }
 
 /// For each server, the part of its log that all ranges have, and the part that some range has.
@@ -89,13 +98,18 @@ pub async fn start<'a>(
     let follow = |server: usize| servers.sources[server].follow(&common.all[server], &common.some[server]);
     let logs = servers.all((0..servers.sources.len()).map(follow).collect()).await?;
 
+    let is_resumed = claimed.iter().any(|table| table.resumed.is_some());
+    let has_returning = is_resumed && claimed.iter().any(|table| table.returns_from_beyond(&common.all));
+    let ends = servers.ends(|_| has_returning).await?;
+    let joining: Vec<Cursor> = common.all.iter().zip(&ends).map(|(all, end)| all.union(end)).collect();
+
     saver.progress.lock().begin_feeding(&context.link);
     let mut first_copy = None;
     let mut writers = Vec::new();
     for ((table, sources), schemas) in claimed.into_iter().zip(parts).zip(schemas) {
         let is_empty = table.resumed.is_none() && table.plan.is_first && table.plan.was_empty;
         let written = is_empty.then(|| first_copy.get_or_insert_with(Written::none).for_table(sources.index));
-        let mut writer = open_writer(table, sources, schemas, &common, saver, requests);
+        let mut writer = open_writer(table, sources, schemas, &joining, saver, requests);
         writer.written = written;
         writers.push(writer);
     }
@@ -191,18 +205,18 @@ async fn largest_document(ClaimedTable { context, table, .. }: &ClaimedTable) ->
     Ok(largest)
 }
 
-/// The writer of a table, with the present definition and schemas in its plan.
+/// The writer of a table, with the present definition and schemas in its plan. If it cannot resume, it begins at `joining`.
 fn open_writer<'a>(
     claimed: ClaimedTable,
     sources: PartSources,
     schemas: Arc<Schemas>,
-    common: &Resumed,
+    joining: &[Cursor],
     saver: &'a Saver,
     requests: LinkRequests,
 ) -> Writer<'a> {
     let ClaimedTable { context, table, ranges, mut plan, resumed } = claimed;
     let begins = resumed.is_none();
-    let mut cursors = resumed.unwrap_or_else(|| Resumed::at(&common.all));
+    let mut cursors = resumed.unwrap_or_else(|| Resumed::at(joining));
 
     if !begins && sources.servers.have_tables() {
         // With other numbers, the rest of a transaction is unknown. So the table skips it, and is copied.
