@@ -84,7 +84,9 @@ impl Surveyor {
                 if !parts.is_empty() && census.belonging <= REMEMBERED {
                     self.number_forms.examine(value, &mut census.remarks);
                 }
-                let differs = |newest: &Projector| newest.contributions(self.source, key, value) != Ok(parts);
+                let differs = |newest: &Projector| {
+                    newest.contributions(self.source, key, value) != Ok(newest.without_shared_members(parts))
+                };
                 census.changed += u64::from(self.newest.as_ref().is_some_and(differs));
             }
             Err(why) => {

@@ -128,6 +128,15 @@ impl Projector {
         }
     }
 
+    /// Takes the contributions of an older edition, and drops the members that this one shares. No reader sees them.
+    pub(crate) fn without_shared_members(&self, mut parts: Vec<Contribution>) -> Vec<Contribution> {
+        for (place, _) in self.values.iter().enumerate().filter(|(_, value)| value.shares_with.is_some()) {
+            let prefix = key::members_of(place);
+            parts.iter_mut().for_each(|part| part.rows.retain(|(rest, _)| !rest.starts_with(&prefix)));
+        }
+        parts
+    }
+
     /// The number of sums in the totals of a group.
     pub(crate) fn sum_count(&self) -> usize {
         self.values.iter().map(|value| value.what.sums()).sum()
