@@ -30,7 +30,7 @@ impl OwnNode {
         caller: Caller<'_>,
         options: CallOptions,
     ) -> Result<Response> {
-        // Many calls need no wait at all. A caller that repeats one must not keep timers and other tasks from running.
+        // A local call can complete without waiting. Yield first, so that a loop of such calls cannot starve the runtime.
         yield_now().await;
 
         let late = || {

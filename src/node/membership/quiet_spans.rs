@@ -4,8 +4,8 @@
 //! stay behind. It publishes a *quiet span* for each of them instead: "the changes after this watermark, up to that
 //! version, have no effect on the range". A replica anywhere in a span therefore has the rows of its end.
 //!
-//! A span is a fact about committed changes. It stays true whoever leads the shards, so it needs no confirmation and no
-//! expiry. If it is lost, readers wait until a worker has stored the watermarks.
+//! A span describes only committed changes, so a leader change cannot invalidate it. Readers use it without a quorum
+//! check, and it never expires. If a node loses its spans, readers wait until a worker advances the watermarks.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -56,8 +56,8 @@ impl Proof {
         versions.filter(move |(start, at)| spans.get(*start).map_or(Timestamp::ZERO, |spans| spans.upto) < *at)
     }
 
-    /// Takes these spans if its own are incomplete, and returns whether they are complete now. Complete ones stay,
-    /// because later ones may begin at positions that a replica has not reached.
+    /// Replaces the proof's spans if they are incomplete, and returns whether the proof now has all its spans.
+    /// The proof keeps complete spans: newer spans may begin after the position of a lagging replica.
     pub(super) fn offer_spans(&self, spans: Arc<SpansBySource>) -> bool {
         if self.without_spans().next().is_none() {
             return true;

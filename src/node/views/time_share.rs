@@ -31,7 +31,7 @@ const BUSY_PER_SECOND: f64 = 200.0;
 const BESIDE_CLIENTS: u32 = 10;
 /// How long a comparison runs at full speed at the start. This is too short for clients to notice.
 const AT_FIRST: Duration = Duration::from_millis(250);
-/// How long the comparison of a new view gives way to clients.
+/// How long client load may throttle the comparison of a new view.
 const GENTLE_MAX: Duration = Duration::from_secs(300);
 
 /// Limits the time of one comparison.
