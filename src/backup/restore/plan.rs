@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use sha2::{Digest, Sha256};
+use trivet_base::catalog::tables_of_view;
 use trivet_base::text;
 use trivet_base::types::{
     Edition, Level, Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp,
@@ -13,7 +14,7 @@ use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
 
 use super::extras::Extras;
-use super::state::{State, is_replacement, sources_of, time_of, with_sources};
+use super::state::{State, is_replacement, time_of, with_sources};
 use super::{Restore, RestoreRequest, between};
 use crate::error::{BackupError, Cause, Result};
 use crate::manifest::{Backup, Backups, Settings, Table, View};
@@ -333,13 +334,13 @@ impl<'a> RestorePlan<'a> {
                 self.tables.iter().map(|table| (table.names.original.as_str(), table.names.name.as_str())).collect();
             let is_restored = |source: &str| restored.contains_key(source);
             // A view does not follow a table that the restore leaves out, unless it has restored sources too.
-            let may_use_existing = is_named || sources_of(&view.definition).any(is_restored);
+            let may_use_existing = is_named || tables_of_view(&view.definition).any(is_restored);
             let is_left_out = |source: &str| state.table(source).is_some() || state.is_absent(source);
             let is_usable = |source: &str| {
                 let exists = existing.get(source).is_some_and(|table| table.view.is_none());
                 is_restored(source) || (exists && (may_use_existing || !is_left_out(source)))
             };
-            let unusable = sources_of(&view.definition).find(|source| !is_usable(source));
+            let unusable = tables_of_view(&view.definition).find(|source| !is_usable(source));
             match unusable {
                 Some(source) if is_named => {
                     let advice = "restore or create that table too, or leave the view out";
@@ -405,7 +406,7 @@ impl<'a> RestorePlan<'a> {
         } else {
             let is_restored = |name: &str| self.names().any(|names| names.original == name);
             let is_left_out = |view: &&View| {
-                !is_replacement(view) && !is_restored(&view.name) && sources_of(&view.definition).any(is_restored)
+                !is_replacement(view) && !is_restored(&view.name) && tables_of_view(&view.definition).any(is_restored)
             };
             let views: Vec<&str> = state.views.iter().filter(is_left_out).map(|view| view.name.as_str()).collect();
             if !views.is_empty() {

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use trivet_base::catalog::change::name_of_next;
+use trivet_base::catalog::rename_tables_of_view;
 use trivet_base::types::Timestamp;
 
 use super::RestoreRequest;
@@ -71,20 +72,10 @@ pub fn is_replacement(view: &View) -> bool {
     view.definition["name"].as_str().is_some_and(|name| name_of_next(name) == view.name)
 }
 
-/// The names of the sources in the definition of a view.
-pub fn sources_of(definition: &serde_json::Value) -> impl Iterator<Item = &str> {
-    definition["sources"].as_array().into_iter().flatten().filter_map(|source| source["table"].as_str())
-}
-
 /// The definition of a view over sources that may have other names.
 pub fn with_sources(definition: &serde_json::Value, names: &BTreeMap<&str, &str>) -> serde_json::Value {
     let mut definition = definition.clone();
-    let sources = definition.get_mut("sources").and_then(serde_json::Value::as_array_mut);
-    for source in sources.into_iter().flatten() {
-        if let Some(&new) = source["table"].as_str().and_then(|table| names.get(table)) {
-            source["table"] = new.into();
-        }
-    }
+    rename_tables_of_view(&mut definition, |old| names.get(old).copied());
     definition
 }
 

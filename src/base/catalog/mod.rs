@@ -48,6 +48,7 @@ mod directory;
 mod mirror;
 mod plans;
 mod rows;
+mod view_tables;
 mod zones;
 
 pub use access::hide_secrets;
@@ -59,4 +60,5 @@ pub use rows::{
 };
 
 pub use crate::types::SeenRequests;
+pub use view_tables::{rename_tables_of_view, tables_of_view};
 pub use zones::ZonesRow;

@@ -7,6 +7,7 @@ use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, default_ttl, restart_his
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::RowKey;
+use crate::catalog::view_tables::rename_tables_of_view;
 use crate::types::{Error, Reason, Result, TableDescriptor, TableId, ViewDescriptor, check_table_name};
 
 /// The settings of a table that change. `None` keeps a setting.
@@ -170,7 +171,7 @@ fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result
     tables.into_iter().map(|(table, _)| with_names(table, &names)).collect()
 }
 
-/// Replaces the old names in a descriptor by the new ones: its own, and for a view those of its sources.
+/// Replaces the old names in a descriptor by the new ones: its own, and for a view those of its tables.
 fn with_names(mut table: TableDescriptor, names: &BTreeMap<String, &str>) -> Result<TableDescriptor> {
     let own = names.get(&table.name).copied();
     if let Some(view) = &mut table.view {
@@ -178,11 +179,7 @@ fn with_names(mut table: TableDescriptor, names: &BTreeMap<String, &str>) -> Res
         if let Some(own) = own {
             definition["name"] = own.into();
         }
-        for source in definition["sources"].as_array_mut().into_iter().flatten() {
-            if let Some(new) = source["table"].as_str().and_then(|old| names.get(old).copied()) {
-                source["table"] = new.into();
-            }
-        }
+        rename_tables_of_view(&mut definition, |old| names.get(old).copied());
         view.definition = definition.to_string();
     }
     if let Some(own) = own {
