@@ -68,6 +68,7 @@ pub mod metrics;
 pub mod misses;
 pub mod mvcc;
 mod pace;
+pub mod pairs;
 mod rocks;
 mod spill;
 mod survey;

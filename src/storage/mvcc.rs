@@ -145,7 +145,7 @@ pub(super) fn lives_at(stored: &[u8], horizon: Timestamp) -> Option<bool> {
 }
 
 /// Splits a data key. A key without a timestamp is corrupt, because a table's range holds only versions.
-fn split(key: &[u8]) -> Result<(&[u8], Timestamp)> {
+pub(crate) fn split(key: &[u8]) -> Result<(&[u8], Timestamp)> {
     version::split(key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))
 }
 
@@ -455,7 +455,7 @@ fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()
 }
 
 /// A key that sorts after all versions of `encoded` and before the next encoded key.
-fn after_versions(encoded: &[u8]) -> Bytes {
+pub(crate) fn after_versions(encoded: &[u8]) -> Bytes {
     let mut key = BytesMut::with_capacity(encoded.len() + 9);
     key.put_slice(encoded);
     key.put_u64(u64::MAX);

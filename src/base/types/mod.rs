@@ -34,6 +34,7 @@ mod text;
 mod timestamp;
 mod trace;
 mod transaction;
+mod view_cut;
 mod zones;
 
 pub use address::{split_address, split_target};
@@ -86,4 +87,5 @@ pub use text::{percent_decoded, percent_encoded};
 pub use timestamp::Timestamp;
 pub use trace::TraceParent;
 pub use transaction::{Failed, TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX, Transaction};
+pub use view_cut::{RowPair, RowPairs, ViewCut};
 pub use zones::{Evacuation, LeaderPriority, Site, ZoneChange, ZoneNode, ZoneReport};

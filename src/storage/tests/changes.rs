@@ -7,11 +7,12 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use rocksdb::perf::{PerfContext, PerfMetric, PerfStatsLevel, set_perf_stats};
 use trivet_base::keyspace::version;
-use trivet_base::types::Timestamp;
+use trivet_base::types::{RowPair, Timestamp};
 
 use super::{Family, cases, encoded, open};
 use crate::changes::{self, ChangedVersion, Interval, PageLimits};
 use crate::mvcc::{SCAN_STEPS_MAX, Version};
+use crate::pairs::{self, PairQuery};
 use crate::{Batch, Engine, Memory};
 
 /// For each key, its versions by time.
@@ -62,7 +63,33 @@ fn step(
     }
 }
 
+fn check_pairs(engine: &dyn Engine, model: &Model, (from, to): (u8, u8), interval: Interval, limits: PageLimits) {
+    for only_written in [false, true] {
+        let mut expected = Vec::new();
+        for (&key, versions) in model.range(from..to) {
+            let [old, new] = [interval.after, interval.upto].map(|at| versions.range(..=at.0).next_back());
+            let is_wanted = !only_written || old != new;
+            let [old, new] = [old, new].map(|found| found.and_then(|(_, version)| version.value.clone()));
+            if is_wanted && (old.is_some() || new.is_some()) {
+                expected.push(RowPair { key: encoded(&[key]), old, new });
+            }
+        }
+
+        let query =
+            PairQuery { interval, expired_ms: 0, is_wanted: &|_, is_written| is_written || !only_written, limits };
+        let mut found = Vec::new();
+        let mut next = Some(encoded(&[from]));
+        while let Some(start) = next {
+            let page = pairs::page(engine, &start, &encoded(&[to]), &query).unwrap();
+            found.extend(page.rows);
+            next = page.next;
+        }
+        assert_eq!(found, expected, "{interval:?}");
+    }
+}
+
 fn check(engine: &dyn Engine, model: &Model, range: (u8, u8), interval: Interval, limits: PageLimits) {
+    check_pairs(engine, model, range, interval, limits);
     for with_replaced in [false, true] {
         let found = step(engine, range, interval, with_replaced, limits);
         assert_eq!(found, expected(model, range, interval, with_replaced), "{interval:?}");
