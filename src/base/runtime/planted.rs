@@ -149,6 +149,38 @@ pub enum Bug {
     QuietSpanFromAnywhere,
     /// A replica of a source reports the version that it had before its confirmation, although it had to catch up.
     StateBeforeConfirmation,
+    /// A link takes a cut while its tables have only a part of a transaction.
+    CutInsideTransaction,
+    /// A link sends a mark before the cut that has its changes.
+    MarkBeforeCut,
+    /// A round of a view reads the newest rows of a table instead of those at its goal.
+    RoundPassesGoal,
+    /// A read of a view with cuts shows the newest rows instead of the cut.
+    ReadIgnoresCut,
+    /// A round lets an idle source shard write further versions before its goal.
+    IdleShardNotRaised,
+    /// A view accepts another goal for a round that has begun.
+    SecondGoal,
+    /// The child of a split has no cut.
+    SplitLosesCut,
+    /// A shard of a view does not record the pages of a round.
+    PageAppliedTwice,
+    /// A round deletes a row that it has just written.
+    DeletionBeatsPut,
+    /// A round skips the rest of a fan-out after its first page.
+    CutDuringFanOut,
+    /// A join subtracts the old version of a document with its new matches.
+    OldChildNewParent,
+    /// Readers see the rows of hidden steps.
+    StepRowIsRead,
+    /// No round follows the repair of a view with cuts.
+    NoRoundAfterRepair,
+    /// A fetch reads the newest version instead of that at the cut.
+    FetchReadsNewest,
+    /// The proof of a view with cuts omits its last table, unless it has only one.
+    FetchedTableNotInProof,
+    /// A page without rows has no cursor, so it ends its scan.
+    EmptyPageEndsScan,
 }
 
 impl Bug {
@@ -223,6 +255,22 @@ impl Bug {
         Bug::AnswerBeforeProjection,
         Bug::QuietSpanFromAnywhere,
         Bug::StateBeforeConfirmation,
+        Bug::CutInsideTransaction,
+        Bug::MarkBeforeCut,
+        Bug::RoundPassesGoal,
+        Bug::ReadIgnoresCut,
+        Bug::IdleShardNotRaised,
+        Bug::SecondGoal,
+        Bug::SplitLosesCut,
+        Bug::PageAppliedTwice,
+        Bug::DeletionBeatsPut,
+        Bug::CutDuringFanOut,
+        Bug::OldChildNewParent,
+        Bug::StepRowIsRead,
+        Bug::NoRoundAfterRepair,
+        Bug::FetchReadsNewest,
+        Bug::FetchedTableNotInProof,
+        Bug::EmptyPageEndsScan,
     ];
 
     /// All planted faults.
@@ -247,6 +295,7 @@ impl Bug {
             Bug::WrongEpochAccepted => "wrong-epoch-accepted",
             Bug::AgeUnderReported => "age-under-reported",
             Bug::UnsealedMerge => "unsealed-merge",
+            Bug::EmptyPageEndsScan => "empty-page-ends-scan",
             Bug::ScanSkipsAtSplit => "scan-skips-at-split",
             Bug::ChangesOfALaggard => "changes-of-a-laggard",
             Bug::TailAcrossAGap => "tail-across-a-gap",
@@ -287,6 +336,8 @@ impl Bug {
             Bug::OldFeedToken => "old-feed-token",
             Bug::SweepBeforeVisible => "sweep-before-visible",
             Bug::MarkBeforeEnd => "mark-before-end",
+            Bug::CutInsideTransaction => "cut-inside-transaction",
+            Bug::MarkBeforeCut => "mark-before-cut",
             Bug::UnfencedName => "unfenced-name",
             Bug::FormerRequestsForgotten => "former-requests-forgotten",
             Bug::SwitchWithoutLastRound => "switch-without-last-round",
@@ -298,6 +349,19 @@ impl Bug {
             Bug::AnswerBeforeProjection => "answer-before-projection",
             Bug::QuietSpanFromAnywhere => "quiet-span-from-anywhere",
             Bug::StateBeforeConfirmation => "state-before-confirmation",
+            Bug::RoundPassesGoal => "round-passes-goal",
+            Bug::ReadIgnoresCut => "read-ignores-cut",
+            Bug::IdleShardNotRaised => "idle-shard-not-raised",
+            Bug::SecondGoal => "second-goal",
+            Bug::SplitLosesCut => "split-loses-cut",
+            Bug::PageAppliedTwice => "page-applied-twice",
+            Bug::DeletionBeatsPut => "deletion-beats-put",
+            Bug::CutDuringFanOut => "cut-during-fan-out",
+            Bug::OldChildNewParent => "old-child-new-parent",
+            Bug::StepRowIsRead => "step-row-is-read",
+            Bug::NoRoundAfterRepair => "no-round-after-repair",
+            Bug::FetchReadsNewest => "fetch-reads-newest",
+            Bug::FetchedTableNotInProof => "fetched-table-not-in-proof",
         }
     }
 }

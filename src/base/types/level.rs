@@ -71,6 +71,10 @@ impl Level {
     pub const SHARD_RESULTS: Level = Level(4);
     /// From this level on, all nodes read views whose watermarks advance late where no row changes.
     pub const QUIET_SPANS: Level = Level(4);
+    /// From this level on, views can advance in cuts, which joins, fetches, groups and distinct counts need.
+    pub const VIEW_CUTS: Level = Level(4);
+    /// From this level on, all nodes filter scans and lookups.
+    pub const FILTERS: Level = Level(4);
     /// The newest level that this build knows. New clusters begin with it.
     pub const NEWEST: Level = Level::FENCES;
 

@@ -99,7 +99,7 @@ pub struct TableDescriptor {
 pub struct ViewDescriptor {
     /// The definition in its canonical form.
     pub definition: String,
-    /// The view's source tables, in the order of the definition.
+    /// The view's source tables in the order of the definition, and then the other tables that it joins or fetches.
     pub sources: Vec<TableId>,
     /// Whether the view is complete: it was built, then compared with its sources, and matched them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -116,6 +116,13 @@ pub struct ViewDescriptor {
     /// Edition of the rules by which documents become rows of the view.
     #[serde(default, skip_serializing_if = "Edition::is_first")]
     pub edition: Edition,
+}
+
+impl ViewDescriptor {
+    /// Whether the view advances from one snapshot of its tables to the next. Each read asks this, so it does not parse.
+    pub fn has_cuts(&self) -> bool {
+        self.definition.ends_with(r#","whole_transactions":true}"#)
+    }
 }
 
 /// A replica's role in its group.
@@ -287,6 +294,11 @@ impl TableDescriptor {
     /// Desired number of voters per shard, reached once there are enough nodes.
     pub fn desired_voters(&self) -> u32 {
         self.desired_replication.unwrap_or(self.replication)
+    }
+
+    /// Whether this is a view [with cuts](ViewDescriptor::has_cuts).
+    pub fn has_cuts(&self) -> bool {
+        self.view.as_ref().is_some_and(ViewDescriptor::has_cuts)
     }
 
     /// Refuses a view or the system table, which writes and their conditions cannot name.
