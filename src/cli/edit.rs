@@ -65,7 +65,7 @@ pub struct Patch {
 }
 
 /// Refuses `items[0]` and `items.-1`. A patch would read them as field names, and leave the list unchanged.
-fn parse_path(path: &str) -> Result<String, String> {
+pub(crate) fn parse_path(path: &str) -> Result<String, String> {
     let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_negative = |text: &str| text.strip_prefix('-').is_some_and(is_digits);
     let mut bracketed = path.split('[').skip(1).filter_map(|rest| rest.split_once(']'));

@@ -3,12 +3,12 @@
 use std::io::{self, IsTerminal};
 
 use bytes::Bytes;
-use serde_json::value::RawValue;
-use trivet_base::types::{Comparison, FieldTest, Lookup, ScanRequest, ViewRow};
+use trivet_base::types::{Comparison, FieldTest, Lookup, ScanBounds, ScanRequest, ViewRow};
 use trivet_client::Table;
 
 use super::data::{PageAges, Reading};
 use super::render;
+use super::scan::{Filtering, NO_ROW_PASSES};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, text};
@@ -21,7 +21,7 @@ const VALUE_WIDTH: usize = 80;
 /// Lists the rows of a view that have given values, in the order of the view.
 ///
 /// Name a partition, such as a user. With --where, give values for the first order_by fields of the view, and bounds
-/// for the next one.
+/// for the next one. An aggregate without order_by is ordered by its group_by fields. --filter tests any field.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
     after_help = "Examples:\n  trivet lookup sales_by_user ana --limit 20\n  trivet lookup sales_by_user ana --where 'created_ms >= 1772400000000' --reverse\n  trivet lookup sales_by_day acme 2026-03-01 -o json"
@@ -29,13 +29,15 @@ const VALUE_WIDTH: usize = 80;
 pub struct Args {
     /// Name of the view
     view: String,
-    /// The value of partition_by, or one for each of its parts
-    #[arg(required = true, allow_negative_numbers = true)]
+    /// The value of partition_by, or one for each of its parts; none for partition_by = []
+    #[arg(allow_negative_numbers = true)]
     partition: Vec<String>,
     /// A condition such as 'status = paid' or 'amount < 10', with =, <, <=, > or >=; may be repeated. Put a text in
     /// double quotes if it has spaces, or looks like a number, true, false or null
     #[arg(long = "where", value_name = "CONDITION", value_parser = parse_condition)]
     conditions: Vec<FieldTest>,
+    #[command(flatten)]
+    filtering: Filtering,
     /// Maximum number of rows
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     limit: Option<u64>,
@@ -56,26 +58,11 @@ pub struct Args {
 }
 
 fn parse_condition(condition: &str) -> Result<FieldTest, String> {
-    let refuse = || format!("'{condition}' is no condition: write a field, one of =, <, <=, > and >=, and a value");
-    let (path, rest) = condition.split_at(condition.find(['=', '<', '>', '!']).ok_or_else(refuse)?);
-    let signs = [
-        ("<=", Comparison::LessOrEqual),
-        (">=", Comparison::GreaterOrEqual),
-        ("==", Comparison::Equal),
-        ("=", Comparison::Equal),
-        ("<", Comparison::Less),
-        (">", Comparison::Greater),
-    ];
-    let found = signs.into_iter().find_map(|(sign, comparison)| Some((comparison, rest.strip_prefix(sign)?.trim())));
-    let is_whole = |value: &str| !path.trim().is_empty() && !value.is_empty() && !value.starts_with(['=', '<', '>']);
-    let (comparison, value) = found.filter(|(_, value)| is_whole(value)).ok_or_else(refuse)?;
-    let is_json = serde_json::from_str::<&RawValue>(value).is_ok();
-    // Such a value is more likely a mistake than a text, and would silently match nothing.
-    if !is_json && (value.starts_with(['\'', '"']) || [" ", "&&", "||"].iter().any(|sign| value.contains(sign))) {
-        return Err("put a text in double quotes, and give each condition its own --where".to_owned());
+    let test = condition.parse::<FieldTest>().map_err(|error| error.message)?;
+    if matches!(test.comparison, Comparison::NotEqual | Comparison::Present | Comparison::Absent) {
+        return Err("--where takes only =, <, <=, > and >=: use --filter for other tests".to_owned());
     }
-    let operand = if is_json { value.to_owned() } else { serde_json::Value::from(value).to_string() };
-    Ok(FieldTest { path: path.trim().to_owned(), comparison, operand: operand.into() })
+    Ok(test)
 }
 
 /// Runs `lookup`.
@@ -85,7 +72,7 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
     let has_text = args.conditions.iter().any(|condition| condition.operand.starts_with(b"\""));
     let asked = Lookup { partition: args.partition, conditions: args.conditions };
     let mut scan = view.scan_with(ScanRequest {
-        bounds: asked.clone().into(),
+        bounds: ScanBounds::from(asked.clone()).filter(args.filtering.tests.clone()),
         reverse: args.reverse,
         rows_max: if args.count { 0 } else { PAGE_ROWS },
         cursor,
@@ -120,7 +107,11 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         eprintln!("there may be more rows; continue with --page {}", text::hex(cursor));
     }
     if count == 0 && scan.cursor().is_none() {
-        if !global.json()
+        if !args.filtering.tests.is_empty() {
+            if !args.count && !global.json() {
+                eprintln!("{NO_ROW_PASSES}");
+            }
+        } else if !global.json()
             && let Some(meant) = other_spelling(&view, &asked).await
         {
             eprintln!("no rows; numbers count as they are written: did you mean {meant}?");

@@ -3,10 +3,11 @@
 use std::io::{self, IsTerminal};
 
 use bytes::Bytes;
-use trivet_base::keyspace;
-use trivet_base::types::{Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_base::types::{FieldTest, Row, ScanBounds, ScanRequest, Timestamp};
+use trivet_base::{document, keyspace};
 
 use super::data::{PageAges, Reading};
+use super::edit::parse_path;
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -16,6 +17,25 @@ use crate::common::{text, time};
 const PAGE_ROWS: usize = 1_000;
 /// Maximum characters of a value on a terminal without --full, so that most rows fit on one line.
 const VALUE_WIDTH: usize = 80;
+
+/// Printed instead of the rows if a filter leaves none.
+pub const NO_ROW_PASSES: &str = "no rows pass the filter; a number never matches a text such as \"12.50\"";
+
+/// The filter of a scan or a lookup.
+#[derive(Clone, Debug, clap::Args)]
+pub struct Filtering {
+    /// Only documents that pass a test such as 'total > 100', 'status != paid', 'coupon present' or 'coupon absent'; may
+    /// be repeated. The nodes still read the other rows
+    #[arg(long = "filter", value_name = "CONDITION", value_parser = parse_filter)]
+    pub tests: Vec<FieldTest>,
+}
+
+fn parse_filter(text: &str) -> Result<FieldTest, String> {
+    let test = text.parse::<FieldTest>().map_err(|error| error.message)?;
+    parse_path(&test.path).map_err(|_| "a list index follows a dot and counts from 0, such as items.0")?;
+    document::check_test(&test).map_err(|error| error.message)?;
+    Ok(test)
+}
 
 /// The range of keys to read.
 #[derive(Clone, Debug, clap::Args)]
@@ -43,13 +63,18 @@ pub struct Bounds {
 /// {user:42}:cart; a scan of the whole table goes shard by shard.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet scan orders --limit 10\n  trivet scan orders --count --level max-age=5s --read-from least-loaded\n  trivet scan users --tag user:42 -o json\n  trivet scan names --from m --to n --reverse"
+    after_help = "Examples:\n  trivet scan orders --limit 10\n  trivet scan orders --filter 'total > 100'\n  trivet scan orders --count --level max-age=5s --read-from least-loaded\n  trivet scan users --tag user:42 -o json\n  trivet scan names --from m --to n --reverse"
 )]
 pub struct Scan {
     /// Name of the table
     table: String,
     #[command(flatten)]
     bounds: Bounds,
+    #[command(flatten)]
+    filtering: Filtering,
+    /// Continue a scan with --filter and --limit that printed this token
+    #[arg(long, value_name = "TOKEN", requires = "tests")]
+    page: Option<String>,
     /// Maximum number of rows
     #[arg(long, value_name = "N")]
     limit: Option<u64>,
@@ -116,6 +141,10 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
         ScanBounds::Tag(tag) if keyspace::tag(tag) != &tag[..] => Some(text::show(keyspace::tag(tag))),
         _ => None,
     };
+    let is_filtered = !args.filtering.tests.is_empty();
+    let bounds = bounds.filter(args.filtering.tests);
+    let cursor = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
+
     let level = args.reading.level();
     let table = args.reading.of(&global.connect().await?.table(&*args.table));
     let mut printer = Printer::new(global, args.full, render::scan_table);
@@ -124,7 +153,7 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
     let count_only = args.count && args.limit.is_none();
     let rows_max = if count_only { 0 } else { PAGE_ROWS };
     let request =
-        ScanRequest { bounds, reverse: args.reverse, rows_max, cursor: None, count_only, level, any_replica: false };
+        ScanRequest { bounds, reverse: args.reverse, rows_max, cursor, count_only, level, any_replica: false };
     let mut scan = table.scan_with(request);
     if let Some(limit) = args.limit {
         scan = scan.limit(limit);
@@ -144,7 +173,9 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
             say!("{count}");
         }
     } else if count == 0 && !global.json() {
-        eprintln!("no rows");
+        eprintln!("{}", if is_filtered { NO_ROW_PASSES } else { "no rows" });
+    } else if let Some(cursor) = scan.cursor().filter(|_| is_filtered) {
+        eprintln!("there may be more rows; continue with --page {}", text::hex(cursor));
     }
     if let Some(tag) = without_braces.filter(|_| count == 0) {
         eprintln!("trivet: the braces are not part of a tag: leave them out, and write {tag}");

@@ -209,6 +209,7 @@ impl TableEntry {
     fn first_of(&self, scan: &ScanRequest) -> Result<&Arc<ShardDescriptor>> {
         let (start, end) = self.layout.table_range();
         let ScanRequest { bounds, reverse, cursor, .. } = scan;
+        let bounds = bounds.unfiltered();
         if let ScanBounds::Lookup(_) = bounds {
             // All rows of a partition lie in one shard.
             let plan = self.layout.scan_range(&scanned_in_view(bounds))?;

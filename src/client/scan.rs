@@ -5,13 +5,13 @@
 //! affect it.
 
 use futures::{Stream, stream};
-use trivet_base::types::{Answer, Error, Page, ReadLevel, Reason, Result, Row, ScanRequest};
+use trivet_base::types::{Answer, Error, FieldTest, Page, ReadLevel, Reason, Result, Row, ScanRequest};
 
 use super::Table;
 
 /// Maximum number of consecutive pages without a row, so that a scan that finds nothing ends at some point. Such pages
-/// occur if nodes read many rows that the bounds exclude. For example, a prefix that does not contain a whole tag
-/// requires a scan of the whole hash table.
+/// occur if nodes read many rows that the bounds or a filter exclude.
+/// For example, a prefix that does not contain a whole tag requires a scan of the whole hash table.
 const EMPTY_PAGES_MAX: u32 = 1_000_000;
 
 /// A scan in progress. The rows of a range table are ordered by key. Those of a hash table are ordered by slot, and by
@@ -36,6 +36,13 @@ impl Scan {
     /// Returns at most this many rows in total.
     pub fn limit(mut self, rows: u64) -> Scan {
         self.left = Some(rows);
+        self
+    }
+
+    /// Returns only the rows that pass all these tests, such as `["total > 100".parse()?]`. A limit counts only them. See
+    /// [`ScanBounds::filter`](trivet_base::types::ScanBounds::filter), which also serves [`Table::count`].
+    pub fn filter(mut self, tests: impl IntoIterator<Item = FieldTest>) -> Scan {
+        self.request.bounds = self.request.bounds.filter(tests);
         self
     }
 

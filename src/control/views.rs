@@ -16,7 +16,7 @@ use futures::future::{join_all, try_join_all};
 use trivet_base::catalog::TableEntry;
 use trivet_base::catalog::change;
 use trivet_base::keyspace::Watermark;
-use trivet_base::runtime::{Instant, timeout_at};
+use trivet_base::runtime::{Instant, timeout, timeout_at};
 use trivet_base::types::{
     Edition, Error, Level, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor,
 };
@@ -37,7 +37,7 @@ use crate::documents::documents_of;
 use crate::requests::{VERB_TIMEOUT, ask_leader, led_by, report_within};
 use crate::revisions::{wait_for_newest, wait_for_revision};
 use crate::tables::{CreateAsk, create_asked, table_details, tables};
-use crate::view_samples::{hidden_rows, sample_new_view};
+use crate::view_samples::{hidden_rows, sample_existing_view, sample_new_view};
 use crate::writer::CatalogWriter;
 
 /// Time limit for examining documents when one view is described.
@@ -46,6 +46,8 @@ const DOCUMENTS_TIME: Duration = Duration::from_secs(1);
 const ALL_DOCUMENTS_TIME: Duration = Duration::from_millis(500);
 /// Maximum number of leaders that compare a view at the same time while an operator waits.
 const LEADERS_AT_ONCE: usize = 4;
+/// Maximum number of comparisons after a repair: one for each step of the longest plan, and one that finds nothing.
+const REPAIR_PASSES_MAX: usize = 12;
 
 /// How a view is compared with its sources.
 #[derive(Clone, Copy)]
@@ -141,11 +143,18 @@ pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
         lags.push(ViewLag { table, building: lag.building, stopped_at });
     }
     details.lags = Some(lags);
-    details.documents = documents_of(node, &[entry], DOCUMENTS_TIME).await.into_values().next();
+
+    // This node may be unable to read a definition that a newer release wrote.
+    let Ok(definition) = Definition::parse_without_expressions(&view.definition) else { return Ok(details) };
+    let (sample, activity) = futures::join!(
+        sample_existing_view(node, &definition, view.edition),
+        timeout(DOCUMENTS_TIME, node.views().rounds.activity(&entry))
+    );
+    details.documents = documents_of(node, &[entry], DOCUMENTS_TIME, sample).await.into_values().next();
 
     if let Some(documents) = &mut details.documents {
-        let definition = Definition::parse_without_expressions(&view.definition)?;
         documents.remarks.extend(hidden_rows(node, &definition, view.edition).await?);
+        documents.remarks.extend(activity.flatten());
     }
     Ok(details)
 }
@@ -154,7 +163,7 @@ pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
 pub async fn views(node: &Node) -> Vec<ViewDetails> {
     let directory = node.directory();
     let views: Vec<_> = directory.tables().filter(|entry| entry.descriptor.view.is_some()).cloned().collect();
-    let mut documents = documents_of(node, &views, ALL_DOCUMENTS_TIME).await;
+    let mut documents = documents_of(node, &views, ALL_DOCUMENTS_TIME, None).await;
     let details = |table: TableDetails| {
         let state = state_of(table.table.view.as_ref()?);
         let documents = documents.remove(&table.table.id);
@@ -200,9 +209,36 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
         let text = format!("{name} has no such shard; `trivet view describe {name}` shows them");
         return Err(Error::new(Reason::UnknownShard, text));
     }
-    let checks = verify_shards(node, entry.descriptor.id, &shards, VerifyOptions { repair, gently: false }).await?;
+
+    let options = VerifyOptions { repair, gently: false };
+    let checks = verify_shards(node, entry.descriptor.id, &shards, options).await?;
+    if checks.all.repaired > 0 && entry.descriptor.has_cuts() {
+        repair_later_steps(node, &entry, options).await?;
+    }
+
     let shards = checks.shards.into_iter().map(|(shard, check)| (shard, verification(node, check))).collect();
     Ok(ViewVerification { shards, ..verification(node, checks.all) })
+}
+
+/// Repairs a view with cuts until it agrees with its tables. A repaired step can leave wrong rows in later ones, which
+/// subtract a damaged value that they never added.
+async fn repair_later_steps(node: &Node, entry: &TableEntry, options: VerifyOptions) -> Result<()> {
+    let name = &entry.descriptor.name;
+    if entry.descriptor.view.as_ref().is_some_and(|view| view.paused) {
+        let text = format!("{name} is paused, so readers do not see the repairs: resume it, and repeat the command");
+        return Err(Error::new(Reason::ViewBehind, text));
+    }
+
+    let shards: Vec<_> = entry.shards.iter().collect();
+    for _ in 0..REPAIR_PASSES_MAX {
+        if verify_shards(node, entry.descriptor.id, &shards, options).await?.all.differing() == 0 {
+            return Ok(());
+        }
+    }
+    Err(Error::new(
+        Reason::ViewBehind,
+        format!("rows of {name} keep changing while they are repaired: run `trivet view rebuild {name}`"),
+    ))
 }
 
 /// The result of a comparison as clients get it.

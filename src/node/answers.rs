@@ -26,11 +26,16 @@ use crate::replicas::{
     AllSealedAsk, FreeSpaceAsk, MemberAsk, NeededAsk, ReleaseAsk, RemovableAsk, SealAsk, SealedAsk, StoppingAsk,
     StoredAsk, TransferAsk,
 };
-use crate::router::{NewestAsk, NewestOfOneAsk, SurveyAsk, answer_one, answer_several};
+use crate::router::{
+    CutAtAsk, FetchAsk, MirrorCutAsk, NewestAsk, NewestOfOneAsk, SurveyAsk, WakeDriverAsk, answer_one, answer_several,
+};
 use crate::rules::{CountAsk, DemandAsk, RowBytesAsk, TrialAsk};
 use crate::security::CallersAsk;
 use crate::transactions::{CommitRecordAsk, HostsKeyAsk, PartnersAsk, TablePair};
-use crate::views::{CensusAsk, PinAsk, ProgressAsk, StopsAsk, VIEW_COMMAND, VerifyAsk, WatermarksAsk};
+use crate::views::{
+    AwaitWriteAsk, CensusAsk, DocumentsAsk, PinAsk, ProgressAsk, ROUND_COMMAND, RoundPageAsk, RoundStatusAsk, StopsAsk,
+    VIEW_COMMAND, VerifyAsk, WatermarksAsk,
+};
 
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
@@ -180,7 +185,24 @@ impl Answers for Node {
                 CensusAsk::KIND => reply::<CensusAsk>(views.censuses.answer(decode(&body)?).await),
                 VerifyAsk::KIND => Ok(encode(&views.comparison.verify_each(decode(&body)?).await?)),
                 ProgressAsk::KIND => reply::<ProgressAsk>(Ok(views.comparison.pages(decode(&body)?))),
-                PinAsk::KIND => reply::<PinAsk>(decode(&body).map(|pins| views.comparison.pin(pins))),
+                PinAsk::KIND => reply::<PinAsk>(decode(&body).map(|pins: PinAsk| pins.answer(member))),
+                ROUND_COMMAND => Ok(encode(&views.rounds.apply_command(body, deadline).await?)),
+                RoundPageAsk::KIND => {
+                    reply::<RoundPageAsk>(Box::pin(views.rounds.apply_page(decode(&body)?, deadline)).await)
+                }
+                RoundStatusAsk::KIND => {
+                    reply::<RoundStatusAsk>(decode::<RoundStatusAsk>(&body)?.answer(member, deadline).await)
+                }
+                AwaitWriteAsk::KIND => reply::<AwaitWriteAsk>(decode::<AwaitWriteAsk>(&body)?.answer(member).await),
+                WakeDriverAsk::KIND => reply::<WakeDriverAsk>(views.rounds.wake(decode(&body)?)),
+                DocumentsAsk::KIND => {
+                    reply::<DocumentsAsk>(decode::<DocumentsAsk>(&body)?.answer(member, deadline).await)
+                }
+                CutAtAsk::KIND => reply::<CutAtAsk>(decode::<CutAtAsk>(&body)?.answer(member, deadline).await),
+                FetchAsk::KIND => reply::<FetchAsk>(decode::<FetchAsk>(&body)?.answer(member, deadline).await),
+                MirrorCutAsk::KIND => {
+                    reply::<MirrorCutAsk>(Box::pin(self.router().answer_mirror_cut(decode(&body)?, deadline)).await)
+                }
                 NewestAsk::KIND => reply::<NewestAsk>(Ok(answer_several(member, decode(&body)?, deadline).await)),
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
                 QuietSpansAsk::KIND => reply::<QuietSpansAsk>(member.quiet_spans(&decode(&body)?).await),

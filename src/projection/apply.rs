@@ -158,7 +158,7 @@ impl Above<'_> {
 
     fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &Totals) -> Result<Bytes> {
         let further = values.iter().filter(|value| value.what == FunctionKind::Label).map(|value| value.name.as_str());
-        let labels: Vec<&str> = std::iter::once(label).chain(further).collect();
+        let labels: Vec<&str> = std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
         let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + values.len()));
         for (label, value) in labels.iter().zip(key::values_of_tag(tag, labels.len())) {
             out.push(if out.is_empty() { '{' } else { ',' });
@@ -169,7 +169,7 @@ impl Above<'_> {
         let mut sums = totals.sums.iter().copied();
         let mut next_sum = || sums.next().unwrap_or_default();
         for (place, value) in values.iter().enumerate().filter(|(_, value)| value.what != FunctionKind::Label) {
-            out.push(',');
+            out.push(if out.is_empty() { '{' } else { ',' });
             push_text(&mut out, &value.name);
             out.push(':');
             match value.what {
@@ -187,7 +187,7 @@ impl Above<'_> {
                 }
             }
         }
-        out.push('}');
+        out.push_str(if out.is_empty() { "{}" } else { "}" });
         Ok(out.into())
     }
 

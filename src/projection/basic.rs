@@ -65,7 +65,17 @@ pub struct Source {
 impl From<Definition> for FullDefinition {
     fn from(Definition { name, kind, shards, on_bad_document, sources, aggregates }: Definition) -> FullDefinition {
         let sources = sources.into_iter().map(FullSource::from).collect();
-        FullDefinition { name, kind, shards, on_bad_document, sources, aggregates, time_zones: BTreeMap::new() }
+        FullDefinition {
+            name,
+            kind,
+            shards,
+            on_bad_document,
+            sources,
+            aggregates,
+            time_zones: BTreeMap::new(),
+            order_by: Vec::new(),
+            whole_transactions: false,
+        }
     }
 }
 
@@ -87,12 +97,12 @@ impl From<Source> for FullSource {
             filter: source.filter,
             for_each: source.for_each,
             distinct: source.distinct,
-            fields: BTreeMap::new(),
             partition_by: source.partition_by,
             partition_values: source.partition_values,
             order_by: source.order_by,
             include: source.include,
             part: source.part,
+            ..FullSource::default()
         }
     }
 }

@@ -6,11 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 use trivet_base::types::{Edition, Result};
 
-use super::definition::{Definition, PATH_BYTES_MAX};
+use super::definition::{Definition, Kind, PATH_BYTES_MAX};
+use super::document::without_mark;
 use super::elements::{Fields, counter_document, counter_of, path_inside};
 use super::filter::{Filter, Place};
 use super::number_forms::NumberForms;
 use super::projector::Projector;
+use super::related::{Fetch, Join, KEY_FIELD, our_fields};
 use super::source::Source;
 
 /// Number of documents that are examined closely: for the forms of numbers, and for names to suggest for misspelt ones.
@@ -53,6 +55,8 @@ pub struct Surveyor {
     /// The definition compiled for the newest edition of the rules for views, if the view follows another edition.
     newest: Option<Projector>,
     is_counter: bool,
+    /// Whether the documents come from a join, which marks the bad ones.
+    is_joined: bool,
     for_each: Option<String>,
     /// The fields that each calculation in an aggregate reads.
     operands: BTreeMap<String, BTreeSet<String>>,
@@ -69,9 +73,10 @@ impl Surveyor {
         let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
         let declared = definition.sources.get(source);
         let is_counter = declared.is_some_and(|source| source.counter);
+        let is_joined = declared.is_some_and(|source| !source.joins.is_empty());
         let for_each = declared.and_then(|source| source.for_each.clone());
         let number_forms = declared.map(|source| NumberForms::new(definition, source)).unwrap_or_default();
-        Ok(Surveyor { source, projector, newest, is_counter, for_each, operands, number_forms, census })
+        Ok(Surveyor { source, projector, newest, is_counter, is_joined, for_each, operands, number_forms, census })
     }
 
     /// Examines a document.
@@ -95,6 +100,7 @@ impl Surveyor {
                 census.outdated += u64::from(self.newest.as_ref().is_some_and(fits));
             }
         }
+        let value = if self.is_joined { without_mark(value).1 } else { value };
         let counter = if self.is_counter { counter_of(value).map(counter_document) } else { None };
         let (value, list) = (counter.as_ref().map_or(value, |counter| counter.as_bytes()), self.for_each.as_deref());
         if !census.lacking.is_empty()
@@ -107,11 +113,7 @@ impl Surveyor {
                 census.lacking.retain(|path| !operands.contains(path));
             }
         }
-        if census.documents <= REMEMBERED
-            && let Ok(Value::Object(fields)) = serde_json::from_slice(value)
-        {
-            remember(census, "", &fields, list, DEPTH_MAX);
-        }
+        census.remember_names(value, list);
     }
 
     /// Examines a document that the view's edition leaves out because it has a time to live.
@@ -157,6 +159,15 @@ fn remember(
 }
 
 impl Census {
+    /// Remembers the names of a document's fields, if it is among the first ones. `list` is the path in `for_each`.
+    pub(crate) fn remember_names(&mut self, document: &[u8], list: Option<&str>) {
+        if self.documents <= REMEMBERED
+            && let Ok(Value::Object(fields)) = serde_json::from_slice(document)
+        {
+            remember(self, "", &fields, list, DEPTH_MAX);
+        }
+    }
+
     /// Adds the findings about other documents of the same source.
     pub fn add(&mut self, other: Census) {
         // Documents that an edition leaves out count only as changed.
@@ -278,8 +289,24 @@ impl Definition {
         for (expression, _) in declared.expressions() {
             fields.extend(Filter::fields(expression, declared.for_each.as_deref())?);
         }
+
+        fields.retain(|path| !is_fetched(path, &declared.joins, &declared.fetches));
+        fields.extend(our_fields(&declared.joins).filter(|path| *path != KEY_FIELD).cloned());
+        // An aggregate fetches by the values of its rows, which the definition has checked.
+        for (_, fetch) in declared.fetches.iter().filter(|_| self.kind != Kind::Aggregate) {
+            let template = fetch.template()?;
+            fields.extend(template.fields().filter(|path| !declared.fields.contains_key(*path)).map(str::to_owned));
+        }
         Ok(fields)
     }
+}
+
+/// Whether a path names a fetched field, which no document needs to have.
+fn is_fetched(path: &str, joins: &[(String, Join)], fetches: &[(String, Fetch)]) -> bool {
+    let is_in_join = |(name, join): &(String, Join)| {
+        path_inside(name, path).is_some_and(|rest| is_fetched(rest, &join.joins, &join.fetches))
+    };
+    fetches.iter().any(|(name, _)| name == path) || joins.iter().any(is_in_join)
 }
 
 #[cfg(test)]

@@ -160,6 +160,10 @@ impl StoredSum {
 
     /// Adds the next row in the order of encoded keys.
     pub fn add(&mut self, row_key: &Bytes, value: Bytes) -> Result<()> {
+        if !self.projector.derives(row_key) {
+            return Ok(());
+        }
+
         let is_single = !is_of_group(row_key);
         self.found.count += 1;
         if is_single {

@@ -1,27 +1,32 @@
 //! Computes what one document contributes to a view: its tags, and its rows and sums under each of them.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::types::{self, Edition, percent_encoded};
 
+use super::aggregates::Measure;
 use super::average::counted;
 use super::computed::ComputedFields;
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
-use super::document::{Document, Scalar, scalar_of};
+use super::document::{Document, Scalar, scalar_of, without_mark};
 use super::elements::{Element, Fields, counter_document, counter_of};
 use super::filter::{Filter, Place, Run};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
-use super::order::{ordering, sort_value};
+use super::order::{canonical_json, ordering, sort_value};
 use super::source::{PartitionValue, Source};
 use super::spelling::Spelling;
 use super::time_zone::TimeZones;
 
 /// Memory reserved at once for the part of a key after its tag, in bytes.
 const REST_BYTES_USUAL: usize = 80;
+/// Longest encoded values of a group, in bytes. The key of its visible row contains them three times.
+const GROUP_BYTES_MAX: usize = 1_000;
+/// Longest encoded value of `count_distinct` together with its group, in bytes.
+const DISTINCT_BYTES_MAX: usize = 4_000;
 
 /// An error says why a document is bad. It names fields and contains no values.
 type Result<T> = std::result::Result<T, String>;
@@ -47,7 +52,10 @@ pub(crate) struct Contributor {
     number_in_keys: String,
     kind: Kind,
     edition: Edition,
-    functions: Vec<Function>,
+    measures: Vec<Measure>,
+    counts_distinct: bool,
+    /// The beginning of all tags, if the rows belong to a hidden step.
+    tag_prefix: String,
     /// See [`shared_members`].
     shared: Vec<Option<u8>>,
     filter: Option<Filter>,
@@ -73,6 +81,7 @@ impl Contributor {
         number: usize,
         edition: Edition,
         zones: &Arc<TimeZones>,
+        tag_prefix: &str,
     ) -> types::Result<Contributor> {
         let declared = definition.sources[number].clone();
         let compile = |text: &str, place| Filter::compile_for(text, declared.usage(place), edition, zones.clone());
@@ -91,7 +100,9 @@ impl Contributor {
             number_in_keys: if definition.sources.len() > 1 { format!("/{number}") } else { String::new() },
             kind: definition.kind,
             edition,
-            functions: definition.functions()?.into_iter().map(|aggregate| aggregate.function).collect(),
+            measures: definition.measures()?.into_iter().map(|(_, measure)| measure).collect(),
+            counts_distinct: definition.counts_distinct(),
+            tag_prefix: tag_prefix.to_owned(),
             shared: shared_members(definition, edition)?,
             filter,
             computed: ComputedFields::new(definition, &declared, edition, zones)?,
@@ -112,13 +123,26 @@ impl Contributor {
     }
 
     /// The contributions of a source row, in the order of their tags. Empty if it does not belong to the view.
-    pub fn contributions(&self, key: &[u8], value: &[u8]) -> Result<Vec<Contribution>> {
+    ///
+    /// Adds the row's values for `count_distinct` to `distinct`, each as `SUM/TAG/VALUE`. SUM is the position of the count
+    /// among the sums of the group.
+    pub fn contributions(
+        &self,
+        key: &[u8],
+        value: &[u8],
+        distinct: &mut BTreeSet<String>,
+    ) -> Result<Vec<Contribution>> {
+        if !self.declared.joins.is_empty()
+            && let (Some(why), _) = without_mark(value)
+        {
+            return Err(why);
+        }
         if !self.declared.counter {
-            return self.of_document(key, value, value);
+            return self.of_document(key, value, value, distinct);
         }
         match counter_of(value) {
             Some(counter) => {
-                self.of_document(key, counter.to_string().as_bytes(), counter_document(counter).as_bytes())
+                self.of_document(key, counter.to_string().as_bytes(), counter_document(counter).as_bytes(), distinct)
             }
             // `where` can exclude the other rows of a table by their keys.
             None if self.filter.as_ref().is_some_and(|filter| filter.passes(key, b"{}") == Ok(false)) => Ok(Vec::new()),
@@ -126,7 +150,13 @@ impl Contributor {
         }
     }
 
-    fn of_document<'a>(&'a self, key: &'a [u8], value: &'a [u8], document: &'a [u8]) -> Result<Vec<Contribution>> {
+    fn of_document<'a>(
+        &'a self,
+        key: &'a [u8],
+        value: &'a [u8],
+        document: &'a [u8],
+        distinct: &mut BTreeSet<String>,
+    ) -> Result<Vec<Contribution>> {
         let fields = Fields::parse(document, self.declared.for_each.as_deref())?;
         let mut input = Input { key, value, document, fields };
         let Some(elements) = self.passing_elements(&input)? else { return Ok(Vec::new()) };
@@ -142,7 +172,7 @@ impl Contributor {
             check_key(&part.tag, &key::totals())?;
             match self.kind {
                 Kind::Rekeyed => self.add_visible_rows(&mut part, &input, &elements)?,
-                Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements)?,
+                Kind::Aggregate => self.add_aggregates(&mut part, &input, &elements, distinct)?,
                 Kind::Merged => {
                     let rest = [&key::members_of_part(self.number)[..], key].concat();
                     part.add_row(&input, rest, self.row(&input, &elements))?;
@@ -189,7 +219,15 @@ impl Contributor {
                         .ok_or_else(|| format!("the field {name} is missing or empty"))?,
                 });
             }
-            let tag = key::tag_of_values(&values.iter().map(|value| &**value).collect::<Vec<&str>>());
+            for path in &self.declared.group_by {
+                values.push(canonical_json(input.fields.scalar(path, &element)?));
+            }
+
+            let mut tag = key::tag_of_values(&values.iter().map(|value| &**value).collect::<Vec<&str>>());
+            if !self.declared.group_by.is_empty() && tag.len() > GROUP_BYTES_MAX {
+                return Err(format!("its values in partition_by and group_by have more than {GROUP_BYTES_MAX} bytes"));
+            }
+            tag.insert_str(0, &self.tag_prefix);
             input.fields.produce(tag.len())?;
             by_tag.entry(tag).or_default().push(element);
         }
@@ -235,8 +273,22 @@ impl Contributor {
         part: &mut Contribution,
         input: &Input<'a>,
         elements: &[Element<'a>],
+        distinct: &mut BTreeSet<String>,
     ) -> Result<()> {
-        for (place, function) in self.functions.iter().enumerate() {
+        for (place, measure) in self.measures.iter().enumerate() {
+            let function = match measure {
+                Measure::CountDistinct(path) => {
+                    part.add_distinct_values(input, path, elements, distinct)?;
+                    continue;
+                }
+                // Distinct values add to the count of their group too, so the documents need a sum of their own.
+                Measure::Function(Function::Count) if self.counts_distinct => {
+                    part.sums.push(counted(part.count as usize));
+                    continue;
+                }
+                Measure::Function(function) => function,
+            };
+
             let Some(path) = function.path().filter(|_| self.shared[place].is_none()) else { continue };
             let counts_once = self.declared.distinct && input.fields.in_element(path).is_none();
             let elements = if counts_once { &elements[..1] } else { elements };
@@ -286,6 +338,42 @@ impl Contributor {
 }
 
 impl Contribution {
+    /// Collects the values of a field, and adds an empty sum for their count. A later step fills that.
+    fn add_distinct_values<'a>(
+        &mut self,
+        input: &Input<'a>,
+        path: &'a str,
+        elements: &[Element<'a>],
+        distinct: &mut BTreeSet<String>,
+    ) -> Result<()> {
+        for element in elements {
+            let scalar = input.fields.scalar(path, element)?;
+            if scalar == Scalar::Nothing {
+                continue;
+            }
+
+            let value = key::tag_of_text(&canonical_json(scalar));
+            let named = format!("{}/{}/{value}", self.sums.len(), String::from_utf8_lossy(&self.tag));
+            if named.len() > DISTINCT_BYTES_MAX {
+                return Err(format!("the field {path} is too long for count_distinct"));
+            }
+            input.fields.produce(named.len())?;
+            distinct.insert(named);
+        }
+        self.sums.push(Decimal::default());
+        Ok(())
+    }
+
+    /// What one distinct value adds to its group, which has this number of sums. It also counts as a document, so the
+    /// totals stay until the value has left.
+    pub(crate) fn of_distinct_value(named: &[u8], sum_count: usize) -> Option<Contribution> {
+        let mut parts = std::str::from_utf8(named).ok()?.split('/');
+        let mut sums = vec![Decimal::default(); sum_count];
+        *sums.get_mut(parts.next()?.parse::<usize>().ok()?)? = counted(1);
+        let tag = parts.next().filter(|tag| !tag.is_empty() && !tag.contains('{'))?;
+        Some(Contribution { tag: tag.to_owned().into(), rows: Vec::new(), count: 1, sums })
+    }
+
     fn add_row(&mut self, input: &Input<'_>, rest: Vec<u8>, value: Bytes) -> Result<()> {
         check_key(&self.tag, &rest)?;
         input.fields.produce(self.tag.len() + rest.len() + value.len())?;
@@ -327,9 +415,9 @@ fn extreme<'a>(
 pub(crate) fn shared_members(definition: &Definition, edition: Edition) -> types::Result<Vec<Option<u8>>> {
     // A document with a list offers another element for the minimum than for the maximum.
     let may_share = edition.shares_members() && definition.sources.iter().all(|source| source.for_each.is_none());
-    let aggregates = definition.functions()?;
-    let field_at = |place: usize| match &aggregates[place].function {
-        Function::Min(path) | Function::Max(path) if may_share => Some(path),
+    let aggregates = definition.measures()?;
+    let field_at = |place: usize| match &aggregates[place].1 {
+        Measure::Function(Function::Min(path) | Function::Max(path)) if may_share => Some(path),
         _ => None,
     };
 
@@ -341,6 +429,6 @@ pub(crate) fn shared_members(definition: &Definition, edition: Edition) -> types
     Ok((0..aggregates.len()).map(first_with_field).collect())
 }
 
-fn order_of(scalar: &Scalar<'_>, descending: bool, path: &str) -> Result<String> {
+pub(crate) fn order_of(scalar: &Scalar<'_>, descending: bool, path: &str) -> Result<String> {
     ordering(scalar, descending).ok_or_else(|| format!("the field {path} has too many digits to order rows by it"))
 }

@@ -2,31 +2,31 @@
 //! without the sources.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use trivet_base::types::{Edition, Error, Level, Result, SHARDS_MAX, check_table_name};
 
+use super::aggregates::Measure;
+pub use super::aggregates::{Aggregate, Function};
 use super::elements::path_inside;
 use super::excerpt::{clipped, place, shortened};
 use super::filter::{self, Filter, Usage};
+pub use super::paths::PATH_BYTES_MAX;
+use super::paths::{OrderBy, check_include, check_name, check_order_by, check_path};
+use super::related::{Related, check_path_in_joins, check_related, our_fields};
 use super::source::{PartitionValue, Source, each_name_once, labels_of};
 
 /// Longest definition, in bytes.
 pub const DEFINITION_BYTES_MAX: usize = 64 << 10;
 /// Maximum number of sources.
 pub const SOURCES_MAX: usize = 8;
-/// Maximum number of fields in `order_by`.
-const ORDER_MAX: usize = 8;
-/// Maximum number of fields in `include`.
-const INCLUDE_MAX: usize = 64;
+/// Maximum number of joins, and of fetches, in all sources together.
+const RELATED_MAX: usize = 8;
 /// Maximum number of computed fields of a source.
 const COMPUTED_FIELDS_MAX: usize = 32;
 /// Maximum number of aggregates.
 pub const AGGREGATES_MAX: usize = 16;
-/// Longest path of a field, in bytes.
-pub const PATH_BYTES_MAX: usize = 256;
 /// Default number of shards.
 const SHARDS_DEFAULT: u32 = 4;
 
@@ -53,6 +53,13 @@ pub struct Definition {
     /// The offsets of the time zones that the expressions name. The node that creates the view adds missing ones.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub time_zones: BTreeMap<String, String>,
+    /// The order of the groups within a partition, by values of their rows. Only with `group_by`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub order_by: Vec<OrderBy>,
+    /// Whether the view advances from snapshot to snapshot. Parsing sets it for each view that needs it.
+    // `ViewDescriptor::has_cuts` relies on this being the last field.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub whole_transactions: bool,
 }
 
 /// Kinds of view rows.
@@ -76,74 +83,6 @@ pub enum BadDocuments {
     Skip,
     /// Stop until the document is replaced or deleted.
     Stop,
-}
-
-/// A value in the row of a group.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Aggregate {
-    /// The value's name in the row.
-    pub name: String,
-    /// The function that computes the value.
-    pub function: Function,
-}
-
-/// A function of the documents of a group.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Function {
-    /// The number of documents.
-    Count,
-    /// The sum of a field.
-    Sum(String),
-    /// The least value of a field.
-    Min(String),
-    /// The greatest value of a field.
-    Max(String),
-    /// The average of a field.
-    Avg(String),
-}
-
-impl Function {
-    /// The field that the function reads.
-    pub(crate) fn path(&self) -> Option<&str> {
-        match self {
-            Function::Count => None,
-            Function::Sum(path) | Function::Min(path) | Function::Max(path) | Function::Avg(path) => Some(path),
-        }
-    }
-}
-
-impl FromStr for Function {
-    type Err = Error;
-
-    fn from_str(text: &str) -> Result<Function> {
-        let text = text.trim();
-        if text == "count" {
-            return Ok(Function::Count);
-        }
-        let inside = text.strip_suffix(')').and_then(|text| text.split_once('('));
-        let Some((name, path)) = inside else {
-            let text = format!(
-                "'{}' is not an aggregate function; use count, sum(FIELD), avg(FIELD), min(FIELD) or max(FIELD)",
-                shortened(text)
-            );
-            return Err(Error::invalid(text));
-        };
-        if name.trim() == "count" {
-            return Err(Error::invalid("write count without brackets: it counts the documents of a group"));
-        }
-        let path = path.trim().to_owned();
-        check_path("an aggregate", &path)?;
-        match name.trim() {
-            "sum" => Ok(Function::Sum(path)),
-            "avg" => Ok(Function::Avg(path)),
-            "min" => Ok(Function::Min(path)),
-            "max" => Ok(Function::Max(path)),
-            other => Err(Error::invalid(format!(
-                "'{}' is not an aggregate function; use count, sum, avg, min or max",
-                shortened(other)
-            ))),
-        }
-    }
 }
 
 fn shards_default() -> u32 {
@@ -175,7 +114,7 @@ impl Definition {
             let place = offset.map(|offset| format!("{}: ", place(text, offset))).unwrap_or_default();
             Error::invalid(format!("the definition of the view cannot be read: {place}{}", clipped(cause)))
         };
-        let definition: Definition = if text.trim_start().starts_with('{') {
+        let mut definition: Definition = if text.trim_start().starts_with('{') {
             serde_json::from_str(text).map_err(|error| {
                 let lines = text.split_inclusive('\n').take(error.line().saturating_sub(1));
                 let offset = lines.map(str::len).sum::<usize>() + error.column().saturating_sub(1);
@@ -185,6 +124,7 @@ impl Definition {
         } else {
             toml::from_str(text).map_err(|error| refused(error.span().map(|span| span.start), error.message()))?
         };
+        definition.whole_transactions |= definition.has_steps() || definition.has_fetches();
         definition.check()?;
         Ok(definition)
     }
@@ -206,12 +146,17 @@ impl Definition {
     }
 
     fn expressions(&self) -> impl Iterator<Item = (&str, Usage)> {
-        self.sources.iter().flat_map(Source::expressions)
+        let conditions = self.related().joins.into_iter().filter_map(|join| join.filter.as_deref());
+        self.sources.iter().flat_map(Source::expressions).chain(conditions.map(|text| (text, Usage::default())))
     }
 
     /// Checks that all nodes of a cluster at this feature level can maintain the view.
     pub fn check_level(&self, level: Level) -> Result<()> {
         let any = |has: fn(&Source) -> bool| self.sources.iter().any(has);
+        if self.whole_transactions || self.labels().is_empty() {
+            let feature = "views with join, fetch, group_by, count_distinct, whole_transactions or partition_by = []";
+            return level.require(Level::VIEW_CUTS, feature);
+        }
         if any(|source| !source.fields.is_empty()) || !self.time_zones.is_empty() {
             return level.require(Level::COMPUTED_FIELDS, "views with fields or the name of a time zone");
         }
@@ -235,9 +180,41 @@ impl Definition {
         serde_json::to_string(self).expect("a definition is plain data")
     }
 
-    /// The names of the source tables, in the order of the definition.
+    /// The names of all tables that the view reads, each once: the sources, then the joined and the fetched tables.
     pub fn source_tables(&self) -> Vec<&str> {
-        self.sources.iter().map(|source| source.table.as_str()).collect()
+        let mut tables: Vec<&str> = self.sources.iter().map(|source| source.table.as_str()).collect();
+        let Related { joins, fetches } = self.related();
+        for table in joins.iter().map(|join| &join.table).chain(fetches.iter().map(|fetch| &fetch.table)) {
+            if !tables.contains(&table.as_str()) {
+                tables.push(table);
+            }
+        }
+        tables
+    }
+
+    fn related(&self) -> Related<'_> {
+        let mut related = Related::default();
+        self.sources.iter().for_each(|source| related.add(&source.joins, &source.fetches));
+        related
+    }
+
+    /// Whether a source has a join.
+    pub fn has_joins(&self) -> bool {
+        !self.related().joins.is_empty()
+    }
+
+    /// Whether answers have fields that the view does not store.
+    pub fn has_fetches(&self) -> bool {
+        !self.related().fetches.is_empty()
+    }
+
+    /// Whether the visible rows are derived from hidden ones.
+    pub fn has_steps(&self) -> bool {
+        self.has_joins() || self.counts_distinct() || !self.group_labels().is_empty()
+    }
+
+    pub(crate) fn counts_distinct(&self) -> bool {
+        self.measures().unwrap_or_default().iter().any(|(_, measure)| matches!(measure, Measure::CountDistinct(_)))
     }
 
     /// The name of the grouping field in the rows of groups: the last component of the first source's `partition_by`.
@@ -250,8 +227,17 @@ impl Definition {
         self.sources.first().map(|first| labels_of(&first.partition_by, &first.partition_values)).unwrap_or_default()
     }
 
-    /// The aggregate functions, each with the name of its value in a group's row.
+    /// The aggregate functions except `count_distinct`, each with the name of its value in a group's row.
     pub fn functions(&self) -> Result<Vec<Aggregate>> {
+        let functions = self.measures()?.into_iter().filter_map(|(name, measure)| match measure {
+            Measure::Function(function) => Some(Aggregate { name, function }),
+            Measure::CountDistinct(_) => None,
+        });
+        Ok(functions.collect())
+    }
+
+    /// All aggregates with their names.
+    pub(crate) fn measures(&self) -> Result<Vec<(String, Measure)>> {
         let read = |(name, function): (&String, &Value)| {
             let function = function.as_str().ok_or_else(|| {
                 Error::invalid(format!(
@@ -259,15 +245,15 @@ impl Definition {
                     shortened(name)
                 ))
             })?;
-            Ok(Aggregate { name: name.clone(), function: function.parse()? })
+            Ok((name.clone(), function.parse()?))
         };
         self.aggregates.iter().map(read).collect()
     }
 
     /// The arguments of the aggregates.
     pub(crate) fn aggregated_paths(&self) -> BTreeSet<String> {
-        let functions = self.functions().unwrap_or_default();
-        functions.iter().filter_map(|aggregate| aggregate.function.path()).map(str::to_owned).collect()
+        let measures = self.measures().unwrap_or_default();
+        measures.iter().filter_map(|(_, measure)| measure.path()).map(str::to_owned).collect()
     }
 
     fn check(&self) -> Result<()> {
@@ -278,7 +264,7 @@ impl Definition {
         if self.sources.is_empty() || self.sources.len() > SOURCES_MAX {
             return Err(Error::invalid(format!("a view has 1 to {SOURCES_MAX} sources, not {}", self.sources.len())));
         }
-        let functions = self.functions()?;
+        let functions = self.measures()?;
         match self.kind {
             Kind::Aggregate if functions.is_empty() || functions.len() > AGGREGATES_MAX => {
                 let text = format!("an aggregate view needs 1 to {AGGREGATES_MAX} aggregates, under [aggregates]");
@@ -298,7 +284,7 @@ impl Definition {
                 shortened(label)
             )));
         }
-        for Aggregate { name, .. } in &functions {
+        for (name, _) in &functions {
             if name.is_empty() || name.len() > PATH_BYTES_MAX {
                 return Err(Error::invalid(format!("the name of an aggregate must have 1 to {PATH_BYTES_MAX} bytes")));
             }
@@ -313,6 +299,40 @@ impl Definition {
                 return Err(Error::invalid(format!("{} is named twice among the sources", source.table)));
             }
             self.check_source(number, source)?;
+        }
+        self.check_groups()?;
+        self.check_cuts()
+    }
+
+    fn check_cuts(&self) -> Result<()> {
+        if self.whole_transactions && self.on_bad_document == BadDocuments::Stop {
+            return Err(Error::invalid(
+                "this view shows whole transactions, so the correction of a bad document would wait behind it: remove \
+                 on_bad_document = \"stop\"",
+            ));
+        }
+        let related = self.related();
+        if related.joins.len().max(related.fetches.len()) > RELATED_MAX {
+            return Err(Error::invalid(format!("a view has at most {RELATED_MAX} joins and {RELATED_MAX} fetches")));
+        }
+
+        for source in &self.sources {
+            check_related(&source.joins, &source.fetches)?;
+            let has_bare_rows = self.kind != Kind::Aggregate && source.include.is_none();
+            if source.counter && (!source.joins.is_empty() || has_bare_rows && !source.fetches.is_empty()) {
+                return Err(Error::invalid(
+                    "a counter has no fields to join or fetch by: remove join, fetch or counter",
+                ));
+            }
+            if let Some(name) = our_fields(&source.joins).find(|path| source.fields.contains_key(*path)) {
+                return Err(Error::invalid(format!(
+                    "joins come before fields, so on cannot use {name}: name a stored field"
+                )));
+            }
+
+            our_fields(&source.joins).try_for_each(|path| check_path_in_joins(path, &source.joins, None))?;
+            let mut paths = source.paths().into_iter().chain(self.aggregated_paths()).chain(source.for_each.clone());
+            paths.try_for_each(|path| check_path_in_joins(&path, &source.joins, source.for_each.as_deref()))?;
         }
         Ok(())
     }
@@ -347,34 +367,17 @@ impl Definition {
         check_computed_names(source)?;
         if !source.order_by.is_empty() && self.kind != Kind::Rekeyed {
             return Err(Error::invalid(
-                "order_by belongs to a view of kind = \"rekeyed\": others have one row for each tag",
+                "order_by belongs to a view of kind = \"rekeyed\": to sort groups, use group_by and an order_by at the top",
             ));
         }
-        if source.order_by.len() > ORDER_MAX {
-            return Err(Error::invalid(format!(
-                "order_by names more fields than allowed: use at most {ORDER_MAX} fields"
-            )));
-        }
-        source.order_by.iter().try_for_each(|order| check_path("order_by", &order.path))?;
+        check_order_by(&source.order_by)?;
         if let Some(include) = &source.include {
             if self.kind == Kind::Aggregate {
                 return Err(Error::invalid(
                     "include does not belong to an aggregate view, whose rows hold the aggregates",
                 ));
             }
-            if include.is_empty() || include.len() > INCLUDE_MAX {
-                let text = format!("include names 1 to {INCLUDE_MAX} fields; leave it out for the whole document");
-                return Err(Error::invalid(text));
-            }
-            for (number, path) in include.iter().enumerate() {
-                check_path("include", path)?;
-                let twice = |other: &String| path_inside(other, path).or(path_inside(path, other)).is_some();
-                if include[..number].iter().any(twice) {
-                    return Err(Error::invalid(format!(
-                        "include names {path} twice, or together with a field that contains it or lies in it"
-                    )));
-                }
-            }
+            check_include(include)?;
         }
         match (&source.part, self.kind) {
             (None, Kind::Merged) => {
@@ -426,25 +429,10 @@ fn check_computed_names(source: &Source) -> Result<()> {
     }
 
     for name in source.fields.keys() {
-        let is_word = name.chars().all(|sign| sign.is_alphanumeric() || sign == '_');
-        if !is_word || !(1..=PATH_BYTES_MAX).contains(&name.len()) {
-            return Err(Error::invalid(format!(
-                "a name in fields has 1 to {PATH_BYTES_MAX} bytes of letters, digits and _, unlike '{}'",
-                shortened(name)
-            )));
-        }
+        check_name("fields", name)?;
         if source.for_each.as_ref().is_some_and(|list| path_inside(name, list).is_some()) {
             return Err(Error::invalid(format!("fields.{name} would hide the list of for_each: give it another name")));
         }
-    }
-    Ok(())
-}
-
-fn check_path(of: &str, path: &str) -> Result<()> {
-    if path.is_empty() || path.len() > PATH_BYTES_MAX || path.split('.').any(str::is_empty) {
-        let text =
-            format!("{of} names a field like user.id, of 1 to {PATH_BYTES_MAX} bytes, not '{}'", shortened(path));
-        return Err(Error::invalid(text));
     }
     Ok(())
 }

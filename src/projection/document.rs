@@ -11,6 +11,7 @@ use serde_json::value::RawValue;
 const FIELDS_USUAL: usize = 16;
 
 /// A JSON document whose field values are not parsed yet.
+#[derive(Default)]
 pub struct Document<'a> {
     /// The fields in the order of the text. A view reads few of them, so searching costs less than hashing all names.
     fields: Vec<(Text<'a>, &'a RawValue)>,
@@ -67,7 +68,7 @@ impl<'a> Document<'a> {
     }
 
     /// The value of a field. If several fields have this name, the last one counts.
-    fn field(&self, name: &str) -> Option<&'a RawValue> {
+    pub fn field(&self, name: &str) -> Option<&'a RawValue> {
         self.fields.iter().rfind(|(known, _)| known.0 == name).map(|(_, value)| *value)
     }
 
@@ -131,6 +132,19 @@ fn nest(fields: &[(Vec<&str>, &str)], depth: usize, out: &mut String) {
         }
     }
     out.push('}');
+}
+
+/// Marks a document of a join as bad.
+pub fn marked_bad(why: &str, document: &[u8]) -> Vec<u8> {
+    [b"!", why.as_bytes(), b"\0", document].concat()
+}
+
+/// Splits a document of a join into the reason why it is bad, if it is, and its JSON.
+pub fn without_mark(stored: &[u8]) -> (Option<String>, &[u8]) {
+    match stored.strip_prefix(b"!").and_then(|_| stored.iter().rposition(|&byte| byte == 0)) {
+        Some(end) => (Some(String::from_utf8_lossy(&stored[1..end]).into_owned()), &stored[end + 1..]),
+        None => (None, stored),
+    }
 }
 
 /// Appends a text, encoded as JSON.

@@ -7,8 +7,9 @@
 //! {TAG}\x01t                             the totals of a group
 //! {TAG}\x01mAGGREGATE:ORDER/SOURCE/KEY   a value of a document in a group, for a minimum or maximum
 //! {TAG}\x01pSOURCE/KEY                   a document that can become a part of a merged document
+//! {\x01STEP:TAG}…                        any of these rows in a hidden step (see `steps`)
 //! ```
-//! The rows of the last two kinds are called *members*. SOURCE and AGGREGATE are positions in the definition. `/SOURCE`
+//! The rows with `m` and `p` are called *members*. SOURCE and AGGREGATE are positions in the definition. `/SOURCE`
 //! is omitted if the view has only one source. ORDER is an encoded field value (see `order`). In a visible row,
 //! the last ORDER can be followed by the spellings of times (see `spelling`).
 //!
@@ -19,6 +20,7 @@
 use std::borrow::Cow;
 
 use bytes::Bytes;
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{percent_decoded, percent_encoded};
 
 use super::document::Scalar;
@@ -27,10 +29,22 @@ use super::document::Scalar;
 pub const VIEW_KEY_BYTES_MAX: usize = 4_096;
 /// The byte after the braces of the tag in every hidden key, and in no visible one.
 const HIDDEN: u8 = 1;
+/// The key of the hidden row whose versions are the cuts of a view.
+pub const CUT_KEY: &[u8] = b"{\x01cut}";
 
 /// Whether a key of a view belongs to a hidden row, which only view maintenance uses.
 pub fn hides(key: &[u8]) -> bool {
-    hidden_prefix(key).is_some()
+    hidden_prefix(key).is_some() || (has_hidden_tag(key) && !planted::is(Bug::StepRowIsRead))
+}
+
+/// Whether a key belongs to a hidden step, or is the [`CUT_KEY`]. No request can name such a tag.
+pub fn has_hidden_tag(key: &[u8]) -> bool {
+    key.starts_with(&[b'{', HIDDEN])
+}
+
+/// The beginning of all tags of a hidden step.
+pub fn step_prefix(step: usize) -> String {
+    format!("{}{step}:", char::from(HIDDEN))
 }
 
 /// The prefix that all hidden rows with the tag of this key share; `None` if the key does not belong to a hidden row.
@@ -49,8 +63,10 @@ pub fn tag_of_text(text: &str) -> String {
 /// `acme,2026-03-01`, and a comma or a backslash inside one of them gets a backslash before it. The result is encoded
 /// like a single text, so reads and grants treat it like any other tag.
 pub fn tag_of_values(values: &[&str]) -> String {
-    if let [value] = values {
-        return tag_of_text(value);
+    match values {
+        [] => return "all".to_owned(),
+        [value] => return tag_of_text(value),
+        _ => {}
     }
     let escaped: Vec<String> = values.iter().map(|value| value.replace('\\', r"\\").replace(',', r"\,")).collect();
     tag_of_text(&escaped.join(","))

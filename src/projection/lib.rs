@@ -9,7 +9,8 @@
 //! does that for a sample of documents.
 //!
 //! A document makes one [`Contribution`] to each of its tags. With `for_each`, it has a tag for each element of a list.
-//! The steps are `for_each`, `where`, the `computed` fields, and then the tags and rows.
+//! The order is `join`, `for_each`, `where`, the `computed` fields, and then the tags and rows. Joins, groups and distinct
+//! counts need several projectors (`steps`), and `fetch` adds fields when a row is read.
 //!
 //! Releases differ in how they read documents. The view's edition (`types::Edition`) says which rules apply.
 //!
@@ -24,6 +25,7 @@
 //!
 //! Not here: reading changes and sending effects (`views`), storing them (`shard::views`).
 
+mod aggregates;
 mod apply;
 mod average;
 pub mod basic;
@@ -38,17 +40,24 @@ mod effect;
 mod elements;
 mod exact_number;
 mod excerpt;
+mod fetch;
 mod filter;
+mod groups;
+mod join_side;
 mod key;
 mod lookup;
 mod number_forms;
 mod order;
+mod paths;
 mod preview;
 mod projector;
 mod recompute;
+mod related;
 mod replacement;
+mod sample;
 mod source;
 mod spelling;
+mod steps;
 #[cfg(test)]
 mod tests;
 mod time_order;
@@ -65,11 +74,16 @@ pub use definition::{
     Aggregate, BadDocuments, DEFINITION_BYTES_MAX, Definition, Function, Kind, stops_at_bad_documents,
 };
 pub use effect::{Effect, RowChange, coalesce};
-pub use key::{VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text, tag_of_values, values_of_tag};
+pub use fetch::{FetchPage, Fetcher, row_too_large};
+pub use key::{CUT_KEY, VIEW_KEY_BYTES_MAX, hidden_prefix, hides, tag_of_text, tag_of_values, values_of_tag};
 pub use lookup::KeyFormat;
 pub use preview::Preview;
 pub use projector::{Projected, Projector};
 pub use recompute::Recompute;
+pub use related::{Fetch, Join};
 pub use replacement::{ReplacementRisks, ReplacementSample};
+pub use sample::{ChangeCost, MatchFindings, SampleLimits, SampleRead, Sampler, ViewCost, ViewSample};
 pub use source::{OrderBy, PartitionValue, Source};
+pub use steps::{Evaluation, InputReader, Snapshots, StepInput, StepKind, ViewPlan, ViewStep};
+pub use warnings::SharedTagSearch;
 pub use window::{RowSum, Window, is_of_group};

@@ -43,6 +43,10 @@ struct SourceFormat {
 impl KeyFormat {
     /// Takes the format from a definition, for a view of the newest edition.
     pub fn of(definition: &Definition) -> KeyFormat {
+        if let Some(sorted) = definition.sorted_groups() {
+            return KeyFormat::of(&sorted);
+        }
+
         let name = |order: &OrderBy| format!("{}:", serde_json::Value::from(order.path.as_str()));
         let sources = definition.sources.iter().map(|source| SourceFormat {
             order_by: source.order_by.clone(),
@@ -69,6 +73,9 @@ impl KeyFormat {
     ///
     /// Errors: `INVALID_REQUEST` if the keys of the view cannot answer the lookup.
     pub fn range(&self, name: &str, lookup: &Lookup) -> Result<(Bytes, Bytes)> {
+        if self.labels.is_empty() && !lookup.partition.is_empty() {
+            return Err(Error::invalid(format!("{name} has only one partition: look it up without a value")));
+        }
         if lookup.partition.len() != self.labels.len() || lookup.partition.iter().any(String::is_empty) {
             let labels = self.labels.join(", ");
             return Err(Error::invalid(format!(

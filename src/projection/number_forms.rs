@@ -26,6 +26,9 @@ impl NumberForms {
             _ => None,
         });
         let ordering = source.order_by.iter().map(|order| order.path.clone()).chain(extremes);
+        let is_sort_key = |label: &str| definition.order_by.iter().any(|order| order.path == label);
+        let groups = source.group_by.iter().zip(definition.group_labels()).filter(|(_, label)| is_sort_key(label));
+        let ordering = ordering.chain(groups.map(|(path, _)| path.clone()));
         let is_stored = |path: &String| !source.fields.contains_key(path);
 
         NumberForms {

@@ -2,10 +2,12 @@
 //! compared exactly, whatever their size; strings by their bytes. No encoding is a prefix of another, so the rest of a
 //! key cannot change the order.
 
+use std::borrow::Cow;
+
 use trivet_base::types::Edition;
 
 use super::decimal::Digits;
-use super::document::Scalar;
+use super::document::{Scalar, push_text};
 use super::spelling::Spelling;
 use super::time_order::sort_text;
 
@@ -28,6 +30,35 @@ pub fn sort_value<'a>(scalar: &Scalar<'a>, edition: Edition) -> Scalar<'a> {
         _ => None,
     };
     sorted.map_or_else(|| scalar.clone(), |text| Scalar::Text(text.into()))
+}
+
+/// The text by which a scalar matches others in a join or a key: `42`, `42.0` and `"42"` give the same. `None` for null.
+pub fn matching_text(scalar: Scalar<'_>) -> Option<Cow<'_, str>> {
+    match scalar {
+        Scalar::Nothing => None,
+        Scalar::Bool(value) => Some(value.to_string().into()),
+        Scalar::Number(text) => Some(shortest_number(text)),
+        Scalar::Text(text) => Some(text),
+    }
+}
+
+/// The JSON of a scalar, in one spelling for all equal values.
+pub fn canonical_json(scalar: Scalar<'_>) -> Cow<'_, str> {
+    let Scalar::Text(text) = &scalar else { return matching_text(scalar).unwrap_or("null".into()) };
+    let mut json = String::new();
+    push_text(&mut json, text);
+    json.into()
+}
+
+/// A number with too many digits to compare stays as it is written.
+fn shortest_number(written: &str) -> Cow<'_, str> {
+    if written.len() <= ZEROS_MAX && written.bytes().all(|byte| byte.is_ascii_digit()) {
+        return written.into();
+    }
+    let mut json = Vec::new();
+    let decoded =
+        ordering(&Scalar::Number(written), false).and_then(|hex| write_json(hex.as_bytes(), false, None, &mut json));
+    decoded.and_then(|()| String::from_utf8(json).ok()).map_or(written.into(), Cow::Owned)
 }
 
 /// Encodes a scalar; `None` for a number with too many digits.

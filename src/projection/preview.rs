@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use trivet_base::keyspace::Layout;
-use trivet_base::types::{Edition, Partitioning, Result, TableId};
+use trivet_base::types::{Edition, Error, Partitioning, Result, TableId};
 
 use super::census::{Census, Surveyor};
 use super::definition::{Definition, Kind};
@@ -23,8 +23,12 @@ pub struct Preview {
 }
 
 impl Preview {
-    /// Starts without documents.
+    /// Starts without documents. Refuses a view with `join`, `fetch`, `group_by` or `count_distinct`.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Preview> {
+        if definition.needs_view_sample() {
+            return Err(Error::invalid("this view has several steps or fetches: use `trivet view create --dry-run`"));
+        }
+
         let projector = Projector::compile(definition, edition)?;
         let surveyor = |source| Surveyor::compile(definition, source, projector.clone(), edition);
         let surveyors = (0..definition.sources.len()).map(surveyor).collect::<Result<_>>()?;

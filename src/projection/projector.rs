@@ -1,27 +1,42 @@
 //! Compiled definitions, which turn a change of one source row into effects on rows of the view.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Edition, Result};
 
+use super::aggregates::Measure;
 use super::contribution::{Contribution, Contributor, shared_members};
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
 use super::effect::{Effect, FunctionKind, GroupValue, RowChange};
+use super::join_side::JoinSide;
 use super::key;
 
 /// A compiled definition. Clones share the compiled expressions.
 #[derive(Clone)]
 pub struct Projector {
     kind: Kind,
-    sources: Arc<[Contributor]>,
+    sources: Sources,
+    /// The beginning of all tags, if the rows belong to a hidden step.
+    tag_prefix: String,
     values: Vec<GroupValue>,
     parts: Vec<String>,
     /// The name of the field that holds the tag, or its first value, in the rows of groups.
     label: String,
+}
+
+/// What a projector makes of its sources.
+#[derive(Clone)]
+enum Sources {
+    /// The rows that the definition declares. If it has `count_distinct`, one more source has the distinct values.
+    Declared { sources: Arc<[Contributor]>, counts_distinct: bool },
+    /// A group for each value that these sources count.
+    DistinctValues(Arc<[Contributor]>),
+    /// The rows of both sides of a join.
+    Join(Arc<[JoinSide; 2]>),
 }
 
 /// The result of projecting a change of a source row.
@@ -34,35 +49,73 @@ pub struct Projected {
 }
 
 impl Projector {
-    /// Compiles a definition.
-    pub fn compile(definition: &Definition, edition: Edition) -> Result<Projector> {
+    /// Compiles the declared sources of a definition.
+    pub(crate) fn of_sources(definition: &Definition, edition: Edition, tag_prefix: String) -> Result<Projector> {
         let zones = Arc::new(definition.zone_offsets(edition)?);
-        let sources = (0..definition.sources.len()).map(|number| Contributor::new(definition, number, edition, &zones));
+        let sources = (0..definition.sources.len())
+            .map(|number| Contributor::new(definition, number, edition, &zones, &tag_prefix));
         let sources = sources.collect::<Result<Vec<_>>>()?;
-        let aggregates = definition.functions()?;
-        let values =
-            aggregates.iter().zip(shared_members(definition, edition)?).map(|(aggregate, shares_with)| GroupValue {
-                shares_with,
-                name: aggregate.name.clone(),
-                what: match aggregate.function {
-                    Function::Count => FunctionKind::Count,
-                    Function::Sum(_) => FunctionKind::Sum,
-                    Function::Min(_) => FunctionKind::Min,
-                    Function::Max(_) => FunctionKind::Max,
-                    Function::Avg(_) => FunctionKind::Avg,
-                },
-            });
+
+        let counts_distinct = definition.counts_distinct();
+        let measures = definition.measures()?.into_iter().zip(shared_members(definition, edition)?);
+        let values = measures.map(|((name, measure), shares_with)| {
+            let what = match measure {
+                Measure::Function(Function::Count) if !counts_distinct => FunctionKind::Count,
+                Measure::Function(Function::Count | Function::Sum(_)) | Measure::CountDistinct(_) => FunctionKind::Sum,
+                Measure::Function(Function::Min(_)) => FunctionKind::Min,
+                Measure::Function(Function::Max(_)) => FunctionKind::Max,
+                Measure::Function(Function::Avg(_)) => FunctionKind::Avg,
+            };
+            GroupValue { name, what, shares_with }
+        });
+
+        // The rows of hidden groups have no labels. Their reader takes these from the tag.
+        let mut labels = definition.labels().into_iter().filter(|_| tag_prefix.is_empty());
+        let label = labels.next().unwrap_or_default().to_owned();
         // The labels come last, because the keys of members contain the position of their aggregate.
-        let labels = definition.labels().into_iter().skip(1);
         let labels =
             labels.map(|label| GroupValue { name: label.to_owned(), what: FunctionKind::Label, shares_with: None });
         Ok(Projector {
-            label: definition.label().to_owned(),
+            label,
             kind: definition.kind,
             values: values.chain(labels).collect(),
             parts: definition.sources.iter().filter_map(|source| source.part.clone()).collect(),
-            sources: sources.into(),
+            sources: Sources::Declared { sources: sources.into(), counts_distinct },
+            tag_prefix,
         })
+    }
+
+    /// The step that collects the values of this projector's distinct counts.
+    pub(crate) fn of_distinct_values(&self, tag_prefix: String) -> Projector {
+        let Sources::Declared { sources, .. } = &self.sources else {
+            unreachable!("only declared sources count values")
+        };
+        Projector::of_hidden_step(Kind::Aggregate, Sources::DistinctValues(sources.clone()), tag_prefix)
+    }
+
+    /// The step that stores both sides of a join.
+    pub(crate) fn of_join(sides: [JoinSide; 2]) -> Projector {
+        let tag_prefix = sides[0].tag_prefix.clone();
+        Projector::of_hidden_step(Kind::Rekeyed, Sources::Join(Arc::new(sides)), tag_prefix)
+    }
+
+    fn of_hidden_step(kind: Kind, sources: Sources, tag_prefix: String) -> Projector {
+        Projector { kind, sources, tag_prefix, values: Vec::new(), parts: Vec::new(), label: String::new() }
+    }
+
+    /// Whether a key of the view belongs to the step of this projector.
+    #[doc(hidden)]
+    pub fn derives(&self, key: &[u8]) -> bool {
+        if self.tag_prefix.is_empty() {
+            return !key::has_hidden_tag(key);
+        }
+        key.get(1..).is_some_and(|tag| tag.starts_with(self.tag_prefix.as_bytes()))
+    }
+
+    /// A source whose tag is one field of the whole document.
+    fn plain_source(&self, source: usize) -> Option<&Contributor> {
+        let Sources::Declared { sources, .. } = &self.sources else { return None };
+        sources.get(source).filter(|source| source.has_plain_tag())
     }
 
     /// Projects a change of one row of source number `source`. `before` and `after` are the row's values, `None` if
@@ -163,12 +216,12 @@ impl Projector {
     /// [`Self::tag_of`], because it reads only the field `partition_by`. `None` if the document can have no tag, or if
     /// the tags of this source are more than one field of the document.
     pub fn possible_tag(&self, source: usize, value: &[u8]) -> Option<String> {
-        self.sources.get(source).filter(|source| source.has_plain_tag())?.plain_tag(value)
+        self.plain_source(source)?.plain_tag(value)
     }
 
     /// A cheap test that is false only if the document has no tag for which `is_wanted` is true.
     pub fn may_have_tag(&self, source: usize, value: &[u8], is_wanted: impl FnOnce(&[u8]) -> bool) -> bool {
-        self.sources.get(source).is_some_and(|source| !source.has_plain_tag())
+        self.plain_source(source).is_none()
             || self.possible_tag(source, value).is_some_and(|tag| is_wanted(tag.as_bytes()))
     }
 
@@ -180,8 +233,24 @@ impl Projector {
         key: &[u8],
         value: &[u8],
     ) -> std::result::Result<Vec<Contribution>, String> {
-        let Some(source) = self.sources.get(source) else { return Ok(Vec::new()) };
-        let parts = source.contributions(key, value)?;
+        let mut distinct = BTreeSet::new();
+        let parts = match &self.sources {
+            Sources::Declared { sources, counts_distinct } => match sources.get(source) {
+                Some(source) => source.contributions(key, value, &mut distinct)?,
+                None if *counts_distinct => Vec::from_iter(Contribution::of_distinct_value(key, self.sum_count())),
+                None => Vec::new(),
+            },
+            // The step of the groups reports a bad document.
+            Sources::DistinctValues(sources) if sources[source].contributions(key, value, &mut distinct).is_err() => {
+                Vec::new()
+            }
+            Sources::DistinctValues(_) => {
+                let tags = distinct.iter().map(|named| Bytes::from(format!("{}{named}", self.tag_prefix)));
+                tags.map(|tag| Contribution { tag, rows: Vec::new(), count: 1, sums: Vec::new() }).collect()
+            }
+            Sources::Join(sides) => Vec::from_iter(sides[source].contribution(key, value)),
+        };
+
         parts.iter().for_each(|part| self.assert_valid(part));
         Ok(parts)
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use bytes::Bytes;
-use trivet_base::types::{Edition, Result};
+use trivet_base::types::{Edition, Error, Result};
 
 use super::apply::{Members, apply};
 use super::definition::Definition;
@@ -28,6 +28,9 @@ pub(crate) struct Rows(pub BTreeMap<Bytes, Bytes>);
 impl Recompute {
     /// A view without rows.
     pub fn compile(definition: &Definition, edition: Edition) -> Result<Recompute> {
+        if definition.has_steps() {
+            return Err(Error::invalid("a view with join, group_by or count_distinct cannot be computed row by row"));
+        }
         let projector = Projector::compile(definition, edition)?;
         Ok(Recompute { projector, gathered: Vec::new(), rows: Rows::default() })
     }

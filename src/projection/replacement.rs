@@ -1,7 +1,8 @@
 //! Tries a new definition and the serving one on the same documents, to find the rows that a replacement loses.
 //!
-//! A replacement takes over by itself, also if a misspelt field leaves it without rows. A narrower `where` is an ordinary
-//! change, so only an empty result or a majority of bad documents counts as a loss.
+//! A replacement takes over by itself, also if a misspelt field leaves it without rows. A narrower `where` is an
+//! ordinary change, so only an empty result or a majority of bad documents counts as a loss. So does a changed join or
+//! fetch that no longer finds anything.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +11,7 @@ use trivet_base::types::{Edition, Level, Result, Row};
 
 use super::definition::{BadDocuments, Definition};
 use super::projector::Projector;
-
-/// Number of rows of a table that a comparison reads.
-const SAMPLE_ROWS: u64 = 1_000;
+use super::sample::{Acceptance, SampleLimits, SampleRead, Sampler, ViewSample};
 
 /// What a replacement would do to the rows of a view.
 #[derive(Default)]
@@ -22,6 +21,8 @@ pub struct ReplacementRisks {
     pub losses: Vec<String>,
     /// The other effects that may be unintended.
     pub warnings: Vec<String>,
+    /// The losses that the sample can neither show nor rule out.
+    pub unchecked: Vec<String>,
 }
 
 /// A compiled definition.
@@ -29,6 +30,8 @@ struct Derivation {
     tables: Vec<String>,
     projector: Projector,
     has_expiring_rows: bool,
+    /// For a view with joins or fetches. It is filled before the rows are counted.
+    related: Option<ViewSample>,
 }
 
 /// The counts of the sampled documents of one table.
@@ -41,6 +44,9 @@ struct SampleCounts {
     turned_bad: u64,
     /// Why the first of these is bad.
     why_bad: String,
+    /// Documents that a definition may accept, depending on matches that were not read.
+    unknown_to_old: u64,
+    unknown_to_new: u64,
 }
 
 /// Counts what two definitions make of the first rows of their sources.
@@ -50,53 +56,66 @@ pub struct ReplacementSample {
     old: Derivation,
     new: Derivation,
     counts: BTreeMap<String, SampleCounts>,
+    /// The number of tables whose rows were counted.
+    counted: usize,
 }
 
 impl ReplacementSample {
+    /// Number of rows that it usually needs of a table.
+    pub const ROWS: u64 = 1_000;
     /// Maximum number of rows that it needs of a table, while one of the definitions has accepted none.
-    pub const ROWS_MAX: u64 = 20_000;
+    const ROWS_MAX: u64 = 20_000;
 
-    /// Starts without rows. `edition` is that of the old view, and `level` that of the cluster.
-    pub fn new(old: &Definition, edition: Edition, new: &Definition, level: Level) -> Result<ReplacementSample> {
+    /// Starts without rows. `edition` is that of the old view, and `level` that of the cluster. The `limits` apply to
+    /// views with joins or fetches.
+    pub fn new(
+        old: &Definition,
+        edition: Edition,
+        new: &Definition,
+        level: Level,
+        limits: SampleLimits,
+    ) -> Result<ReplacementSample> {
         let is_changed = edition != Edition::of_level(level) || old.difference(new).is_some();
         let sources = old.sources.iter().chain(&new.sources).filter(|_| is_changed);
+        let limits = is_changed.then_some(limits);
         Ok(ReplacementSample {
             name: new.name.clone(),
             on_bad_document: new.on_bad_document,
-            old: Derivation::new(old, edition, level)?,
-            new: Derivation::new(new, Edition::of_level(level), level)?,
+            old: Derivation::new(old, edition, level, limits)?,
+            new: Derivation::new(new, Edition::of_level(level), level, limits)?,
             counts: sources.map(|source| (source.table.clone(), SampleCounts::default())).collect(),
+            counted: 0,
         })
     }
 
-    /// The tables whose rows it needs.
-    pub fn tables(&self) -> Vec<String> {
-        self.counts.keys().cloned().collect()
+    /// The sample of joined documents that still needs rows.
+    fn unfinished(&mut self) -> Option<&mut ViewSample> {
+        self.old.related.iter_mut().chain(&mut self.new.related).find(|sample| !sample.is_finished())
     }
 
-    /// Counts a row, and returns whether it needs further rows of this table.
-    pub fn add(&mut self, table: &str, row: &Row) -> bool {
-        let Some(counts) = self.counts.get_mut(table) else { return false };
-        let Some(value) = &row.value else { return true };
-        let expires = row.expires_ms.is_some();
-        let is_in_old = self.old.accepts(table, &row.key, value, expires) == Ok(true);
+    /// Counts a row of the current table, and returns whether it needs further ones.
+    fn count_row(&mut self, row: &Row) -> bool {
+        let Some((table, counts)) = self.counts.iter_mut().nth(self.counted) else { return false };
+        let old = self.old.acceptance(table, row);
         counts.read += 1;
-        counts.in_old += u64::from(is_in_old);
+        counts.unknown_to_old += u64::from(old == Acceptance::Unknown);
+        counts.in_old += u64::from(old == Acceptance::Accepted);
 
-        match self.new.accepts(table, &row.key, value, expires) {
-            Ok(belongs) => counts.in_new += u64::from(belongs),
-            Err(why) if is_in_old => {
+        match (old, self.new.acceptance(table, row)) {
+            (_, Acceptance::Accepted) => counts.in_new += 1,
+            (_, Acceptance::Unknown) => counts.unknown_to_new += 1,
+            (Acceptance::Accepted, Acceptance::Bad(why)) => {
                 counts.turned_bad += 1;
                 if counts.turned_bad == 1 {
                     counts.why_bad = why;
                 }
             }
-            Err(_) => {}
+            _ => {}
         }
 
         let is_known = |view: &Derivation, accepted: u64| accepted > 0 || view.tables.iter().all(|own| own != table);
         let are_known = is_known(&self.old, counts.in_old) && is_known(&self.new, counts.in_new);
-        counts.read < if are_known { SAMPLE_ROWS } else { ReplacementSample::ROWS_MAX }
+        counts.read < if are_known { ReplacementSample::ROWS } else { ReplacementSample::ROWS_MAX }
     }
 
     /// Judges the counted rows.
@@ -105,13 +124,15 @@ impl ReplacementSample {
         let old_tables = &self.old.tables;
         let new_tables = &self.new.tables;
         let drops_used_table = counts.iter().any(|(table, it)| it.in_old > 0 && !new_tables.contains(table));
+        let is_old_unknown = counts.values().any(|it| it.unknown_to_old > 0 && it.in_old == 0);
         let is_empty = counts.values().all(|it| it.in_new == 0);
 
         let mut risks = ReplacementRisks::default();
         for (table, counts) in counts.iter().filter(|(table, _)| new_tables.contains(table)) {
-            let SampleCounts { read, in_old, in_new, turned_bad, ref why_bad } = *counts;
+            let SampleCounts { read, in_old, in_new, turned_bad, ref why_bad, unknown_to_new, .. } = *counts;
             let is_successor = drops_used_table && (is_empty || !old_tables.contains(table));
-            let is_emptied = in_new == 0 && (in_old > 0 || is_successor);
+            let had_rows = in_old > 0 || is_successor;
+            let is_emptied = in_new + unknown_to_new == 0 && had_rows;
             let bad =
                 format!("{turned_bad} of its {} of {table} would be bad: {why_bad}", count(in_old, "sampled document"));
             let none = format!("the new definition accepts 0 of {} of {table}", count(read, "sampled document"));
@@ -123,33 +144,88 @@ impl ReplacementSample {
                 list.push(format!("the view {name} loses rows, because {bad}"));
             } else if is_emptied {
                 risks.losses.push(format!("the view {name} loses rows, because {none}"));
+            } else if in_new == 0 && (had_rows || is_old_unknown) {
+                risks.unchecked.push(format!(
+                    "cannot check whether the view {name} keeps its rows: {none}, but not all their matches were read"
+                ));
             } else if in_new == 0 && read >= ReplacementSample::ROWS_MAX {
                 risks.warnings.push(format!("the view {name} may lose rows, because {none}"));
             }
         }
+        risks.losses.extend(self.lost_fields());
         risks
+    }
+
+    /// A sentence for each changed join or fetch that finds nothing, unlike the old one of its name.
+    fn lost_fields(&self) -> Vec<String> {
+        let Some((old, new)) = self.old.related.as_ref().zip(self.new.related.as_ref()) else { return Vec::new() };
+        let has_rows = !new.rows().is_empty();
+        let mut losses = Vec::new();
+
+        for found in new.matches().filter(|it| it.finds_nothing() && (has_rows || it.unmatched > 0) || it.lacks_on()) {
+            let mut former = old.matches().filter(|former| former.name == found.name);
+            if former.any(|former| former.condition != found.condition && !former.finds_nothing()) {
+                losses.push(format!(
+                    "the view {} loses the fields of {}, which finds no row of {} for the sample",
+                    self.name, found.name, found.table
+                ));
+            }
+        }
+        losses
+    }
+}
+
+impl Sampler for ReplacementSample {
+    fn next_read(&self) -> Option<SampleRead> {
+        let related = self.old.related.iter().chain(&self.new.related).find_map(ViewSample::next_read);
+        related.or_else(|| self.counts.keys().nth(self.counted).map(|table| SampleRead::scan(table)))
+    }
+
+    fn add_row(&mut self, row: &Row) -> bool {
+        match self.unfinished() {
+            Some(sample) => sample.add_row(row),
+            None => self.count_row(row),
+        }
+    }
+
+    fn end_read(&mut self, is_complete: bool, is_late: &dyn Fn() -> bool) -> Result<()> {
+        let Some(sample) = self.unfinished() else {
+            self.counted += 1;
+            return Ok(());
+        };
+        sample.end_read(is_complete, is_late)?;
+        sample.widen_if_empty(ReplacementSample::ROWS_MAX)
     }
 }
 
 impl Derivation {
-    fn new(definition: &Definition, edition: Edition, level: Level) -> Result<Derivation> {
+    fn new(
+        definition: &Definition,
+        edition: Edition,
+        level: Level,
+        limits: Option<SampleLimits>,
+    ) -> Result<Derivation> {
+        let limits = limits.filter(|_| definition.has_joins() || definition.has_fetches());
         Ok(Derivation {
             tables: definition.sources.iter().map(|source| source.table.clone()).collect(),
             projector: Projector::compile(definition, edition)?,
             has_expiring_rows: edition.has_expiring_rows() && level >= Level::TRANSACTIONS,
+            related: limits.map(|limits| ViewSample::compile(definition, edition, limits)).transpose()?,
         })
     }
 
-    /// Whether a document belongs to the view. An error says why it is bad.
-    fn accepts(&self, table: &str, key: &[u8], value: &[u8], expires: bool) -> Result<bool, String> {
-        if expires && !self.has_expiring_rows {
-            return Ok(false);
+    fn acceptance(&self, table: &str, row: &Row) -> Acceptance {
+        let source = self.tables.iter().position(|own| own == table);
+        let value = row.value.as_ref().filter(|_| self.has_expiring_rows || row.expires_ms.is_none());
+        let Some((source, value)) = source.zip(value) else { return Acceptance::Excluded };
+        if let Some(joined) = self.related.as_ref().and_then(|sample| sample.acceptance(source, &row.key)) {
+            return joined;
         }
 
-        let mut belongs = false;
-        for (source, _) in self.tables.iter().enumerate().filter(|(_, own)| **own == table) {
-            belongs |= self.projector.tag_of(source, key, value)?.is_some();
+        match self.projector.tag_of(source, &row.key, value) {
+            Ok(Some(_)) => Acceptance::Accepted,
+            Ok(None) => Acceptance::Excluded,
+            Err(why) => Acceptance::Bad(why),
         }
-        Ok(belongs)
     }
 }

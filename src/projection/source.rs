@@ -2,20 +2,20 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::fmt;
 
-use serde::de::{Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
 use super::excerpt::shortened;
 use super::filter::{Place, Usage};
+pub use super::paths::OrderBy;
+use super::related::{Fetch, Join, by_name};
 
 /// Maximum number of values in `partition_by`.
 pub const PARTITION_VALUES_MAX: usize = 8;
 
 /// A table that a view is derived from.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Written", into = "Written")]
 #[non_exhaustive]
 pub struct Source {
@@ -32,7 +32,7 @@ pub struct Source {
     /// The computed fields: names that paths can use, each with its CEL expression.
     pub fields: BTreeMap<String, String>,
     /// The field whose value is the tag of the rows. Rows with the same tag are in the same shard. If there are
-    /// `partition_values`, this is the path or the name of the first one.
+    /// `partition_values`, this is the path or the name of the first one. It is empty if all rows share one tag.
     pub partition_by: String,
     /// The values of the tag, unless it is just one field. [`Source::partition`] covers both cases.
     pub partition_values: Vec<PartitionValue>,
@@ -42,6 +42,12 @@ pub struct Source {
     pub include: Option<Vec<String>>,
     /// The name of the part that this source adds to a merged document.
     pub part: Option<String>,
+    /// The fields that divide a partition into groups, each with a row of its own. Only for aggregate views.
+    pub group_by: Vec<String>,
+    /// The joins in the order of their evaluation, each with the name of its field.
+    pub joins: Vec<(String, Join)>,
+    /// The fetches of the view's rows, each with the name of its field.
+    pub fetches: Vec<(String, Fetch)>,
 }
 
 /// One of the values that make up a tag.
@@ -58,31 +64,6 @@ pub enum PartitionValue {
     },
 }
 
-/// A field that orders rows.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(into = "String", from = "String")]
-pub struct OrderBy {
-    /// The field.
-    pub path: String,
-    /// Whether the greatest value comes first.
-    pub descending: bool,
-}
-
-impl From<String> for OrderBy {
-    fn from(text: String) -> OrderBy {
-        match text.strip_prefix('-') {
-            Some(path) => OrderBy { path: path.to_owned(), descending: true },
-            None => OrderBy { path: text, descending: false },
-        }
-    }
-}
-
-impl From<OrderBy> for String {
-    fn from(order: OrderBy) -> String {
-        format!("{}{}", if order.descending { "-" } else { "" }, order.path)
-    }
-}
-
 impl Source {
     /// The values that make up the tag, in their order.
     pub fn partition(&self) -> Cow<'_, [PartitionValue]> {
@@ -97,7 +78,9 @@ impl Source {
     /// Whether the tag is one field of the whole document.
     pub(crate) fn has_plain_tag(&self) -> bool {
         let is_computed = self.fields.contains_key(&self.partition_by);
-        !self.counter && !is_computed && self.for_each.is_none() && self.partition_values.is_empty()
+        let is_one_value =
+            !self.partition_by.is_empty() && self.partition_values.is_empty() && self.group_by.is_empty();
+        !self.counter && !is_computed && self.for_each.is_none() && is_one_value
     }
 
     /// How this source uses an expression at this place.
@@ -123,9 +106,10 @@ impl Source {
         fields.map(|field| field.name().to_owned()).collect()
     }
 
-    /// The paths in `partition_by`, `order_by` and `include`.
+    /// The paths in `partition_by`, `group_by`, `order_by` and `include`.
     pub(crate) fn paths(&self) -> Vec<String> {
         let mut paths = self.partition_paths();
+        paths.extend(self.group_by.iter().cloned());
         paths.extend(self.order_by.iter().map(|order| order.path.clone()));
         paths.extend(self.include.iter().flatten().cloned());
         paths
@@ -171,12 +155,20 @@ impl PartitionValue {
 
 /// The values of a tag: `values`, or else the one field.
 pub fn partition_of<'a>(field: &str, values: &'a [PartitionValue]) -> Cow<'a, [PartitionValue]> {
-    if values.is_empty() { Cow::Owned(vec![PartitionValue::Field(field.to_owned())]) } else { Cow::Borrowed(values) }
+    if values.is_empty() && !field.is_empty() {
+        Cow::Owned(vec![PartitionValue::Field(field.to_owned())])
+    } else {
+        Cow::Borrowed(values)
+    }
 }
 
 /// The names of the values of [`partition_of`] in the rows of groups.
 pub fn labels_of<'a>(field: &'a str, values: &'a [PartitionValue]) -> Vec<&'a str> {
-    if values.is_empty() { vec![last_step(field)] } else { values.iter().map(PartitionValue::label).collect() }
+    if values.is_empty() && !field.is_empty() {
+        vec![last_step(field)]
+    } else {
+        values.iter().map(PartitionValue::label).collect()
+    }
 }
 
 /// The name of the innermost field of a path.
@@ -184,30 +176,9 @@ pub fn last_step(path: &str) -> &str {
     path.rsplit('.').next().unwrap_or(path)
 }
 
-/// Reads `aggregates` or `fields`, and refuses a name that occurs twice. The JSON parser would silently drop one value.
+/// Reads `aggregates` or `fields`, and refuses a name that occurs twice.
 pub fn each_name_once<'de, D: Deserializer<'de>>(from: D) -> Result<serde_json::Map<String, Value>, D::Error> {
-    struct Named;
-
-    impl<'de> Visitor<'de> for Named {
-        type Value = serde_json::Map<String, Value>;
-
-        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a table of names and texts")
-        }
-
-        fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<Self::Value, A::Error> {
-            let mut read = serde_json::Map::new();
-            while let Some((name, value)) = entries.next_entry::<String, Value>()? {
-                if read.contains_key(&name) {
-                    return Err(A::Error::custom(format!("{} is named twice", shortened(&name))));
-                }
-                read.insert(name, value);
-            }
-            Ok(read)
-        }
-    }
-
-    from.deserialize_map(Named)
+    by_name::deserialize(from).map(serde_json::Map::from_iter)
 }
 
 /// A source as a definition contains it. Unused fields are left out, so older releases can read what they know.
@@ -232,14 +203,21 @@ struct Written {
     include: Option<Vec<String>>,
     #[serde(default, rename = "as", skip_serializing_if = "Option::is_none")]
     part: Option<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    group_by: Vec<String>,
+    #[serde(default, with = "by_name", skip_serializing_if = "Vec::is_empty")]
+    join: Vec<(String, Join)>,
+    #[serde(default, with = "by_name", skip_serializing_if = "Vec::is_empty")]
+    fetch: Vec<(String, Fetch)>,
 }
 
 impl TryFrom<Written> for Source {
     type Error = String;
 
     fn try_from(written: Written) -> Result<Source, String> {
-        let Written { table, counter, filter, for_each, distinct, fields, partition_by, order_by, include, part } =
-            written;
+        let Written {
+            table, counter, filter, for_each, distinct, fields, partition_by, order_by, include, part, ..
+        } = written;
         let fields = fields.into_iter().map(|(name, expression)| match expression {
             Value::String(expression) => Ok((name, expression)),
             _ => Err(format!("fields.{} takes an expression in quotes, like \"doc.price * 2\"", shortened(&name))),
@@ -251,15 +229,15 @@ impl TryFrom<Written> for Source {
             one => vec![one],
         };
         let values: Option<Vec<PartitionValue>> = listed.into_iter().map(PartitionValue::read).collect();
-        let values = values.filter(|values| (1..=PARTITION_VALUES_MAX).contains(&values.len()));
+        let values = values.filter(|values| values.len() <= PARTITION_VALUES_MAX);
         let mut partition_values = values.ok_or_else(|| {
             format!(
                 "partition_by takes a field like \"user.id\", a named expression like {{ id = \"key\" }}, or a list \
-                 of 1 to {PARTITION_VALUES_MAX} of these"
+                 of up to {PARTITION_VALUES_MAX} of these"
             )
         })?;
-        let partition_by = partition_values[0].name().to_owned();
-        if matches!(partition_values[..], [PartitionValue::Field(_)]) {
+        let partition_by = partition_values.first().map(PartitionValue::name).unwrap_or_default().to_owned();
+        if matches!(partition_values[..], [PartitionValue::Field(_)]) && !partition_by.is_empty() {
             partition_values.clear();
         }
         Ok(Source {
@@ -274,6 +252,9 @@ impl TryFrom<Written> for Source {
             order_by,
             include,
             part,
+            group_by: written.group_by,
+            joins: written.join,
+            fetches: written.fetch,
         })
     }
 }
@@ -286,6 +267,20 @@ impl From<Source> for Written {
         };
         let Source { table, counter, filter, for_each, distinct, order_by, include, part, .. } = source;
         let fields = source.fields.into_iter().map(|(name, expression)| (name, Value::String(expression))).collect();
-        Written { table, counter, filter, for_each, distinct, fields, partition_by, order_by, include, part }
+        Written {
+            table,
+            counter,
+            filter,
+            for_each,
+            distinct,
+            fields,
+            partition_by,
+            order_by,
+            include,
+            part,
+            group_by: source.group_by,
+            join: source.joins,
+            fetch: source.fetches,
+        }
     }
 }

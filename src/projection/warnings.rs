@@ -1,13 +1,54 @@
 //! Warnings about a valid definition that probably does not say what its author means.
 
+use std::collections::HashMap;
+
+use bytes::Bytes;
 use serde_json::{Value, json};
+use trivet_base::text::show;
 use trivet_base::types::Edition;
 
 use super::census::Census;
 use super::computed::expression_of_calculation;
+use super::contribution::Contribution;
 use super::definition::Definition;
 use super::excerpt::clipped;
 use super::filter::is_calculation;
+
+/// The search for two rows of one source that belong to the same merged document.
+#[derive(Default)]
+pub struct SharedTagSearch {
+    key_of_tag: HashMap<Bytes, Bytes>,
+    /// Names the two rows and their tag.
+    example: Option<String>,
+}
+
+impl SharedTagSearch {
+    /// Maximum number of rows in a search. It also bounds the remembered tags.
+    pub const ROWS_MAX: usize = 20_000;
+
+    /// Adds the contributions of a row, and returns whether the search continues.
+    pub fn add(&mut self, key: &[u8], parts: &[Contribution]) -> bool {
+        // A copy, because the row's own key would keep its whole page in memory.
+        let key = Bytes::copy_from_slice(key);
+        for part in parts {
+            if let Some(other) = self.key_of_tag.insert(part.tag.clone(), key.clone()) {
+                self.example = Some(format!("{} and {} to {{{}}}", show(&other), show(&key), show(&part.tag)));
+                return false;
+            }
+        }
+        self.key_of_tag.len() < SharedTagSearch::ROWS_MAX
+    }
+
+    /// The warning, if the view hides a row of the table.
+    pub fn warning(&self, table: &str, view: &str) -> Option<String> {
+        let example = self.example.as_ref()?;
+        Some(format!(
+            "several rows of {table} belong to one document of {view}, such as {example}; a merged view shows only the \
+             row with the smallest key, and hides the others. To get all of them, create a view with kind = \
+             \"rekeyed\", and join the table with many = true"
+        ))
+    }
+}
 
 impl Definition {
     /// The [remarks](Self::remarks) on a view of the newest edition, without a look at documents.
@@ -50,8 +91,21 @@ impl Definition {
     /// shards and the offsets of time zones do not count.
     pub fn difference(&self, given: &Definition) -> Option<String> {
         let compared = |it: &Definition| {
-            let Definition { kind, on_bad_document, sources, aggregates, name: _, shards: _, time_zones: _ } = it;
-            json!({"kind": kind, "on_bad_document": on_bad_document, "sources": sources, "aggregates": aggregates})
+            let Definition {
+                kind,
+                on_bad_document,
+                sources,
+                aggregates,
+                order_by,
+                whole_transactions,
+                name: _,
+                shards: _,
+                time_zones: _,
+            } = it;
+            json!({
+                "kind": kind, "on_bad_document": on_bad_document, "sources": sources, "aggregates": aggregates,
+                "order_by": order_by, "whole_transactions": whole_transactions,
+            })
         };
         let difference = first_difference("", &compared(self), &compared(given))?;
         Some(format!(

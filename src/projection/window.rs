@@ -116,6 +116,12 @@ impl Window {
         self.end.as_ref()
     }
 
+    /// Whether the window computes the step that this key belongs to.
+    #[doc(hidden)]
+    pub fn derives(&self, key: &[u8]) -> bool {
+        self.projector.derives(key)
+    }
+
     /// Whether rows with this tag can be in the window. If not, their documents need not be added.
     pub fn covers(&self, tag: &[u8]) -> bool {
         let key = |rest: &[u8]| self.layout.encode(&key::under(tag, rest));

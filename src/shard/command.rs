@@ -10,7 +10,7 @@ use trivet_wire::proto::internal as log;
 
 use super::feeds::FeedCommand;
 use super::transactions::TransactionStep;
-use super::views::ViewCommand;
+use super::views::{RoundCommand, ViewCommand};
 
 /// The comparisons by their numbers in the log.
 const COMPARISONS: [Comparison; 8] = [
@@ -41,6 +41,8 @@ pub struct Command {
     pub feed: Option<Box<FeedCommand>>,
     /// If not zero, the command only raises the shard's [fence](crate::State::fence) to this revision.
     pub fence: Timestamp,
+    /// A command of a view with cuts. If it is set, `write` is empty.
+    pub round: Option<Box<RoundCommand>>,
 }
 
 /// Settings on which the effect of a write depends. They travel in the log, so all replicas use the same. They are no
@@ -108,6 +110,7 @@ impl Command {
             unfed_at: self.settings.unfed_at.map(|revision| revision.0),
             limits_work: self.settings.limits_work,
             fence: self.fence.0,
+            round: self.round.as_ref().map(|command| Box::new(command.to_log())),
             feed: self.feed.as_ref().map(|command| Box::new(command.to_log())),
         }
     }
@@ -134,6 +137,7 @@ impl Command {
             },
             step: command.step.map(|step| TransactionStep::from_log(*step).map(Box::new)).transpose()?,
             fence: Timestamp(command.fence),
+            round: command.round.map(|command| RoundCommand::from_log(*command).map(Box::new)).transpose()?,
             feed: command.feed.map(|command| FeedCommand::from_log(*command).map(Box::new)).transpose()?,
             view: command.upkeep.map(|command| ViewCommand::from_log(*command)).transpose()?,
         })
@@ -188,6 +192,7 @@ impl Command {
         let view = self.view.as_ref().map_or(0, ViewCommand::bytes);
         conditions.chain(operations).chain(keys.iter().map(Bytes::len)).map(|bytes| bytes + 8).sum::<usize>()
             + view
+            + self.round.as_deref().map_or(0, RoundCommand::bytes)
             + self.feed.as_deref().map_or(0, FeedCommand::bytes)
             + 64
     }

@@ -32,7 +32,7 @@ use super::shared::{ChecksumMark, Shared};
 use super::state::State;
 use super::transactions::{Coordination, CoveredProofs, Turns};
 use super::trimming::Pins;
-use super::views::ViewCommand;
+use super::views::{RoundCommand, ViewCommand};
 use super::{faults, metrics};
 
 /// The threads for work that reads a whole shard on request: checksums, and searches for the middle.
@@ -344,6 +344,23 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
         let command = Command { epoch, view: Some(command), ..Command::default() };
+        self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
+    }
+
+    /// Like [`Shard::apply_to_view`], for a view with cuts.
+    #[doc(hidden)]
+    pub async fn apply_round(&self, command: Box<RoundCommand>, deadline: Instant) -> Result<Outcome> {
+        let state = self.state();
+        if !self.is_leader() {
+            return Err(self.not_leader());
+        }
+        if !command.lies_within(&state) {
+            return Err(self.wrong_epoch());
+        }
+
+        // Later steps read the rows that the round writes.
+        self.hold_recent_changes(state.rounds.cut.local);
+        let command = Command { epoch: state.epoch, round: Some(command), ..Command::default() };
         self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
     }
 

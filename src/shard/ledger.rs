@@ -244,6 +244,11 @@ impl Ledger {
             self.keep(timestamp, versions, None, work)?;
             return Ok(verdict);
         }
+        if let Some(round) = &command.round {
+            let (verdict, versions) = round.decide(stamped, &mut self.state, &mut self.groups, &mut work.scratch)?;
+            self.keep(self.state.last_timestamp, versions, None, work)?;
+            return Ok(verdict);
+        }
         if let Some(feed) = &command.feed {
             return self.apply_link(feed, stamped, work);
         }
@@ -317,7 +322,8 @@ impl Ledger {
         // The other keys of a joint transaction belong to other guests.
         let is_joint = matches!(command.step.as_deref(), Some(TransactionStep::Joint { .. }));
         let mut keys = write.keys().take(if is_joint { 1 } else { usize::MAX });
-        let within = command.view.as_ref().is_none_or(|view| view.lies_within(&self.state));
+        let within = command.view.as_ref().is_none_or(|view| view.lies_within(&self.state))
+            && command.round.as_ref().is_none_or(|round| round.lies_within(&self.state));
         let routed_well = command.epoch == self.state.epoch && keys.all(|key| self.state.owns(key)) && within;
         if !routed_well && !planted::is(Bug::WrongEpochAccepted) {
             return Err(self.wrong_epoch());
@@ -391,7 +397,7 @@ impl Ledger {
             // history window is shorter.
             let carried_from = outcomes::carried_from(self.state.requests_from_ms);
             let limit = if self.state.carried_until < carried_from { Timestamp::MAX } else { carried_from.previous() };
-            self.state.raise_horizon(horizon.min(self.state.resolved()).min(limit));
+            self.state.raise_horizon(horizon.min(self.state.horizon_max()).min(limit));
         }
         if let Some(split) = &proposal.split {
             outcomes.push(match splitting::divide(self.shard, &mut self.state, split, index, members_at) {

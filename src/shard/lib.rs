@@ -114,7 +114,7 @@ pub use load::Load;
 pub use merging::survivors;
 pub use owners::{other_owner, unowned};
 pub use proposal::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
-pub use reads::{PageRequest, ShardPage};
+pub use reads::{PageRequest, ShardPage, ShardSnapshots};
 pub use record::Record;
 pub use registry::Registry;
 pub use sample::{KeySample, SAMPLE_MAX};
@@ -125,4 +125,4 @@ pub use state::{REQUEST_RETENTION_MS, State, request_expired, requests_from};
 pub use survivor::Survivor;
 #[doc(hidden)]
 pub use survivor::testing;
-pub use views::{Repair, Reset, ViewCommand, ViewUpdate};
+pub use views::{Repair, Reset, RoundAction, RoundCommand, RoundState, ViewCommand, ViewUpdate, decode_cut};

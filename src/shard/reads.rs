@@ -31,6 +31,7 @@
 mod cached;
 mod lookups;
 mod sealed;
+mod settled;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -43,6 +44,7 @@ use trivet_base::types::{Epoch, Error, ReadLevel, Reason, Result, Timestamp, Ver
 use trivet_storage::mvcc::{self, Version};
 
 use self::lookups::Lookups;
+pub use self::settled::ShardSnapshots;
 use super::age::Proof;
 use super::evaluate::{live, within_history};
 use super::gate::Waiting;
@@ -217,6 +219,7 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
         let engine = self.engine.clone();
+        let before = before.min(Timestamp(state.rounds.visible_until().0.saturating_add(1)));
         let read = spawn_blocking(move || mvcc::history(&*engine, &key, before, rows_max, bytes_max));
         let mut versions = waiting(Wait::Disk, read).await.map_err(|_| {
             Error::internal("a read of a key's history did not finish: the node is stopping or has failed; see its log")

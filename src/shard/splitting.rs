@@ -143,6 +143,7 @@ pub(super) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
         mark: Some(initial.mark()),
         trimmed,
         watermarks,
+        rounds: state.rounds.split_off(&split.at),
         feeds,
         pending,
         ..state.clone()

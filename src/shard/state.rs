@@ -10,6 +10,7 @@ use trivet_wire::proto::internal as log;
 
 use super::feeds::Feeds;
 use super::transactions::{Pending, Span};
+use super::views::RoundState;
 
 /// How long a shard accepts repeats of a request and keeps the request's outcome, in milliseconds. This is long enough
 /// for any client's retries and for clocks that differ by minutes, and short enough that outcomes are a small part of
@@ -81,6 +82,8 @@ pub struct State {
     pub keeps_expired_after: Option<Timestamp>,
     /// For a shard of a view: how far it has applied the changes of its sources.
     pub watermarks: Watermarks,
+    /// For a shard of a view with cuts: its cut, and the round in progress.
+    pub rounds: RoundState,
     /// For a table that a link feeds: the claim and the positions of the link.
     pub feeds: Feeds,
     /// The shard refuses the requests of nodes whose catalog cache is older than this revision (`fence`). It only grows.
@@ -110,6 +113,11 @@ pub struct Written {
 }
 
 impl Written {
+    /// The timestamp of the last version; zero if none is recorded.
+    pub fn last(&self) -> Timestamp {
+        self.last
+    }
+
     /// Records a new version.
     pub fn note(&mut self, timestamp: Timestamp) {
         if timestamp.millis() > self.last.millis().saturating_add(SPELL_GAP_MS) {
@@ -225,6 +233,7 @@ impl State {
             written: Written::default(),
             trimmed: Trimmed::default(),
             watermarks: Watermarks::default(),
+            rounds: RoundState::default(),
             feeds: Feeds::default(),
             fence: Timestamp::ZERO,
             pending: Pending::default(),
@@ -244,14 +253,20 @@ impl State {
     }
 
     /// The timestamp up to which the shard gets no further versions. It is the last one, unless a transaction has locked
-    /// a key in order to write it.
+    /// a key in order to write it. In a view with cuts, it stays before the versions of an unfinished round.
     pub fn resolved(&self) -> Timestamp {
         self.resolved_within(&self.start, &self.end)
     }
 
     /// Like [`State::resolved`], for the encoded keys `[start, end)`.
     pub fn resolved_within(&self, start: &Bytes, end: &Bytes) -> Timestamp {
-        Span::Range(start, end).resolved(self)
+        let cut = self.rounds.visible_until();
+        if self.written.last > cut { cut } else { Span::Range(start, end).resolved(self) }
+    }
+
+    /// The horizon must not pass this timestamp.
+    pub(super) fn horizon_max(&self) -> Timestamp {
+        self.resolved().min(self.rounds.visible_until())
     }
 
     /// Notes the version of a transaction that has finished. A merge may have raised the horizon beyond its locks. Then
@@ -305,6 +320,7 @@ impl State {
         self.trimmed.parts.append(&mut right.trimmed.parts);
         self.written = self.written.and(&right.written);
         self.watermarks.append(right.watermarks);
+        self.rounds.append(right.rounds);
         self.feeds.append(right.feeds, [&self.start, &right.start, &right.end]);
         self.fence = self.fence.max(right.fence);
         self.pending.append(right.pending);
@@ -339,6 +355,7 @@ impl State {
                 .map(|(start, upto)| log::Trimmed { start: start.clone(), upto: upto.0 })
                 .collect(),
             watermarks: self.watermarks.encode(),
+            rounds: self.rounds.to_log(),
             feeds: self.feeds.to_log(),
             fence: self.fence.0,
             voided: self.pending.voided.0,
@@ -378,6 +395,7 @@ impl State {
                 .ok_or_else(|| Error::new(Reason::Corruption, "the watermarks of a view's shard cannot be decoded"))?,
             feeds: record.feeds.map(Feeds::from_log).unwrap_or_default(),
             fence: Timestamp(record.fence),
+            rounds: RoundState::from_log(record.rounds)?,
             pending: Pending::stored(Timestamp(record.voided), record.has_pending),
             joint_at: record.joint_at,
             mark: (!record.mark.is_empty()).then_some(record.mark),

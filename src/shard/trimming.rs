@@ -79,6 +79,12 @@ impl Shard {
         self.pins.set(Holder::Readers(version), version, self.clock.now());
     }
 
+    /// Lets all pins expire. Only for tests, which cannot wait a day until a view loses its history.
+    #[doc(hidden)]
+    pub fn expire_pins(&self) {
+        self.pins.0.lock().clear();
+    }
+
     /// Regular maintenance: drops old checksum marks and searches and, on the leader, measures the shard's size and
     /// proposes to trim history.
     ///
@@ -110,7 +116,7 @@ impl Shard {
             self.load.set_bytes(bytes);
         }
         let horizon_ms = self.clock.wall_ms().saturating_sub(self.shard_queue.history_ms.load(Ordering::Relaxed));
-        let horizon = Timestamp::from_millis(horizon_ms).min(state.resolved());
+        let horizon = Timestamp::from_millis(horizon_ms).min(state.horizon_max());
         let horizon = self.pins.bound(horizon, held, now).min(horizon_max);
         // For an idle shard, the last step may be shorter than the minimum. Otherwise the horizon would never pass the
         // shard's last deletions, and they would never be trimmed.

@@ -53,8 +53,10 @@ fn main() -> Result<(), Box<dyn Error>> {
     // prost derives these traits only without repeated messages. Released programs rely on them.
     let comparable = [".trivet.v1.Patch", ".trivet.v1.Operation", ".trivet.v1.RoleInfo", ".trivet.v1.WhoAmIResponse"];
     let builder = comparable.into_iter().fold(builder, |builder, it| builder.type_attribute(it, "#[derive(Eq, Hash)]"));
-    // Few commands belong to view maintenance, transactions or links. The boxes keep all others small.
+    // Few commands belong to view maintenance, transactions, links or filters. The boxes keep all others small.
     let builder = builder.boxed(".trivet.internal.Command.feed").boxed(".trivet.v1.Call.call.feed");
+    let builder = builder.boxed(".trivet.v1.Call.call.filtered_scan").boxed(".trivet.v1.Call.call.filtered_lookup");
+    let builder = builder.boxed(".trivet.internal.Command.round");
     builder.boxed(".trivet.internal.Command.upkeep").boxed(".trivet.internal.Command.step").compile_fds(set)?;
 
     for (package, service, method) in RELEASED_STREAM_TYPES {

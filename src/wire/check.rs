@@ -74,6 +74,10 @@ fn check_bounds(bounds: &ScanBounds, limits: &Limits) -> Result<()> {
     let bounds = match bounds {
         ScanBounds::All | ScanBounds::Stored => [None, None],
         ScanBounds::Lookup(lookup) => return super::lookup::check_lookup(lookup),
+        ScanBounds::Filtered(_) => {
+            super::filter::check_filter(bounds.tests())?;
+            return check_bounds(bounds.unfiltered(), limits);
+        }
         ScanBounds::Tag(key) | ScanBounds::Prefix(key) => [Some(key), None],
         ScanBounds::Range(from, to) => [from.as_ref(), to.as_ref()],
     };

@@ -66,6 +66,7 @@ impl Question for v1::FeedRequest {
             to: self.to_position,
             mark: self.mark.map(Timestamp),
             seen: self.seen.map(Timestamp),
+            cut: self.cut.map(Timestamp),
             rows: Vec::with_capacity(self.rows.len()),
             expires_ms: Vec::new(),
         };
@@ -87,6 +88,7 @@ pub(super) fn encode_feed(table: &str, feed: &Feed) -> v1::FeedRequest {
         to_position: feed.to.clone(),
         mark: feed.mark.map(|mark| mark.0),
         seen: feed.seen.map(|seen| seen.0),
+        cut: feed.cut.map(|cut| cut.0),
         rows: feed
             .rows_with_expiry()
             .map(|(key, value, expires_ms)| v1::FedRow { key: key.clone(), value: value.clone(), expires_ms })
@@ -128,8 +130,8 @@ impl TryFrom<Response> for v1::FeedResponse {
 
     fn try_from(response: Response) -> Result<v1::FeedResponse> {
         let Response::Fed(Answer { header, body }) = response else { return Err(bad_response("not a feed")) };
-        let Fed { applied, version, skipped } = body;
-        Ok(v1::FeedResponse { header: Some(encode_header(header)), applied, version: version.0, skipped })
+        let Fed { applied, version, skipped, needs_cuts } = body;
+        Ok(v1::FeedResponse { header: Some(encode_header(header)), applied, version: version.0, skipped, needs_cuts })
     }
 }
 
@@ -137,7 +139,12 @@ impl TryFrom<v1::FeedResponse> for Response {
     type Error = Error;
 
     fn try_from(answer: v1::FeedResponse) -> Result<Response> {
-        let body = Fed { applied: answer.applied, version: Timestamp(answer.version), skipped: answer.skipped };
+        let body = Fed {
+            applied: answer.applied,
+            version: Timestamp(answer.version),
+            skipped: answer.skipped,
+            needs_cuts: answer.needs_cuts,
+        };
         Ok(Response::Fed(Answer { header: decode_header(answer.header)?, body }))
     }
 }

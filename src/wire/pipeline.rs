@@ -68,6 +68,8 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         Some(call::Call::Get(question)) => question.freshness(),
         Some(call::Call::ScanPage(question)) => question.freshness(),
         Some(call::Call::Lookup(question)) => question.freshness(),
+        Some(call::Call::FilteredScan(question)) => question.freshness(),
+        Some(call::Call::FilteredLookup(question)) => question.freshness(),
         Some(call::Call::BatchGet(question)) => question.freshness(),
         _ => None,
     };
@@ -79,6 +81,8 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         Some(call::Call::Feed(question)) => (*question).decode(limits),
         Some(call::Call::ScanPage(question)) => question.decode(limits),
         Some(call::Call::Lookup(question)) => question.decode(limits),
+        Some(call::Call::FilteredScan(question)) => (*question).decode(limits),
+        Some(call::Call::FilteredLookup(question)) => (*question).decode(limits),
         Some(call::Call::History(question)) => question.decode(limits),
         Some(call::Call::BatchGet(question)) => question.decode(limits),
         Some(call::Call::Changes(question)) => question.decode(limits),

@@ -9,6 +9,7 @@ use trivet_base::types::{
 };
 
 use super::check::check;
+use super::filter::encode_filtered;
 use super::lookup::encode_lookup;
 use super::proto::v1::{self, call, changes_request, compare_and_swap_request::Expected, read_level, scan_request};
 
@@ -242,6 +243,7 @@ pub(super) fn encode_level(level: ReadLevel, any_replica: bool) -> Option<v1::Re
 pub(super) fn encode_scan(table: &str, scan: &ScanRequest) -> call::Call {
     let bounds = match &scan.bounds {
         ScanBounds::Lookup(lookup) => return call::Call::Lookup(encode_lookup(table, lookup, scan)),
+        ScanBounds::Filtered(_) => return encode_filtered(table, scan),
         ScanBounds::Stored => Some(scan_request::Bounds::Stored(true)),
         ScanBounds::All => None,
         ScanBounds::Tag(tag) => Some(scan_request::Bounds::Tag(tag.clone())),
@@ -265,7 +267,7 @@ pub(super) fn encode_changes(table: &str, changes: &ChangesRequest) -> v1::Chang
     let bounds = match &changes.bounds {
         ScanBounds::All | ScanBounds::Stored => None,
         // Changes cannot be selected by value. The node refuses an empty tag.
-        ScanBounds::Lookup(_) => Some(changes_request::Bounds::Tag(Bytes::new())),
+        ScanBounds::Lookup(_) | ScanBounds::Filtered(_) => Some(changes_request::Bounds::Tag(Bytes::new())),
         ScanBounds::Tag(tag) => Some(changes_request::Bounds::Tag(tag.clone())),
         ScanBounds::Prefix(prefix) => Some(changes_request::Bounds::Prefix(prefix.clone())),
         ScanBounds::Range(from, to) => {

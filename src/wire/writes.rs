@@ -143,7 +143,8 @@ fn encode_condition(condition: &Condition) -> v1::Condition {
     v1::Condition { key: condition.key.clone(), test: Some(test) }
 }
 
-pub(super) fn encode_field_test(test: &FieldTest) -> v1::FieldTest {
+/// Encodes a test of a field.
+pub fn encode_field_test(test: &FieldTest) -> v1::FieldTest {
     let operand = json_text(&test.operand);
     let case = match test.comparison {
         Comparison::Equal => field_test::Test::Equal(operand),
@@ -202,6 +203,7 @@ pub fn explain_old_node(error: Error, request: &Request) -> Error {
     }
     let lacking = match request {
         Request::Transact(_) => "transactions",
+        Request::Scan(scan) if !scan.bounds.tests().is_empty() => "filters",
         Request::Claim(_) | Request::Feed(_) => "links",
         Request::Write(write) if write.level() >= Level::REPLACING => "replacements of values",
         Request::Write(write) if write.level() >= Level::TRANSACTIONS => {

@@ -1,6 +1,7 @@
 //! Tests one field of a document.
 
 use std::cmp::Ordering;
+use std::rc::Rc;
 
 use bytes::Bytes;
 
@@ -40,9 +41,33 @@ pub enum TestedField {
 /// Finds the field of each test, in one scan of the document.
 pub fn tested_fields(tests: &[&FieldTest], document: &Bytes) -> Vec<TestedField> {
     let paths: Vec<_> = tests.iter().map(|test| path::steps(&test.path).unwrap_or_default()).collect();
+    fields_at(&paths, &wanted_of(&paths), document)
+}
+
+/// For each document, whether it passes all tests. Parses each test once, and scans each document once.
+pub fn pass_all(tests: &[FieldTest], documents: &[Bytes]) -> Vec<bool> {
+    let Ok(operands) = tests.iter().map(parse).collect::<Result<Vec<_>, String>>() else {
+        return vec![false; documents.len()];
+    };
+    let paths: Vec<_> = tests.iter().map(|test| path::steps(&test.path).unwrap_or_default()).collect();
+    let wanted = wanted_of(&paths);
+
+    let mut verdicts = Vec::with_capacity(documents.len());
+    for document in documents {
+        let mut cases = tests.iter().zip(&operands).zip(fields_at(&paths, &wanted, document));
+        verdicts.push(cases.all(|((test, operand), field)| satisfies(&field, test.comparison, operand)));
+    }
+    verdicts
+}
+
+fn wanted_of(paths: &[Vec<String>]) -> Rc<Wanted<'_>> {
     let wanted = paths.iter().enumerate().map(|(number, steps)| WantedPath { number, steps, removes: false });
-    let Some(mut root) = Node::document(document, &Wanted::new(wanted.collect())) else {
-        return vec![TestedField::NoDocument; tests.len()];
+    Wanted::new(wanted.collect())
+}
+
+fn fields_at<'a>(paths: &'a [Vec<String>], wanted: &Rc<Wanted<'a>>, document: &'a Bytes) -> Vec<TestedField> {
+    let Some(mut root) = Node::document(document, wanted) else {
+        return vec![TestedField::NoDocument; paths.len()];
     };
     let field = |steps: &Vec<String>| match root.find(steps) {
         None => TestedField::Absent,
@@ -56,13 +81,16 @@ pub fn tested_fields(tests: &[&FieldTest], document: &Bytes) -> Vec<TestedField>
 
 /// Like [`holds`], for the field that [`tested_fields`] has found for this test.
 pub fn passes(test: &FieldTest, field: &TestedField) -> bool {
-    let Ok(operand) = parse(test) else { return false };
+    parse(test).is_ok_and(|operand| satisfies(field, test.comparison, operand))
+}
+
+fn satisfies(field: &TestedField, comparison: Comparison, operand: &[u8]) -> bool {
     let order = match field {
         TestedField::NoDocument => return false,
         TestedField::Absent | TestedField::Container => None,
         TestedField::Scalar(json) => compare(json, operand),
     };
-    match test.comparison {
+    match comparison {
         Comparison::Present => *field != TestedField::Absent,
         Comparison::Absent => *field == TestedField::Absent,
         Comparison::Equal => order.is_some_and(Ordering::is_eq),

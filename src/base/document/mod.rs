@@ -23,7 +23,7 @@ mod tests;
 mod tree;
 mod wanted;
 
-pub use compare::{TestedField, check_test, holds, passes, tested_fields};
+pub use compare::{TestedField, check_test, holds, pass_all, passes, tested_fields};
 pub use patch::{check_change, check_changes, patched};
 
 /// Maximum number of changes in one patch.

@@ -50,7 +50,7 @@ impl ScanCursor {
         if u32::from_be_bytes(*scan) != fingerprint(layout, bounds, reverse) {
             return refuse("belongs to a scan of another table, of other bounds or in the other direction");
         }
-        let plan = layout.scan_range(bounds)?;
+        let plan = layout.scan_range(bounds.unfiltered())?;
         if !plan.ranges.iter().any(|(start, end)| &start[..] <= next && next <= &end[..]) {
             return refuse("points outside of the scan");
         }
@@ -58,7 +58,7 @@ impl ScanCursor {
     }
 }
 
-/// Identifies a scan by the keys that it visits. Page size, counting and freshness may change between pages.
+/// Identifies a scan by the keys that it visits. Page size, filter, counting and freshness may change between pages.
 pub(super) fn fingerprint(layout: &Layout, bounds: &ScanBounds, reverse: bool) -> u32 {
     let mut out = Vec::new();
     out.put_u32(layout.table.0);
@@ -74,6 +74,7 @@ pub(super) fn fingerprint(layout: &Layout, bounds: &ScanBounds, reverse: bool) -
         }
     };
     match bounds {
+        ScanBounds::Filtered(_) => return fingerprint(layout, bounds.unfiltered(), reverse),
         ScanBounds::All => {}
         // A lookup gets the cursor of the range of keys that it is translated into.
         ScanBounds::Stored | ScanBounds::Lookup(_) => put(None),

@@ -71,6 +71,7 @@ impl Layout {
         Ok(match bounds {
             ScanBounds::All | ScanBounds::Stored => ScanPlan::one(self.table_range(), None),
             ScanBounds::Lookup(_) => return Err(lookup_has_no_keys()),
+            ScanBounds::Filtered(_) => return Err(filter_has_no_keys()),
             ScanBounds::Tag(tag) if tag.is_empty() => {
                 return Err(Error::invalid("the tag is empty: name a tag, or scan all keys"));
             }
@@ -98,6 +99,7 @@ impl Layout {
         let range = match bounds {
             ScanBounds::All | ScanBounds::Stored => (first, last),
             ScanBounds::Lookup(_) => return Err(lookup_has_no_keys()),
+            ScanBounds::Filtered(_) => return Err(filter_has_no_keys()),
             ScanBounds::Tag(group) => self.prefix_range(&whole_group(group, delimiter)?),
             ScanBounds::Prefix(prefix) if prefix.is_empty() => (first, last),
             ScanBounds::Prefix(prefix) => self.prefix_range(prefix),
@@ -110,6 +112,10 @@ impl Layout {
 }
 
 /// Only the definition of a view can translate a lookup into keys, and nodes do that only for scans.
+fn filter_has_no_keys() -> Error {
+    Error::invalid("only scans and lookups take a filter: leave it out")
+}
+
 fn lookup_has_no_keys() -> Error {
     Error::invalid("a lookup can only read rows: to follow the changes of a partition, name its tag")
 }
@@ -170,7 +176,7 @@ mod tests {
     fn wanted(bounds: &ScanBounds, layout: &Layout, key: &[u8]) -> bool {
         match bounds {
             ScanBounds::All | ScanBounds::Stored => true,
-            ScanBounds::Lookup(_) => false,
+            ScanBounds::Lookup(_) | ScanBounds::Filtered(_) => false,
             ScanBounds::Prefix(prefix) => key.starts_with(prefix),
             ScanBounds::Range(from, to) => {
                 from.as_ref().is_none_or(|from| key >= &from[..]) && to.as_ref().is_none_or(|to| key < &to[..])

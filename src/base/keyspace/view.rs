@@ -54,6 +54,7 @@ pub fn key_of_view(key: &Bytes) -> Bytes {
 pub fn bounds_of_view(bounds: &ScanBounds) -> ScanBounds {
     match bounds {
         ScanBounds::All | ScanBounds::Stored | ScanBounds::Lookup(_) => bounds.clone(),
+        ScanBounds::Filtered(_) => bounds_of_view(bounds.unfiltered()).filter(bounds.tests().to_vec()),
         ScanBounds::Tag(tag) => ScanBounds::Tag(Bytes::copy_from_slice(&tag_named(tag))),
         ScanBounds::Prefix(prefix) => ScanBounds::Prefix(key_of_view(prefix)),
         ScanBounds::Range(from, to) => ScanBounds::Range(from.as_ref().map(key_of_view), to.as_ref().map(key_of_view)),
@@ -63,7 +64,7 @@ pub fn bounds_of_view(bounds: &ScanBounds) -> ScanBounds {
 /// The keys that a scan of a view has to visit, for bounds in their stored form. All rows of a tag begin with it, so
 /// the scan and its cursors need not touch the other tags of the slot. A lookup visits at most the keys of its tag.
 pub fn scanned_in_view(bounds: &ScanBounds) -> ScanBounds {
-    match bounds {
+    match bounds.unfiltered() {
         ScanBounds::Tag(tag) if !tag.is_empty() => ScanBounds::Prefix([b"{", &tag[..], b"}"].concat().into()),
         ScanBounds::Lookup(lookup) => ScanBounds::Prefix(format!("{{{}}}", lookup.tag()).into()),
         other => other.clone(),

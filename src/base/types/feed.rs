@@ -39,6 +39,9 @@ pub struct Feed {
     /// When the values of the first rows expire, in milliseconds since 1970. The other values never expire. A value
     /// that has already expired deletes its key.
     pub expires_ms: Vec<Option<u64>>,
+    /// A snapshot of the link's tables that has only whole transactions, and all changes that the mark promises. Views
+    /// with cuts read the table at this version. Zero keeps the last cut, and `None` removes it.
+    pub cut: Option<Timestamp>,
 }
 
 impl Feed {
@@ -82,6 +85,8 @@ pub struct Fed {
     pub version: Timestamp,
     /// The number of rows that the shard has skipped because of [`Feed::seen`].
     pub skipped: u32,
+    /// For a feed without rows: whether a view with cuts reads the table, so that feeds should have a [`Feed::cut`].
+    pub needs_cuts: bool,
 }
 
 /// A range of encoded keys that lies within one shard and has one position.

@@ -14,7 +14,7 @@ use super::{Comparison, FieldTest, Page, ScanBounds, Timestamp, percent_encoded}
 pub struct Lookup {
     /// One value for each part of `partition_by`: a text without quotes, or a number as the documents write it.
     pub partition: Vec<String>,
-    /// Conditions on `order_by` fields, in any order.
+    /// Conditions on `order_by` fields, in any order. An aggregate without them is ordered by `group_by`.
     pub conditions: Vec<FieldTest>,
 }
 
@@ -22,6 +22,11 @@ impl Lookup {
     /// Selects all rows of a partition, such as `["ana"]` or `["acme", "2026-03-01"]`.
     pub fn of(partition: impl IntoIterator<Item = impl Into<String>>) -> Lookup {
         Lookup { partition: partition.into_iter().map(Into::into).collect(), conditions: Vec::new() }
+    }
+
+    /// Selects all rows of a view with `partition_by = []`.
+    pub fn all() -> Lookup {
+        Lookup::default()
     }
 
     /// Selects the rows in which the field has this value. Null also selects the rows that lack the field.
@@ -54,8 +59,11 @@ impl Lookup {
         self
     }
 
-    /// The tag of the partition, as the view stores it.
+    /// The tag of the partition, as the view stores it. A view with `partition_by = []` has only the tag `all`.
     pub fn tag(&self) -> String {
+        if self.partition.is_empty() {
+            return "all".to_owned();
+        }
         if let [value] = &self.partition[..] {
             return percent_encoded(value.as_bytes());
         }
@@ -65,7 +73,7 @@ impl Lookup {
 
     /// The number of bytes of all values and field names.
     pub fn bytes(&self) -> usize {
-        let conditions = self.conditions.iter().map(|test| test.path.len() + test.operand.len());
+        let conditions = self.conditions.iter().map(FieldTest::bytes);
         self.partition.iter().map(String::len).chain(conditions).sum()
     }
 }

@@ -10,8 +10,8 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use super::{
-    Claim, ClaimedShard, ClusterId, Epoch, Fed, Feed, FieldChange, FieldTest, Level, Lookup, NodeId, ShardId,
-    Timestamp, Transaction, ViewKey,
+    Claim, ClaimedShard, ClusterId, Epoch, Fed, Feed, FieldChange, FieldTest, FilteredBounds, Level, Lookup, NodeId,
+    ShardId, Timestamp, Transaction, ViewKey,
 };
 
 /// Identifies one logical write, so that a retry has no second effect (after RIFL, Lee et al. 2015).
@@ -162,7 +162,7 @@ impl Test {
     pub fn bytes(&self) -> usize {
         match self {
             Test::Value(value) => value.len(),
-            Test::Field(test) => test.path.len() + test.operand.len(),
+            Test::Field(test) => test.bytes(),
             Test::Version(_) | Test::Absent | Test::Present => 0,
         }
     }
@@ -272,6 +272,8 @@ pub enum ScanBounds {
     Lookup(Arc<Lookup>),
     /// The whole table as its views see it: with the expired values that are not deleted yet. Only for scans.
     Stored,
+    /// The rows within other bounds that pass a [filter](ScanBounds::filter). Only for scans.
+    Filtered(Arc<FilteredBounds>),
 }
 
 /// A request for one page of a scan.

@@ -6,7 +6,7 @@ use serde_json::Value;
 use trivet_base::catalog::change::{REPLICATION_DEFAULT, name_of_next};
 use trivet_base::types::Edition;
 use trivet_client::{Admin, Client};
-use trivet_projection::{Definition, Projector};
+use trivet_projection::{Definition, Projector, StepInput, ViewPlan};
 use trivet_wire::admin::{table_definition, view_definition};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
@@ -204,7 +204,7 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
     };
     let empty = sources.iter().find(|source| replace && plan.creates_table(source));
     let step = plan.add(expected, Request::CreateView(request));
-    step.causes(format!("reads all rows of {}", sources.join(", ")));
+    step.causes(format!("reads all rows of {}", read_tables(definition, edition).join(", ")));
     if replace {
         step.causes("the old view serves until the new one is ready");
     }
@@ -213,6 +213,14 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
             "the view then reads the new, empty table {table}; if a table was renamed, correct the file"
         ));
     }
+}
+
+/// The tables from which a view is built. It does not scan those that it only fetches.
+fn read_tables(definition: &Definition, edition: Edition) -> Vec<&str> {
+    let steps = definition.has_fetches().then(|| ViewPlan::compile(definition, edition).ok()).flatten();
+    let is_read = |place: usize| steps.as_ref().is_none_or(|steps| steps.reads(StepInput::Table(place)));
+    let tables = definition.source_tables().into_iter().enumerate();
+    tables.filter(|(place, _)| is_read(*place)).map(|(_, table)| table).collect()
 }
 
 /// Notes what the last step, which replaces the view `old`, would do to its rows.

@@ -1,12 +1,14 @@
 //! The subcommands of `trivet view`: create, list, describe, verify, rebuild, pause, resume, drop.
 //!
 //! `create` builds views, with `preview` for a dry run. `verify` compares them with their sources. `replacement`
-//! compares a new definition with the one that is `serving`. `warnings` prints each finding once.
+//! compares a new definition with the one that is `serving`. `warnings` prints each finding once, and `sampling`
+//! reads the rows of samples.
 
 mod create;
 mod preview;
 mod progress;
 pub mod replacement;
+mod sampling;
 pub mod serving;
 mod verify;
 mod warnings;

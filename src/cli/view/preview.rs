@@ -1,13 +1,14 @@
 //! The preview of `view create --dry-run`: reads a sample of each source with ordinary scans, and computes the first
-//! rows of the view in this process. So it needs only the right to read the sources.
+//! rows of the view in this process. So it needs only the right to read its tables.
 
 use bytes::Bytes;
 use serde_json::{Map, Value, json};
 use trivet_base::types::{Edition, Result, ScanBounds};
 use trivet_client::Client;
-use trivet_projection::{Census, Definition, Kind, Preview};
+use trivet_projection::{Census, Definition, Kind, MatchFindings, Preview, ViewCost, ViewSample};
 use trivet_wire::admin::{BadDocumentGroup, LackingField, ViewDocuments};
 
+use super::sampling;
 use crate::common::text;
 use crate::render::{self, Table};
 
@@ -22,6 +23,10 @@ pub struct Sample {
     /// The first visible rows: keys and values.
     rows: Vec<(Bytes, Bytes)>,
     documents: ViewDocuments,
+    /// What each join and fetch has found.
+    matches: Vec<MatchFindings>,
+    /// Only for a view with several steps or with fetches.
+    cost: Option<ViewCost>,
 }
 
 impl Sample {
@@ -30,6 +35,10 @@ impl Sample {
         let edition = Edition::of_level(client.level());
         let definition = Definition::parse_without_expressions(definition)?;
         definition.check_functions(edition).and_then(|()| definition.check_literals(edition))?;
+        if definition.needs_view_sample() {
+            return Sample::read_joined(client, &definition, edition, rows_max).await;
+        }
+
         let mut preview = Preview::compile(&definition, edition)?;
         let has_expiring_rows = edition.has_expiring_rows();
         let mut complete = true;
@@ -56,9 +65,26 @@ impl Sample {
             rows.push(row);
         }
         let censuses = preview.censuses();
-        let remarks = definition.remarks(&censuses.iter().collect::<Vec<_>>(), edition);
-        let documents = ViewDocuments { complete, remarks, ..findings(&definition, &censuses)? };
-        Ok(Sample { kind: definition.kind, rows, documents })
+        let lacking = definition.lacking(&Vec::from_iter(&censuses))?;
+        let documents = ViewDocuments { complete, ..findings(&definition, edition, &censuses, lacking) };
+        Ok(Sample { kind: definition.kind, rows, documents, matches: Vec::new(), cost: None })
+    }
+
+    /// Also reads the matches of the sampled rows, and the fetched rows.
+    async fn read_joined(client: &Client, definition: &Definition, edition: Edition, rows_max: u64) -> Result<Sample> {
+        let sample = ViewSample::compile(definition, edition, sampling::limits(rows_max))?;
+        let sample = sampling::fill(client, sample).await?;
+
+        let mut documents = findings(definition, edition, &sample.censuses(), sample.lacking(&[])?);
+        documents.complete = sample.is_complete();
+        documents.remarks.extend(sample.warnings());
+        Ok(Sample {
+            kind: definition.kind,
+            rows: sample.rows().into_iter().take(ROWS_SHOWN).collect(),
+            documents,
+            matches: sample.matches().cloned().collect(),
+            cost: Some(ViewCost::of(definition, edition)?),
+        })
     }
 
     /// The findings that [`Self::text`] omits.
@@ -68,7 +94,21 @@ impl Sample {
 
     /// The sample as text.
     pub fn text(&self) -> String {
-        let mut said = render::sampled_documents(&self.documents);
+        let mut said = String::new();
+        if let Some(ViewCost { steps, changes, .. }) = &self.cost {
+            said += &format!("{}: {}\n", text::count(steps.len(), "step"), steps.join(", "));
+            said.extend(changes.iter().map(|change| format!("  {}\n", change.summary())));
+            said.push('\n');
+        }
+
+        said += &render::sampled_documents(&self.documents);
+        said.extend(self.matches.iter().map(|found| format!("{}\n", found.summary())));
+        if self.matches.iter().any(|found| found.unknown > 0) {
+            said += "documents with unread matches are left out (--sample reads more)\n";
+            if self.rows.is_empty() {
+                return said;
+            }
+        }
         if self.rows.is_empty() {
             return said + "these documents give no rows\n";
         }
@@ -92,13 +132,24 @@ impl Sample {
             text::insert(&mut row, "value", value);
             Value::from(row)
         });
-        json!({"rows": rows.collect::<Vec<_>>(), "documents": render::documents_json(&self.documents)})
+        let mut said = json!({"rows": rows.collect::<Vec<_>>(), "documents": render::documents_json(&self.documents)});
+        if let Some(cost) = &self.cost {
+            said["cost"] = json!(cost);
+            said["matches"] = json!(self.matches);
+        }
+        said
     }
 }
 
 /// Adds up the findings about the sources.
-fn findings(definition: &Definition, censuses: &[Census]) -> Result<ViewDocuments> {
-    let mut found = ViewDocuments::default();
+fn findings(
+    definition: &Definition,
+    edition: Edition,
+    censuses: &[Census],
+    lacking: Vec<(usize, String, Option<String>)>,
+) -> ViewDocuments {
+    let remarks = definition.remarks(&Vec::from_iter(censuses), edition);
+    let mut found = ViewDocuments { remarks, ..ViewDocuments::default() };
     for (source, census) in definition.sources.iter().zip(censuses) {
         found.documents += census.documents;
         found.belonging += census.belonging;
@@ -113,8 +164,8 @@ fn findings(definition: &Definition, censuses: &[Census]) -> Result<ViewDocument
         }
     }
     found.unfit.sort_by_key(|bad| std::cmp::Reverse(bad.documents));
-    for (source, field, nearest) in definition.lacking(&censuses.iter().collect::<Vec<_>>())? {
+    for (source, field, nearest) in lacking {
         found.lacking.push(LackingField { table: definition.sources[source].table.clone(), field, nearest });
     }
-    Ok(found)
+    found
 }

@@ -1,15 +1,20 @@
 //! Samples the sources of a view before a command replaces it, so that the operator can confirm a loss of rows.
 
-use trivet_base::types::{Reason, Result, ScanBounds};
+use trivet_base::types::{Reason, Result};
 use trivet_client::Client;
 use trivet_projection::{Definition, ReplacementRisks, ReplacementSample};
 
+use super::sampling;
 use super::serving::ServingView;
 
 /// Compares the two definitions on the first rows of their sources.
 pub async fn assess_replacement(client: &Client, old: &ServingView, new: &Definition) -> ReplacementRisks {
     let error = match sample(client, old, new).await {
-        Ok(sample) => return sample.risks(),
+        Ok(sample) => {
+            let mut risks = sample.risks();
+            risks.losses.append(&mut risks.unchecked);
+            return risks;
+        }
         Err(error) => error,
     };
 
@@ -26,14 +31,6 @@ pub async fn assess_replacement(client: &Client, old: &ServingView, new: &Defini
 }
 
 async fn sample(client: &Client, old: &ServingView, new: &Definition) -> Result<ReplacementSample> {
-    let mut sample = ReplacementSample::new(&old.definition, old.edition, new, client.level())?;
-    for table in sample.tables() {
-        let mut scan = client.table(table.as_str()).scan(ScanBounds::All).limit(ReplacementSample::ROWS_MAX);
-        while let Some(page) = scan.next_page().await? {
-            if !page.body.rows.iter().all(|row| sample.add(&table, row)) {
-                break;
-            }
-        }
-    }
-    Ok(sample)
+    let limits = sampling::limits(ReplacementSample::ROWS);
+    sampling::fill(client, ReplacementSample::new(&old.definition, old.edition, new, client.level(), limits)?).await
 }

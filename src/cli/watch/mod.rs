@@ -14,17 +14,21 @@ use std::io::{self, IsTerminal};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use trivet_base::types::{Change, ChangeKind, Timestamp};
+use trivet_base::types::{Change, ChangeKind, Level, Timestamp};
+use trivet_client::Client;
 
 use self::consumer::Consumer;
 use self::position::{Position, Start};
 use super::checkpoint::Checkpoint;
 use super::render;
 use super::scan::Bounds;
+use super::view::serving::ServingView;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, time};
 
+/// Time limit for reading the definition of a view.
+const FETCH_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum characters of a value on a terminal without --full.
 const VALUE_WIDTH: usize = 60;
 /// If the watch is further behind than this, some shard cannot be reached. On a terminal, the command prints a message
@@ -108,7 +112,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         None => args.resume.clone(),
     };
     let given = stored.as_deref().map(Position::parse).transpose().map_err(Stop::usage)?;
-    let mut changes = global.connect().await?.table(&*args.table).changes(bounds);
+    let client = global.connect().await?;
+    let mut changes = client.table(&*args.table).changes(bounds);
     if args.previous {
         changes = changes.with_previous();
     }
@@ -137,6 +142,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Start::After(version) => changes.after(version).follow(),
     };
     let consumer = Consumer::new(&args.command, checkpoint.is_some())?;
+    warn_of_fetches(&client, &args.table).await;
     let format = Format::of(&args, global);
     let (mut reported_late, mut is_saved) = (false, stored.is_some());
     while left > 0 {
@@ -166,6 +172,21 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         }
     }
     Ok(Exit::Ok)
+}
+
+/// Warns if the changes of a view lack fields that its reads have. A failed check must not stop the watch.
+async fn warn_of_fetches(client: &Client, name: &str) {
+    if client.level() < Level::VIEW_CUTS || !client.table(name).is_view() {
+        return;
+    }
+    let objects = client.admin().within(FETCH_CHECK_TIMEOUT).objects().await.unwrap_or_default().objects;
+    let view = objects.iter().filter(|object| object.name == name).find_map(ServingView::from_object);
+    if view.is_some_and(|view| view.definition.has_fetches()) {
+        eprintln!(
+            "warning: the changes of {name} lack its fetched fields, and a changed fetched row is not reported; to \
+             watch these fields, use join in the place of fetch"
+        );
+    }
 }
 
 /// How changes are printed.

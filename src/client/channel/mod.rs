@@ -343,6 +343,9 @@ fn bounds_bytes(bounds: &ScanBounds) -> usize {
     match bounds {
         ScanBounds::All | ScanBounds::Stored => 0,
         ScanBounds::Lookup(lookup) => lookup.bytes(),
+        ScanBounds::Filtered(_) => {
+            bounds_bytes(bounds.unfiltered()) + bounds.tests().iter().map(|test| test.bytes()).sum::<usize>()
+        }
         ScanBounds::Tag(key) | ScanBounds::Prefix(key) => key.len(),
         ScanBounds::Range(from, to) => [from, to].into_iter().flatten().map(Bytes::len).sum(),
     }

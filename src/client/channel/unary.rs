@@ -80,6 +80,12 @@ impl Connection {
                 plain(kv.scan_page(data(question, timeout, origin)?).await, kind)?.try_into()
             }
             Some(Call::Lookup(question)) => plain(kv.lookup(data(question, timeout, origin)?).await, kind)?.try_into(),
+            Some(Call::FilteredScan(question)) => {
+                plain(kv.filtered_scan(data(*question, timeout, origin)?).await, kind)?.try_into()
+            }
+            Some(Call::FilteredLookup(question)) => {
+                plain(kv.filtered_lookup(data(*question, timeout, origin)?).await, kind)?.try_into()
+            }
             Some(Call::History(question)) => {
                 plain(kv.history(data(question, timeout, origin)?).await, kind)?.try_into()
             }

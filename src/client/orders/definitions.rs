@@ -22,7 +22,7 @@ pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> 
             return Some(format!("is derived from {}, not from {table}", sources.join(", ")));
         };
         let found = &found["sources"][at];
-        let mut fields = ["where", "partition_by", "order_by", "as"].into_iter();
+        let mut fields = ["where", "partition_by", "group_by", "order_by", "as"].into_iter();
         if let Some(field) = fields.find(|field| source[*field] != found[*field]) {
             return other(field);
         }
@@ -76,6 +76,7 @@ mod tests {
     fn after(view: usize, path: &str, value: Value, sources: &[&str]) -> String {
         let mut found = parse(VIEWS[view].1);
         found["sources"][0]["include"] = Value::Null;
+        found["sources"][0]["group_by"] = Value::Null;
         *found.pointer_mut(path).expect("a field") = value;
         let sources: Vec<String> = sources.iter().map(|&name| name.to_owned()).collect();
         difference(VIEWS[view].1, &found.to_string(), &sources).unwrap_or_default()
@@ -93,6 +94,7 @@ mod tests {
             (0, "/sources/0/include", json!(["amount"]), "`include`"),
             (0, "/sources/0/order_by", json!(["created_ms"]), "`order_by`"),
             (1, "/sources/0/where", Value::Null, "`where`"),
+            (1, "/sources/0/group_by", json!(["status"]), "`group_by`"),
             (1, "/aggregates/spent", json!("max(amount)"), "`aggregates`"),
         ] {
             assert!(after(view, path, value, &["orders"]).contains(field), "{path}");

@@ -7,6 +7,7 @@ use tokio::sync::{Mutex, Semaphore, watch};
 use trivet_client::Client;
 
 use super::budget::DocumentBudget;
+use super::cuts::Cutter;
 use super::servers::{PartSources, Servers};
 use super::writer::Writer;
 use crate::context::{Context, Failure};
@@ -24,6 +25,8 @@ pub struct StartedLink<'a> {
     pub servers: Arc<Servers>,
     /// One feeder for each of its tables.
     pub feeders: Vec<Feeder<'a>>,
+    /// Takes its cuts.
+    pub cutter: Cutter,
     /// The turns of the sweeps.
     pub sweep_turns: Semaphore,
     /// The memory of the inquiries. They wait for the logs, so they cannot share the memory of the events.
@@ -67,6 +70,7 @@ impl<'a> StartedLink<'a> {
             context,
             servers: writers[0].sources.servers.clone(),
             feeders: writers.into_iter().map(feeder).collect(),
+            cutter: Cutter::default(),
             sweep_turns: Semaphore::new(SWEEPS_MAX),
             inquiry_budget: DocumentBudget::default(),
             event_budget: DocumentBudget::default(),
@@ -86,6 +90,7 @@ impl<'a> StartedLink<'a> {
         // Only a statement shows some renames of columns, and no start reads it again once a range has passed it.
         self.save_exclusions().await?;
 
+        let _no_cuts = self.cutter.suspend().await;
         let calls: Vec<_> =
             self.feeders.iter().zip(by_part).map(|(feeder, events)| feeder.apply(events, &self.event_budget)).collect();
         try_join_all(calls).await.map(drop)

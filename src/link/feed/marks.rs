@@ -3,6 +3,8 @@
 //! The runner feeds all ranges, and then asks each source for the end of its log. Once these ends are applied, and their
 //! doubts are resolved, a table has all changes that were committed before those feeds. Later feeds carry their versions
 //! as *marks*. Each table has its own marks, so the copy of one does not age the others.
+//!
+//! If a table gets cuts, a mark also waits for a cut with its changes, because views read the table at that cut.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -16,6 +18,7 @@ use trivet_base::types::Timestamp;
 
 use super::feeder::{Feeder, StartedLink};
 use super::ranges::Versions;
+use super::writer::Writer;
 use crate::context::Failure;
 use crate::source::Cursor;
 
@@ -41,6 +44,8 @@ struct Waiting {
     described: Timestamp,
     /// The number of doubts that must be resolved before this mark holds. `None` until the ends are applied.
     doubts: Option<u64>,
+    /// The number of batches that have all changes of this mark. `None` until it holds.
+    batches: Option<u64>,
 }
 
 /// The marks of one table.
@@ -91,6 +96,7 @@ struct Sent {
     versions: Versions,
     newest: Timestamp,
     cursors: Vec<Cursor>,
+    gets_cuts: bool,
 }
 
 /// Sends marks and the position to all ranges, and watches the schemas.
@@ -102,9 +108,16 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
     let pause_factor = if are_schemas_logged { DESCRIBE_PAUSE_FACTOR } else { UNLOGGED_PAUSE_FACTOR };
     loop {
         let next = clock.now() + MARK_EVERY;
+        if !planted::is(Bug::MarkBeforeCut) {
+            cut_for_marks(link, &mut tables).await?;
+        }
         let calls = link.feeders.iter().zip(&mut tables).map(|(feeder, marks)| send(link, feeder, &mut marks.waiting));
         let sent = try_join_all(calls.collect::<Vec<_>>()).await?;
         confirm(link, &sent);
+        link.cutter.set_active(sent.iter().any(|sent| sent.gets_cuts));
+        if planted::is(Bug::MarkBeforeCut) {
+            cut_for_marks(link, &mut tables).await?;
+        }
 
         let asked = clock.now();
         let ends: Arc<[Cursor]> = link.servers.ends(|_| true).await?.into();
@@ -128,7 +141,14 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
             if waiting.len() == WAITING_MAX {
                 *waiting = waiting.drain(..).step_by(2).collect();
             }
-            waiting.push_back(Waiting { versions, asked, ends: ends.clone(), described: *described, doubts: None });
+            waiting.push_back(Waiting {
+                versions,
+                asked,
+                ends: ends.clone(),
+                described: *described,
+                doubts: None,
+                batches: None,
+            });
         }
         sleep_until(next).await;
     }
@@ -142,19 +162,46 @@ fn confirm(link: &StartedLink<'_>, sent: &[Sent]) {
     }
 }
 
-/// Feeds all ranges of a table with the newest marks that hold.
-async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDeque<Waiting>) -> Result<Sent, Failure> {
-    let mut writer = feeder.writer.lock().await;
-    for mark in waiting.iter_mut().filter(|mark| mark.doubts.is_none()) {
-        if feeder.has_applied(&mark.ends) || planted::is(Bug::MarkBeforeEnd) {
+/// Takes a cut for the marks that hold, so that both travel in the same feeds.
+async fn cut_for_marks(link: &StartedLink<'_>, tables: &mut [TableMarks]) -> Result<(), Failure> {
+    if !link.cutter.is_active() {
+        return Ok(());
+    }
+    for (feeder, marks) in link.feeders.iter().zip(tables) {
+        note_holding(link, feeder, &*feeder.writer.lock().await, &mut marks.waiting);
+    }
+    link.cutter.cut_if_due(&link.feeders).await
+}
+
+/// Notes which marks hold. Drops them during a copy.
+fn note_holding(link: &StartedLink<'_>, feeder: &Feeder<'_>, writer: &Writer<'_>, waiting: &mut VecDeque<Waiting>) {
+    for mark in waiting.iter_mut().filter(|mark| mark.batches.is_none()) {
+        if mark.doubts.is_none() && (feeder.has_applied(&mark.ends) || planted::is(Bug::MarkBeforeEnd)) {
             mark.doubts = Some(writer.doubts.raised());
             link.note_progress();
         }
+        if mark.doubts.is_some_and(|count| writer.doubts.have_resolved(count)) {
+            mark.batches = Some(writer.ranges.batches);
+        }
     }
 
-    let last = waiting.iter().rposition(|mark| mark.doubts.is_some_and(|count| writer.doubts.have_resolved(count)));
+    if !writer.position.plan.is_complete() {
+        waiting.retain(|mark| mark.batches.is_none());
+    }
+}
+
+/// Feeds all ranges of a table with its cut, and with the newest marks that hold.
+async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDeque<Waiting>) -> Result<Sent, Failure> {
+    let mut writer = feeder.writer.lock().await;
+    note_holding(link, feeder, &writer, waiting);
+
+    let gets_cuts = writer.ranges.needs_cuts && link.servers.have_tables();
+    writer.ranges.cut = gets_cuts.then_some(writer.ranges.cut.unwrap_or_default());
+    let cut = writer.ranges.cut.filter(|_| !planted::is(Bug::MarkBeforeCut));
+
+    let is_due = |mark: &Waiting| mark.batches.is_some() && cut.is_none_or(|cut| mark.batches <= cut.batches);
+    let last = waiting.iter().rposition(is_due);
     let reached = last.and_then(|last| waiting.drain(..=last).next_back());
-    let reached = reached.filter(|_| writer.position.plan.is_complete());
     if let Some(reached) = &reached {
         writer.ranges.marks.clone_from(&reached.versions);
     }
@@ -164,5 +211,10 @@ async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDequ
         feeder.saver.progress.lock().note_mark(feeder.sources.index, reached.described, reached.asked);
     }
     let ranges = &writer.ranges;
-    Ok(Sent { versions: ranges.versions.clone(), newest: ranges.newest, cursors: writer.position.cursors.clone() })
+    Ok(Sent {
+        versions: ranges.versions.clone(),
+        newest: ranges.newest,
+        cursors: writer.position.cursors.clone(),
+        gets_cuts: ranges.cut.is_some(),
+    })
 }

@@ -30,6 +30,8 @@
 //! | `deletions` | keeps a sweep from deleting most rows by mistake |
 //! | `start`, `feeder` | the start of a link, and the state that its activities share |
 //! | `stream` | reads the logs, and gives each table its events |
+//! | `unfinished` | holds back the first events of a transaction |
+//! | `cuts` | takes the snapshots at which views show whole transactions |
 //! | `marks` | proves the age of the sources |
 //! | `rounds` | reads rows so that they can be compared while the logs flow |
 //! | `inquiry` | resolves doubts |
@@ -41,10 +43,12 @@
 //! - A range gets an event only if its cursor lacks it.
 //! - The plan with the greatest sequence number names every table that needs a copy. No mark flows while it names one.
 //! - It also names every table with an unresolved doubt from an event that some range has passed.
+//! - The cut of a range contains all changes that its mark promises.
 
 mod budget;
 mod changes;
 mod compare;
+mod cuts;
 mod definition;
 mod deletions;
 mod doubts;
@@ -67,6 +71,7 @@ mod start;
 mod stream;
 mod suitability;
 mod sweep;
+mod unfinished;
 mod writer;
 mod written;
 

@@ -12,6 +12,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{FEED_POSITION_BYTES_MAX, FedRange, Feed, Timestamp};
 use trivet_client::{Backoff, Claimed, Table};
 
+use super::cuts::TableCut;
 use super::position::Position;
 use crate::context::{Context, Failure};
 use crate::progress::to_json;
@@ -56,6 +57,12 @@ pub struct Ranges {
     pub versions: Versions,
     /// The marks that the next feeds carry.
     pub marks: Versions,
+    /// The cut that the next feeds carry. `None` if the table gets no cuts.
+    pub cut: Option<TableCut>,
+    /// Whether a view with cuts reads the table, by the answers to the last batch without rows.
+    pub needs_cuts: bool,
+    /// The number of batches with rows so far.
+    pub batches: u64,
     /// The greatest version of a feed.
     pub newest: Timestamp,
     /// The longest key that the cluster accepts.
@@ -75,8 +82,21 @@ impl Ranges {
         let ranges = ranges.into_iter().map(decode).collect::<Result<Vec<_>, _>>();
         let ranges = ranges.map_err(|_| Failure::restart("this runner cannot read the position: upgrade it".into()))?;
         assert!(!ranges.is_empty(), "the ranges of a claim cover the table");
-        let (table, context, (versions, marks, newest)) = (table.clone(), context.clone(), Default::default());
-        Ok(Ranges { table, context, layout, ranges, versions, marks, newest, key_bytes_max, value_bytes_max })
+
+        Ok(Ranges {
+            table: table.clone(),
+            context: context.clone(),
+            layout,
+            ranges,
+            versions: Versions::new(),
+            marks: Versions::new(),
+            cut: context.link.topic().is_none().then(TableCut::default),
+            needs_cuts: false,
+            batches: 0,
+            newest: Timestamp::ZERO,
+            key_bytes_max,
+            value_bytes_max,
+        })
     }
 
     /// The position of each range.
@@ -98,6 +118,7 @@ impl Ranges {
         if batch.removes_marks {
             self.marks.clear();
         }
+        self.batches += u64::from(!batch.rows.is_empty());
         let (mut pauses, mut attempts) = (Backoff::new(PAUSE_FIRST, PAUSE_LONGEST), 1);
         loop {
             match self.attempt(batch, to).await {
@@ -136,6 +157,10 @@ impl Ranges {
             }
         }
         let answers: Vec<_> = stream::iter(calls).buffer_unordered(FEEDS_MAX).collect().await;
+        if batch.rows.is_empty() {
+            self.needs_cuts = answers.iter().any(|(.., answer)| answer.as_ref().is_ok_and(|fed| fed.needs_cuts));
+        }
+
         let mut result = Ok(0);
         for (index, position, stored, answer) in answers {
             match answer {
@@ -168,6 +193,7 @@ impl Ranges {
                 FEED_POSITION_BYTES_MAX >> 10
             )));
         }
-        Ok((Feed { link, token, start, end, from, to, mark, ..Feed::default() }, position))
+        let cut = self.cut.map(|cut| cut.version);
+        Ok((Feed { link, token, start, end, from, to, mark, cut, ..Feed::default() }, position))
     }
 }

@@ -5,16 +5,16 @@ use std::time::Duration;
 
 use futures::future::{try_join, try_join_all};
 use tokio::sync::{Semaphore, mpsc};
+use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::sleep_until;
 
 use super::feeder::StartedLink;
+use super::unfinished::UnfinishedTransaction;
 use crate::context::Failure;
-use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Event, EventKind, Log, Scope, Span};
+use crate::source::{CHUNK_BYTES_MAX, EVENT_BYTES_MIN, Event, EventKind, Log, Scope, Span};
 
 /// Maximum number of bytes of events that wait for the writers. Each log can hold one more list.
 const QUEUE_BYTES_MAX: usize = 4 * CHUNK_BYTES_MAX;
-/// The least size at which the queue counts an event.
-const EVENT_BYTES_MIN: usize = CHUNK_BYTES_MAX / CHUNK_ROWS_MAX;
 /// The least time between the starts of two batches with rows, so that a busy source causes few log entries.
 const BATCH_EVERY: Duration = Duration::from_millis(20);
 
@@ -32,7 +32,7 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
         loop {
             // A failure waits in the queue, so that the events before it take effect.
             let events = link.servers.named(server, log.next()).await;
-            let bytes: usize = events.iter().flatten().map(|event| event.bytes().max(EVENT_BYTES_MIN)).sum();
+            let bytes: usize = events.iter().flatten().map(Event::queued_bytes).sum();
             let has_failed = events.is_err();
             let permit = space.acquire_many(bytes.min(QUEUE_BYTES_MAX) as u32).await;
             if sender.send((server, events, permit)).await.is_err() || has_failed {
@@ -43,13 +43,15 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
 
     let apply = async {
         let mut lists = Vec::new();
+        let mut unfinished: Vec<_> = link.servers.sources.iter().map(|_| UnfinishedTransaction::default()).collect();
         loop {
             queue.recv_many(&mut lists, lists_max).await;
             let next = link.context.clock.now() + BATCH_EVERY;
-            let mut all = Events::new();
+            let holds_back = link.cutter.is_active() && !planted::is(Bug::CutInsideTransaction);
+            let mut all = release(&mut unfinished, |_| !holds_back);
             let mut failure = None;
             for (server, events, _) in lists.drain(..) {
-                match events {
+                match events.map(|events| if holds_back { unfinished[server].add(events) } else { events }) {
                     Ok(events) => all.extend(events.into_iter().map(|event| (server, event))),
                     Err(failed) => failure = Some(failed),
                 }
@@ -60,6 +62,14 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
             if let Some(failure) = failure {
                 return Err(failure);
             }
+
+            let large = release(&mut unfinished, UnfinishedTransaction::is_too_large);
+            if !large.is_empty() {
+                // If large transactions follow each other, this is the only moment between them.
+                link.cutter.cut_if_due(&link.feeders).await?;
+                link.apply(distribute(&link.servers.scopes[0], large)).await?;
+                link.note_progress();
+            }
             if has_rows {
                 link.note_progress();
                 sleep_until(next).await;
@@ -68,6 +78,12 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
     };
     let readers: Vec<_> = logs.into_iter().enumerate().map(read).collect();
     try_join(try_join_all(readers), apply).await.map(|(_, never)| never)
+}
+
+/// Takes the held events of the chosen servers.
+fn release(unfinished: &mut [UnfinishedTransaction], is_chosen: impl Fn(&UnfinishedTransaction) -> bool) -> Events {
+    let chosen = unfinished.iter_mut().enumerate().filter(|(_, held)| is_chosen(held));
+    chosen.flat_map(|(server, held)| held.release().map(move |event| (server, event))).collect()
 }
 
 /// The events of each part, with the indexes that the tables have in that part. Every part passes all spans.

@@ -19,6 +19,11 @@ use serde::{Deserialize, Serialize};
 /// The stream whose end identifies the newest commit that a cursor of PostgreSQL has.
 pub const COMMIT_STREAM: &str = "@commit";
 
+/// Whether the points of a stream count transactions and their rows.
+pub fn has_transactions(stream: &str) -> bool {
+    !stream.starts_with('@')
+}
+
 /// A point in a stream: the number of a transaction, and how many of its rows precede the point.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Point(pub u64, pub u64);
@@ -110,7 +115,7 @@ impl Cursor {
     /// The cursor with the rest of each transaction in which it ends.
     pub fn rounded_up(&self) -> Cursor {
         let mut whole = self.clone();
-        for (stream, start, end) in self.intervals().filter(|(stream, _, end)| end.1 > 0 && !stream.starts_with('@')) {
+        for (stream, start, end) in self.transactions().filter(|(_, _, end)| end.1 > 0) {
             whole.insert(stream, start, Point(end.0.saturating_add(1), 0));
         }
         whole
@@ -129,6 +134,11 @@ impl Cursor {
     /// All intervals in order, each with its stream, its start and its end.
     pub fn intervals(&self) -> impl Iterator<Item = (&str, Point, Point)> {
         self.0.iter().flat_map(|(stream, all)| all.iter().map(move |it| (stream.as_str(), it.0, it.1)))
+    }
+
+    /// The intervals of the streams that have transactions.
+    pub fn transactions(&self) -> impl Iterator<Item = (&str, Point, Point)> {
+        self.intervals().filter(|(stream, ..)| has_transactions(stream))
     }
 
     fn of(&self, stream: &str) -> &[(Point, Point)] {

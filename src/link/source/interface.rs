@@ -14,6 +14,8 @@ use crate::context::Failure;
 pub const CHUNK_ROWS_MAX: usize = 4_000;
 /// The same for the bytes of its keys and documents.
 pub const CHUNK_BYTES_MAX: usize = 2 << 20;
+/// The least size at which a queue counts an event.
+pub const EVENT_BYTES_MIN: usize = CHUNK_BYTES_MAX / CHUNK_ROWS_MAX;
 
 /// The result of a call to a source. The runner adds the name of the connection to a failure.
 pub type Call<'a, T> = BoxFuture<'a, Result<T, Failure>>;
@@ -266,6 +268,11 @@ impl SourceRow {
 }
 
 impl Event {
+    /// The size at which a queue counts it.
+    pub fn queued_bytes(&self) -> usize {
+        self.bytes().max(EVENT_BYTES_MIN)
+    }
+
     /// The size of its keys and its document.
     pub fn bytes(&self) -> usize {
         match &self.kind {

@@ -16,7 +16,7 @@ mod listed;
 mod scope;
 mod shape;
 
-pub use self::cursor::{COMMIT_STREAM, Cursor, Point, Span};
+pub use self::cursor::{COMMIT_STREAM, Cursor, Point, Span, has_transactions};
 pub use self::exclusions::Exclusions;
 pub use self::interface::*;
 pub use self::listed::{LISTED_TABLES_MAX, ListedTable};

@@ -77,7 +77,7 @@ impl Member {
 
     /// Sends a request to the leader of a shard. Tries the leader that this node knows, then the nodes in the
     /// descriptor. If one of them names another leader, that node is tried next, even if the descriptor does not list
-    /// it. The error `CONFLICT` means that the leader refused the request, so it ends the search. After any other
+    /// it. All replicas would agree with `CONFLICT` or `HISTORY_TRIMMED`, so these end the search. After any other
     /// error, the next node is tried. If all fail, the last error is returned.
     pub async fn ask_shard_leader<Q: Question>(&self, shard: &ShardDescriptor, question: &Q) -> Result<Q::Answer> {
         self.ask_shard_leader_encoded(shard, Q::KIND, ask::encode(question)).await
@@ -90,6 +90,17 @@ impl Member {
         kind: &str,
         question: Bytes,
     ) -> Result<A> {
+        self.ask_shard_leader_for(shard, kind, question, ASK_TIMEOUT).await
+    }
+
+    /// Like [`Member::ask_shard_leader_encoded`], with a timeout for each attempt.
+    pub(crate) async fn ask_shard_leader_for<A: DeserializeOwned>(
+        &self,
+        shard: &ShardDescriptor,
+        kind: &str,
+        question: Bytes,
+        timeout: Duration,
+    ) -> Result<A> {
         let mut last = self.no_leader(shard);
         let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
         // The last node is asked first, and a silent one would take the whole timeout.
@@ -101,9 +112,9 @@ impl Member {
             if !asked.insert(next) {
                 continue;
             }
-            match self.peers().ask_encoded(next, kind, question.clone(), ASK_TIMEOUT).await {
+            match self.peers().ask_encoded(next, kind, question.clone(), timeout).await {
                 Ok(answer) => return Ok(answer),
-                Err(error) if error.reason == Reason::Conflict => return Err(error),
+                Err(error) if matches!(error.reason, Reason::Conflict | Reason::HistoryTrimmed) => return Err(error),
                 Err(error) => {
                     hint = error.leader;
                     last = error;

@@ -1,7 +1,7 @@
 //! Infrequent requests between nodes, as small JSON documents: identity, joining, reports and commands.
 //!
 //! A request is a type that implements [`Question`], defined beside the code that answers it. Table data is sent this
-//! way only to maintain views, in a binary format (`views`).
+//! way only for views.
 //!
 //! Nodes of older releases send and answer the same requests. So never change the name of a request or the existing
 //! fields of its document; new fields need a default.
@@ -13,7 +13,7 @@ use futures::future::BoxFuture;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use trivet_base::catalog::NodeRow;
-use trivet_base::types::{ClusterId, Error, Incarnation, Level, NodeId, Result, ShardDescriptor, ShardId};
+use trivet_base::types::{ClusterId, Error, Incarnation, Level, NodeId, Result, ShardDescriptor, ShardId, hex_bytes};
 
 /// Default timeout of a request.
 pub const ASK_TIMEOUT: Duration = Duration::from_secs(3);
@@ -35,6 +35,22 @@ pub trait Answers: Send + Sync + 'static {
 /// Whether a sender that names no cluster may send this kind of request.
 pub fn open_to_strangers(kind: &str) -> bool {
     kind == Introduction::KIND || kind == JoinAsk::KIND
+}
+
+/// A key or a value in a request or a response.
+#[derive(Clone, Debug)]
+pub struct HexBytes(pub Bytes);
+
+impl Serialize for HexBytes {
+    fn serialize<S: serde::Serializer>(&self, to: S) -> std::result::Result<S::Ok, S::Error> {
+        hex_bytes::serialize(&self.0, to)
+    }
+}
+
+impl<'de> serde::Deserialize<'de> for HexBytes {
+    fn deserialize<D: serde::Deserializer<'de>>(from: D) -> std::result::Result<HexBytes, D::Error> {
+        hex_bytes::deserialize(from).map(|bytes| HexBytes(bytes.into()))
+    }
 }
 
 /// Encodes a request or a response.

@@ -28,7 +28,10 @@ pub(super) async fn maintain(host: &Host, directory: &Directory, shard: &Shard, 
     if let Some(row) = directory.feeding_mirror(table).filter(|row| row.role.reads_at_cut() && shard.is_leader()) {
         shard.hold_recent_changes(row.keep_from);
     }
-    shard.maintain_up_to(horizon_max, held, deadline).await;
+
+    // A view can begin at the cut of a link at any time. A running link renews it, and a stopped one adds no history.
+    let link_cut = shard.state().feeds.cut().filter(|_| directory.feeding_link(table).is_some());
+    shard.maintain_up_to(link_cut.map_or(horizon_max, |cut| cut.min(horizon_max)), held, deadline).await;
 }
 
 /// Whether the claim of a shard shows that the cluster may have a newer role than `directory` says.

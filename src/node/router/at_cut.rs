@@ -5,7 +5,7 @@
 //! its source age is the time since the runner requested the cut, plus the source age that the table had on the primary.
 //!
 //! A view follows the stored rows of its sources, so it is read as usual and may be ahead of the cut. Its source age is
-//! that of the newest cut that it provably contains.
+//! that of the newest cut that it provably contains. A view with cuts advances only to the cut (`source_cuts`).
 
 use std::sync::Arc;
 use std::time::Duration;

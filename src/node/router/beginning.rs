@@ -21,7 +21,8 @@ impl Router {
     /// Checks the level of a read of this shard, like [`Router::check_moment`].
     pub(super) fn check_level(&self, entry: &TableEntry, shard: &Shard, level: ReadLevel) -> Result<()> {
         let ReadLevel::AsOf(at) = level else { return Ok(()) };
-        self.check_moment(entry, shard.state().last_timestamp, at)
+        let state = shard.state();
+        self.check_moment(entry, state.last_timestamp.min(state.rounds.visible_until()), at)
     }
 
     /// `newest` is the last timestamp of the shard.

@@ -12,11 +12,13 @@ use std::time::Duration;
 
 use futures::future::try_join;
 use trivet_base::runtime::{Instant, timeout_at};
-use trivet_base::types::{Error, LINKS_TABLE, MirrorCut, MirrorRow, Rank, Read, ReadLevel, Reason, Result};
+use trivet_base::types::{Error, LINKS_TABLE, MirrorCut, MirrorRow, Rank, Read, ReadLevel, Reason, Result, Timestamp};
 
 use super::cuts::KnownCut;
 use super::entry_point::Router;
+use super::roles::role_changes;
 use super::routing::Context;
+use super::source_cuts::MirrorCutAsk;
 
 /// Pause between two confirmations in the background.
 pub(crate) const CUT_RENEWAL_INTERVAL: Duration = Duration::from_millis(100);
@@ -24,6 +26,19 @@ pub(crate) const CUT_RENEWAL_INTERVAL: Duration = Duration::from_millis(100);
 const RENEWAL_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Router {
+    /// Answers a [`MirrorCutAsk`].
+    pub(crate) async fn answer_mirror_cut(
+        &self,
+        question: MirrorCutAsk,
+        deadline: Instant,
+    ) -> Result<Option<Timestamp>> {
+        let directory = self.member.directory();
+        let row = directory.mirror().filter(|row| row.link == question.link).ok_or_else(role_changes)?;
+        let known = self.confirmed_cut(row, self.member.clock().now(), deadline).await?;
+        let complete = known.cut.filter(|cut| question.tables.iter().all(|table| cut.tables.contains_key(table)));
+        Ok(complete.map(|cut| cut.local))
+    }
+
     /// One round of the background task. Returns false if the cluster does not answer at a cut.
     pub(crate) async fn renew_cut(&self) -> bool {
         let (directory, clock) = (self.member.directory(), self.member.clock());

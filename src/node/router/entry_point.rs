@@ -40,6 +40,7 @@ use trivet_shard::{Served, Shard, SourceProof};
 use super::budget::{Budget, Share, groups_at_once};
 use super::catalog::Confirmations;
 use super::cuts::Cuts;
+use super::fetch::Fetchers;
 use super::freshness::{Freshness, Reached};
 use super::lookup::KeyFormats;
 use super::metrics::Requests;
@@ -62,6 +63,7 @@ pub struct Router {
     pub(super) freshness: Arc<Freshness>,
     pub(super) limits: Limits,
     pub(super) key_formats: KeyFormats,
+    pub(super) fetchers: Fetchers,
     pub(super) fitness: Arc<Fitness>,
     pub(super) transactions: Arc<Transactions>,
     pub(super) requests: Requests,
@@ -75,7 +77,7 @@ pub struct Router {
 
 trivet_base::thread_safe!(
     Router: member, routing, freshness, limits, key_formats, fitness, transactions, requests, reading_bytes,
-    unknown_tables, catalog, cuts
+    unknown_tables, catalog, cuts, fetchers
 );
 
 impl Router {
@@ -99,6 +101,7 @@ impl Router {
             unknown_tables: Mutex::default(),
             catalog: Confirmations::default(),
             key_formats: KeyFormats::default(),
+            fetchers: Fetchers::default(),
             cuts: Cuts::default(),
         }
     }
@@ -317,8 +320,12 @@ impl Router {
                     Box::pin(async move {
                         let reach = self.freshness.reach_view(entry, view, shard, level, context.deadline);
                         let reached = waiting(Wait::View, pin!(reach)).await?;
-                        let served =
-                            shard.read_within(descriptor.epoch, keys, reached.level, context.deadline, hold).await?;
+                        let served = if view.has_cuts() {
+                            Box::pin(self.read_view_cut((entry, shard), keys, reached.level, context.deadline, hold))
+                                .await?
+                        } else {
+                            shard.read_within(descriptor.epoch, keys, reached.level, context.deadline, hold).await?
+                        };
                         Ok(self.aged(served, reached))
                     })
                     .await
@@ -436,8 +443,11 @@ impl Router {
 
 /// Whether a read is answered from the last state of a replica that is sealed for a merge or for a carrier. A node that
 /// is cut off keeps its replica sealed, and `any` must work there too. A view that is being built has no state to show.
+/// A view with cuts reads its cut from a sealed replica as from any other.
 pub(super) fn serves_sealed(entry: &TableEntry, shard: &Shard, level: ReadLevel) -> bool {
-    level == ReadLevel::Any && shard.is_sealed() && entry.descriptor.view.as_ref().is_none_or(|view| view.ready)
+    level == ReadLevel::Any
+        && shard.is_sealed()
+        && entry.descriptor.view.as_ref().is_none_or(|view| view.ready && !view.has_cuts())
 }
 
 /// Cuts the page after the version at which the total size of the values reaches `bytes_max`. If the page is cut, its

@@ -79,11 +79,15 @@ impl Router {
             for (key, _) in &mut encoded.rows {
                 *key = entry.layout.encode(key);
             }
+            // Replicas of older releases would not store the cut.
+            encoded.cut.take_if(|_| self.member.directory().level().level < Level::VIEW_CUTS);
+
             let proposed = self.member.clock().now();
-            let served = shard.feed(descriptor.epoch, encoded, context.deadline).await?;
+            let mut served = shard.feed(descriptor.epoch, encoded, context.deadline).await?;
             if served.body.applied {
                 self.member.note_feed(descriptor.id, served.epoch, served.body.version, proposed);
             }
+            served.body.needs_cuts = feed.rows.is_empty() && self.is_read_at_cuts(entry);
             Ok(served)
         };
         let remote = || Request::Feed(Box::new(feed.clone()));
@@ -100,6 +104,13 @@ impl Router {
             Routed::There(response @ Response::Fed(_)) => Ok(response),
             Routed::There(_) => Err(mismatched()),
         }
+    }
+
+    /// Whether a view with cuts reads a table. The runner cannot know, because it may lack the right to see the view.
+    fn is_read_at_cuts(&self, entry: &TableEntry) -> bool {
+        let directory = self.member.directory();
+        let mut views = directory.tables().filter_map(|table| table.descriptor.view.as_ref());
+        views.any(|view| view.sources.contains(&entry.descriptor.id) && view.has_cuts())
     }
 
     /// Checks that a link may write to a shard now. Returns a revision of the catalog at which it feeds the table.

@@ -16,9 +16,11 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::FutureExt;
 use parking_lot::Mutex;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::Watermark;
@@ -26,10 +28,11 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep, spawn, timeout_at};
 use trivet_base::types::{Error, ReadLevel, Reason, Result, TableId, Timestamp, ViewDescriptor};
 use trivet_projection::stops_at_bad_documents;
-use trivet_shard::{Shard, name_changes};
+use trivet_shard::Shard;
 
-use super::newest::{NewestAnswer, newest_of_shards};
+use super::anchor::{WantedCut, wake_driver};
 use super::source_age::is_fed;
+use super::source_versions::SourceVersions;
 use super::view_proofs::{KeptProofs, Proof, Purpose, has_reached, sections};
 use super::view_spans::{SpanCollector, has_quiet_spans};
 use crate::membership::Member;
@@ -241,6 +244,10 @@ impl Freshness {
                 return false;
             }
 
+            if entry.descriptor.has_cuts() && !proof.has_woken_driver.swap(true, Ordering::Relaxed) {
+                self.request_round(entry, proof);
+            }
+
             let collect = || Box::pin(known.spans.complete(&self.member, entry, proof, Purpose::WaitingReader));
             tokio::select! {
                 biased;
@@ -255,10 +262,18 @@ impl Freshness {
         }
     }
 
+    /// Asks the driver of a view with cuts not to wait for further writes. If that fails, the round only begins later.
+    fn request_round(&self, entry: &TableEntry, proof: &Proof) {
+        let Some(view) = self.member.directory().table(entry.descriptor.id).cloned() else { return };
+        let tables = proof.newest.iter().map(|(_, _, at)| *at).max().unwrap_or_default();
+        let member = self.member.clone();
+        spawn(async move { wake_driver(&member, &view, WantedCut { tables, ..WantedCut::default() }).await });
+    }
+
     /// Requests a new proof with its quiet spans, without hurrying view maintenance.
     #[doc(hidden)]
     pub async fn measure(&self, entry: &TableEntry) -> Result<Proof> {
-        let proof = self.newest_of_sources(entry, Purpose::Measurement).await?;
+        let proof = self.newest_of_sources(entry, Purpose::Measurement).boxed().await?;
         self.measure_spans(entry, &SpanCollector::default(), &proof).await;
         Ok(proof)
     }
@@ -292,7 +307,7 @@ impl Freshness {
             if let Some(proof) = newest() {
                 return Ok(proof);
             }
-            match Box::pin(self.newest_of_sources(entry, purpose)).await {
+            match self.newest_of_sources(entry, purpose).boxed().await {
                 Ok(proof) => {
                     let proof = Arc::new(proof);
                     known.proofs.keep(proof.clone());
@@ -331,46 +346,23 @@ impl Freshness {
     async fn newest_of_sources(&self, entry: &TableEntry, purpose: Purpose) -> Result<Proof> {
         let asked = self.member.clock().now();
         let directory = self.member.directory();
-        // This flag hurries all views of a source. A request for quiet spans hurries only its own.
-        let awaited = purpose == Purpose::WaitingReader && !has_quiet_spans(&directory, entry);
-        let (mut all, mut source_age) = (Vec::new(), None);
-        for source in entry.descriptor.view.iter().flat_map(|view| &view.sources) {
-            let source = directory.table(*source).ok_or_else(|| {
-                Error::new(Reason::UnknownTable, format!("a source of {} was dropped", entry.descriptor.name))
-            })?;
-            if purpose == Purpose::WaitingReader {
-                // The workers of this node can send their updates while the sources are confirmed.
+        let hurries_workers = purpose == Purpose::WaitingReader && !entry.descriptor.has_cuts();
+        if hurries_workers {
+            // The workers of this node can send their updates while the sources are confirmed.
+            let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
+            for source in sources.filter_map(|source| directory.table(*source)) {
                 source.shards.iter().for_each(|shard| self.member.hurry_worker(entry.descriptor.id, shard.id));
             }
-            let answers = newest_of_shards(&self.member, source.shards.iter(), awaited).await?;
-            if directory.mirror().is_some()
-                && answers.iter().any(|answer| answer.claimed_at > Some(directory.revision()))
-            {
-                return Err(Error::new(Reason::Conflict, "the role of the cluster may have changed: try again"));
-            }
-            if answers.iter().any(|answer| answer.fence > Some(directory.revision())) {
-                return Err(name_changes());
-            }
-            if is_fed(&directory, source) {
-                source_age = answers.iter().map(|answer| answer.source_age).max().max(source_age);
-            }
-            let range = |NewestAnswer { start, end, at, .. }| (Bytes::from(start), Bytes::from(end), at);
-            let mut ranges: Vec<_> = answers.into_iter().map(range).collect();
-            ranges.sort();
-            let (mut reached, end) = source.layout.table_range();
-            for (start, until, _) in &ranges {
-                if *start > reached {
-                    break;
-                }
-                reached = reached.max(until.clone());
-            }
-            if reached < end {
-                let text = format!("shards of {} are being split or merged", source.descriptor.name);
-                return Err(Error::new(Reason::WrongEpoch, text));
-            }
-            all.extend(ranges);
         }
-        Ok(Proof::new(asked, all, source_age.unwrap_or_default()))
+
+        // This flag hurries all views of a source. A request for quiet spans hurries only its own.
+        let awaited = hurries_workers && !has_quiet_spans(&directory, entry);
+        let mut versions = SourceVersions::of(&self.member, entry, awaited).await?;
+        let source_age = versions.source_age;
+        let beyond_cuts = std::mem::take(&mut versions.beyond_cuts);
+        let mut proof = Proof::new(asked, versions.into_ranges(), source_age);
+        proof.beyond_cuts = beyond_cuts;
+        Ok(proof)
     }
 
     /// The error for a read that has waited too long. It names the sources that the view lags behind.
@@ -396,6 +388,11 @@ impl Freshness {
                 let range = source.layout.describe(start, end);
                 lagging.push(format!("{} ({range})", source.descriptor.name));
             }
+        }
+        if lagging.is_empty() && !proof.beyond_cuts.is_empty() {
+            let text =
+                format!("{name} waits for the next cut of a link: see `trivet link list`, or read without a token");
+            return Error::new(Reason::ViewBehind, text).with_retry_after(ASK_AGAIN);
         }
         if lagging.is_empty() {
             let text = format!("{name} was not as fresh as the read requires, but has caught up since; try again");

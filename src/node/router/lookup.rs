@@ -1,7 +1,6 @@
 //! Serves one page of a lookup: translates its values into a range of keys, scans this range, and decodes the keys.
 //!
-//! Only the node that the client has contacted translates. It forwards an ordinary scan, which nodes of every release
-//! can answer.
+//! Only the node that the client has contacted translates. It forwards an ordinary scan, with the same filter.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -29,9 +28,9 @@ impl Router {
         context: Context,
     ) -> Result<Answer<Page>> {
         let mut format = None;
-        if let ScanBounds::Lookup(lookup) = &scan.bounds {
+        if let ScanBounds::Lookup(lookup) = scan.bounds.unfiltered() {
             let (start, end) = format.insert(self.key_format(entry)?).range(&entry.descriptor.name, lookup)?;
-            scan.bounds = ScanBounds::Range(Some(start), Some(end));
+            scan.bounds = ScanBounds::Range(Some(start), Some(end)).filter(scan.bounds.tests().to_vec());
         }
         let mut page = self.scan(entry, scan, context).await?;
         if let Some(format) = format {

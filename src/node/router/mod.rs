@@ -11,16 +11,19 @@
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
-//! - `lookup`: scans of a view that select rows by their values.
+//! - `lookup`: scans of a view that select rows by their values; `selection`: which rows a page shows.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
 //!   them need no update of the replica.
+//! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `source_versions`: what the next cut needs;
+//!   `source_cuts`: how far links and mirrors let it go; `anchor`: where its rounds are driven.
 //! - `source_age`: how far an answer can be behind the sources of links.
 //! - `roles`: reads in a pair of clusters; `at_cut`: those of a mirror; `cuts`: what a node knows about the cut;
 //!   `confirming`: how it learns that.
 //!
 //! Out of scope: the connections of clients (`service`), and the order of writes (`shard`).
 
+mod anchor;
 mod at_cut;
 mod beginning;
 mod budget;
@@ -32,6 +35,7 @@ mod copied_history;
 mod cuts;
 mod entry_point;
 mod feeding;
+mod fetch;
 mod freshness;
 mod lookup;
 pub mod metrics;
@@ -40,20 +44,29 @@ mod newest;
 mod paging;
 mod roles;
 mod routing;
+mod selection;
 mod source_age;
+mod source_cuts;
+mod source_versions;
 mod survey;
+mod view_cuts;
 mod view_proofs;
 mod view_spans;
 mod writing;
 
+pub(crate) use anchor::{WakeDriverAsk, WantedCut, anchor_of, wake_driver};
 pub use budget::ANSWER_BYTES_MAX;
 pub use cached::CachedGet;
 pub(crate) use confirming::CUT_RENEWAL_INTERVAL;
 pub use entry_point::{Router, mismatched};
+pub(crate) use fetch::FetchAsk;
 pub use freshness::{Freshness, SourceLag};
 pub(crate) use names::AtFence;
 pub use newest::{NewestAsk, NewestOfOneAsk, answer_one, answer_several, newest_of_shards};
 pub(crate) use routing::RoutePolicy;
 pub use routing::{Context, Routed, Routing};
+pub(crate) use source_cuts::MirrorCutAsk;
+pub(crate) use source_versions::SourceVersions;
 pub use survey::{SurveyAnswer, SurveyAsk};
+pub(crate) use view_cuts::CutAtAsk;
 pub(crate) use view_spans::has_quiet_spans;

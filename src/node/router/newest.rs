@@ -9,7 +9,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_shard::Shard;
 
-use super::source_age::SourceAge;
+use super::source_age::{SourceAge, has_its_link};
 use crate::membership::Member;
 use crate::peers::ask::Question;
 
@@ -58,6 +58,12 @@ pub struct NewestAnswer {
     /// The fence of the shard, if it has one. A view of the shard's table may have lost its name since that revision.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fence: Option<Timestamp>,
+    /// The version of the last write up to `at`. Nodes up to 0.4.0 send none.
+    #[serde(default)]
+    pub written: Option<Timestamp>,
+    /// The cut of the link that feeds the shard, if it is readable. It has all changes that the source age promises.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link_cut: Option<Timestamp>,
 }
 
 impl NewestAnswer {
@@ -77,12 +83,16 @@ impl NewestAnswer {
         let covering = earlier.as_ref().filter(|earlier| earlier.epoch == state.epoch).unwrap_or(&state);
         let source_age = SourceAge::of(member, replica.id(), covering).await;
         let claimed_at = replica.claimant().map(|(_, revision)| revision);
+        let link_cut =
+            covering.feeds.cut().filter(|cut| *cut >= covering.horizon && has_its_link(member, replica.id(), covering));
         Ok(NewestAnswer {
             start: state.start.to_vec(),
             end: state.end.to_vec(),
             at: covering.last_timestamp,
+            written: Some(covering.written.last()),
             source_age,
             claimed_at,
+            link_cut,
             fence: Some(state.fence).filter(|&fence| fence != Timestamp::ZERO),
         })
     }

@@ -2,8 +2,8 @@
 //!
 //! A scan is a list of ranges of encoded keys ([`Rest`]), read from the front. Each page comes from a single shard, so
 //! that it shows a single point in time. The cursor names the first key that has not been read yet, and stays valid
-//! when shards split, merge or move. A page on which the filter has left no rows is skipped. After [`EMPTY_PAGES_MAX`]
-//! such pages the client receives an empty page with a cursor.
+//! when shards split, merge or move. A read that leaves no rows to show is skipped. When the [`Selection`] has used up its
+//! budget, the client receives an empty page with a cursor.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -14,18 +14,16 @@ use trivet_base::keyspace::ScanCursor;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{
-    Answer, Header, Page, Reason, Request, Response, Result, Row, ScanBounds, ScanRequest, ShardDescriptor,
+    Answer, Error, Header, Level, Page, Reason, Request, Response, Result, ScanBounds, ScanRequest, ShardDescriptor,
+    TableId,
 };
-use trivet_projection as projection;
 use trivet_shard::{PageRequest, Shard};
 
 use super::entry_point::{Router, mismatched, serves_sealed};
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
+use super::selection::Selection;
 use super::source_age::learn_source_age;
-
-/// Maximum number of pages read for one response if the filter removes all their rows.
-const EMPTY_PAGES_MAX: usize = 16;
 
 impl Router {
     /// Reads the next page of a scan.
@@ -39,24 +37,26 @@ impl Router {
         let plan = match entry.descriptor.view {
             // Grants on a prefix rely on this: no cursor may reveal a key with another tag.
             Some(_) => layout.scan_range(&trivet_base::keyspace::scanned_in_view(&scan.bounds))?,
-            None => layout.scan_range(&scan.bounds)?,
+            None => layout.scan_range(scan.bounds.unfiltered())?,
         };
         let begun = match &scan.cursor {
             Some(bytes) => Some(ScanCursor::decode(bytes, layout, &scan.bounds, scan.reverse)?.next),
             None => None,
         };
+        if !scan.bounds.tests().is_empty() {
+            self.check_filter(entry)?;
+        }
+
         let is_view = entry.descriptor.view.is_some();
-        let all_count = plan.filter.is_none() && !is_view;
-        let is_stored = scan.bounds == ScanBounds::Stored;
+        let is_stored = *scan.bounds.unfiltered() == ScanBounds::Stored;
+        let mut selection = Selection::new(&scan, layout, plan.filter, is_view, &self.limits);
         let mut rest = Rest::new(plan.ranges, scan.reverse, begun);
         let cursor_at = |next: Bytes| ScanCursor { next }.encode(layout, &scan.bounds, scan.reverse);
         let limits = &self.limits;
-        let rows_max = scan.rows_max.clamp(1, limits.page_rows_max);
         let mut page = Page::default();
         let mut header = None;
         let mut entry = entry.clone();
-        let mut pages = 0;
-        while pages < EMPTY_PAGES_MAX {
+        while selection.has_budget() {
             let Some((start, end)) = rest.next_range().cloned() else { break };
             let mut shards = entry.shards.overlapping(&start, &end);
             let descriptor = if scan.reverse { shards.next_back() } else { shards.next() };
@@ -74,10 +74,8 @@ impl Router {
                 start: start.clone(),
                 end: end.clone(),
                 reverse: scan.reverse,
-                // A filter needs the keys of the rows, so a filtered scan has to read them even if the client only
-                // counts.
-                count_only: scan.count_only && all_count,
-                rows_max,
+                count_only: selection.shard_counts(),
+                rows_max: selection.rows_to_read(),
                 bytes_max: limits.page_bytes_max,
                 level: scan.level,
             };
@@ -103,7 +101,11 @@ impl Router {
                         Box::pin(self.freshness.reach_view(&entry, view, &shard, request.level, context.deadline));
                     let reached = waiting(Wait::View, reach).await?;
                     let request = PageRequest { level: reached.level, ..request };
-                    let served = shard.scan(descriptor.epoch, request, context.deadline).await?;
+                    let served = if view.has_cuts() {
+                        Box::pin(self.scan_view_cut(&entry, &shard, request, context.deadline)).await?
+                    } else {
+                        shard.scan(descriptor.epoch, request, context.deadline).await?
+                    };
                     Ok(self.aged(served, reached))
                 }
             };
@@ -123,7 +125,6 @@ impl Router {
                 }
                 routed => routed?,
             };
-            pages += 1;
             let served = match routed {
                 Routed::Here(served, shard) => {
                     if let Some(learning) = learn_source_age(&self.member, &served, shard.id, context.deadline) {
@@ -138,42 +139,36 @@ impl Router {
                 }
                 Routed::There(_) => return Err(mismatched()),
             };
-            page.rows.reserve(if scan.count_only { 0 } else { served.rows.len() });
-            for (encoded, version) in served.rows {
-                let key = layout.decode_shared(&encoded)?;
-                // Rows that the view uses internally, such as the members of groups, are not shown.
-                let hidden = is_view && projection::hides(&key);
-                if hidden || plan.filter.as_ref().is_some_and(|filter| !filter.matches(&key)) {
-                    continue;
-                }
-                page.count += 1;
-                if !scan.count_only {
-                    page.rows.push(Row {
-                        key,
-                        timestamp: version.timestamp,
-                        value: version.value,
-                        expires_ms: version.expires_ms,
-                    });
-                }
-            }
-            if all_count && scan.count_only {
-                page.count += served.count;
-            }
-            rest.go_on_at(served.next.unwrap_or_else(|| last.clone()));
+            let next = selection.select(served, &mut page)?;
             // A forwarded request covers only the requested shard, because the next one may be led by another node.
-            if page.count > 0 || context.forwarded {
+            let is_complete = page.count > 0 || context.forwarded && next.as_ref().is_none_or(|next| next == last);
+            rest.go_on_at(next.unwrap_or_else(|| last.clone()));
+            if is_complete {
                 break;
             }
         }
         page.cursor = rest.position().map(cursor_at);
+        if page.count == 0 && planted::is(Bug::EmptyPageEndsScan) {
+            page.cursor = None;
+        }
         let header = header.unwrap_or_else(|| self.idle_header(&entry));
         Ok(Answer { header, body: page })
+    }
+
+    /// Checks that a scan of this table may have a filter.
+    fn check_filter(&self, entry: &TableEntry) -> Result<()> {
+        // The service hides the hashes of credentials only in the answer. Comparisons would reveal them.
+        if entry.descriptor.id == TableId::SYSTEM {
+            return Err(Error::invalid("the system table takes no filter: select its rows by prefix"));
+        }
+        self.member.directory().level().level.require(Level::FILTERS, "filters")
     }
 }
 
 /// The header of a page that follows skipped ones. Those may be empty only because their shards are behind.
 fn after_empty_pages(mut header: Header, skipped: Option<Header>) -> Header {
     if let Some(skipped) = skipped {
+        header.age = header.age.zip(skipped.age).map(|(own, skipped)| own.max(skipped));
         header.include_source_age(skipped.source_age);
     }
     header

@@ -161,7 +161,7 @@ pub(super) fn for_each_header(response: &mut Response, change: impl Fn(&mut Head
     }
 }
 
-fn role_changes() -> Error {
+pub(super) fn role_changes() -> Error {
     let text = "the role of the cluster has changed, and not all nodes know that yet: try again";
     Error::new(Reason::Conflict, text).with_retry_after(ROLE_WAIT)
 }

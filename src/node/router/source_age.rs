@@ -51,7 +51,7 @@ pub(super) fn is_fed(directory: &Directory, entry: &TableEntry) -> bool {
 }
 
 /// Whether the link that has claimed a shard still feeds it. A shard keeps the mark of a dropped link.
-fn has_its_link(member: &Member, shard: ShardId, state: &State) -> bool {
+pub(super) fn has_its_link(member: &Member, shard: ShardId, state: &State) -> bool {
     let directory = member.directory();
     let link = directory.shard(shard).and_then(|shard| directory.feeding_link(shard.table));
     link.is_some_and(|(_, row)| Some(row.id) == state.feeds.link())

@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -38,15 +39,26 @@ pub struct Proof {
     pub(super) asked: Instant,
     /// Ranges of encoded keys of the sources, each with its newest version.
     pub(super) newest: Vec<(Bytes, Bytes, Timestamp)>,
+    /// The ranges with later versions than the cut of their link. Only a token needs these: its owner may have read them.
+    pub(super) beyond_cuts: Vec<(Bytes, Bytes, Timestamp)>,
     /// The greatest source age of the fed shards at these versions.
     source_age: SourceAge,
     spans: Mutex<Arc<SpansBySource>>,
+    /// For a view with cuts: whether a reader has asked the driver for these versions.
+    pub(super) has_woken_driver: AtomicBool,
 }
 
 impl Proof {
     /// Creates a proof without quiet spans.
     pub(super) fn new(asked: Instant, newest: Vec<(Bytes, Bytes, Timestamp)>, source_age: SourceAge) -> Proof {
-        Proof { asked, newest, source_age, spans: Mutex::default() }
+        Proof {
+            asked,
+            newest,
+            source_age,
+            beyond_cuts: Vec::new(),
+            spans: Mutex::default(),
+            has_woken_driver: AtomicBool::new(false),
+        }
     }
 
     /// The first keys of the source ranges whose spans are missing or end too early, with the versions of the proof.
@@ -68,7 +80,7 @@ impl Proof {
 
     /// Whether these sections of a view have applied the versions of the proof, or at least everything up to `upto`.
     pub(super) fn is_reached_by(&self, sections: &[Watermark], upto: Timestamp) -> bool {
-        let mut newest = self.newest.iter();
+        let mut newest = self.newest.iter().chain(self.beyond_cuts.iter().filter(|_| upto != Timestamp::MAX));
         newest.all(|(start, end, at)| sections.iter().all(|section| self.shows(section, start, end, (*at).min(upto))))
     }
 

@@ -26,7 +26,7 @@ type Wanted = (Arc<ShardDescriptor>, Timestamp);
 
 /// Whether the workers of this view may publish quiet spans in place of updates.
 pub(crate) fn has_quiet_spans(directory: &Directory, view: &TableEntry) -> bool {
-    let is_running = view.descriptor.view.as_ref().is_some_and(|view| view.ready && !view.paused);
+    let is_running = view.descriptor.view.as_ref().is_some_and(|view| view.ready && !view.paused && !view.has_cuts());
     is_running && directory.level().level >= Level::QUIET_SPANS
 }
 

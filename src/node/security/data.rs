@@ -90,7 +90,7 @@ fn require_keys(caller: &Principal<'_>, directory: &Directory, table: &str, requ
             require_bounds(caller, granted, entry, &scanned_in_view(&scan.bounds))
         }
         Request::Scan(ScanRequest { bounds, .. }) | Request::Changes(ChangesRequest { bounds, .. }) => {
-            require_bounds(caller, granted, entry, bounds)
+            require_bounds(caller, granted, entry, bounds.unfiltered())
         }
         Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => {
             unreachable!("writes are checked above")

@@ -5,6 +5,8 @@
 //! comparison (`verify`) takes minutes. The result covers documents that were just written. The check has a time limit:
 //! if there are more documents than it can read in that time, the result covers only the first ones.
 //!
+//! The documents of a source with joins lie in the view's own shards. Their leaders examine them at the last cut.
+//!
 //! The result for a shard is reused until the shard changes, but at least for [`KEPT_FOR`] times the duration of the
 //! examination. So repeated requests use at most a tenth of one thread's time. A node runs one examination at a time.
 
@@ -17,12 +19,13 @@ use futures::future::join_all;
 use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Edition, ReadLevel, Result, ShardId, TableId, Timestamp};
-use trivet_projection::{Census, Surveyor};
+use trivet_projection::{Census, Definition, Surveyor};
 use trivet_shard::{PageRequest, Shard};
 use trivet_storage::mvcc::Version;
 
 use super::page::{document, expiring_in_scan};
 use super::projector::{Compiled, edition_of, on_view_thread};
+use super::rounds::documents_at_cut;
 use super::verify::page_request;
 use crate::membership::Member;
 use crate::peers::ask::{ASK_TIMEOUT, Question};
@@ -77,8 +80,8 @@ struct Kept {
 /// Examines the source documents of views, and stores the results for repeated requests.
 pub struct Censuses {
     member: Arc<Member>,
-    /// The stored results of this node, by view and source shard.
-    kept: tokio::sync::Mutex<HashMap<(TableId, ShardId), Kept>>,
+    /// The stored results of this node, by view, source and shard.
+    kept: tokio::sync::Mutex<HashMap<(TableId, TableId, ShardId), Kept>>,
 }
 
 impl Censuses {
@@ -98,15 +101,14 @@ impl Censuses {
         let asked = living.map(|node| self.member.peers().ask_for(node, &question, time + ASK_TIMEOUT));
         // Nodes of older releases do not know this request. A shard without an answer makes the result incomplete.
         let reported = join_all(asked).await.into_iter().filter_map(Result::<Vec<ShardCensus>>::ok).flatten();
-        let mut reported: HashMap<(TableId, ShardId), ShardCensus> =
-            reported.map(|found| ((found.view, found.shard), found)).collect();
+        let mut reported: HashMap<(TableId, TableId, ShardId), ShardCensus> =
+            reported.map(|found| ((found.view, found.source, found.shard), found)).collect();
         let mut all = HashMap::new();
         for entry in views {
-            let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
-            let of_source = |source: &TableId| {
+            let of_source = |DeclaredSource { table, stored_in }| {
                 let mut sum = SourceCensus { complete: true, ..SourceCensus::default() };
-                for shard in directory.table(*source).into_iter().flat_map(|source| source.shards.iter()) {
-                    match reported.remove(&(entry.descriptor.id, shard.id)) {
+                for shard in directory.table(stored_in).into_iter().flat_map(|source| source.shards.iter()) {
+                    match reported.remove(&(entry.descriptor.id, table, shard.id)) {
                         Some(found) => {
                             sum.complete &= found.complete;
                             sum.census.add(found.census);
@@ -116,7 +118,7 @@ impl Censuses {
                 }
                 sum
             };
-            all.insert(entry.descriptor.id, sources.map(of_source).collect());
+            all.insert(entry.descriptor.id, declared_sources(entry).into_iter().map(of_source).collect());
         }
         all
     }
@@ -127,19 +129,22 @@ impl Censuses {
         let until = self.member.clock().now() + Duration::from_millis(question.time_ms);
         let mut kept = self.kept.lock().await;
         let directory = self.member.directory();
-        kept.retain(|(view, shard), _| {
+        kept.retain(|(view, _, shard), _| {
             directory.table(*view).is_some() && self.member.replicas().get(*shard).is_some()
         });
         let mut all = Vec::new();
         for entry in question.views.iter().filter_map(|view| directory.table(*view)) {
             let Some(view) = &entry.descriptor.view else { continue };
             let edition = edition_of(view, &directory);
-            for (number, source) in view.sources.iter().enumerate() {
-                let Some(source) = directory.table(*source) else { continue };
+            for (number, DeclaredSource { table, stored_in }) in declared_sources(entry).into_iter().enumerate() {
+                let is_joined = stored_in != table;
+                let Some(source) = directory.table(stored_in) else { continue };
                 let shards = source.shards.iter().filter_map(|shard| self.member.replicas().get(shard.id));
                 for shard in shards.filter(|shard| shard.is_leader()) {
-                    let key = (entry.descriptor.id, shard.id());
-                    let (version, began) = (shard.state().last_timestamp, self.member.clock().now());
+                    let key = (entry.descriptor.id, table, shard.id());
+                    let state = shard.state();
+                    let version = if is_joined { state.rounds.cut.local } else { state.last_timestamp };
+                    let began = self.member.clock().now();
                     let known = kept.get(&key).filter(|kept| {
                         let is_newest = kept.found.complete && kept.version == version;
                         kept.edition == edition && (is_newest || began < kept.made + kept.took * KEPT_FOR)
@@ -148,12 +153,15 @@ impl Censuses {
                         all.push(known.found.clone());
                         continue;
                     }
-                    if began >= until {
+                    if began >= until || (is_joined && version == Timestamp::ZERO) {
                         continue;
                     }
                     let compiled = Compiled::of(entry, &directory).await?;
-                    let (census, complete) = self.examine(compiled, (number, source), &shard, until).await?;
-                    let (view, source, shard) = (entry.descriptor.id, source.descriptor.id, shard.id());
+                    let (census, complete) = match is_joined {
+                        true => self.examine_joined(compiled, number, entry, &shard, until).await?,
+                        false => self.examine(compiled, (number, source), &shard, until).await?,
+                    };
+                    let (view, source, shard) = key;
                     let found = ShardCensus { view, source, shard, census, complete };
                     let made = self.member.clock().now();
                     kept.insert(key, Kept { version, edition, made, took: made - began, found: found.clone() });
@@ -173,9 +181,7 @@ impl Censuses {
         shard: &Shard,
         until: Instant,
     ) -> Result<(Census, bool)> {
-        let of = compiled.clone();
-        let mut surveyor =
-            on_view_thread(move || Surveyor::compile(&of.definition, number, of.projector.clone(), of.edition)).await?;
+        let mut surveyor = surveyor_of(compiled.clone(), number).await?;
         let expiring_after = expiring_in_scan(compiled.edition);
         let could_expire = self.member.directory().edition().has_expiring_rows();
         let state = shard.state();
@@ -203,4 +209,62 @@ impl Censuses {
         }
         Ok((surveyor.census(), from.is_none() && !is_cut_short))
     }
+
+    /// Like [`Self::examine`], for the joined documents in a shard of the view.
+    async fn examine_joined(
+        &self,
+        compiled: Arc<Compiled>,
+        number: usize,
+        view: &TableEntry,
+        shard: &Shard,
+        until: Instant,
+    ) -> Result<(Census, bool)> {
+        let plan = compiled.plan()?;
+        let input = plan.steps[plan.main].inputs[number];
+        let mut surveyor = surveyor_of(compiled.clone(), number).await?;
+        let state = shard.state();
+
+        let mut from = Some(state.start.clone());
+        while let Some(start) = from.clone().filter(|_| self.member.clock().now() < until) {
+            let page =
+                documents_at_cut(&self.member, view, input, (&start, &state.end), state.rounds.cut.local, PAGE_ROWS);
+            // An error would discard the findings about the other views too.
+            let Ok((documents, next)) = page.await else { break };
+
+            let clock = self.member.clock().clone();
+            let step = move |(surveyor, documents): &mut (Surveyor, std::vec::IntoIter<(Bytes, Bytes)>)| {
+                let Some((key, value)) = documents.next() else { return Ok(false) };
+                surveyor.add(&key, &value);
+                Ok(clock.now() < until)
+            };
+            let left;
+            (surveyor, left) = compiled.repeat(self.member.clock(), (surveyor, documents.into_iter()), step).await?;
+            if left.as_slice().is_empty() {
+                from = next;
+            }
+        }
+        Ok((surveyor.census(), from.is_none()))
+    }
+}
+
+async fn surveyor_of(view: Arc<Compiled>, source: usize) -> Result<Surveyor> {
+    on_view_thread(move || Surveyor::compile(&view.definition, source, view.projector.clone(), view.edition)).await
+}
+
+/// A source in the definition of a view.
+struct DeclaredSource {
+    table: TableId,
+    /// The table that has its documents: the view itself if they are joined.
+    stored_in: TableId,
+}
+
+/// The sources of a view, without the tables that it only joins or fetches.
+fn declared_sources(entry: &TableEntry) -> Vec<DeclaredSource> {
+    let Some(view) = &entry.descriptor.view else { return Vec::new() };
+    let sources = Definition::parse_without_expressions(&view.definition).into_iter().flat_map(|read| read.sources);
+    let declared = sources.zip(&view.sources).map(|(source, &table)| DeclaredSource {
+        table,
+        stored_in: if source.joins.is_empty() { table } else { entry.descriptor.id },
+    });
+    declared.collect()
 }

@@ -29,7 +29,8 @@ impl Differences {
     /// Compares the next stored row.
     pub fn add_stored(&mut self, encoded: Bytes, value: Option<Bytes>) -> Result<()> {
         let key = self.layout.decode(&encoded)?;
-        if !self.suspects.contains(&key) || self.window.end().is_some_and(|end| encoded >= *end) {
+        let is_suspect = self.window.derives(&key) && self.suspects.contains(&key);
+        if !is_suspect || self.window.end().is_some_and(|end| encoded >= *end) {
             return Ok(());
         }
         self.add_missing_before(&encoded)?;

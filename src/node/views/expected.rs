@@ -8,13 +8,14 @@ use std::sync::Arc;
 
 use trivet_base::catalog::TableEntry;
 use trivet_base::types::{Result, ScanBounds};
-use trivet_projection::{Contribution, Suspects, ViewSum, Window};
+use trivet_projection::{Contribution, StepInput, Suspects, ViewSum, Window};
 
 use super::bad_documents::BadDocument;
 use super::metrics;
 use super::page::{document, expiring_in_scan};
 use super::projector::Compiled;
 use super::readings::{Reading, SourceRow};
+use super::rounds::table_of;
 use super::time_share::TimeShare;
 use super::verify::{Comparison, SAMPLES_MAX};
 
@@ -95,10 +96,11 @@ impl Comparison {
         share: &mut TimeShare,
     ) -> Result<E> {
         let bounds = if compiled.edition.has_expiring_rows() { ScanBounds::Stored } else { ScanBounds::All };
-        for reading in readings.into_iter().map(Arc::new) {
+        for (reading, input) in self.readings_of_sources((entry, compiled), readings)? {
             let mut from = Some(reading.start.clone());
             while let Some(start) = from {
-                let (page, next) = self.source_page(&reading, &bounds, &start, share).await?;
+                let (page, next) =
+                    self.source_page(&reading, input.map(|input| (entry, input)), &bounds, &start, share).await?;
                 ::metrics::counter!(metrics::VIEW_SOURCE_ROWS_SCANNED).increment(page.len() as u64);
                 from = next;
 
@@ -113,6 +115,25 @@ impl Comparison {
         Ok(expected)
     }
 
+    /// The readings of the projector's sources. In a view with cuts, each has its input, and several can read one table.
+    fn readings_of_sources(
+        &self,
+        (entry, compiled): (&TableEntry, &Compiled),
+        readings: Vec<Reading>,
+    ) -> Result<Vec<(Arc<Reading>, Option<StepInput>)>> {
+        let Some(inputs) = &compiled.inputs else {
+            return Ok(readings.into_iter().map(|reading| (Arc::new(reading), None)).collect());
+        };
+
+        let mut all = Vec::new();
+        for (source, &input) in inputs.iter().enumerate() {
+            let table = table_of(&self.member, entry, input)?.descriptor.id;
+            let of_table = readings.iter().filter(|reading| reading.table == table);
+            all.extend(of_table.map(|reading| (Arc::new(Reading { source, ..reading.clone() }), Some(input))));
+        }
+        Ok(all)
+    }
+
     async fn add_rows<E: Expected>(
         &self,
         (entry, compiled): (&TableEntry, &Compiled),
@@ -122,6 +143,8 @@ impl Comparison {
     ) -> Result<E> {
         let (projector, layout) = (compiled.projector.clone(), entry.layout.clone());
         let expiring_after = expiring_in_scan(compiled.edition);
+        let declared = entry.descriptor.view.as_ref().and_then(|view| view.sources.get(reading.source));
+        let source = declared.copied().unwrap_or(reading.table);
         let mut rows = rows.into_iter();
 
         let step = move |expected: &mut E| {
@@ -148,7 +171,7 @@ impl Comparison {
                 }
                 Err(why) => {
                     if let Some((totals, shard)) = expected.totals().zip(counted_by) {
-                        totals[shard].add_bad(BadDocument { source: reading.table, key: key.to_vec(), why });
+                        totals[shard].add_bad(BadDocument { source, key: key.to_vec(), why });
                     }
                 }
             }

@@ -77,16 +77,18 @@ pub(super) struct Lags {
 }
 
 impl Lags {
-    /// Sets the metric of every view that has workers on this node. Returns the problems of these views.
+    /// Sets the metric of every view that has workers or its driver on this node. Returns the problems of these views.
     pub fn measure<'a>(
         &mut self,
         member: &Member,
         stops: &Stops,
         workers: impl Iterator<Item = (TableId, &'a Arc<Shard>, &'a Progress)>,
+        rounds: Vec<(TableId, Duration)>,
     ) -> Vec<Problem> {
         let now = member.clock().now();
         let directory = member.directory();
-        let (mut lags, mut behind) = (BTreeMap::new(), HashMap::new());
+        let mut lags: BTreeMap<_, _> = rounds.into_iter().map(|(view, lag)| (view, (lag, false))).collect();
+        let mut behind = HashMap::new();
         for (view, shard, progress) in workers {
             let (lag, stopped) = lags.entry(view).or_insert((Duration::ZERO, false));
             *stopped |= stops.has_stopped(view, shard.id());

@@ -14,6 +14,7 @@
 //! - `workers` starts the workers. A `worker` updates one view from one source shard, one `page` at a time. It sends
 //!   changes together to all ranges of the view that are at the same position in the source (`feed`), and slows down
 //!   under client load (`throttle`). `delivery` sends a page to the ranges that it changes.
+//! - `rounds` maintains the views with cuts, which have no workers. `pins` keeps the history that they need.
 //! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
 //! - `lag` measures how far views lag behind their sources, and `problems` reports those that lag or have stopped.
@@ -40,10 +41,12 @@ mod lag;
 mod meter;
 pub mod metrics;
 mod page;
+mod pins;
 mod problems;
 mod progress;
 mod projector;
 mod readings;
+mod rounds;
 mod scrub;
 mod search;
 mod shards;
@@ -51,14 +54,18 @@ mod source_pages;
 mod throttle;
 mod time_share;
 mod verify;
+mod verify_cuts;
 mod worker;
 mod workers;
 
 pub use bad_documents::{BadDocument, Stops, StopsAsk};
 pub use census::{CensusAsk, Censuses, SourceCensus};
+pub(crate) use pins::PinAsk;
+pub(crate) use progress::ProgressAsk;
 pub use progress::verify_on;
-pub(crate) use progress::{PinAsk, ProgressAsk};
 pub use projector::on_view_thread;
+pub use rounds::Rounds;
+pub(crate) use rounds::{AwaitWriteAsk, DocumentsAsk, ROUND_COMMAND, RoundPageAsk, RoundStatusAsk};
 pub use scrub::ScrubOptions;
 pub use shards::{VIEW_COMMAND, ViewShards, WatermarksAnswer, WatermarksAsk};
 pub use verify::{Comparison, Difference, ShardChecks, VERIFY_TIMEOUT, VerifyAsk, ViewCheck};
@@ -110,6 +117,9 @@ pub struct Views {
     pub comparison: Arc<Comparison>,
     /// Counts the bad documents of each view.
     pub censuses: Censuses,
+    /// Maintains the views with cuts.
+    #[doc(hidden)]
+    pub rounds: Arc<Rounds>,
     /// The options of automatic comparisons.
     pub scrub: Live<ScrubOptions>,
     problems: Arc<Mutex<Vec<Problem>>>,
@@ -123,10 +133,11 @@ impl Views {
         let comparison = Arc::new(Comparison::new(member.clone(), routing.clone(), shards.clone()));
         let maintenance = worker::Maintenance { member: member.clone(), shards: shards.clone(), stops: stops.clone() };
         let problems = Arc::new(Mutex::default());
-        spawn(workers::run(Arc::new(maintenance), fitness.clone(), problems.clone()));
+        let rounds = Arc::new(Rounds::new(member.clone(), fitness.clone()));
+        spawn(workers::run(Arc::new(maintenance), rounds.clone(), fitness.clone(), problems.clone()));
         let scrub = Live::new(scrub);
         spawn(scrub::run(comparison.clone(), scrub.clone()));
-        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), scrub, problems }
+        Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), rounds, scrub, problems }
     }
 
     /// The problems of the views that this node maintains.

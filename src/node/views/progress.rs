@@ -5,17 +5,17 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use futures::future::join_all;
 use parking_lot::Mutex;
 use trivet_base::runtime::{sleep, timeout};
-use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, TableId, Timestamp};
+use trivet_base::types::{Error, NodeId, Reason, Result, TableId};
 
+use super::pins::{PIN_INTERVAL, PinAsk};
 use super::readings::Reading;
 use super::verify::{Comparison, Moment, ShardChecks, VERIFY_TIMEOUT, VerifyAsk};
 use crate::membership::Member;
 use crate::peers::ask::{Question, encode};
 
-/// Interval at which a caller asks for the progress, and at which a comparison renews its pins.
+/// Interval at which a caller asks for the progress.
 const INTERVAL: Duration = Duration::from_secs(10);
 /// A shorter comparison pins no history. It is cheap to repeat.
 const PIN_AFTER: Duration = Duration::from_secs(1);
@@ -30,15 +30,6 @@ impl Question for ProgressAsk {
     const KIND: &'static str = "verify_progress";
     /// The pages of all comparisons on the node, because one may wait for the others. `None` if the view has none.
     type Answer = Option<u64>;
-}
-
-/// Asks a node to keep the history of shards from these versions on, for a short time.
-#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
-pub(crate) struct PinAsk(Vec<(ShardId, Timestamp)>);
-
-impl Question for PinAsk {
-    const KIND: &'static str = "pin_history";
-    type Answer = ();
 }
 
 /// The progress of the comparisons on this node.
@@ -107,15 +98,6 @@ impl Comparison {
         self.progress.of(view)
     }
 
-    /// Answers a [`PinAsk`]. Followers get pins too, because they may become leaders.
-    pub(crate) fn pin(&self, PinAsk(versions): PinAsk) {
-        for (shard, from) in versions {
-            if let Some(shard) = self.member.replicas().get(shard) {
-                shard.pin_version(from);
-            }
-        }
-    }
-
     /// Keeps the history of a view's shards and of its sources. Returns only if the view is dropped.
     pub(super) async fn keep_history(&self, view: TableId, moments: &[Moment], readings: &[Reading]) -> Error {
         sleep(PIN_AFTER).await;
@@ -132,9 +114,8 @@ impl Comparison {
                 pins.0.extend(shards.map(|shard| (shard.id, reading.oldest())));
             }
 
-            // A node up to 0.4.0 refuses the request. Its shards then keep only their usual history.
-            join_all(directory.nodes().map(|row| self.member.peers().ask(row.id, &pins))).await;
-            sleep(INTERVAL).await;
+            pins.send_to_all(&self.member).await;
+            sleep(PIN_INTERVAL).await;
         }
     }
 }

@@ -13,7 +13,7 @@ use tokio::sync::Semaphore;
 use trivet_base::catalog::{Directory, TableEntry};
 use trivet_base::runtime::{Clock, Pool, simulation};
 use trivet_base::types::{Edition, Error, Result, ViewDescriptor};
-use trivet_projection::{Definition, Projector};
+use trivet_projection::{Definition, Projector, StepInput, ViewPlan};
 
 /// Maximum number of threads that work on definitions and documents.
 const THREADS_MAX: usize = 8;
@@ -37,10 +37,14 @@ pub fn edition_of(view: &ViewDescriptor, directory: &Directory) -> Edition {
 }
 
 /// The definition of a view, compiled for the edition that the view uses now.
+#[derive(Clone)]
 pub struct Compiled {
     pub definition: Definition,
     pub edition: Edition,
     pub projector: Projector,
+    /// Only for a view with cuts: its steps, and the inputs of the projector.
+    plan: Option<Arc<ViewPlan>>,
+    pub inputs: Option<Vec<StepInput>>,
     /// The view's share of the threads.
     threads: Arc<Semaphore>,
 }
@@ -59,13 +63,30 @@ impl Compiled {
             return Ok(known);
         }
         let (definition, edition) = (Definition::parse_without_expressions(&key.0)?, key.1);
-        let projector = Projector::compile(&definition, edition)?;
+        let plan =
+            definition.whole_transactions.then(|| ViewPlan::compile(&definition, edition).map(Arc::new)).transpose()?;
+        let main = plan.as_ref().map(|plan| &plan.steps[plan.main]);
+        let projector =
+            main.map_or_else(|| Projector::compile(&definition, edition), |main| Ok(main.projector.clone()))?;
+        let inputs = main.map(|main| main.inputs.clone());
         let threads = Arc::new(Semaphore::new(THREADS_MAX / 2));
-        let compiled = Arc::new(Compiled { definition, edition, projector, threads });
+        let compiled = Arc::new(Compiled { definition, edition, projector, plan, inputs, threads });
         let mut in_use = IN_USE.lock();
         in_use.retain(|_, known| known.strong_count() > 0);
         // Another thread may have compiled the same definition meanwhile.
         Ok(in_use.entry(key).or_insert_with(|| Arc::downgrade(&compiled)).upgrade().unwrap_or(compiled))
+    }
+
+    /// The plan of a view with cuts.
+    pub fn plan(&self) -> Result<&Arc<ViewPlan>> {
+        self.plan.as_ref().ok_or_else(|| Error::internal("a view without cuts has no rounds"))
+    }
+
+    /// One copy for each step, with that step's projector and inputs. A view without cuts is its only step.
+    pub fn steps(&self) -> Vec<Compiled> {
+        let Some(plan) = &self.plan else { return vec![self.clone()] };
+        let steps = plan.steps.iter().cloned();
+        steps.map(|step| Compiled { projector: step.projector, inputs: Some(step.inputs), ..self.clone() }).collect()
     }
 
     /// Calls `step` on the threads for views until it returns false, and returns the state. If the future is dropped,

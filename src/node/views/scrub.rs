@@ -112,7 +112,9 @@ fn after(entry: &TableEntry, compared: &Result<ViewCheck>, every: Duration) -> D
     match compared {
         Ok(check) => {
             ::metrics::counter!(metrics::VIEW_SCRUBS).increment(1);
-            if check.repaired < check.differing() { AGAIN_AFTER.min(every) } else { every }
+            // The repair of a step changes the inputs of later steps.
+            let may_spread = check.repaired > 0 && entry.descriptor.has_cuts();
+            if may_spread || check.repaired < check.differing() { AGAIN_AFTER.min(every) } else { every }
         }
         Err(error) => {
             // Shards may have been split, moved or led by another node meanwhile. The next comparison uses the current

@@ -11,11 +11,13 @@ use trivet_base::types::{
     ChangesRequest, Error, Kind, Position, Rank, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest,
     ShardDescriptor, TableId, Timestamp,
 };
+use trivet_projection::StepInput;
 use trivet_shard::{FollowRequest, Shard};
 use trivet_storage::changes::PageLimits;
 use trivet_storage::mvcc::Version;
 
 use super::readings::Reading;
+use super::rounds::documents_at_cut;
 use super::time_share::TimeShare;
 use super::verify::{Comparison, PAGE_BYTES, PAGE_TIMEOUT, page_request};
 use crate::router::{AtFence, Context, RoutePolicy, Routed, mismatched};
@@ -38,10 +40,12 @@ impl Comparison {
         entry.ok_or_else(|| Error::new(Reason::UnknownTable, "a source of the view was dropped"))
     }
 
-    /// Reads a page of a reading. Returns rows with their user keys, and where the next page begins.
+    /// Reads a page of a reading. Returns rows with their user keys, and where the next page begins. For a view
+    /// with cuts, `at_cut` names the view and the input whose documents these rows are.
     pub(super) async fn source_page(
         &self,
         reading: &Reading,
+        at_cut: Option<(&TableEntry, StepInput)>,
         bounds: &ScanBounds,
         start: &Bytes,
         share: &TimeShare,
@@ -58,7 +62,16 @@ impl Comparison {
             let source = self.source(reading.table)?;
             let deadline = retry_until.min(clock.now() + PAGE_TIMEOUT);
             let page = (reading.oldest(), share.page_rows());
-            match self.source_page_by((&source, bounds), start, &reading.end, page, deadline).await {
+            let read = match at_cut {
+                Some((view, input)) => {
+                    let documents =
+                        documents_at_cut(&self.member, view, input, (start, &reading.end), page.0, page.1).await;
+                    let row = |(key, value)| (key, Version { timestamp: page.0, value: Some(value), expires_ms: None });
+                    documents.map(|(documents, next)| (documents.into_iter().map(row).collect(), next))
+                }
+                None => self.source_page_by((&source, bounds), start, &reading.end, page, deadline).await,
+            };
+            match read {
                 Err(error) if is_temporary(&error) && clock.now() + RETRY_WAIT < retry_until => sleep(RETRY_WAIT).await,
                 page => return page,
             }

@@ -16,6 +16,7 @@
 //! While a range is still copying the initial state of a source, there is no version to compare at. The comparison then
 //! fails with `VIEW_BEHIND`.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -172,7 +173,7 @@ pub(super) struct Moment {
     pub end: Bytes,
     pub at: Timestamp,
     /// The positions of the shard's ranges in the sources.
-    sections: Vec<Watermark>,
+    pub sections: Vec<Watermark>,
 }
 
 /// A shard whose checksum was compared.
@@ -262,18 +263,27 @@ impl Comparison {
         mut share: TimeShare,
     ) -> Result<ShardChecks> {
         let compiled = Compiled::of(entry, &self.member.directory()).await?;
-        let mut compared = self.compare_checksums((entry, &compiled), shards, &mut share).await?;
-        self.search((entry, &compiled), &mut compared, on_difference, &mut share).await?;
+        let mut by_shard: BTreeMap<(Bytes, ShardId), ViewCheck> = BTreeMap::new();
+        for step in compiled.steps() {
+            let mut compared = self.compare_checksums((entry, &step), shards, &mut share).await?;
+            self.search((entry, &step), &mut compared, on_difference, &mut share).await?;
+            for Compared { moment, check, .. } in compared {
+                by_shard.entry((moment.start, moment.shard.id())).or_default().add(check);
+            }
+        }
+        if by_shard.values().any(|check| check.repaired > 0) {
+            self.await_cut(entry, shards).await;
+        }
 
         // An alert can see the first increase of a counter only if the counter was exported with 0.
         ::metrics::counter!(metrics::VIEW_MISMATCHES).increment(0);
         ::metrics::counter!(metrics::VIEW_REPAIRS).increment(0);
 
         let mut checks = ShardChecks::default();
-        for Compared { moment, mut check, .. } in compared {
+        for ((_, shard), mut check) in by_shard {
             check.rows = (check.rows + check.missing).saturating_sub(check.invented);
             ::metrics::counter!(metrics::VIEW_ROWS_VERIFIED).increment(check.rows);
-            checks.add(ShardChecks { all: check.clone(), shards: vec![(moment.shard.id(), check)] });
+            checks.add(ShardChecks { all: check.clone(), shards: vec![(shard, check)] });
         }
         Ok(checks)
     }
@@ -329,9 +339,21 @@ impl Comparison {
 
     /// The current state of these shards, in the order of their keys.
     pub(super) async fn moments(&self, shards: &[Arc<Shard>]) -> Result<Vec<Moment>> {
-        // A change without effects can still add or remove a bad document, so the comparison must include it.
         let directory = self.member.directory();
         let view = shards.first().and_then(|shard| directory.table(shard.state().table));
+        let mut moments = match view.filter(|view| view.descriptor.has_cuts()) {
+            Some(view) => self.moments_at_cut(view, shards).await?,
+            None => self.newest_moments(view, shards).await?,
+        };
+
+        moments.sort_by(|one, other| one.start.cmp(&other.start));
+        moments.dedup_by(|one, other| one.start == other.start);
+        Ok(moments)
+    }
+
+    async fn newest_moments(&self, view: Option<&Arc<TableEntry>>, shards: &[Arc<Shard>]) -> Result<Vec<Moment>> {
+        // A change without effects can still add or remove a bad document, so the comparison must include it.
+        let directory = self.member.directory();
         let freshness = Freshness::new(self.member.clone());
         let proof = match view.filter(|view| has_quiet_spans(&directory, view)) {
             Some(view) => timeout(ASK_TIMEOUT, Box::pin(freshness.measure(view))).await.and_then(Result::ok),
@@ -355,16 +377,15 @@ impl Comparison {
                 },
             }
         });
-        let mut moments: Vec<Moment> = moments.collect();
-        moments.sort_by(|one, other| one.start.cmp(&other.start));
-        moments.dedup_by(|one, other| one.start == other.start);
-        Ok(moments)
+        Ok(moments.collect())
     }
 
     /// The ranges of the sources from which these shards were derived.
     pub(super) fn readings(&self, entry: &TableEntry, moments: &[Moment]) -> Result<Vec<Reading>> {
         let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
-        let layouts = sources.map(|&id| Ok(self.source(id)?.layout.clone())).collect::<Result<Vec<_>>>()?;
+        let steps = entry.descriptor.has_cuts().then_some(&entry.descriptor.id);
+        let layouts =
+            sources.chain(steps).map(|&id| Ok(self.source(id)?.layout.clone())).collect::<Result<Vec<_>>>()?;
         let sections: Vec<_> = moments.iter().map(|moment| &moment.sections[..]).collect();
 
         Reading::plan(&layouts, &sections).ok_or_else(|| {

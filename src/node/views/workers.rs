@@ -15,6 +15,7 @@ use super::expiry::Deleters;
 use super::lag::{Lags, Progress};
 use super::metrics;
 use super::projector::edition_of;
+use super::rounds::Rounds;
 use super::worker::{self, Maintenance};
 use crate::membership::quiet_spans::WorkerBoard;
 use crate::replicas::Fitness;
@@ -23,16 +24,22 @@ use crate::replicas::Fitness;
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
 /// Starts and stops workers until the node stops. Keeps the `problems` of their views up to date.
-pub async fn run(maintenance: Arc<Maintenance>, fitness: Arc<Fitness>, problems: Arc<Mutex<Vec<Problem>>>) {
+pub async fn run(
+    maintenance: Arc<Maintenance>,
+    rounds: Arc<Rounds>,
+    fitness: Arc<Fitness>,
+    problems: Arc<Mutex<Vec<Problem>>>,
+) {
     let member = &maintenance.member;
     let mut workers: HashMap<(TableId, ShardId), Worker> = HashMap::new();
     let mut lags = Lags::default();
     let mut deleters = Deleters::default();
     loop {
         arrange(&maintenance, &mut workers);
+        rounds.arrange();
         deleters.arrange(member, &fitness);
         let progress = workers.iter().map(|((view, _), worker)| (*view, &worker.replica, &worker.progress));
-        *problems.lock() = lags.measure(member, &maintenance.stops, progress);
+        *problems.lock() = lags.measure(member, &maintenance.stops, progress, rounds.lags());
         let mut changes = member.directory_changes();
         tokio::select! {
             _ = changes.changed() => {}
@@ -41,6 +48,7 @@ pub async fn run(maintenance: Arc<Maintenance>, fitness: Arc<Fitness>, problems:
         }
     }
     workers.into_values().for_each(|worker| worker.task.abort());
+    rounds.stop();
     deleters.stop();
 }
 
@@ -61,7 +69,9 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
     let directory = member.directory();
     let mut wanted = HashMap::new();
     for entry in directory.tables() {
-        let Some(view) = entry.descriptor.view.as_ref().filter(|view| !view.paused) else { continue };
+        let Some(view) = entry.descriptor.view.as_ref().filter(|view| !view.paused && !view.has_cuts()) else {
+            continue;
+        };
         for (source, table) in view.sources.iter().enumerate() {
             let shards = directory.table(*table).into_iter().flat_map(|source| source.shards.iter());
             for shard in shards {

@@ -39,7 +39,7 @@ mod tests;
 mod time_texts;
 mod times;
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
@@ -255,6 +255,37 @@ impl Filter {
         Ok(sure.cloned().collect())
     }
 
+    /// All paths whose values can change the result. The empty path means the whole document. A path that is only
+    /// compared with null ends with `..`.
+    pub fn read_paths(expression: &str, list: Option<&str>) -> Result<BTreeSet<String>> {
+        // How often each path occurs, other than as the beginning of a longer one.
+        let mut uses: BTreeMap<String, i32> = BTreeMap::new();
+        let mut count = |path: Option<String>, change: i32| {
+            if let Some(path) = path {
+                *uses.entry(path).or_default() += change;
+            }
+        };
+
+        parts(&mut parse(expression)?, &mut |part| {
+            count(selected_path(part, list), 1);
+            match part {
+                Expr::Select(select) if !select.field.contains('.') => {
+                    count(selected_path(&select.operand.expr, list), -1)
+                }
+                Expr::Call(call) if [operators::EQUALS, operators::NOT_EQUALS].contains(&call.func_name.as_str()) => {
+                    if let [operand, IdedExpr { expr: Expr::Literal(LiteralValue::Null), .. }] = &call.args[..] {
+                        let path = selected_path(&operand.expr, list);
+                        count(path.as_ref().map(|path| format!("{path}..")), 1);
+                        count(path, -1);
+                    }
+                }
+                _ => {}
+            }
+            Ok(())
+        })?;
+        Ok(uses.into_iter().filter(|(_, count)| *count > 0).map(|(path, _)| path).collect())
+    }
+
     /// Whether the result depends on the element of the list in `for_each`.
     pub fn uses_item(&self) -> bool {
         self.uses.item
@@ -314,6 +345,19 @@ fn value_of(json: serde_json::Value) -> Value {
             let fields = fields.into_iter().map(|(name, value)| (name, value_of(value)));
             Value::from(fields.collect::<std::collections::HashMap<_, _>>())
         }
+    }
+}
+
+/// The path of a part such as `doc`, `doc.order.id` or `item.price`.
+fn selected_path(part: &Expr, list: Option<&str>) -> Option<String> {
+    match part {
+        Expr::Ident(name) if name == "doc" => Some(String::new()),
+        Expr::Ident(name) if name == "item" => list.map(str::to_owned),
+        Expr::Select(select) => {
+            let outer = selected_path(&select.operand.expr, list)?;
+            Some(if outer.is_empty() { select.field.clone() } else { format!("{outer}.{}", select.field) })
+        }
+        _ => None,
     }
 }
 

@@ -308,9 +308,8 @@ fn a_document_is_bad_if_its_list_or_its_rows_are_too_large() {
 fn errors_for_invalid_lists_and_partitions_name_the_cause() {
     let count = "[aggregates]\nday = 'count'";
     for (kind, rest, says) in [
-        ("rekeyed", "partition_by = []", "a list of 1 to 8"),
-        ("rekeyed", "partition_by = 5", "a list of 1 to 8"),
-        ("rekeyed", "partition_by = { a = 'key', b = 'key' }", "a list of 1 to 8"),
+        ("rekeyed", "partition_by = 5", "a list of up to 8"),
+        ("rekeyed", "partition_by = { a = 'key', b = 'key' }", "a list of up to 8"),
         ("rekeyed", "partition_by = ['a', 'b.']", "partition_by names a field"),
         ("rekeyed", "partition_by = { '' = 'key' }", "name of an expression"),
         ("rekeyed", "partition_by = { a = 'key +' }", "`partition_by` is not a valid CEL"),

@@ -23,6 +23,8 @@ pub const CALLS: &[(&str, &str)] = calls![
     "/trivet.v1.Kv/History",
     "/trivet.v1.Kv/Lookup",
     "/trivet.v1.Kv/ScanPage",
+    "/trivet.v1.Kv/FilteredLookup",
+    "/trivet.v1.Kv/FilteredScan",
     "/trivet.v1.Table/Describe",
     "/trivet.v1.View/Describe",
     "/trivet.v1.View/List",

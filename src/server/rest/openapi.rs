@@ -151,6 +151,7 @@ fn route_operation(route: &Route) -> Value {
     for parameter in route.parameters.iter().copied().flatten() {
         let schema = match parameter.form {
             Form::Text => text.clone(),
+            Form::Texts => json!({ "type": "array", "items": text }),
             Form::Duration => json!({ "type": "string", "pattern": "^([0-9]+(ms|s|m|h|d))+$", "example": "5s" }),
             Form::Number => json!({ "type": "string", "pattern": "^[0-9]+$" }),
             Form::Flag => json!({ "type": "boolean" }),

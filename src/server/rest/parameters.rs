@@ -6,12 +6,15 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bytes::Bytes;
 use trivet_base::types::{Error, Reason, Result, parse_duration, percent_decoded};
-use trivet_wire::proto::v1::ScanRange;
+use trivet_wire::encode_field_test;
+use trivet_wire::proto::v1::{FieldTest, ScanRange};
 
 /// The type of a parameter's value.
 #[derive(Clone, Copy)]
 pub(super) enum Form {
     Text,
+    /// A text that may occur several times.
+    Texts,
     Duration,
     Number,
     Flag,
@@ -49,6 +52,7 @@ pub(super) const BOUNDS: &[Parameter] = &[
 pub(super) const PAGE: &[Parameter] = &[
     parameter("limit", Form::Number, "The maximum of rows in the page."),
     parameter("reverse", Form::Flag, "Return the keys in descending order."),
+    parameter("filter", Form::Texts, "Only documents that pass all these tests, such as `total>100` or `note absent`."),
 ];
 pub(super) const DIALECT: &[Parameter] = &[parameter(
     "plain",
@@ -73,16 +77,16 @@ pub(super) struct Parameters(Vec<(&'static str, Bytes)>);
 impl Parameters {
     /// Parses a query. Refuses unknown and repeated parameters, because a misspelt `ttl` must not store a row forever.
     pub(super) fn parse(query: Option<&str>, known: &[&'static [Parameter]]) -> Result<Parameters> {
-        let names = || known.iter().copied().flatten().map(|parameter| parameter.name);
+        let all = || known.iter().copied().flatten();
         let mut given = Parameters(Vec::new());
         for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-            let Some(name) = names().find(|known| *known == name) else {
-                let known = names().collect::<Vec<_>>().join(", ");
+            let Some(&Parameter { name, form, .. }) = all().find(|known| known.name == name) else {
+                let known = all().map(|known| known.name).collect::<Vec<_>>().join(", ");
                 let known = if known.is_empty() { "none" } else { &known };
                 return Err(Error::invalid(format!("unknown parameter `{name}`: this route takes {known}")));
             };
-            if given.bytes(name).is_some() {
+            if !matches!(form, Form::Texts) && given.bytes(name).is_some() {
                 return Err(Error::invalid(format!("the parameter `{name}` occurs twice: send it once")));
             }
             given.0.push((name, decode(name, &value.replace('+', " "))?));
@@ -125,6 +129,16 @@ impl Parameters {
     /// The parameter `cursor`. Empty if it is absent.
     pub(super) fn cursor(&self) -> Result<Bytes> {
         parse_cursor(&self.bytes("cursor").unwrap_or_default())
+    }
+
+    /// The tests of all parameters `filter`.
+    pub(super) fn filter(&self) -> Result<Vec<FieldTest>> {
+        let mut tests = Vec::new();
+        for (_, value) in self.0.iter().filter(|(name, _)| *name == "filter") {
+            let text = str::from_utf8(value).map_err(|_| Error::invalid("`filter` is no text: send it in UTF-8"))?;
+            tests.push(encode_field_test(&text.parse()?));
+        }
+        Ok(tests)
     }
 
     pub(super) fn bounds(&self) -> Result<Option<Bounds>> {

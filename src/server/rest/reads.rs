@@ -96,7 +96,14 @@ impl<'a> Read<'a> {
             count_only: false,
             level: Some(self.level),
         };
-        let answer: v1::ScanResponse = self.caller.unary("/trivet.v1.Kv/ScanPage", &request).await?;
+        let filter = parameters.filter()?;
+        let answer: v1::ScanResponse = if filter.is_empty() {
+            self.caller.unary("/trivet.v1.Kv/ScanPage", &request).await?
+        } else {
+            let request = v1::FilteredScanRequest { scan: Some(request), filter };
+            self.caller.unary("/trivet.v1.Kv/FilteredScan", &request).await?
+        };
+
         let (rows, cursor) = (answer.rows.iter().map(Shown::from).collect(), answer.cursor.as_deref().map(show_cursor));
         let response = Json(Page { rows, cursor }).into_response();
         let source = answer.header.unwrap_or_default();

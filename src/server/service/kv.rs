@@ -228,6 +228,20 @@ impl kv_server::Kv for Kv {
         self.unary(Method::ScanPage, request).await
     }
 
+    async fn filtered_scan(
+        &self,
+        request: Request<v1::FilteredScanRequest>,
+    ) -> Result<Response<v1::ScanResponse>, Status> {
+        self.unary(Method::ScanPage, request).await
+    }
+
+    async fn filtered_lookup(
+        &self,
+        request: Request<v1::FilteredLookupRequest>,
+    ) -> Result<Response<v1::LookupResponse>, Status> {
+        self.unary(Method::ScanPage, request).await
+    }
+
     async fn history(&self, request: Request<v1::HistoryRequest>) -> Result<Response<v1::ScanResponse>, Status> {
         let size_limit = SizeLimit::of(request.extensions(), request.get_ref().partial, self.edge.limits());
         self.within(size_limit, Method::History, request).await

@@ -41,11 +41,11 @@ impl<'a> RowCall<'a> {
                 let anchor = transaction.anchor().filter(|(of, _)| *of == table);
                 (key(anchor.map(|(_, key)| key)), transaction.operations.len())
             }
-            Request::Scan(scan) => match &scan.bounds {
+            Request::Scan(scan) => match scan.bounds.unfiltered() {
                 ScanBounds::Tag(start) | ScanBounds::Prefix(start) => (key(Some(start)), 0),
                 ScanBounds::Range(start, _) => (key(start.as_ref()), 0),
                 ScanBounds::Lookup(lookup) => (First::Partition(lookup.clone()), 0),
-                ScanBounds::All | ScanBounds::Stored => (First::None, 0),
+                ScanBounds::All | ScanBounds::Stored | ScanBounds::Filtered(_) => (First::None, 0),
             },
             Request::Feed(feed) => (key(feed.rows.first().map(|(key, _)| key)), feed.rows.len()),
             Request::Changes(_) | Request::Claim(_) => (First::None, 0),

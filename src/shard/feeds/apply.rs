@@ -69,5 +69,5 @@ impl Ledger {
 /// Reads the outcome of a feed, whose only integer is the number of skipped rows.
 pub(super) fn fed(outcome: &Outcome) -> Fed {
     let skipped = outcome.integers.first().and_then(|&skipped| u32::try_from(skipped?).ok());
-    Fed { applied: outcome.applied, version: outcome.timestamp, skipped: skipped.unwrap_or(0) }
+    Fed { applied: outcome.applied, version: outcome.timestamp, skipped: skipped.unwrap_or(0), ..Fed::default() }
 }

@@ -33,6 +33,7 @@ use super::proposer::PendingKind;
 
 /// One command of a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::large_enum_variant, reason = "nearly all commands are feeds, and a command is boxed whole")]
 pub enum FeedCommand {
     /// Claims the whole shard.
     Claim {

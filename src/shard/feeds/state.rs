@@ -1,4 +1,4 @@
-//! The claim of a shard, and the position and the mark of each part of its range.
+//! The claim of a shard, and the position, the mark and the cut of each part of its range.
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
@@ -21,12 +21,14 @@ pub struct Feeds {
     pub(super) parts: Vec<Part>,
 }
 
-/// A range with one position and one mark.
+/// A range with one position, one mark and one cut.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Part {
     pub range: FedRange,
     /// Zero if the range has no mark.
     pub mark: Timestamp,
+    /// Zero if the range has no cut.
+    pub cut: Timestamp,
 }
 
 impl Part {
@@ -34,6 +36,7 @@ impl Part {
         Part {
             range: FedRange { start: start.clone(), end: end.clone(), position: Bytes::new() },
             mark: Timestamp::ZERO,
+            cut: Timestamp::ZERO,
         }
     }
 }
@@ -49,11 +52,20 @@ impl Feeds {
         self.parts.iter().map(|part| part.mark).min().filter(|&mark| mark != Timestamp::ZERO)
     }
 
+    /// The newest [cut](Feed::cut) that the shard has received. `None` unless all its keys have one.
+    pub fn cut(&self) -> Option<Timestamp> {
+        let mut cuts = self.parts.iter().map(|part| part.cut);
+        cuts.clone().max().filter(|_| cuts.all(|cut| cut != Timestamp::ZERO))
+    }
+
     /// The positions within `[start, end)`, in as few ranges as possible.
     pub fn ranges(&self, start: &Bytes, end: &Bytes) -> Vec<FedRange> {
         let mut parts = split_off(&mut self.parts.clone(), start);
         split_off(&mut parts, end);
-        parts.iter_mut().for_each(|part| part.mark = Timestamp::ZERO);
+        for part in &mut parts {
+            part.mark = Timestamp::ZERO;
+            part.cut = Timestamp::ZERO;
+        }
         coalesce(&mut parts);
         parts.into_iter().map(|part| part.range).collect()
     }
@@ -94,6 +106,9 @@ impl Feeds {
             // A slice would keep the whole log entry in memory.
             part.range.position = Bytes::copy_from_slice(&feed.to);
             part.mark = feed.mark.unwrap_or(part.mark);
+            if feed.cut != Some(Timestamp::ZERO) {
+                part.cut = feed.cut.unwrap_or_default();
+            }
         }
         parts.extend(within.into_iter().chain(after));
         coalesce(&mut parts);
@@ -155,11 +170,11 @@ fn split_off(parts: &mut Vec<Part>, at: &Bytes) -> Vec<Part> {
     right
 }
 
-/// Joins neighbours that have the same position and mark.
+/// Joins neighbours that have the same position, mark and cut.
 fn coalesce(parts: &mut Vec<Part>) {
     parts.dedup_by(|next, part| {
         assert!(part.range.end == next.range.start, "the parts of a fed shard have a gap");
-        let is_equal = next.mark == part.mark && next.range.position == part.range.position;
+        let is_equal = (next.mark, next.cut) == (part.mark, part.cut) && next.range.position == part.range.position;
         if is_equal {
             part.range.end = next.range.end.clone();
         }
@@ -170,4 +185,36 @@ fn coalesce(parts: &mut Vec<Part>) {
 /// The refusal of a claim.
 pub(super) fn superseded() -> Error {
     Error::new(Reason::PreconditionFailed, "a later runner has claimed the table, or the link was dropped")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cut_survives_new_runners_splits_and_merges_but_not_a_runner_without_cuts() {
+        let [start, middle, end] = ["a", "m", "z"].map(Bytes::from);
+        let feed = |token, end: &Bytes, cut: Option<u64>| Feed {
+            token,
+            start: start.clone(),
+            end: end.clone(),
+            cut: cut.map(Timestamp),
+            ..Feed::default()
+        };
+        let mut feeds = Feeds::default();
+        for (token, cut) in [(1, 7), (2, 0)] {
+            feeds.claim(LinkId::default(), token, Timestamp(1), (&start, &end)).unwrap();
+            assert!(feeds.advance(&feed(token, &end, Some(cut))));
+        }
+
+        let right = feeds.split_off(&middle);
+        assert_eq!(right.cut(), Some(Timestamp(7)));
+        assert!(feeds.advance(&feed(2, &middle, Some(9))));
+        feeds.append(right, [&start, &middle, &end]);
+        assert_eq!(Feeds::from_log(feeds.to_log().unwrap()).cut(), Some(Timestamp(9)));
+        assert_eq!(feeds.ranges(&start, &end).len(), 1);
+
+        assert!(feeds.advance(&feed(2, &middle, None)));
+        assert_eq!(feeds.cut(), None);
+    }
 }

@@ -22,12 +22,16 @@
 //!
 //! View maintenance writes a version for every row that it touches, even if it deletes a row that does not exist. So
 //! the newest version of a row shows whether view maintenance has touched the row since a comparison.
+//!
+//! A view with cuts gets its updates in `rounds`, and is never reset.
 
 #[cfg(test)]
 mod cache_tests;
 mod codec;
 mod groups;
 mod known_rows;
+mod round_codec;
+mod rounds;
 #[cfg(test)]
 mod tests;
 mod update;
@@ -39,6 +43,8 @@ use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
 pub use self::groups::Groups;
+pub use self::round_codec::decode_cut;
+pub use self::rounds::{RoundAction, RoundCommand, RoundState};
 use super::outcomes::Verdict;
 use super::scratch::Scratch;
 use super::state::State;

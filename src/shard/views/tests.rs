@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use trivet_base::keyspace::Watermarks;
 use trivet_base::runtime::Clock;
-use trivet_base::types::{Edition, Epoch, Incarnation, NodeId, Outcomes, Reason, ShardId, Step};
+use trivet_base::types::{Edition, Epoch, Incarnation, NodeId, Outcomes, Reason, ShardId, Step, ViewCut};
 use trivet_projection::{Definition, Effect, Projector, Recompute, coalesce, hides};
 use trivet_raft::{Entry, Machine};
 use trivet_storage::{Engine, Memory};
@@ -56,10 +56,25 @@ impl View {
     }
 
     fn apply(&mut self, commands: Vec<ViewCommand>) -> Outcomes {
+        self.apply_commands(
+            commands
+                .into_iter()
+                .map(|view| Command { epoch: Epoch(1), view: Some(view), ..Command::default() })
+                .collect(),
+        )
+    }
+
+    fn accepts(&mut self, round: &ViewCut, action: RoundAction) -> bool {
+        let round = RoundCommand { round: round.clone(), view: layout(TableId(7)).table_range(), action };
+        applied(self.apply_commands(vec![Command {
+            epoch: Epoch(1),
+            round: Some(Box::new(round)),
+            ..Command::default()
+        }]))[0]
+    }
+
+    fn apply_commands(&mut self, commands: Vec<Command>) -> Outcomes {
         self.index += 1;
-        let command =
-            |view| Command { epoch: Epoch(1), write: Default::default(), view: Some(view), ..Command::default() };
-        let commands = commands.into_iter().map(command).collect();
         let proposal = Proposal { stamped: Timestamp::from_millis(NOW_MS), commands, ..Proposal::default() };
         let entry = Entry { index: self.index, payload: Some(proposal.encode()), members_at: 0 };
         self.machine.apply(vec![entry], Bytes::from(format!("mark {}", self.index))).expect("storage works").remove(0)
@@ -235,4 +250,65 @@ fn the_encoding_of_view_commands_is_stable() {
     assert!(
         ViewCommand::decode(Bytes::from_static(b"\x0a\x01x")).is_err() && ViewCommand::decode(Bytes::new()).is_err()
     );
+}
+
+fn goal(number: u64, base: u64) -> ViewCut {
+    ViewCut { number, base, tables: [(TableId(3), Timestamp(10 * number))].into(), local: Timestamp::ZERO }
+}
+
+fn page(start: u8, end: u8, value: Option<&'static str>) -> RoundAction {
+    use trivet_projection::RowChange;
+    let rest = Bytes::from("/k");
+    let change = match value {
+        Some(value) => RowChange::Put { rest, value: value.into() },
+        None => RowChange::Delete { rest },
+    };
+    RoundAction::Update {
+        input: (key(start), key(end)),
+        effects: vec![Effect { tag: "t".into(), change }.encode()],
+        keeps_new_rows: true,
+    }
+}
+
+#[test]
+fn a_round_has_one_goal_and_applies_each_key_range_once() {
+    let mut view = View::new();
+    let first = goal(1, 0);
+    let begin = RoundAction::Begin { seen_round: 0, seen_cut: 0 };
+    assert!(view.accepts(&first, begin.clone()));
+    assert!(!view.accepts(&first, begin));
+
+    assert!(view.accepts(&first, page(1, 5, Some("new"))));
+    assert!(!view.accepts(&first, page(4, 9, Some("twice"))));
+    assert!(view.accepts(&first, page(5, 9, None)));
+    assert_eq!(view.shown(), [("{t}/k".to_owned(), "new".to_owned())], "the put wins");
+    assert_eq!(view.state().resolved(), Timestamp::ZERO, "followers of changes wait for the cut");
+    assert_eq!(State::decode(view.state().encode()).unwrap().rounds, view.state().rounds);
+
+    assert!(view.accepts(&first, RoundAction::Decide { after: Timestamp::ZERO }));
+    assert_eq!(view.state().resolved(), view.state().rounds.cut.local);
+    assert!(!view.accepts(&first, page(1, 5, Some("late"))));
+    assert!(!view.accepts(&goal(3, 2), page(1, 5, None)), "the shard lacks cut 2");
+    assert!(view.accepts(&goal(2, 1), page(1, 5, None)));
+    assert!(view.shown().is_empty());
+
+    assert!(view.accepts(&goal(3, 0), RoundAction::Fence));
+    assert!(!view.accepts(&goal(2, 1), page(5, 9, Some("abandoned"))));
+}
+
+#[test]
+fn a_merge_keeps_the_newer_cut_and_the_progress_of_both_sides() {
+    let mut view = View::new();
+    assert!(view.accepts(&goal(1, 0), page(1, 5, Some("row"))));
+    let begun = view.state().rounds.clone();
+    assert!(view.accepts(&goal(1, 0), RoundAction::Decide { after: Timestamp::ZERO }));
+    let ended = view.state().rounds.clone();
+
+    let middle = layout(TableId(7)).encode(b"middle");
+    for (left, right, expected) in [(&begun, &begun, &begun), (&begun, &ended, &ended), (&ended, &begun, &ended)] {
+        let mut merged = left.clone();
+        merged.split_off(&middle);
+        merged.append(right.clone().split_off(&middle));
+        assert_eq!(&merged, expected);
+    }
 }

@@ -41,29 +41,12 @@ impl ViewUpdate {
             Ok(effects) => effects,
             Err(error) => return Ok((Err(error), Vec::new())),
         };
-        let rows = Rows::new(state, scratch, &effects);
-        let cached = groups.over(&rows);
-        let changed = projection::apply(&effects, &cached);
-        if let Some(error) = rows.failed.take() {
-            return Err(error);
+
+        let (verdict, versions) = write_effects(&effects, &self.view, timestamp, state, groups, scratch)?;
+        if verdict.is_ok() {
+            state.watermarks = moved;
         }
-        let changed = match changed {
-            Ok(changed) => changed,
-            Err(error) => return Ok((Err(error), Vec::new())),
-        };
-        let mut keys = Vec::with_capacity(changed.len());
-        for (key, _) in &changed {
-            let key = rows.layout.encode(key);
-            if key < self.view.0 || self.view.1 <= key {
-                let text = "an effect of a view update is outside of the update's range";
-                return Ok((Err(Error::new(Reason::InvalidRequest, text)), Vec::new()));
-            }
-            keys.push(key);
-        }
-        cached.commit(&changed);
-        let versions = keys.into_iter().zip(changed).map(|(key, (_, value))| (key, version(timestamp, value)));
-        state.watermarks = moved;
-        Ok((outcome(true, timestamp), versions.collect()))
+        Ok((verdict, versions))
     }
 
     /// The watermarks after the update. `None` if the view is not at the position that the update expects.
@@ -84,6 +67,41 @@ impl ViewUpdate {
         }
         taken.then_some(moved)
     }
+}
+
+/// Computes the versions that effects write in a range of the view.
+pub(super) fn write_effects(
+    effects: &[Effect],
+    view: &(Bytes, Bytes),
+    timestamp: Timestamp,
+    state: &State,
+    groups: &Groups,
+    scratch: &mut Scratch<'_>,
+) -> Decision {
+    let rows = Rows::new(state, scratch, effects);
+    let cached = groups.over(&rows);
+    let changed = projection::apply(effects, &cached);
+    if let Some(error) = rows.failed.take() {
+        return Err(error);
+    }
+    let changed = match changed {
+        Ok(changed) => changed,
+        Err(error) => return Ok((Err(error), Vec::new())),
+    };
+
+    let mut keys = Vec::with_capacity(changed.len());
+    for (key, _) in &changed {
+        let key = rows.layout.encode(key);
+        if key < view.0 || view.1 <= key {
+            let text = "an effect of a view update is outside of the update's range";
+            return Ok((Err(Error::new(Reason::InvalidRequest, text)), Vec::new()));
+        }
+        keys.push(key);
+    }
+
+    cached.commit(&changed);
+    let versions = keys.into_iter().zip(changed).map(|(key, (_, value))| (key, version(timestamp, value)));
+    Ok((outcome(true, timestamp), versions.collect()))
 }
 
 /// The view's rows as the update sees them: the stored rows, with the changes of earlier commands in the same batch.

@@ -10,10 +10,10 @@ use serde_json::json;
 use trivet::client::{Client, Connection};
 use trivet::runtime::Clock;
 use trivet::types::{
-    Action, Claim, FEED_POSITION_BYTES_MAX, FEED_ROWS_MAX, FedRange, Feed, LinkAction, LinkId, Lookup, Reason, Request,
-    Response, Result, ScanBounds, Transaction,
+    Action, Claim, FEED_POSITION_BYTES_MAX, FEED_ROWS_MAX, FedRange, Feed, LinkAction, LinkId, Lookup, ReadLevel,
+    Reason, Request, Response, Result, ScanBounds, Timestamp, Token, Transaction,
 };
-use trivet::wire::admin::SplitPoint;
+use trivet::wire::admin::{NewView, SplitPoint};
 
 use crate::harness::{Cluster, HEALTHY_WITHIN, eventually};
 use crate::load::connect;
@@ -165,4 +165,48 @@ async fn only_the_newest_runner_writes_to_a_table_until_its_link_is_dropped() {
     let next = table.claim(create_link(&client).await, 1).await.expect("claimed");
     assert!(next.ranges.iter().all(|range| range.position.is_empty()), "{next:?}");
     cluster.checksums_equal("t").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn a_view_with_cuts_stays_at_the_cut_of_its_link() {
+    let cluster = Cluster::of(1).await;
+    for name in ["trivet.links", "t"] {
+        cluster.create_hash_table(name, 1).await;
+    }
+    let client = connect(&cluster).await;
+    let link = create_link(&client).await;
+    let table = client.table("t").within(HEALTHY_WITHIN);
+    let range = table.claim(link, 1).await.expect("claimed").ranges.remove(0);
+    let feed = async |key: Option<&'static str>, cut| {
+        let feed = Feed { rows: Vec::from_iter(key.map(|key| (key.into(), ROW))), cut, ..feed_of(link, 1, &range, "") };
+        eventually("the shard accepts the feed", || table.feed(feed.clone())).await
+    };
+    let snapshot = async || Some(client.snapshot(&["t"]).await.expect("a snapshot"));
+
+    client.admin().create_view(NewView::of(TOTALS)).await.expect("created");
+    assert!(!feed(None, None).await.needs_cuts);
+    let whole =
+        "name = 'v'\nkind = 'rekeyed'\nwhole_transactions = true\n[[sources]]\ntable = 't'\npartition_by = 'user'";
+    client.admin().create_view(NewView::of(whole)).await.expect("created");
+    assert!(feed(None, None).await.needs_cuts);
+    let count = |level| {
+        let view = client.table("v").at(level).within(Duration::from_secs(2));
+        async move { view.count(ScanBounds::Tag("ana".into())).await }
+    };
+    let rows = |level| eventually("the view answers", move || count(level));
+
+    // The link of a topic takes no cuts.
+    feed(Some("a"), None).await;
+    assert_eq!(rows(ReadLevel::Linearizable).await, 1);
+
+    feed(None, snapshot().await).await;
+    let token = ReadLevel::AtLeast(Token { timestamp: feed(Some("b"), Some(Timestamp::ZERO)).await.version });
+    assert_eq!(rows(ReadLevel::Linearizable).await, 1);
+    fails(count(token).await, Reason::ViewBehind, "the next cut of a link");
+
+    feed(Some("c"), snapshot().await).await;
+    assert_eq!(rows(token).await, 2);
+    client.admin().change_link("in", LinkAction::Drop).await.expect("dropped");
+    assert_eq!(rows(ReadLevel::Linearizable).await, 3);
 }

@@ -297,9 +297,12 @@ fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
     add("Snapshot", vec![], "identity");
     add("Snapshot", with!(SnapshotRequest { tables: ["t".into(), "h".into()] }), "see t, see h");
 
+    let filter = || vec![FieldTest { path: "user".into(), test: Some(field_test::Test::Present(true)) }];
     for (user, needs) in [("eu-1", "read v {eu"), ("us-1", "read v")] {
         let lookup = LookupRequest { table: "v".into(), partition: vec![user.into()], ..LookupRequest::default() };
         add("Lookup", lookup.encode_to_vec(), needs);
+        let filtered = FilteredLookupRequest { lookup: Some(lookup.clone()), filter: filter() };
+        add("FilteredLookup", filtered.encode_to_vec(), needs);
         add("Pipeline", piped(call::Call::Lookup(lookup), false), needs);
     }
 
@@ -328,6 +331,8 @@ fn rows(mut add: impl FnMut(&str, Vec<u8>, &str)) {
         let changes =
             ChangesRequest { wait_ms: 1, ..ChangesRequest::decode(&scan.encode_to_vec()[..]).expect("alike") };
         add("Scan ScanPage", scan.encode_to_vec(), needs);
+        let filtered = FilteredScanRequest { scan: Some(scan.clone()), filter: filter() };
+        add("FilteredScan", filtered.encode_to_vec(), needs);
         add("Changes ChangesPage", changes.encode_to_vec(), needs);
         add("Pipeline", piped(call::Call::ScanPage(scan), false), needs);
         add("Pipeline", piped(call::Call::Changes(changes), false), needs);

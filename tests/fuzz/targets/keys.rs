@@ -187,6 +187,7 @@ fn wanted(layout: &Layout, bounds: &ScanBounds, key: &[u8]) -> bool {
     match bounds {
         ScanBounds::All | ScanBounds::Stored => true,
         ScanBounds::Lookup(_) => false,
+        ScanBounds::Filtered(_) => wanted(layout, bounds.unfiltered(), key),
         ScanBounds::Prefix(prefix) => key.starts_with(prefix),
         ScanBounds::Range(from, to) => {
             from.as_ref().is_none_or(|from| key >= &from[..]) && to.as_ref().is_none_or(|to| key < &to[..])

@@ -200,6 +200,7 @@ fn within(request: &Request, limits: &Limits) {
 fn bounds(bounds: &ScanBounds) -> Vec<&Bytes> {
     match bounds {
         ScanBounds::All | ScanBounds::Stored | ScanBounds::Lookup(_) => vec![],
+        ScanBounds::Filtered(_) => self::bounds(bounds.unfiltered()),
         ScanBounds::Tag(one) | ScanBounds::Prefix(one) => vec![one],
         ScanBounds::Range(from, to) => from.iter().chain(to).collect(),
     }

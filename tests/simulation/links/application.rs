@@ -130,8 +130,12 @@ impl Application {
         let [earliest, sent_at] = delays.map(|delay| self.report.micros() + 1 + delay.as_micros() as u64);
         let mut databases = self.databases.lock();
         let visible_at = databases.apply(&changes, earliest);
+        let rows = SETTLED.filter_map(|id| databases.newest(Place::home(id), id));
+        let good = rows.filter(|row| row.place.server == server && row.defect.is_none());
+        let settled = good.map(|row| (row.id, row.w)).collect();
+
         let log = &mut databases.servers[server].log;
         self.report.event(format_args!("db{server} commits {}, visible at {visible_at}: {changes:?}", log.len()));
-        log.push(Commit { changes, visible_at, sent_at });
+        log.push(Commit { changes, visible_at, sent_at, settled });
     }
 }

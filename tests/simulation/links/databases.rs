@@ -85,6 +85,8 @@ pub struct Commit {
     pub visible_at: u64,
     /// When a reader of the log can receive it.
     pub sent_at: u64,
+    /// The write of each good, settled row of the server after this commit, by id.
+    pub settled: BTreeMap<u64, u64>,
 }
 
 /// One server, without its rows.

@@ -18,6 +18,11 @@ fn parse(document: &Bytes) -> Value {
     serde_json::from_str(&as_orders(document)).expect("a document is JSON")
 }
 
+/// The documents of these rows.
+pub fn documents(rows: &[Row]) -> Vec<Value> {
+    rows.iter().filter_map(|row| row.value.as_ref()).map(parse).collect()
+}
+
 /// Whether a document shows a row, apart from the other tables that have its key.
 fn shows(document: Option<&Bytes>, row: Option<Order>) -> bool {
     let found = document.map(parse).map(|mut found| {
@@ -45,8 +50,7 @@ pub fn row(databases: &Databases, id: u64, document: Option<&Bytes>, at: u64) ->
 }
 
 /// Checks that the rows of a user in the view are not older than a time.
-pub fn list(databases: &Databases, user: u64, rows: &[Row], at: u64) -> Result<(), String> {
-    let rows: Vec<Value> = rows.iter().filter_map(|row| row.value.as_ref()).map(parse).collect();
+pub fn list(databases: &Databases, user: u64, rows: &[Value], at: u64) -> Result<(), String> {
     for id in IDS {
         let found: Vec<Value> = rows.iter().filter(|row| row["id"] == id).cloned().collect();
         let listed =

@@ -10,6 +10,7 @@
 //! | [`operator`] | gives the commands of `trivet link` |
 //! | [`reader`] | reads the table and the view, and checks each source age |
 //! | [`judge`] | compares rows, dead letters and histories with the servers |
+//! | [`cuts`] | a view with cuts, which must show whole transactions |
 //! | [`stage`] | starts all this, and ends the run |
 //!
 //! These runs are long, because a new runner waits seconds for the old lease. So ordinary seeds create no link.
@@ -19,6 +20,7 @@
 //! ```
 
 mod application;
+mod cuts;
 mod databases;
 mod faults;
 mod judge;
@@ -40,6 +42,8 @@ const LINK: &str = "orders-in";
 /// The table that the link feeds, and its view by user.
 const FED: &str = "fed";
 const BY_USER: &str = "fed_by_user";
+/// The view with cuts.
+const WHOLE: &str = "fed_whole";
 /// The second table, which the operator adds to the link and removes from it.
 const ECHO: &str = "echo";
 /// The tables whose shards the nemesis changes, in the proportion of its choices.
@@ -51,6 +55,9 @@ const SEEDS: std::ops::Range<u64> = 0..12;
 const FLOORS: &[(&str, u64)] = &[
     ("source ages of the table judged", 5_000),
     ("source ages of the view judged", 2_000),
+    ("source ages of cuts judged", 1_000),
+    ("cuts with whole transactions", 500),
+    ("large transactions sent", 100),
     ("source ages from non-leaders", 2_000),
     ("versions of fed keys judged", 5_000),
     ("dead letters compared", 100),
@@ -98,6 +105,10 @@ pub struct LinkPlan {
     pub omits_values: bool,
     /// Whether the link has a second table.
     pub has_echo: bool,
+    /// Whether a view with cuts reads the tables.
+    pub has_cuts: bool,
+    /// Whether that view must show whole transactions once the first copy has ended.
+    pub is_whole: bool,
 }
 
 impl LinkPlan {
@@ -106,7 +117,7 @@ impl LinkPlan {
         use LinkAction::{Pause, Retry, Sweep, Verify};
         use LinkFault::{Freeze, Kill, OldFeed, Outage, Stall};
         let ms = Duration::from_millis;
-        LinkPlan {
+        let plan = LinkPlan {
             shards: *random.pick(&[1, 2, 3]),
             think: ms(*random.pick(&[150, 300, 600])),
             invisible: ms(*random.pick(&[0, 30, 300])),
@@ -124,7 +135,16 @@ impl LinkPlan {
             cascades: random.per_mille(400),
             omits_values: random.per_mille(400),
             has_echo: random.per_mille(400),
-        }
+            has_cuts: random.per_mille(500),
+            is_whole: false,
+        };
+        if random.per_mille(300) { plan.with_whole_transactions() } else { plan }
+    }
+
+    /// The plan with a view with cuts, and without further copies and look-ups, which may show parts of transactions.
+    pub fn with_whole_transactions(mut self) -> LinkPlan {
+        self.actions.retain(|action| *action != LinkAction::Sweep);
+        LinkPlan { has_cuts: true, is_whole: true, truncates: false, cascades: false, omits_values: false, ..self }
     }
 }
 

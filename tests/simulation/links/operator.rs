@@ -8,7 +8,7 @@ use trivet::runtime::sleep;
 use trivet::types::{LinkAction, LinkReport, LinkState, Result, Verification};
 
 use super::databases::Shared;
-use super::{ECHO, FED, LINK, definition, judge};
+use super::{ECHO, FED, LINK, LinkPlan, definition, judge};
 use crate::entropy::Random;
 use crate::run::Report;
 
@@ -98,15 +98,15 @@ impl Operator {
     }
 
     /// Gives random commands until the future is dropped.
-    pub async fn run(&self, actions: &[LinkAction], databases: &Shared, mut random: Random) -> Infallible {
+    pub async fn run(&self, plan: &LinkPlan, databases: &Shared, mut random: Random) -> Infallible {
         loop {
             sleep(random.span(Duration::ZERO, BETWEEN_MAX)).await;
-            if self.has_echo && random.per_mille(400) {
+            if self.has_echo && !plan.is_whole && random.per_mille(400) {
                 self.alter(false).await;
                 sleep(random.span(Duration::ZERO, BETWEEN_MAX)).await;
                 self.alter(true).await;
             }
-            match *random.pick(actions) {
+            match *random.pick(&plan.actions) {
                 LinkAction::Verify => {
                     let (at, found) = (self.report.micros(), self.verify().await);
                     match judge::verification(&databases.lock(), &found, at) {

@@ -8,7 +8,7 @@ use trivet::runtime::{Clock, sleep};
 use trivet::types::{Header, Read, ReadLevel, Request, Response, Role, ScanBounds, ScanRequest, Timestamp, Token};
 
 use super::databases::{MOVING, Shared, USERS, key_of};
-use super::{BY_USER, ECHO, FED, judge};
+use super::{BY_USER, ECHO, FED, LinkPlan, WHOLE, cuts, judge};
 use crate::entropy::Random;
 use crate::run::Report;
 
@@ -28,8 +28,7 @@ pub struct Reader {
     pub report: Report,
     /// The versions at which the table has answered.
     pub versions: Vec<Timestamp>,
-    /// Whether the second table exists.
-    pub has_echo: bool,
+    pub plan: LinkPlan,
 }
 
 impl Reader {
@@ -44,8 +43,11 @@ impl Reader {
                 (3, _) => ReadLevel::Linearizable,
                 _ => ReadLevel::MaxAge(self.random.span(Duration::ZERO, TIMEOUT)),
             };
-            let judged =
-                if self.random.per_mille(500) { self.read_keys(level).await } else { self.read_view(level).await };
+            let judged = match self.random.below(2 + u64::from(self.plan.has_cuts)) {
+                0 => self.read_keys(level).await,
+                1 => self.read_view(level).await,
+                _ => self.read_cut(level).await,
+            };
             if let Err(violation) = judged {
                 self.report.violation(format!("a read at {level:?} understates its source age: {violation}"));
             }
@@ -70,7 +72,7 @@ impl Reader {
     async fn read_keys(&mut self, level: ReadLevel) -> Result<(), String> {
         let (ids, sent_at) = ([(); KEYS].map(|()| self.random.below(MOVING.end)), self.report.micros());
         let read = Read { keys: ids.map(|id| key_of(id).into()).into(), level, any_replica: true };
-        let (table, counter) = match self.has_echo && self.random.per_mille(500) {
+        let (table, counter) = match self.plan.has_echo && self.random.per_mille(500) {
             true => (ECHO, "source ages of the second table judged"),
             false => (FED, "source ages of the table judged"),
         };
@@ -85,13 +87,30 @@ impl Reader {
         Ok(())
     }
 
+    async fn read_cut(&mut self, level: ReadLevel) -> Result<(), String> {
+        let sent_at = self.report.micros();
+        let bounds = ScanBounds::Tag(cuts::TAG.into());
+        let scan = ScanRequest { bounds, level, any_replica: true, ..ScanRequest::default() };
+        let Some(Response::Page(page)) = self.call(WHOLE, Request::Scan(scan)).await else { return Ok(()) };
+        let Some(at) = self.claimed(sent_at, &page.header, "source ages of cuts judged") else { return Ok(()) };
+
+        let databases = self.databases.lock();
+        if self.plan.is_whole {
+            match cuts::judge_transactions(&databases, &page.body.rows) {
+                Ok(()) => self.report.count("cuts with whole transactions"),
+                Err(why) => self.report.violation(format!("a read at {level:?} shows a part of a transaction: {why}")),
+            }
+        }
+        cuts::judge_age(&databases, &page.body.rows, at).map_err(|why| format!("{WHOLE}: {why}; {:?}", page.header))
+    }
+
     async fn read_view(&mut self, level: ReadLevel) -> Result<(), String> {
         let (user, sent_at) = (self.random.below(USERS), self.report.micros());
         let bounds = ScanBounds::Tag(format!("u{user}").into());
         let scan = ScanRequest { bounds, level, any_replica: true, ..ScanRequest::default() };
         let Some(Response::Page(page)) = self.call(BY_USER, Request::Scan(scan)).await else { return Ok(()) };
         let Some(at) = self.claimed(sent_at, &page.header, "source ages of the view judged") else { return Ok(()) };
-        judge::list(&self.databases.lock(), user, &page.body.rows, at)
+        judge::list(&self.databases.lock(), user, &judge::documents(&page.body.rows), at)
             .map_err(|why| format!("{why}; {:?}", page.header))
     }
 }

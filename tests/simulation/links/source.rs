@@ -11,8 +11,8 @@ use parking_lot::Mutex;
 use trivet::runtime::sleep;
 use trivet_link::Failure;
 use trivet_link::source::{
-    Call, Chunk, Cursor, Event, EventKind, Found, Log, Point, Reference, Schema, Scope, Shape, Source, SourceRow,
-    Sources, Span, Tables,
+    CHUNK_ROWS_MAX, Call, Chunk, Cursor, Event, EventKind, Found, Log, Point, Reference, Schema, Scope, Shape, Source,
+    SourceRow, Sources, Span, Tables,
 };
 
 use super::LinkPlan;
@@ -29,6 +29,10 @@ const OMITTING_WRITES_MAX: u64 = 300;
 const POLL: Duration = Duration::from_millis(10);
 /// Of a thousand events, this many end a message of the log.
 const LAST_EVENT_PER_MILLE: u64 = 100;
+/// In a run with cuts, one of this many transactions is too large for a runner to hold it back.
+const LARGE_EVERY: u64 = 16;
+/// Maximum pause of the log inside such a transaction.
+const LARGE_PAUSE_MAX: Duration = Duration::from_millis(500);
 
 /// Connects runners to the model.
 #[derive(Clone)]
@@ -180,7 +184,8 @@ impl Source for Session {
             }
             // The log begins with the whole transaction in which the cursor ends.
             let next = from.intervals().next().map_or(0, |(_, _, end)| end.0);
-            Ok(Box::new(Following { session: self.clone(), next, rest: VecDeque::new() }) as Box<dyn Log>)
+            Ok(Box::new(Following { session: self.clone(), next, rest: VecDeque::new(), pause: Duration::ZERO })
+                as Box<dyn Log>)
         })
     }
 
@@ -250,12 +255,14 @@ struct Following {
     /// The number of the next commit, and the events of the last one that are not sent yet.
     next: u64,
     rest: VecDeque<Event>,
+    /// The pause before the next message.
+    pause: Duration,
 }
 
 impl Following {
     /// Some of the events that are due. They can end inside a transaction.
     fn take(&mut self) -> Vec<Event> {
-        let Modelled { databases, random, report, .. } = &self.session.model;
+        let Modelled { databases, random, report, plan } = &self.session.model;
         let (server, now, mut events) = (&databases.lock().servers[self.session.server], report.micros(), Vec::new());
         let is_due = |commit: &&Commit| commit.sent_at.max(server.stalled_until) <= now;
         loop {
@@ -266,7 +273,15 @@ impl Following {
                 self.next += 1;
             }
             let Some(event) = (server.stalled_until <= now).then(|| self.rest.pop_front()).flatten() else { break };
+            let Point(number, rows) = event.span.end;
+            let filler = Event { span: event.span.clone(), kind: EventKind::Passed };
             events.push(event);
+            if plan.has_cuts && rows == 1 && number.is_multiple_of(LARGE_EVERY) {
+                report.count("large transactions sent");
+                events.extend(std::iter::repeat_n(filler, CHUNK_ROWS_MAX + 100));
+                self.pause = random.lock().span(Duration::ZERO, LARGE_PAUSE_MAX);
+                break;
+            }
             if random.lock().per_mille(LAST_EVENT_PER_MILLE) {
                 break;
             }
@@ -278,6 +293,7 @@ impl Following {
 impl Log for Following {
     fn next(&mut self) -> Call<'_, Vec<Event>> {
         Box::pin(async {
+            sleep(std::mem::take(&mut self.pause)).await;
             loop {
                 let events = self.take();
                 self.session.travel().await?;

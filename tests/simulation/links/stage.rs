@@ -18,7 +18,7 @@ use super::faults::Faults;
 use super::operator::Operator;
 use super::reader::Reader;
 use super::source::Modelled;
-use super::{BY_USER, ECHO, FED, LINK, LinkPlan, definition, judge};
+use super::{BY_USER, ECHO, FED, LINK, LinkPlan, WHOLE, cuts, definition, judge};
 use crate::cluster::Cluster;
 use crate::entropy::Random;
 use crate::run::{Report, insist};
@@ -64,7 +64,7 @@ impl Linking {
             random: of_reader,
             report: report.clone(),
             versions: Vec::new(),
-            has_echo: plan.has_echo,
+            plan: plan.clone(),
         };
         let (stop, stopped) = oneshot::channel();
         let task = scope.spawn(async move {
@@ -72,10 +72,10 @@ impl Linking {
             tokio::select! {
                 never = application.run() => match never {},
                 never = faults.run(&operator.client, link) => match never {},
-                never = operator.run(&model.plan.actions, &model.databases, of_operator) => match never {},
+                never = operator.run(&model.plan, &model.databases, of_operator) => match never {},
                 _ = stopped => faults.thaw(),
             }
-            let ending = Ending { operator, databases: model.databases, link };
+            let ending = Ending { operator, databases: model.databases, link, has_cuts: model.plan.has_cuts };
             ending.settle(&mut application).await?;
             // An age covers only the changes in the log.
             reading.abort();
@@ -112,6 +112,10 @@ async fn create(operator: &Operator, plan: &LinkPlan) -> Result<LinkId, String> 
     }
     insist(Reason::TableExists, || admin.create_table(NewTable::hash(FED, plan.shards))).await?;
     insist(Reason::TableExists, || admin.create_view(NewView::of(&view))).await?;
+    if plan.has_cuts {
+        let whole = cuts::definition(plan);
+        insist(Reason::TableExists, || admin.create_view(NewView::of(&whole))).await?;
+    }
     operator.insist(|| admin.create_link(LINK, &link)).await;
     Ok(operator.until(|_| true).await.row.id)
 }
@@ -121,6 +125,7 @@ struct Ending {
     operator: Operator,
     databases: Shared,
     link: LinkId,
+    has_cuts: bool,
 }
 
 impl Ending {
@@ -163,10 +168,16 @@ impl Ending {
             rows = self.compare_table(name, at).await.map_err(|why| format!("{name}: {why}"))?;
         }
 
+        if self.has_cuts {
+            let whole = operator.client.table(WHOLE);
+            let all = operator.insist(|| whole.scan(ScanBounds::Tag(cuts::TAG.into())).collect()).await;
+            cuts::judge_age(&self.databases.lock(), &all, at).map_err(|why| format!("{WHOLE}: {why}"))?;
+        }
+
         let view = operator.client.table(BY_USER);
         for user in 0..USERS {
             let list = operator.insist(|| view.scan(ScanBounds::Tag(format!("u{user}").into())).collect()).await;
-            judge::list(&self.databases.lock(), user, &list, at)?;
+            judge::list(&self.databases.lock(), user, &judge::documents(&list), at)?;
         }
         let found = operator.insist(|| view.count(ScanBounds::All)).await;
         if found == rows { Ok(()) } else { Err(format!("the view has {found} rows instead of {rows}")) }

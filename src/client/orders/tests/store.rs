@@ -336,7 +336,9 @@ impl State {
         let within = |key: &Bytes| match &scan.bounds {
             ScanBounds::All => true,
             ScanBounds::Tag(wanted) => tag(key) == wanted,
-            ScanBounds::Lookup(_) | ScanBounds::Stored => panic!("this store cannot scan {:?}", scan.bounds),
+            ScanBounds::Lookup(_) | ScanBounds::Stored | ScanBounds::Filtered(_) => {
+                panic!("this store cannot scan {:?}", scan.bounds)
+            }
             ScanBounds::Prefix(prefix) => key.starts_with(prefix),
             ScanBounds::Range(from, to) => from.iter().all(|from| key >= from) && to.iter().all(|to| key < to),
         };

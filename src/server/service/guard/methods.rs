@@ -68,6 +68,8 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Kv/Scan", Decision::Rows),
     ("/trivet.v1.Kv/ScanPage", Decision::Rows),
     ("/trivet.v1.Kv/Lookup", Decision::Rows),
+    ("/trivet.v1.Kv/FilteredScan", Decision::Rows),
+    ("/trivet.v1.Kv/FilteredLookup", Decision::Rows),
     ("/trivet.v1.Kv/History", Decision::Rows),
     ("/trivet.v1.Kv/Rollback", Decision::Rows),
     ("/trivet.v1.Kv/Changes", Decision::Rows),

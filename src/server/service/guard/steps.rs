@@ -73,6 +73,7 @@ const GUARDED: &[(&str, Reader)] = &[
 const EXEMPT: &[(&str, &str)] = &[
     ("trivet.v1.Kv", "Get Put BatchGet Batch Transact Delete Increment IncrementAtLeast CompareAndSwap Scan ScanPage"),
     ("trivet.v1.Kv", "Lookup History Rollback Changes ChangesPage Claim Feed Pipeline Snapshot"),
+    ("trivet.v1.Kv", "FilteredScan FilteredLookup"),
     ("trivet.internal.Peer", "Frames Snapshot Ask"),
     ("trivet.v1.Table", "Describe List"),
     ("trivet.v1.View", "Describe List Pause Verify"),

@@ -22,6 +22,7 @@ impl CallKind {
     pub fn of(path: &str) -> CallKind {
         match path.rsplit_once('/').unwrap_or_default() {
             (_, "Get" | "BatchGet" | "ScanPage" | "Lookup" | "History" | "ChangesPage" | "Snapshot") => CallKind::Read,
+            (_, "FilteredScan" | "FilteredLookup") => CallKind::Read,
             (_, "Scan" | "Changes") => CallKind::Pages,
             (_, "Pipeline") => CallKind::Pipeline,
             ("/trivet.v1.Kv", _) => CallKind::Write,
@@ -54,7 +55,7 @@ mod tests {
             Kv/Lookup Kv/Scan Kv/ScanPage Kv/Snapshot Link/ListLinks Mirror/GetMirror Mirror/GetMirrorSchema \
             Orders/GetOrder Orders/GetProduct Orders/ListUserOrders Orders/UserStats Queue/Count Queue/Get Queue/List \
             Queue/ListDead Rule/List Rule/Switches Settings/ListSettings Table/Describe Table/List View/Describe \
-            View/List Zone/ListZones Orders/GetSteps";
+            View/List Zone/ListZones Orders/GetSteps Kv/FilteredScan Kv/FilteredLookup";
 
         let pool = prost_reflect::DescriptorPool::decode(trivet_wire::proto::DESCRIPTORS).expect("valid");
         let mut reads = BTreeSet::new();

@@ -136,7 +136,7 @@ impl Run {
             mark: [None, Some(earlier), Some(earlier), Some(Timestamp::ZERO)][self.below(4)],
             seen: (self.below(3) == 0).then_some(earlier),
             rows,
-            expires_ms: Vec::new(),
+            ..Feed::default()
         };
         self.sent.push((range, feed));
         self.deliver(self.sent.len() - 1)

@@ -54,7 +54,7 @@ function documents({ documents: all, belonging, complete }) {
   return `${number(Number(belonging))} of ${complete ? '' : 'the first '}${number(Number(all))}`;
 }
 
-// What keeps documents out of the view.
+// What keeps documents or fields out of the view.
 function findings({ lags, documents: found }) {
   const example = ({ table, key }) => keyLink(table, fromBase64(key));
   return [
@@ -62,5 +62,6 @@ function findings({ lags, documents: found }) {
     ...(found?.unfit ?? []).map((bad) => [`${count(Number(bad.documents), 'bad document')} in ${bad.table}, such as `, example(bad), ': ', visible(bad.why)]),
     ...(found?.lacking ?? []).map(({ table, field, nearest }) => [`No document of ${table} has the field `, data(field), '.', nearest && [' Did you mean ', data(nearest), '?']]),
     ...(found?.leftOut ?? []).map((table) => sentence(`the \`where\` of the definition excludes every document of ${table}`)),
+    ...(found?.remarks ?? []).map((remark) => visible(remark)),
   ];
 }

@@ -1,4 +1,4 @@
-// The rows of a table or view, page by page. A table is searched by tag or prefix, and a view by value.
+// The rows of a table or view, page by page. A table is searched by tag or prefix, and a view by value. Both take a filter.
 
 import { h } from '../dom.js';
 import { bytes, count } from '../format.js';
@@ -14,8 +14,8 @@ const ROWS_PER_PAGE = 25;
 const CALLS_PER_PAGE = 32;
 // A page with this many bytes of values is complete.
 const PAGE_BYTES_MAX = 4 << 20;
-const TESTS = { '=': 'equal', '<': 'less', '<=': 'lessOrEqual', '>': 'greater', '>=': 'greaterOrEqual' };
-const CONDITION = /\s*([^\s<>=,]+)\s*(<=|>=|<|>|=)\s*("(?:[^"\\]|\\.)*"|[^\s,"]+)\s*(?:,|$)/gy;
+const TESTS = { '=': 'equal', '!=': 'notEqual', '<': 'less', '<=': 'lessOrEqual', '>': 'greater', '>=': 'greaterOrEqual' };
+const CONDITION = /\s*([^\s<>=!,]+)\s*(!=|<=|>=|<|>|=)\s*("(?:[^"\\]|\\.)*"|[^\s,"]+)\s*(?:,|$)/gy;
 
 export async function loadRows(params, cluster, call) {
   const name = params.get('table') ?? '';
@@ -33,6 +33,12 @@ function partitionNames({ sources }) {
   return [sources[0].partition_by].flat().map((part) => (typeof part === 'string' ? part : Object.keys(part)[0]));
 }
 
+// The fields that order the rows of a partition. The values of groups decide ties.
+function orderNames({ order_by: ofGroups, sources: [first] }) {
+  const declared = (ofGroups ?? first.order_by ?? []).map((field) => field.replace(/^-/, ''));
+  return [...new Set([...declared, ...(first.group_by ?? []).map((path) => path.split('.').at(-1))])];
+}
+
 // Parses `status = paid, amount > 5`. As on the command line, an operand is JSON if it can be, and a text otherwise.
 function conditions(text) {
   const found = [...text.matchAll(CONDITION)];
@@ -46,7 +52,7 @@ function conditions(text) {
 function selection(params, definition) {
   const partition = definition ? partitionNames(definition).map((_, index) => params.get(`value${index}`) ?? '') : [];
   const where = params.get('where')?.trim() ?? '';
-  if (partition.some(Boolean) || where) {
+  if (partition.some(Boolean) || where || (definition && partition.length === 0)) {
     if (!partition.every(Boolean)) throw Object.assign(new Error('give a value for each field that partitions the view'), { status: 400 });
     return ['v1.Kv/Lookup', { partition, conditions: conditions(where) }];
   }
@@ -54,18 +60,27 @@ function selection(params, definition) {
   return ['v1.Kv/ScanPage', params.has('text') ? { [bound]: toBase64(fromInput(params.get('text'), params.has('hex'))) } : {}];
 }
 
+// A filter needs another method, whose request contains the ordinary one.
+function filtered(method, request, filter) {
+  if (filter.length === 0) return [method, request];
+  return method === 'v1.Kv/Lookup' ? ['v1.Kv/FilteredLookup', { lookup: request, filter }] : ['v1.Kv/FilteredScan', { scan: request, filter }];
+}
+
 async function readPage(params, definition, level, call) {
   const [method, fields] = selection(params, definition);
+  const filter = conditions(params.get('filter')?.trim() ?? '');
   const asked = { table: params.get('table'), ...fields, reverse: params.has('reverse'), level };
   const page = { rows: [], cursor: params.get('cursor') ?? undefined, degraded: false };
   for (let calls = 0, size = 0; calls < CALLS_PER_PAGE && page.rows.length < ROWS_PER_PAGE && size < PAGE_BYTES_MAX; calls += 1) {
-    const { header, rows, cursor } = await call(method, { ...asked, cursor: page.cursor, limit: ROWS_PER_PAGE - page.rows.length });
+    const request = { ...asked, cursor: page.cursor, limit: ROWS_PER_PAGE - page.rows.length };
+    const { header, rows, cursor } = await call(...filtered(method, request, filter));
     for (const row of rows) {
       page.rows.push({
         key: fromBase64(row.key),
         version: row.version,
         value: excerptOf(row.value),
-        source: row.sourceKey && { table: definition.sources[row.source].table, key: fromBase64(row.sourceKey) },
+        // The row of a group comes from many documents.
+        source: definition?.kind === 'rekeyed' && row.sourceKey && { table: definition.sources[row.source].table, key: fromBase64(row.sourceKey) },
         order: row.orderBy && excerptOf(row.orderBy),
       });
       size += page.rows.at(-1).value.size;
@@ -86,11 +101,16 @@ export function rows({ params, info, view, definition, page }) {
   ];
 }
 
+function filterField(params) {
+  return textField(params, 'filter', 'Filter', { placeholder: 'total > 100' });
+}
+
 function byKey(params, { name, partitioning, groupDelimiter }) {
   const tag = partitioning === 'HASH' ? 'Tag' : groupDelimiter !== undefined && 'Group';
   return searchForm('#rows', { table: name },
     tag && selectField(params, 'by', 'Search by', [['', 'Prefix'], ['tag', tag]]),
     textField(params, 'text', tag ? `Prefix or ${tag.toLowerCase()}` : 'Prefix', { placeholder: 'All rows' }),
+    filterField(params),
     checkField(params, 'hex', 'Hex'),
     checkField(params, 'reverse', 'Reverse'),
     submit('Show'),
@@ -98,10 +118,11 @@ function byKey(params, { name, partitioning, groupDelimiter }) {
 }
 
 function byValue(params, definition) {
-  const order = (definition.sources[0].order_by ?? []).map((field) => field.replace(/^-/, ''));
+  const order = orderNames(definition);
   return searchForm('#rows', { table: params.get('table') },
     partitionNames(definition).map((name, index) => textField(params, `value${index}`, name, { placeholder: 'All rows' })),
     order.length > 0 && textField(params, 'where', 'Conditions', { placeholder: `${order[0]} >= 100` }),
+    filterField(params),
     checkField(params, 'reverse', 'Reverse'),
     submit('Show'),
     order.length > 0 && h('small', {}, `Conditions are separated by commas. They can test the fields that order the view: ${order.join(', ')}.`));
@@ -118,7 +139,7 @@ function list(params, { name }, { rows, cursor }) {
     { name: 'Size', numeric: true, cell: (row) => bytes(row.value.size) },
     { name: 'Written', cell: (row) => written(row.version) },
   ];
-  const none = cursor ? 'The shards searched so far have no such row. The next page continues the search.' : 'No rows.';
+  const none = cursor ? 'No row has matched so far. The next page continues the search.' : 'No rows.';
   return card(count(rows.length, 'row'), h('span.quiet', {}, cursor ? 'more may follow' : params.has('cursor') && 'last page'),
     rows.length > 0 ? h('div.records', {}, table(columns, rows)) : empty(none),
     pager('#rows', params, 'cursor', cursor));

@@ -1,0 +1,145 @@
+//! Filters of scans and lookups, as plain values and as text.
+
+use std::str::FromStr;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use serde::de::IgnoredAny;
+
+use super::{Comparison, Error, FieldTest, Result, ScanBounds};
+
+/// The signs of comparisons. A sign comes before those that it begins with.
+const SIGNS: [(&str, Comparison); 7] = [
+    ("<=", Comparison::LessOrEqual),
+    (">=", Comparison::GreaterOrEqual),
+    ("!=", Comparison::NotEqual),
+    ("==", Comparison::Equal),
+    ("=", Comparison::Equal),
+    ("<", Comparison::Less),
+    (">", Comparison::Greater),
+];
+
+/// Bounds with at least one test. [`ScanBounds::filter`] creates them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FilteredBounds {
+    /// Never filtered themselves.
+    keys: ScanBounds,
+    tests: Vec<FieldTest>,
+}
+
+impl ScanBounds {
+    /// Selects only the rows that pass all these tests, and those of earlier calls. A value that is no JSON object
+    /// passes no test. The nodes still read all rows within the bounds. Needs feature level 4.
+    pub fn filter(self, tests: impl IntoIterator<Item = FieldTest>) -> ScanBounds {
+        let tests: Vec<FieldTest> = self.tests().iter().cloned().chain(tests).collect();
+        if tests.is_empty() {
+            return self;
+        }
+        ScanBounds::Filtered(Arc::new(FilteredBounds { keys: self.unfiltered().clone(), tests }))
+    }
+
+    /// The bounds without their filter. They decide about rights, routes and cursors.
+    pub fn unfiltered(&self) -> &ScanBounds {
+        match self {
+            ScanBounds::Filtered(filtered) => &filtered.keys,
+            other => other,
+        }
+    }
+
+    /// The tests of the filter. Empty if there is none.
+    pub fn tests(&self) -> &[FieldTest] {
+        match self {
+            ScanBounds::Filtered(filtered) => &filtered.tests,
+            _ => &[],
+        }
+    }
+}
+
+impl FieldTest {
+    /// Compares a field with a number, a text, a boolean or null.
+    pub fn compare(path: &str, comparison: Comparison, operand: impl Into<serde_json::Value>) -> FieldTest {
+        FieldTest { path: path.to_owned(), comparison, operand: operand.into().to_string().into() }
+    }
+
+    /// The number of bytes of the path and the operand.
+    pub fn bytes(&self) -> usize {
+        self.path.len() + self.operand.len()
+    }
+}
+
+/// Parses `total > 100`, `status != paid`, `coupon present` or `coupon absent`. An operand is JSON if it can be, and a
+/// text otherwise.
+impl FromStr for FieldTest {
+    type Err = Error;
+
+    fn from_str(text: &str) -> Result<FieldTest> {
+        let Some((path, comparison, value)) = split_test(text) else {
+            return Err(Error::invalid(format!(
+                "'{text}' is no condition: write a field, a sign and a value, such as 'total > 100'"
+            )));
+        };
+
+        let operand = value.map(operand_of).transpose()?.unwrap_or_default();
+        Ok(FieldTest { path: path.to_owned(), comparison, operand })
+    }
+}
+
+/// The path, the comparison and the value of a test.
+fn split_test(text: &str) -> Option<(&str, Comparison, Option<&str>)> {
+    let Some(sign_at) = text.find(['=', '<', '>', '!']) else {
+        // More words are likely a sentence, such as `coupon is absent`, which would silently match every row.
+        return match text.split_whitespace().collect::<Vec<_>>()[..] {
+            [path, "present"] => Some((path, Comparison::Present, None)),
+            [path, "absent"] => Some((path, Comparison::Absent, None)),
+            _ => None,
+        };
+    };
+
+    let (path, rest) = text.split_at(sign_at);
+    let (sign, comparison) = SIGNS.into_iter().find(|(sign, _)| rest.starts_with(sign))?;
+    let value = rest[sign.len()..].trim();
+    let is_whole = !path.trim().is_empty() && !value.is_empty() && !value.starts_with(['=', '<', '>']);
+    is_whole.then_some((path.trim(), comparison, Some(value)))
+}
+
+fn operand_of(value: &str) -> Result<Bytes> {
+    if serde_json::from_str::<IgnoredAny>(value).is_ok() {
+        return Ok(value.to_owned().into());
+    }
+    // Such a value is more likely a mistake than a text, and would silently match nothing.
+    if value.starts_with(['\'', '"']) || [" ", "&&", "||"].iter().any(|sign| value.contains(sign)) {
+        return Err(Error::invalid("put a text in double quotes, and give each condition separately"));
+    }
+    Ok(serde_json::Value::from(value).to_string().into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_text_of_a_filter_is_one_test() {
+        for (text, path, comparison, operand) in [
+            ("total>100.50", "total", Comparison::Greater, "100.50"),
+            (" a.b != paid ", "a.b", Comparison::NotEqual, r#""paid""#),
+            ("state = absent", "state", Comparison::Equal, r#""absent""#),
+            ("coupon absent", "coupon", Comparison::Absent, ""),
+            ("lines.1 present", "lines.1", Comparison::Present, ""),
+        ] {
+            assert_eq!(text.parse(), Ok(FieldTest { path: path.into(), comparison, operand: operand.into() }));
+        }
+        for wrong in ["", "absent", "a is absent", "!a", "a ! 1", "a !== 1", "a > 1 and b < 2"] {
+            assert!(wrong.parse::<FieldTest>().is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn a_second_filter_adds_its_tests_to_the_first() {
+        let tests = [1, 2].map(|number| FieldTest::compare("a", Comparison::NotEqual, number));
+        let tag = ScanBounds::Tag("t".into());
+        let bounds = tag.clone().filter([tests[0].clone()]).filter([tests[1].clone()]);
+        assert_eq!((bounds.unfiltered(), bounds.tests()), (&tag, &tests[..]));
+        assert_eq!(tag.clone().filter([]), tag);
+    }
+}

@@ -1,0 +1,147 @@
+//! The versions of a view's tables that a fresh read must see, and the snapshot that the next round may take.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use futures::future::try_join_all;
+use trivet_base::catalog::{Directory, TableEntry};
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::types::{Error, Reason, Result, TableId, Timestamp, ViewCut};
+use trivet_shard::name_changes;
+
+use super::newest::{NewestAnswer, newest_of_shards};
+use super::source_age::{SourceAge, is_fed};
+use super::source_cuts::SourceCuts;
+use crate::membership::Member;
+
+/// The versions of all tables of a view, each confirmed by a quorum.
+pub(crate) struct SourceVersions {
+    /// For each shard, in the order of the view's tables and their keys.
+    shards: Vec<ShardVersion>,
+    /// For each table, a version that covers those of its shards. Together they show whole transactions.
+    snapshot: BTreeMap<TableId, Timestamp>,
+    /// Why no round may begin now.
+    obstacle: Option<Error>,
+    /// The shards with rows beyond the cut of their link, each with its key range and its last write.
+    pub beyond_cuts: Vec<(Bytes, Bytes, Timestamp)>,
+    /// The greatest source age of the fed shards at these versions.
+    pub source_age: SourceAge,
+}
+
+struct ShardVersion {
+    table: TableId,
+    start: Bytes,
+    end: Bytes,
+    /// A view that has applied this version has every write that was acknowledged before the request, up to the
+    /// table's cut.
+    needed: Timestamp,
+}
+
+impl SourceVersions {
+    /// Requests the versions. `awaited` hurries the workers of all views of these tables.
+    pub async fn of(member: &Member, view: &TableEntry, awaited: bool) -> Result<SourceVersions> {
+        let directory = member.directory();
+        let dropped = || Error::new(Reason::UnknownTable, format!("a source of {} was dropped", view.descriptor.name));
+        let ids = view.descriptor.view.iter().flat_map(|view| &view.sources);
+        let tables = ids.map(|id| directory.table(*id).ok_or_else(dropped)).collect::<Result<Vec<_>>>()?;
+
+        let answers =
+            try_join_all(tables.iter().map(|table| newest_of_table(member, &directory, table, awaited))).await?;
+        let newest = answers.iter().flatten().map(|answer| answer.at).max().unwrap_or_default();
+
+        let mirror = directory.passive_mirror();
+        let cuts = match mirror {
+            _ if !view.descriptor.has_cuts() => SourceCuts::default(),
+            Some(row) => Box::pin(SourceCuts::of_mirror(member, &directory, row, &tables)).await?,
+            None => SourceCuts::of_links(member, &directory, view, &tables, &answers),
+        };
+
+        let mut shards = Vec::new();
+        let mut snapshot = BTreeMap::new();
+        let mut beyond_cuts = Vec::new();
+        let mut source_age = None;
+        for (table, answers) in tables.iter().zip(answers) {
+            if is_fed(&directory, table) {
+                source_age = answers.iter().map(|answer| answer.source_age).max().max(source_age);
+            }
+
+            let table = table.descriptor.id;
+            let version = cuts.versions.get(&table).copied().unwrap_or(newest);
+            snapshot.insert(table, version);
+            for answer in answers {
+                // A round raises the last timestamps, so two views would otherwise wake each other for ever.
+                let written = answer.written.filter(|_| view.descriptor.has_cuts()).unwrap_or(answer.at);
+                let shard = ShardVersion {
+                    table,
+                    start: answer.start.into(),
+                    end: answer.end.into(),
+                    needed: written.min(version),
+                };
+                // The readers of a mirror never see rows beyond its cut.
+                if written > version && mirror.is_none() {
+                    beyond_cuts.push((shard.start.clone(), shard.end.clone(), written));
+                }
+                shards.push(shard);
+            }
+        }
+
+        Ok(SourceVersions {
+            shards,
+            snapshot,
+            obstacle: cuts.obstacle,
+            beyond_cuts,
+            source_age: source_age.unwrap_or_default(),
+        })
+    }
+
+    /// The version of each table for the next round.
+    ///
+    /// Errors: `SOURCE_BEHIND` if the view must wait for a cut of its tables.
+    pub fn into_snapshot(self) -> Result<BTreeMap<TableId, Timestamp>> {
+        self.obstacle.map_or(Ok(self.snapshot), Err)
+    }
+
+    /// Whether a cut has all these versions.
+    pub fn are_in(&self, cut: &ViewCut) -> bool {
+        self.shards.iter().all(|shard| shard.needed <= cut.version_of(shard.table))
+    }
+
+    /// The key range and the version of each shard, for a proof.
+    pub fn into_ranges(mut self) -> Vec<(Bytes, Bytes, Timestamp)> {
+        if planted::is(Bug::FetchedTableNotInProof) && self.snapshot.len() > 1 {
+            let last = self.shards.last().map(|shard| shard.table);
+            self.shards.retain(|shard| Some(shard.table) != last);
+        }
+        self.shards.into_iter().map(|shard| (shard.start, shard.end, shard.needed)).collect()
+    }
+}
+
+/// The answers of a table's shards in the order of their keys. They cover the whole table.
+async fn newest_of_table(
+    member: &Member,
+    directory: &Directory,
+    table: &TableEntry,
+    awaited: bool,
+) -> Result<Vec<NewestAnswer>> {
+    let mut answers = newest_of_shards(member, table.shards.iter(), awaited).await?;
+    if directory.mirror().is_some() && answers.iter().any(|answer| answer.claimed_at > Some(directory.revision())) {
+        return Err(Error::new(Reason::Conflict, "the role of the cluster may have changed: try again"));
+    }
+    if answers.iter().any(|answer| answer.fence > Some(directory.revision())) {
+        return Err(name_changes());
+    }
+
+    answers.sort_by(|one, other| (&one.start, &one.end).cmp(&(&other.start, &other.end)));
+    let (first, end) = table.layout.table_range();
+    let mut reached = &first[..];
+    for answer in &answers {
+        if answer.start[..] <= *reached {
+            reached = reached.max(&answer.end[..]);
+        }
+    }
+    if *reached < end[..] {
+        let text = format!("shards of {} are being split or merged", table.descriptor.name);
+        return Err(Error::new(Reason::WrongEpoch, text));
+    }
+    Ok(answers)
+}

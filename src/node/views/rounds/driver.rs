@@ -1,0 +1,249 @@
+//! Decides when the rounds of one view begin, and finishes those of earlier drivers.
+//!
+//! A driver stores nothing. After any failure it asks the shards where they are. The shards refuse what a former driver
+//! sends late, so two drivers at a time only waste work.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::{join, try_join_all};
+use parking_lot::Mutex;
+use tokio::sync::watch;
+use trivet_base::catalog::TableEntry;
+use trivet_base::keyspace::Watermark;
+use trivet_base::runtime::planted::{self, Bug};
+use trivet_base::runtime::{sleep, sleep_until};
+use trivet_base::types::{Reason, Result, TableId, Timestamp, ViewCut};
+use trivet_projection::ViewPlan;
+use trivet_shard::{RoundAction, RoundCommand};
+
+use super::commands::{RoundStatus, range_of, send};
+use super::documents::entry_of;
+use super::idle::await_write;
+use super::round::{Round, RoundProgress, send_to_each};
+use crate::membership::Member;
+use crate::router::{SourceVersions, WantedCut, anchor_of};
+use crate::views::pins::{PIN_INTERVAL, PinAsk};
+use crate::views::projector::Compiled;
+use crate::views::{ChangeViewAsk, metrics};
+
+/// Time between the beginnings of two rounds, unless a reader waits.
+const ROUND_INTERVAL: Duration = Duration::from_millis(50);
+/// Interval at which an idle driver checks that all shards still have the cut.
+const CHECK_INTERVAL: Duration = Duration::from_secs(10);
+/// Pause after a failure.
+const RETRY_WAIT: Duration = Duration::from_millis(50);
+
+/// The driver of one view.
+pub struct Driver {
+    member: Arc<Member>,
+    view: TableId,
+    pub wanted: watch::Sender<WantedCut>,
+    /// `None` while the cut has all writes.
+    pub progress: Mutex<Option<RoundProgress>>,
+}
+
+impl Driver {
+    /// A driver that does not run yet.
+    pub fn new(member: Arc<Member>, view: TableId) -> Driver {
+        Driver { member, view, wanted: watch::Sender::default(), progress: Mutex::default() }
+    }
+
+    /// Runs until its task is aborted. The driver of a paused view only keeps the history that the view needs.
+    pub async fn run(self: Arc<Self>, is_paused: bool) {
+        if is_paused {
+            return self.keep_history().await;
+        }
+        join(self.keep_history(), self.drive_after_failures()).await;
+    }
+
+    async fn drive_after_failures(&self) {
+        loop {
+            let Err(error) = self.drive().await;
+            tracing::debug!(view = %self.view, %error, "a round of a view has failed; trying again");
+            self.note_lag();
+            if let Some(progress) = &mut *self.progress.lock() {
+                progress.activity = format!("repeating a request that has failed ({})", error.message);
+            }
+            sleep(RETRY_WAIT).await;
+        }
+    }
+
+    async fn drive(&self) -> Result<std::convert::Infallible> {
+        let member = &*self.member;
+        let compiled = Compiled::of(&*entry_of(member, self.view)?, &member.directory()).await?;
+        let plan = compiled.plan()?;
+        let mut cut = self.recover(plan).await?;
+        let mut checked = member.clock().now();
+        let mut wanted = self.wanted.subscribe();
+
+        loop {
+            let began = member.clock().now();
+            let view = entry_of(member, self.view)?;
+            let repaired = wanted.borrow_and_update().local;
+            let versions = SourceVersions::of(member, &view, false).await?;
+
+            let needs_round = cut.number == 0 || repaired > cut.local || !versions.are_in(&cut);
+            if needs_round {
+                let tables = versions
+                    .into_snapshot()?
+                    .iter()
+                    .map(|(&table, &at)| (table, at.max(cut.version_of(table))))
+                    .collect();
+                let goal = ViewCut { number: cut.number + 1, base: cut.number, tables, local: Timestamp::ZERO };
+                self.begin(&view, &goal, cut.number, cut.number).await?;
+                cut = Round { newest: repaired, ..self.round(view, plan, &cut, goal) }.finish().await?;
+                checked = began;
+            } else if began - checked >= CHECK_INTERVAL {
+                cut = self.recover(plan).await?;
+                checked = began;
+            }
+            *self.progress.lock() = None;
+
+            let has_writes = async {
+                if !needs_round {
+                    await_write(member, &cut).await;
+                }
+                sleep_until(began + ROUND_INTERVAL).await;
+            };
+            tokio::select! {
+                biased;
+                () = await_caller(&mut wanted, &cut) => {}
+                () = has_writes => {}
+            }
+        }
+    }
+
+    /// Brings all shards to the same cut, and returns it.
+    async fn recover(&self, plan: &ViewPlan) -> Result<ViewCut> {
+        let member = &*self.member;
+        let view = entry_of(member, self.view)?;
+
+        // The anchor comes first. If another driver moves the other shards meanwhile, the anchor refuses this one.
+        let anchor = RoundStatus::of(member, anchor_of(&view)).await?;
+        let asked: Vec<_> = view.shards.iter().map(|shard| RoundStatus::of(member, shard)).collect();
+        let statuses = try_join_all(asked).await?;
+        let newest_round = statuses.iter().map(RoundStatus::newest_round).fold(anchor.newest_round(), u64::max);
+        if !statuses.iter().all(|status| can_follow(&anchor, status)) {
+            return self.derive_again(view, plan, &anchor, newest_round).await;
+        }
+
+        let Some(goal) = anchor.goal.clone().filter(|_| !planted::is(Bug::SecondGoal)) else {
+            let shards = view.shards.iter().zip(&statuses);
+            let behind = shards
+                .filter(|(_, status)| status.cut != anchor.cut || !status.is_uniform)
+                .map(|(shard, _)| shard)
+                .collect();
+            send_to_each(member, &view, behind, &anchor.cut, RoundAction::Publish).await?;
+            return Ok(anchor.cut);
+        };
+
+        let mut round = self.round(view.clone(), plan, &anchor.cut, goal);
+        round.sections.clear();
+        for (shard, status) in view.shards.iter().zip(&statuses) {
+            round.sections.extend(status.sections(shard, &round.goal)?);
+            round.newest = round.newest.max(status.last_timestamp);
+        }
+        match round.finish().await {
+            Err(error) if error.reason == Reason::HistoryTrimmed => {
+                self.derive_again(view, plan, &anchor, newest_round).await
+            }
+            finished => finished,
+        }
+    }
+
+    /// Replaces the round by one that needs neither the history of the tables nor the rows of the view.
+    async fn derive_again(
+        &self,
+        view: Arc<TableEntry>,
+        plan: &ViewPlan,
+        anchor: &RoundStatus,
+        newest_round: u64,
+    ) -> Result<ViewCut> {
+        let tables = SourceVersions::of(&self.member, &view, false).await?.into_snapshot()?;
+        let goal = ViewCut { number: newest_round + 1, base: 0, tables, local: Timestamp::ZERO };
+        self.begin(&view, &goal, anchor.newest_round(), anchor.cut.number).await?;
+
+        let name = &view.descriptor.name;
+        ::metrics::counter!(metrics::VIEW_FELL_BEHIND).increment(1);
+        tracing::warn!(
+            view = name,
+            "a view cannot continue from its cut, because history or a shard was lost; the view is being rebuilt"
+        );
+        let request = ChangeViewAsk { ready: Some(false), rebuilding: Some(true), ..ChangeViewAsk::of(name) };
+        self.member.ask_system_leader(&request).await?;
+
+        self.round(view, plan, &anchor.cut, goal).finish().await
+    }
+
+    async fn begin(&self, view: &TableEntry, goal: &ViewCut, seen_round: u64, seen_cut: u64) -> Result<()> {
+        let action = RoundAction::Begin { seen_round, seen_cut };
+        let command = RoundCommand { round: goal.clone(), view: range_of(anchor_of(view)), action };
+        send(&self.member, view, command).await.map(drop)
+    }
+
+    /// A round of which no shard has applied anything.
+    fn round<'a>(&'a self, view: Arc<TableEntry>, plan: &'a ViewPlan, cut: &ViewCut, goal: ViewCut) -> Round<'a> {
+        self.note_lag();
+        let ranges = view.shards.iter().map(|shard| range_of(shard));
+        let sections = ranges.map(|(start, end)| Watermark { start, end, parts: Vec::new() }).collect();
+        let base = if goal.base == 0 { ViewCut::default() } else { cut.clone() };
+        Round {
+            member: &self.member,
+            view,
+            plan,
+            base,
+            goal,
+            sections,
+            newest: Timestamp::ZERO,
+            progress: &self.progress,
+        }
+    }
+
+    fn note_lag(&self) {
+        self.progress.lock().get_or_insert_with(|| RoundProgress::new(self.member.clock().now()));
+    }
+
+    /// Makes the tables keep the versions of the cut and of the goal.
+    async fn keep_history(&self) {
+        loop {
+            let pins = self.pins().unwrap_or_default();
+            if pins.0.is_empty() {
+                sleep(ROUND_INTERVAL).await;
+                continue;
+            }
+            join(pins.send_to_all(&self.member), sleep(PIN_INTERVAL)).await;
+        }
+    }
+
+    fn pins(&self) -> Option<PinAsk> {
+        let directory = self.member.directory();
+        let state = self.member.replicas().get(anchor_of(directory.table(self.view)?).id)?.state();
+
+        let mut pins = Vec::new();
+        for (&table, &at) in state.rounds.goal.iter().chain([&state.rounds.cut]).flat_map(|cut| &cut.tables) {
+            pins.extend(directory.table(table)?.shards.iter().map(|shard| (shard.id, at)));
+        }
+        Some(PinAsk(pins))
+    }
+}
+
+/// Whether a shard can take the anchor's next command. It cannot after a lost quorum was recovered from an older replica.
+fn can_follow(anchor: &RoundStatus, shard: &RoundStatus) -> bool {
+    let round = anchor.goal.as_ref().unwrap_or(&anchor.cut);
+    let has_rows = match &anchor.goal {
+        Some(goal) => goal.base == 0 || shard.cut == anchor.cut,
+        None => shard.cut == anchor.cut || shard.cut.number == round.base || shard.newest_round() == round.number,
+    };
+    has_rows && shard.newest_round() <= round.number && shard.cut.number <= anchor.cut.number
+}
+
+/// Returns when another caller wants a version that the cut lacks.
+async fn await_caller(wanted: &mut watch::Receiver<WantedCut>, cut: &ViewCut) {
+    while wanted.changed().await.is_ok() {
+        let WantedCut { tables, local } = *wanted.borrow_and_update();
+        if tables > cut.newest_version() || local > cut.local {
+            return;
+        }
+    }
+}

@@ -1,0 +1,303 @@
+//! Adds fetched fields to the rows of a view. The caller reads the fetched tables, one batch of keys for each fetch.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use bytes::Bytes;
+use serde_json::value::RawValue;
+use trivet_base::types::{Error, Reason, Result, Template};
+
+use super::definition::{Definition, Kind};
+use super::document::{Document, object_of, scalar_of};
+use super::elements::path_inside;
+use super::order::matching_text;
+use super::related::{Fetch, Join};
+
+/// A page takes no further row once it has this many fetched keys.
+const PAGE_KEYS_MAX: usize = 1_000;
+/// Maximum size of the rows of a page with their fetched fields, in bytes. Clients accept messages of 4 MiB.
+const PAGE_BYTES_MAX: usize = 3 << 20;
+
+/// The compiled fetches of a view.
+pub struct Fetcher {
+    /// Each fetch comes before those inside it.
+    fetches: Vec<CompiledFetch>,
+    /// The shape of the rows: one for each source of a re-keyed view, and otherwise one.
+    shapes: Vec<Shape>,
+    tables: Vec<String>,
+}
+
+struct CompiledFetch {
+    name: String,
+    table: usize,
+    key: Template,
+    include: Vec<String>,
+    inner: Shape,
+}
+
+/// Where an object gets fetched fields.
+#[derive(Default)]
+struct Shape {
+    /// The numbers of its own fetches.
+    fetches: Vec<usize>,
+    /// Its fields with objects, or lists of objects, that get some.
+    fields: Vec<(String, Shape)>,
+}
+
+impl Fetcher {
+    /// Compiles the fetches of a definition. Refuses a key with a field that the rows lack.
+    pub fn compile(definition: &Definition) -> Result<Fetcher> {
+        let tables = definition.source_tables().into_iter().map(str::to_owned).collect();
+        let mut fetcher = Fetcher { fetches: Vec::new(), shapes: Vec::new(), tables };
+
+        let mut shapes = Vec::new();
+        for source in &definition.sources {
+            let shown = match (definition.kind, &source.include) {
+                (Kind::Aggregate, _) => definition.row_names(),
+                (_, Some(include)) => include.iter().map(String::as_str).collect(),
+                (_, None) => vec![""],
+            };
+            let is_stored = |path: &str| shown != [""] || !source.fields.contains_key(path);
+            let is_shown = |path: &str| is_stored(path) && (shown == [""] || includes(&shown, path));
+            shapes.push(fetcher.shape(&source.joins, &source.fetches, &is_shown)?);
+        }
+
+        let parts = definition.sources.iter().filter_map(|source| source.part.clone());
+        fetcher.shapes = match definition.kind {
+            Kind::Rekeyed => shapes,
+            Kind::Merged => vec![Shape { fetches: Vec::new(), fields: parts.zip(shapes).collect() }],
+            Kind::Aggregate if shapes[1..].iter().all(Shape::is_empty) => vec![shapes.swap_remove(0)],
+            Kind::Aggregate => {
+                return Err(Error::invalid("the sources of an aggregate share its rows: move fetch to the first one"));
+            }
+        };
+        Ok(fetcher)
+    }
+
+    fn shape(
+        &mut self,
+        joins: &[(String, Join)],
+        fetches: &[(String, Fetch)],
+        is_shown: &dyn Fn(&str) -> bool,
+    ) -> Result<Shape> {
+        let mut shape = Shape::default();
+        for (name, fetch) in fetches {
+            let key = fetch.template()?;
+            if let Some(field) = key.fields().find(|field| !is_shown(field)) {
+                return Err(Error::invalid(format!(
+                    "the key of fetch.{name} needs {field} in the rows of the view: add it to include, or in an \
+                     aggregate, fetch by a value of partition_by or group_by"
+                )));
+            }
+            let is_fetched = |field: &&str| {
+                fetches.iter().any(|(other, _)| other != name && field.starts_with(&format!("{other}.")))
+            };
+            if let Some(field) = key.fields().find(is_fetched) {
+                let text =
+                    format!("the key of fetch.{name} uses {field}: move this fetch into the one that has the field");
+                return Err(Error::invalid(text));
+            }
+
+            let number = self.fetches.len();
+            let table = self.tables.iter().position(|known| *known == fetch.table).expect("the list has all tables");
+            let include = fetch.include.clone();
+            self.fetches.push(CompiledFetch { name: name.clone(), table, key, include, inner: Shape::default() });
+            self.fetches[number].inner = self.shape(&[], &fetch.fetches, &|path| includes(&fetch.include, path))?;
+            shape.fetches.push(number);
+        }
+
+        for (name, join) in joins {
+            let is_included = |path: &str| join.include.as_ref().is_none_or(|include| includes(include, path));
+            let is_shown = |path: &str| is_included(path) && is_shown(&format!("{name}.{path}"));
+            let inner = self.shape(&join.joins, &join.fetches, &is_shown)?;
+            if !inner.is_empty() {
+                shape.fields.push((name.clone(), inner));
+            }
+        }
+        Ok(shape)
+    }
+
+    /// Whether the view has no fetch.
+    pub fn is_empty(&self) -> bool {
+        self.fetches.is_empty()
+    }
+
+    /// Begins a page with the first of these visible rows, given as keys and values.
+    pub fn begin(&self, rows: &[(Bytes, Bytes)]) -> FetchPage<'_> {
+        let keys = vec![BTreeMap::new(); self.fetches.len()];
+        let mut page = FetchPage { fetcher: self, rows: Vec::new(), keys, fetched: Vec::new(), begun: 0, bytes: 0 };
+        for (key, value) in rows {
+            let row = page.with_gaps(value.clone(), self.shape_of(key));
+            page.rows.push(row);
+            if page.fetched.len() >= PAGE_KEYS_MAX {
+                break;
+            }
+        }
+        page
+    }
+
+    fn shape_of(&self, key: &[u8]) -> &Shape {
+        // With several sources, the first slash of a key comes before the digit of the source.
+        let digit = key.iter().skip_while(|&&byte| byte != b'/').nth(1);
+        digit.and_then(|digit| self.shapes.get(usize::from(digit.wrapping_sub(b'0')))).unwrap_or(&self.shapes[0])
+    }
+}
+
+impl Shape {
+    fn is_empty(&self) -> bool {
+        self.fetches.is_empty() && self.fields.is_empty()
+    }
+}
+
+fn includes(include: &[impl AsRef<str>], path: &str) -> bool {
+    include.iter().any(|outer| path_inside(outer.as_ref(), path).is_some())
+}
+
+/// A JSON text that lacks its fetched fields.
+struct Unfilled {
+    text: Bytes,
+    /// In the order of the text.
+    gaps: Vec<Gap>,
+}
+
+/// The place of one fetched field.
+struct Gap {
+    /// The value that it replaces. If the range is empty, the field is new, and needs its name.
+    place: Range<usize>,
+    fetch: usize,
+    /// Its position in [`FetchPage::fetched`]; `None` if the key has a missing value.
+    fetched: Option<usize>,
+}
+
+/// Rows that are getting their fetched fields.
+pub struct FetchPage<'a> {
+    fetcher: &'a Fetcher,
+    rows: Vec<Unfilled>,
+    /// For each fetch: its keys, each with its position in `fetched`.
+    keys: Vec<BTreeMap<Bytes, usize>>,
+    fetched: Vec<Option<Unfilled>>,
+    /// The number of fetches whose keys the caller has received.
+    begun: usize,
+    bytes: usize,
+}
+
+impl FetchPage<'_> {
+    /// The keys of the next fetch, and the position of their table in [`Definition::source_tables`].
+    pub fn next_keys(&mut self) -> Option<(usize, Vec<Bytes>)> {
+        let fetch = self.fetcher.fetches.get(self.begun).filter(|_| !self.is_too_large())?;
+        self.begun += 1;
+        Some((fetch.table, self.keys[self.begun - 1].keys().cloned().collect()))
+    }
+
+    /// Adds the value of one of the last [keys](Self::next_keys). A value that is no JSON object counts as missing.
+    pub fn add(&mut self, key: &[u8], value: Option<&Bytes>) {
+        let fetch = &self.fetcher.fetches[self.begun - 1];
+        let Some(document) = value.and_then(|value| Document::parse(value).ok()) else { return };
+        let included = object_of(fetch.include.iter().filter_map(|path| Some((path.as_str(), document.raw(path)?))));
+
+        self.bytes += included.len();
+        if !self.is_too_large() {
+            let place = self.keys[self.begun - 1][key];
+            self.fetched[place] = Some(self.with_gaps(included.into(), &fetch.inner));
+        }
+    }
+
+    /// Whether the fetched fields exceed the limit of a page, so that the caller must begin again with fewer rows.
+    pub fn is_too_large(&self) -> bool {
+        self.bytes > PAGE_BYTES_MAX
+    }
+
+    /// The values of the first rows, as many as fit into a page. There may be none.
+    pub fn finish(self) -> Vec<Bytes> {
+        let mut all = Vec::with_capacity(2 * self.rows.iter().map(|row| row.text.len()).sum::<usize>());
+        let mut ends = vec![0];
+        for row in &self.rows {
+            self.fill(row, &mut all);
+            if all.len() > PAGE_BYTES_MAX || self.is_too_large() {
+                break;
+            }
+            ends.push(all.len());
+        }
+
+        let all = Bytes::from(all);
+        ends.windows(2).map(|row| all.slice(row[0]..row[1])).collect()
+    }
+
+    fn fill(&self, unfilled: &Unfilled, out: &mut Vec<u8>) {
+        let mut copied = 0;
+        for gap in &unfilled.gaps {
+            if out.len() > PAGE_BYTES_MAX {
+                return;
+            }
+            out.extend_from_slice(&unfilled.text[copied..gap.place.start]);
+            copied = gap.place.end;
+
+            if gap.place.is_empty() {
+                let separator = if out.trim_ascii_end().ends_with(b"{") { "\"" } else { ",\"" };
+                for piece in [separator, &self.fetcher.fetches[gap.fetch].name, "\":"] {
+                    out.extend_from_slice(piece.as_bytes());
+                }
+            }
+            match gap.fetched.and_then(|place| self.fetched[place].as_ref()) {
+                Some(fetched) => self.fill(fetched, out),
+                None => out.extend_from_slice(b"null"),
+            }
+        }
+        out.extend_from_slice(&unfilled.text[copied..]);
+    }
+
+    fn with_gaps(&mut self, text: Bytes, shape: &Shape) -> Unfilled {
+        let mut gaps = Vec::new();
+        if !shape.is_empty()
+            && let Ok(whole) = std::str::from_utf8(&text)
+        {
+            self.find_gaps(whole, whole.trim_ascii(), shape, &mut gaps);
+            gaps.sort_by_key(|gap| gap.place.start);
+        }
+        Unfilled { text, gaps }
+    }
+
+    /// Finds the gaps in `object`, which is a slice of `whole`, and notes their keys.
+    fn find_gaps(&mut self, whole: &str, object: &str, shape: &Shape, gaps: &mut Vec<Gap>) {
+        let Ok(document) = serde_json::from_str::<Document<'_>>(object) else { return };
+        let place_of = |part: &str| {
+            let start = part.as_ptr().addr() - whole.as_ptr().addr();
+            start..start + part.len()
+        };
+        let closing_brace = place_of(object).end - 1;
+
+        for &number in &shape.fetches {
+            let fetch = &self.fetcher.fetches[number];
+            let key = fetch
+                .key
+                .key(|path| document.raw(path).and_then(scalar_of).and_then(matching_text).ok_or_else(String::new));
+            let fetched = key.ok().map(|key| {
+                *self.keys[number].entry(key).or_insert_with(|| {
+                    self.fetched.push(None);
+                    self.fetched.len() - 1
+                })
+            });
+            let place = document.raw(&fetch.name).map_or(closing_brace..closing_brace, place_of);
+            gaps.push(Gap { place, fetch: number, fetched });
+        }
+
+        for (name, inner) in &shape.fields {
+            let Some(value) = document.field(name).map(RawValue::get) else { continue };
+            if value.starts_with('[') {
+                let elements: Vec<&RawValue> = serde_json::from_str(value).unwrap_or_default();
+                elements.into_iter().for_each(|element| self.find_gaps(whole, element.get(), inner, gaps));
+            } else if value.starts_with('{') {
+                self.find_gaps(whole, value, inner, gaps);
+            }
+        }
+    }
+}
+
+/// The error for a row that fits into no page.
+pub fn row_too_large() -> Error {
+    let text = format!(
+        "a row of the view has more than {} MiB with its fetched fields: replace the view by one that includes fewer",
+        PAGE_BYTES_MAX >> 20
+    );
+    Error::new(Reason::ValueTooLarge, text)
+}

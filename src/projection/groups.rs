@@ -1,0 +1,94 @@
+//! Groups within a partition: the checks of `group_by`, and the definition that sorts the rows of the groups.
+
+use trivet_base::types::{Error, Result};
+
+use super::definition::{Definition, Kind};
+use super::excerpt::shortened;
+use super::paths::{OrderBy, check_order_by, check_path};
+use super::source::{PartitionValue, Source, last_step};
+
+/// Maximum number of fields in `group_by`.
+const GROUP_FIELDS_MAX: usize = 8;
+
+impl Definition {
+    /// The names of the values of `group_by` in the rows, taken from the first source.
+    pub fn group_labels(&self) -> Vec<&str> {
+        self.sources.iter().take(1).flat_map(|source| &source.group_by).map(|path| last_step(path)).collect()
+    }
+
+    /// The names of all values in the row of a group.
+    pub(crate) fn row_names(&self) -> Vec<&str> {
+        let aggregates = self.aggregates.keys().map(String::as_str);
+        self.labels().into_iter().chain(self.group_labels()).chain(aggregates).collect()
+    }
+
+    pub(crate) fn check_groups(&self) -> Result<()> {
+        let fields = self.group_labels().len();
+        if self.sources.iter().any(|source| source.group_by.len() != fields) {
+            return Err(Error::invalid("all sources need the same number of fields in group_by"));
+        }
+        if fields == 0 && !self.order_by.is_empty() {
+            return Err(Error::invalid(
+                "order_by at the top sorts the groups of an aggregate: add group_by to its source; in a view of kind = \
+                 \"rekeyed\", move order_by into the source",
+            ));
+        }
+        if fields == 0 {
+            return Ok(());
+        }
+
+        if self.kind != Kind::Aggregate {
+            return Err(Error::invalid("group_by belongs to a view of kind = \"aggregate\""));
+        }
+        if fields > GROUP_FIELDS_MAX {
+            return Err(Error::invalid(format!("group_by names at most {GROUP_FIELDS_MAX} fields, not {fields}")));
+        }
+        self.sources.iter().flat_map(|source| &source.group_by).try_for_each(|path| check_path("group_by", path))?;
+
+        let names = self.row_names();
+        for (place, name) in names.iter().enumerate() {
+            if name.contains('.') {
+                return Err(Error::invalid(format!("with group_by, the name {name} cannot contain a dot")));
+            }
+            if names[..place].contains(name) {
+                let text = format!("the rows would hold two values as {name}: give one another name with fields");
+                return Err(Error::invalid(text));
+            }
+        }
+
+        if let Some(order) = self.order_by.iter().find(|order| !names.contains(&order.path.as_str())) {
+            let text = format!("order_by names {}, but the rows hold {}", shortened(&order.path), names.join(", "));
+            return Err(Error::invalid(text));
+        }
+        check_order_by(&self.order_by)
+    }
+
+    /// With `group_by`: the re-keyed view whose documents are the rows of the groups. It has the visible rows.
+    pub(crate) fn sorted_groups(&self) -> Option<Definition> {
+        let first = self.sources.first().filter(|source| !source.group_by.is_empty())?;
+
+        // The values of the groups decide ties.
+        let mut order_by = self.order_by.clone();
+        for label in self.group_labels() {
+            if order_by.iter().all(|order| order.path != label) {
+                order_by.push(OrderBy { path: label.to_owned(), descending: false });
+            }
+        }
+
+        let source = Source {
+            table: first.table.clone(),
+            partition_by: self.label().to_owned(),
+            partition_values: self.labels().into_iter().map(|label| PartitionValue::Field(label.to_owned())).collect(),
+            order_by,
+            ..Source::default()
+        };
+        Some(Definition {
+            kind: Kind::Rekeyed,
+            sources: vec![source],
+            aggregates: serde_json::Map::new(),
+            order_by: Vec::new(),
+            whole_transactions: false,
+            ..self.clone()
+        })
+    }
+}

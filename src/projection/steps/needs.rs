@@ -1,0 +1,95 @@
+//! Finds the fields that a view reads from the documents of a join. The steps store no others, so a change of another
+//! field has no fan-out.
+
+use std::collections::BTreeSet;
+
+use trivet_base::types::{Edition, Error, Result};
+
+use crate::definition::{Definition, Kind};
+use crate::elements::path_inside;
+use crate::filter::{Filter, is_calculation};
+use crate::related::{Fetch, Join};
+use crate::source::Source;
+
+/// The paths that are read from a document. The empty path means all of it. A path that ends with `..` needs only the
+/// presence of its field.
+#[derive(Clone, Default)]
+pub struct Needs(BTreeSet<String>);
+
+impl Needs {
+    /// What a source reads from its joined documents.
+    pub fn of_source(definition: &Definition, source: &Source, edition: Edition) -> Result<Needs> {
+        let named = source.paths().into_iter().chain(definition.aggregated_paths());
+        let mut paths: BTreeSet<String> = named.filter(|path| !source.fields.contains_key(path)).collect();
+        paths.extend(join_paths(&source.joins));
+        paths.extend(source.for_each.iter().map(|list| format!("{list}..")));
+        for (expression, _) in definition.expressions_of(source, edition) {
+            paths.extend(Filter::read_paths(&expression, source.for_each.as_deref())?);
+        }
+
+        if definition.kind != Kind::Aggregate && source.include.is_none() {
+            paths.insert(String::new());
+        }
+        Ok(Needs(paths))
+    }
+
+    /// What is read from the field with this name.
+    pub fn inside(&self, name: &str) -> Needs {
+        let inner = self.0.iter().filter_map(|path| if path.is_empty() { Some("") } else { path_inside(name, path) });
+        Needs(inner.map(str::to_owned).collect())
+    }
+
+    /// Takes what is read from the matches of a join, and adds what the join itself reads from them.
+    pub fn with_join(mut self, name: &str, join: &Join) -> Result<Needs> {
+        if let Some(include) = &join.include {
+            self.check_unfetched(&join.fetches, &[])?;
+            let overlaps =
+                |path: &str| include.iter().any(|kept| path_inside(kept, path).or(path_inside(path, kept)).is_some());
+            let mut fields = self.0.iter().map(|path| path.trim_end_matches('.')).filter(|path| !path.is_empty());
+            if let Some(path) = fields.find(|path| !overlaps(path) && !is_calculation(path)) {
+                return Err(Error::invalid(format!(
+                    "the view uses {name}.{path}: add {path} to include of join.{name}"
+                )));
+            }
+            self.0 = include.iter().cloned().collect();
+        }
+
+        self.0.extend(join.paths().cloned().chain(join_paths(&join.joins)));
+        if let Some(filter) = &join.filter {
+            self.0.extend(Filter::read_paths(filter, None)?);
+        }
+        self.check_unfetched(&join.fetches, join.include.as_deref().unwrap_or_default())?;
+        Ok(self)
+    }
+
+    /// Refuses the use of a fetched field. A fetch may replace a field of its key, and `include` may name it.
+    pub fn check_unfetched(&self, fetches: &[(String, Fetch)], include: &[String]) -> Result<()> {
+        for (name, fetch) in fetches {
+            let template = fetch.template()?;
+            let is_stored = |path: &str| template.fields().any(|field| path_inside(path, field).is_some());
+            let paths = self.0.iter().filter(|path| *path != name || !include.contains(name));
+            let mut paths = paths.map(|path| path.trim_end_matches('.'));
+
+            if let Some(path) = paths.find(|path| path_inside(name, path).is_some() && !is_stored(path)) {
+                let text = format!("the view uses {path}, but fetched fields exist only in answers: use join.{name}");
+                return Err(Error::invalid(text));
+            }
+        }
+        Ok(())
+    }
+
+    /// The outermost fields; `None` means all.
+    pub fn outermost(&self) -> Option<BTreeSet<String>> {
+        let first_name = |path: &String| path.split('.').next().unwrap_or_default().to_owned();
+        (!self.0.contains("")).then(|| self.0.iter().map(first_name).collect())
+    }
+}
+
+/// The fields by which joins find their matches. A join that replaces such a field needs nothing of its matches for that.
+fn join_paths(joins: &[(String, Join)]) -> impl Iterator<Item = String> {
+    joins.iter().flat_map(|(name, join)| {
+        let path =
+            move |ours: &String| if path_inside(name, ours).is_some() { format!("{name}..") } else { ours.clone() };
+        join.on.iter().map(move |(_, ours)| path(ours))
+    })
+}
