@@ -3,6 +3,7 @@
 //! The state machine of a group has one [`Ledger`] for its own shard, and that of a carrier one more for each guest.
 //! All ledgers of a state machine add their effects to the same [`Work`], which becomes one storage batch.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -78,6 +79,8 @@ pub(super) struct Ledger {
     /// The changes made by these entries. `None` if no consumer follows the shard, or if the state has also changed by
     /// other means.
     followed: Option<Vec<Applied>>,
+    /// The versions that these entries have removed: the encoded keys, by timestamp.
+    removed: BTreeMap<Timestamp, BTreeSet<Bytes>>,
     /// The checksum marks among these entries: name, log index and state.
     marks: Vec<(u64, u64, State)>,
     /// The cached groups, if the shard belongs to an aggregate.
@@ -89,7 +92,17 @@ impl Ledger {
     pub fn new(shard: ShardId, state: State) -> Ledger {
         let shared = Arc::new(Shared::new(state.clone()));
         let groups = views::Groups::default();
-        Ledger { shard, shared, state, published: None, open: false, followed: None, marks: Vec::new(), groups }
+        Ledger {
+            shard,
+            shared,
+            state,
+            published: None,
+            open: false,
+            followed: None,
+            removed: BTreeMap::new(),
+            marks: Vec::new(),
+            groups,
+        }
     }
 
     /// Prepares for entries. Returns false if the ledger has applied some since the last [`Ledger::publish`].
@@ -110,6 +123,9 @@ impl Ledger {
             Some(applied) => tail.push(applied, now),
             None if planted::is(Bug::TailAcrossAGap) => {}
             None => tail.restart(self.state.last_timestamp),
+        }
+        for (timestamp, keys) in std::mem::take(&mut self.removed) {
+            tail.remove(timestamp, &keys);
         }
         self.shared.state.store(Arc::new(self.state.clone()));
         drop(tail);
@@ -245,9 +261,7 @@ impl Ledger {
             return Ok(verdict);
         }
         if let Some(round) = &command.round {
-            let (verdict, versions) = round.decide(stamped, &mut self.state, &mut self.groups, &mut work.scratch)?;
-            self.keep(self.state.last_timestamp, versions, None, work)?;
-            return Ok(verdict);
+            return self.apply_round(round, stamped, work);
         }
         if let Some(feed) = &command.feed {
             return self.apply_link(feed, stamped, work);
@@ -286,6 +300,23 @@ impl Ledger {
         self.keep(timestamp, versions, origin.as_ref(), work)?;
         let record = Record { fingerprint, decided: timestamp, verdict: verdict.clone() };
         self.remember(anchor, write.request, record, carry, work)?;
+        Ok(verdict)
+    }
+
+    /// Applies a command of a view with cuts. A round leaves one version of each visible row.
+    fn apply_round(
+        &mut self,
+        command: &views::RoundCommand,
+        stamped: Timestamp,
+        work: &mut Work<'_>,
+    ) -> storage::Result<Verdict> {
+        let (verdict, versions) = command.decide(stamped, &mut self.state, &mut self.groups, &mut work.scratch)?;
+
+        for (timestamp, key) in views::interim_versions(&versions, &self.state, &mut work.scratch)? {
+            work.batch.delete(Family::Data, version::key(&key, timestamp));
+            self.removed.entry(timestamp).or_default().insert(key);
+        }
+        self.keep(self.state.last_timestamp, versions, None, work)?;
         Ok(verdict)
     }
 

@@ -17,7 +17,7 @@
 //!
 //! Out of scope: the versions that a change replaced (`replaced`).
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -177,6 +177,21 @@ impl Tail {
             }
         }
         kept.shrink_while(|kept, _| kept.bytes > TAIL_BYTES_MAX);
+    }
+
+    /// Removes the versions of these keys at a timestamp that no consumer has reached.
+    pub fn remove(&mut self, timestamp: Timestamp, keys: &BTreeSet<Bytes>) {
+        let Some(kept) = &mut self.kept else { return };
+        let Ok(place) = kept.commands.binary_search_by_key(&timestamp, |command| command.timestamp) else { return };
+        let command = Arc::make_mut(&mut kept.commands[place]);
+
+        let removed =
+            Applied { timestamp, versions: command.versions.extract_if(.., |(key, _)| keys.contains(key)).collect() };
+        kept.bytes -= removed.bytes();
+        kept.memory -= removed.memory();
+        if command.versions.is_empty() {
+            kept.commands.remove(place);
+        }
     }
 
     /// Clears the tail and restarts it at the timestamp `now_at`. Call this after a change of the state that was not

@@ -44,6 +44,7 @@ use trivet_storage::mvcc::Version;
 
 pub use self::groups::Groups;
 pub use self::round_codec::decode_cut;
+pub(crate) use self::rounds::interim_versions;
 pub use self::rounds::{RoundAction, RoundCommand, RoundState};
 use super::outcomes::Verdict;
 use super::scratch::Scratch;

@@ -7,8 +7,9 @@ use bytes::Bytes;
 use trivet_base::keyspace::Watermarks;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Position, Result, Timestamp, ViewCut};
-use trivet_projection::{CUT_KEY, Effect, RowChange};
+use trivet_projection::{CUT_KEY, Effect, RowChange, hides};
 use trivet_storage as storage;
+use trivet_storage::mvcc::Version;
 
 use super::round_codec::encode_cut;
 use super::update::write_effects;
@@ -227,6 +228,25 @@ fn without_deletions_of_new_rows(
         kept.push(effect);
     }
     Ok(kept)
+}
+
+/// Of these visible rows, the versions that the round has written before, each as its timestamp and its encoded key. No
+/// cut has such a version, so the shard removes it before a follower of changes can see it.
+pub(crate) fn interim_versions(
+    written: &[(Bytes, Version)],
+    state: &State,
+    scratch: &mut Scratch<'_>,
+) -> storage::Result<Vec<(Timestamp, Bytes)>> {
+    let cut = state.rounds.cut.local;
+    let mut interim = Vec::new();
+    for (key, _) in written {
+        if layout(state.table).decode_shared(key).is_ok_and(|key| !hides(&key)) {
+            let former = scratch.newest(key, Timestamp::MAX, state.horizon)?;
+            interim
+                .extend(former.filter(|former| former.timestamp > cut).map(|former| (former.timestamp, key.clone())));
+        }
+    }
+    Ok(interim)
 }
 
 fn end_round(state: &mut State, cut: ViewCut) {

@@ -312,3 +312,28 @@ fn a_merge_keeps_the_newer_cut_and_the_progress_of_both_sides() {
         assert_eq!(&merged, expected);
     }
 }
+
+#[test]
+fn a_round_leaves_one_version_of_a_row_in_the_history_and_in_the_tail() {
+    let mut view = View::new();
+    let now = Clock::system().now();
+    view.machine.shared().tail.lock().hold(Timestamp::ZERO, Timestamp::ZERO, now);
+    for (round, value) in [(goal(1, 0), "old"), (goal(2, 1), "new")] {
+        assert!(view.accepts(&round, page(1, 5, None)));
+        assert!(view.accepts(&round, page(5, 9, Some(value))));
+        assert!(view.accepts(&round, RoundAction::Decide { after: Timestamp::ZERO }));
+    }
+
+    let row = layout(TableId(7)).encode(b"{t}/k");
+    let mut history = trivet_storage::mvcc::history(&*view.engine, &row, Timestamp::MAX, 9, usize::MAX).unwrap();
+    history.reverse();
+    assert_eq!(
+        Vec::from_iter(history.iter().map(|version| version.value.clone())),
+        [Some("old".into()), Some("new".into())]
+    );
+
+    let (commands, _) =
+        view.machine.shared().tail.lock().after(Timestamp::ZERO, Timestamp::ZERO, now, usize::MAX).unwrap();
+    let recent = commands.iter().flat_map(|command| command.versions.clone()).filter(|(key, _)| *key == row);
+    assert_eq!(Vec::from_iter(recent.map(|(_, version)| version)), history);
+}
