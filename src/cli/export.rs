@@ -246,13 +246,21 @@ impl Layout {
         let document: &RawValue = serde_json::from_slice(value)?;
         let fields: BTreeMap<String, &RawValue> =
             if document.get().starts_with('{') { serde_json::from_str(document.get())? } else { BTreeMap::new() };
-        let cell = |field: &String| match fields.get(field).map(|value| value.get()) {
+        let cell = |field: &String| match field_at(&fields, field).map(RawValue::get) {
             None | Some("null") => Ok(String::new()),
             Some(text) if text.starts_with('"') => serde_json::from_str(text),
             Some(other) => Ok(text::compact_json(other)),
         };
         self.fields.iter().map(cell).collect()
     }
+}
+
+/// The field of this name, or else at this path into inner objects.
+fn field_at<'a>(fields: &BTreeMap<String, &'a RawValue>, path: &str) -> Option<&'a RawValue> {
+    fields.get(path).copied().or_else(|| {
+        let (outer, rest) = path.split_once('.')?;
+        field_at(&serde_json::from_str(fields.get(outer).copied()?.get()).ok()?, rest)
+    })
 }
 
 fn csv_line<'a>(cells: impl Iterator<Item = &'a str>, into: &mut Vec<u8>) -> Ended<()> {
@@ -445,6 +453,8 @@ mod tests {
         assert_eq!(csv.header(false).map(String::from_utf8).ok(), Some(Ok("key,n,user,gone,other\n".to_owned())));
         let long = row("o1", br#"{"n": 12345678901234567890123, "user": "=1+1", "gone": [1, 2.0]}"#);
         assert_eq!(line(&csv, &long).as_deref(), Ok("o1,12345678901234567890123,''=1+1,\"[1,2.0]\",\n"));
+        let nested = row("o1", br#"{"a.b":1,"a":{"b":2,"c":3}}"#);
+        assert_eq!(line(&layout(Format::Csv, &["a.b", "a.c", "a.c.d"], false), &nested).as_deref(), Ok("o1,1,3,\n"));
         let whole = layout(Format::Csv, &[], false);
         let ending = Row { expires_ms: Some(1_500), ..row("-1+2", b"v") };
         assert_eq!(line(&whole, &ending).as_deref(), Ok("''-1+2,v,1970-01-01T00:00:01.500Z\n"));
