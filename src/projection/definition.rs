@@ -330,6 +330,13 @@ impl Definition {
                 )));
             }
 
+            let is_in_element =
+                |path: &&String| source.for_each.as_ref().is_some_and(|list| path_inside(list, path).is_some());
+            if let Some(path) = our_fields(&source.joins).find(is_in_element) {
+                return Err(Error::invalid(format!(
+                    "joins come before for_each, so on cannot use {path}: use fetch, or store the elements in a table"
+                )));
+            }
             our_fields(&source.joins).try_for_each(|path| check_path_in_joins(path, &source.joins, None))?;
             let mut paths = source.paths().into_iter().chain(self.aggregated_paths()).chain(source.for_each.clone());
             paths.try_for_each(|path| check_path_in_joins(&path, &source.joins, source.for_each.as_deref()))?;

@@ -10,8 +10,8 @@ use trivet_base::types::{Error, Reason, Result, Template};
 use super::definition::{Definition, Kind};
 use super::document::{Document, object_of, scalar_of};
 use super::elements::path_inside;
-use super::order::matching_text;
-use super::related::{Fetch, Join};
+use super::order::{key_text, without_zero_fraction};
+use super::related::{Fetch, Join, check_path_in_joins};
 
 /// A page takes no further row once it has this many fetched keys.
 const PAGE_KEYS_MAX: usize = 1_000;
@@ -57,6 +57,19 @@ impl Fetcher {
                 (_, Some(include)) => include.iter().map(String::as_str).collect(),
                 (_, None) => vec![""],
             };
+            let has_whole_list = definition.kind != Kind::Aggregate && (source.distinct || source.include.is_none());
+            for (name, fetch) in &source.fetches {
+                let list = source.for_each.as_deref().filter(|_| has_whole_list);
+                for field in fetch.template()?.fields() {
+                    if list.is_some_and(|list| path_inside(list, field).is_some()) {
+                        return Err(Error::invalid(format!(
+                            "the key of fetch.{name} needs one element in each row: name {field} in include, without distinct"
+                        )));
+                    }
+                    check_path_in_joins(field, &source.joins, source.for_each.as_deref())?;
+                }
+            }
+
             let is_stored = |path: &str| shown != [""] || !source.fields.contains_key(path);
             let is_shown = |path: &str| is_stored(path) && (shown == [""] || includes(&shown, path));
             shapes.push(fetcher.shape(&source.joins, &source.fetches, &is_shown)?);
@@ -165,8 +178,9 @@ struct Gap {
     /// The value that it replaces. If the range is empty, the field is new, and needs its name.
     place: Range<usize>,
     fetch: usize,
-    /// Its position in [`FetchPage::fetched`]; `None` if the key has a missing value.
-    fetched: Option<usize>,
+    /// The positions in [`FetchPage::fetched`] of its key as written, and of the key with `42` for `42.0` if that differs.
+    /// The first row that exists counts.
+    fetched: [Option<usize>; 2],
 }
 
 /// Rows that are getting their fetched fields.
@@ -238,7 +252,7 @@ impl FetchPage<'_> {
                     out.extend_from_slice(piece.as_bytes());
                 }
             }
-            match gap.fetched.and_then(|place| self.fetched[place].as_ref()) {
+            match gap.fetched.into_iter().flatten().find_map(|place| self.fetched[place].as_ref()) {
                 Some(fetched) => self.fill(fetched, out),
                 None => out.extend_from_slice(b"null"),
             }
@@ -268,15 +282,20 @@ impl FetchPage<'_> {
 
         for &number in &shape.fetches {
             let fetch = &self.fetcher.fetches[number];
-            let key = fetch
-                .key
-                .key(|path| document.raw(path).and_then(scalar_of).and_then(matching_text).ok_or_else(String::new));
-            let fetched = key.ok().map(|key| {
-                *self.keys[number].entry(key).or_insert_with(|| {
+            let text_at =
+                |path: &str| document.raw(path).and_then(scalar_of).and_then(key_text).ok_or_else(String::new);
+            let written = fetch.key.key(text_at).ok();
+            let whole_numbers = written
+                .as_ref()
+                .filter(|key| key.contains(&b'.'))
+                .and_then(|_| fetch.key.key(|path| text_at(path).map(without_zero_fraction)).ok());
+            let fetched = [written, whole_numbers].map(|key| {
+                Some(*self.keys[number].entry(key?).or_insert_with(|| {
                     self.fetched.push(None);
                     self.fetched.len() - 1
-                })
+                }))
             });
+
             let place = document.raw(&fetch.name).map_or(closing_brace..closing_brace, place_of);
             gaps.push(Gap { place, fetch: number, fetched });
         }

@@ -8,6 +8,7 @@
 //!
 //! A bad document is stored as `!REASON\0DOCUMENT`. It keeps its join values, so a bad line makes its order bad.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use trivet_base::types::Edition;
@@ -16,7 +17,7 @@ use super::contribution::{Contribution, order_of};
 use super::document::{Document, Scalar, marked_bad, object_of, push_text, scalar_of, without_mark};
 use super::filter::Filter;
 use super::key::{self, VIEW_KEY_BYTES_MAX};
-use super::order::{matching_text, sort_value};
+use super::order::{key_text, matching_text, sort_value, without_zero_fraction};
 use super::related::{Join, KEY_FIELD};
 
 /// The byte after the tag of a match. Matches sort before the documents that get them.
@@ -82,13 +83,9 @@ impl JoinSide {
     /// The encoded values of the fields in `on`. `None` if one of them is null or missing.
     fn join_value(&self, key: &[u8], document: &Document<'_>) -> Result<Option<String>> {
         let mut values = Vec::with_capacity(self.join.on.len());
-        for (theirs, ours) in &self.join.on {
-            let path = if self.is_theirs { theirs } else { ours };
-            let scalar = match path.as_str() {
-                KEY_FIELD => std::str::from_utf8(key).map_or(Scalar::Nothing, |key| Scalar::Text(key.into())),
-                _ => scalar_at(document, path)?,
-            };
-            let Some(text) = matching_text(scalar) else { return Ok(None) };
+        for pair in &self.join.on {
+            let path = if self.is_theirs { &pair.0 } else { &pair.1 };
+            let Some(text) = value_in_pair(pair, path, key, document)? else { return Ok(None) };
             values.push(key::tag_of_text(&text));
         }
 
@@ -140,6 +137,21 @@ impl JoinSide {
         object.push('}');
         object.into()
     }
+}
+
+/// The text by which the field at `path` matches the other field of a pair in `on`. `None` if it matches nothing.
+pub fn value_in_pair<'a>(
+    pair: &(String, String),
+    path: &str,
+    key: &'a [u8],
+    document: &Document<'a>,
+) -> Result<Option<Cow<'a, str>>> {
+    let scalar = match path {
+        KEY_FIELD => std::str::from_utf8(key).map_or(Scalar::Nothing, |key| Scalar::Text(key.into())),
+        _ => scalar_at(document, path)?,
+    };
+    let has_key = pair.0 == KEY_FIELD || pair.1 == KEY_FIELD;
+    Ok(if has_key { key_text(scalar).map(without_zero_fraction) } else { matching_text(scalar) })
 }
 
 fn scalar_at<'a>(document: &Document<'a>, path: &str) -> Result<Scalar<'a>> {

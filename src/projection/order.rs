@@ -32,7 +32,7 @@ pub fn sort_value<'a>(scalar: &Scalar<'a>, edition: Edition) -> Scalar<'a> {
     sorted.map_or_else(|| scalar.clone(), |text| Scalar::Text(text.into()))
 }
 
-/// The text by which a scalar matches others in a join or a key: `42`, `42.0` and `"42"` give the same. `None` for null.
+/// The text by which a scalar matches others in a join: `42`, `42.0` and `"42"` give the same. `None` for null.
 pub fn matching_text(scalar: Scalar<'_>) -> Option<Cow<'_, str>> {
     match scalar {
         Scalar::Nothing => None,
@@ -40,6 +40,23 @@ pub fn matching_text(scalar: Scalar<'_>) -> Option<Cow<'_, str>> {
         Scalar::Number(text) => Some(shortest_number(text)),
         Scalar::Text(text) => Some(text),
     }
+}
+
+/// The text of a scalar in the key of a table. A number keeps its digits, as in the keys that imports and links build.
+pub fn key_text(scalar: Scalar<'_>) -> Option<Cow<'_, str>> {
+    match scalar {
+        Scalar::Number(written) => Some(written.into()),
+        other => matching_text(other),
+    }
+}
+
+/// Turns `42.0` into `42`. Spreadsheets write ids so in some columns, and keys have no type.
+pub fn without_zero_fraction(text: Cow<'_, str>) -> Cow<'_, str> {
+    let whole = text
+        .trim_end_matches('0')
+        .strip_suffix('.')
+        .filter(|whole| text.ends_with('0') && whole.parse::<i128>().is_ok());
+    whole.map(|whole| Cow::Owned(whole.to_owned())).unwrap_or(text)
 }
 
 /// The JSON of a scalar, in one spelling for all equal values.

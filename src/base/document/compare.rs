@@ -44,8 +44,13 @@ pub fn tested_fields(tests: &[&FieldTest], document: &Bytes) -> Vec<TestedField>
     fields_at(&paths, &wanted_of(&paths), document)
 }
 
+/// Gives some texts another one by which they are compared.
+type SortText = fn(&str) -> Option<String>;
+
 /// For each document, whether it passes all tests. Parses each test once, and scans each document once.
-pub fn pass_all(tests: &[FieldTest], documents: &[Bytes]) -> Vec<bool> {
+///
+/// Two texts are compared by their `sort_text`, where they have one.
+pub fn pass_all(tests: &[FieldTest], documents: &[Bytes], sort_text: SortText) -> Vec<bool> {
     let Ok(operands) = tests.iter().map(parse).collect::<Result<Vec<_>, String>>() else {
         return vec![false; documents.len()];
     };
@@ -55,7 +60,7 @@ pub fn pass_all(tests: &[FieldTest], documents: &[Bytes]) -> Vec<bool> {
     let mut verdicts = Vec::with_capacity(documents.len());
     for document in documents {
         let mut cases = tests.iter().zip(&operands).zip(fields_at(&paths, &wanted, document));
-        verdicts.push(cases.all(|((test, operand), field)| satisfies(&field, test.comparison, operand)));
+        verdicts.push(cases.all(|((test, operand), field)| satisfies(&field, test.comparison, operand, sort_text)));
     }
     verdicts
 }
@@ -81,14 +86,14 @@ fn fields_at<'a>(paths: &'a [Vec<String>], wanted: &Rc<Wanted<'a>>, document: &'
 
 /// Like [`holds`], for the field that [`tested_fields`] has found for this test.
 pub fn passes(test: &FieldTest, field: &TestedField) -> bool {
-    parse(test).is_ok_and(|operand| satisfies(field, test.comparison, operand))
+    parse(test).is_ok_and(|operand| satisfies(field, test.comparison, operand, |_| None))
 }
 
-fn satisfies(field: &TestedField, comparison: Comparison, operand: &[u8]) -> bool {
+fn satisfies(field: &TestedField, comparison: Comparison, operand: &[u8], sort_text: SortText) -> bool {
     let order = match field {
         TestedField::NoDocument => return false,
         TestedField::Absent | TestedField::Container => None,
-        TestedField::Scalar(json) => compare(json, operand),
+        TestedField::Scalar(json) => compare(json, operand, sort_text),
     };
     match comparison {
         Comparison::Present => *field != TestedField::Absent,
@@ -125,9 +130,14 @@ fn parse(test: &FieldTest) -> Result<&[u8], String> {
 }
 
 /// `None` if the two values have no order.
-fn compare(field: &[u8], operand: &[u8]) -> Option<Ordering> {
+fn compare(field: &[u8], operand: &[u8], sort_text: SortText) -> Option<Ordering> {
     if field.starts_with(b"\"") && operand.starts_with(b"\"") {
-        return Some(scan::decode_string(field).cmp(&scan::decode_string(operand)));
+        let [field, operand] = [field, operand].map(|json| {
+            let text = scan::decode_string(json);
+            let sorted = std::str::from_utf8(&text).ok().and_then(sort_text);
+            sorted.map_or(text, |sorted| sorted.into_bytes().into())
+        });
+        return Some(field.cmp(&operand));
     }
     match (Number::parse(field), Number::parse(operand)) {
         (Some(field), Some(operand)) => Some(field.compare(operand)),

@@ -316,7 +316,17 @@ impl Page<'_> {
                         changes.push(shown(key, change));
                     }
                 }
-                let parts = vec![part.at(served.body.position)];
+
+                let mut position = served.body.position;
+                if let Some(step) = position.step.as_mut().filter(|_| entry.descriptor.has_cuts())
+                    && let Some((start, _)) = projection::hidden_range_around(&step.before)
+                {
+                    step.before = start;
+                    if step.before <= part.start {
+                        position = Position::after(step.upto);
+                    }
+                }
+                let parts = vec![part.at(position)];
                 Ok(PieceResponse { changes, got_on, parts, header, proven })
             }
             Routed::There(Response::Changes(Answer { header, body })) => {

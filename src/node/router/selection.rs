@@ -117,11 +117,12 @@ impl<'a> Selection<'a> {
     fn charge(&mut self, read: &ShardPage) {
         let sizes = read.rows.iter().map(|(key, version)| key.len() + version.value.as_ref().map_or(0, Bytes::len));
         self.bytes_left = self.bytes_left.saturating_sub(sizes.sum());
-        self.rows_left = self.rows_left.saturating_sub(read.rows.len());
+        // The count includes the hidden rows that a view with fetches has removed already.
+        self.rows_left = self.rows_left.saturating_sub(read.count as usize);
         self.reads_left -= 1;
 
         // An empty shard says nothing about the share of the rows that are shown.
-        if !read.rows.is_empty() {
+        if read.count > 0 {
             self.read_rows = self.read_rows.saturating_mul(GROWTH);
         }
     }
@@ -130,7 +131,7 @@ impl<'a> Selection<'a> {
     fn verdicts(&self, read: &ShardPage) -> Option<Vec<bool>> {
         let tests = Some(self.scan.bounds.tests()).filter(|tests| !tests.is_empty())?;
         let values = read.rows.iter().map(|(_, version)| version.value.clone().unwrap_or_default());
-        Some(document::pass_all(tests, &values.collect::<Vec<_>>()))
+        Some(document::pass_all(tests, &values.collect::<Vec<_>>(), projection::sort_text))
     }
 
     fn shows_key(&self, key: &[u8]) -> bool {

@@ -5,7 +5,7 @@ use trivet_base::catalog::TableEntry;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{Error, ReadLevel, Reason, Result, ShardId, Timestamp, Versioned, ViewCut};
-use trivet_projection::{CUT_KEY, hides};
+use trivet_projection::{CUT_KEY, hidden_range_around, hides};
 use trivet_shard::{PageRequest, Served, Shard, ShardPage, decode_cut};
 
 use super::anchor::anchor_of;
@@ -120,6 +120,10 @@ impl Router {
         let PageRequest { level, reverse, .. } = request;
         let cut = self.shown_cut(view, shard, level, deadline).await?;
         let mut served = shard.scan_settled(request, cut.local, deadline).await?;
+        if let Some((start, end)) = served.body.next.as_deref().and_then(hidden_range_around) {
+            served.body.next = Some(if reverse { start } else { end });
+        }
+
         let fetcher = self.fetcher(view)?;
         if fetcher.is_empty() {
             return Ok(served);

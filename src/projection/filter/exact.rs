@@ -5,10 +5,12 @@
 
 use std::cmp::Ordering;
 
+use std::collections::HashMap;
+
 use cel::Env;
 use cel::common::ast::{CallExpr, Expr, IdedExpr, LiteralValue, operators};
 use cel::common::types::{CelDouble, CelInt, CelMap, CelMapKey, CelNull, CelString};
-use cel::common::value::CowVal;
+use cel::common::value::{CowVal, Val};
 use trivet_base::types::{Error, Result};
 
 use super::evaluation::{Evaluated, Function, declare_function};
@@ -27,6 +29,7 @@ const DECIMAL: &str = "exact decimal";
 const ROUND: &str = "exact round";
 const ADD_NUMBERS: &str = "exact + of numbers";
 const HAS_VALUE: &str = "has a value";
+const NULL_AS_OBJECT: &str = "null as an object";
 const TRUNCATED: &str = "without its fraction";
 const AS_TEXT: &str = "exact number as a text";
 const AS_DOUBLE: &str = "exact number as a type";
@@ -63,6 +66,7 @@ pub fn declare(env: &mut Env) {
     }
     declare_function(env, ADD_NUMBERS, 2, |values| calculate(values, ExactNumber::plus, no_number));
     declare_function(env, HAS_VALUE, 2, has_value);
+    declare_function(env, NULL_AS_OBJECT, 2, null_as_object);
     declare_function(env, TRUNCATED, 1, |values| convert(values, |number| result(number.truncated())));
     declare_function(env, AS_TEXT, 1, |values| convert(values, |it| CowVal::owned(CelString::from(it.to_string()))));
     declare_function(env, AS_DOUBLE, 1, |values| convert(values, |_| CowVal::owned(CelDouble::from(0.0))));
@@ -119,6 +123,16 @@ pub fn replace_has(part: &mut Expr) {
         let name = literal(LiteralValue::String(CelString::from(select.field.clone())));
         let args = vec![std::mem::take(&mut *select.operand), name];
         *part = Expr::Call(CallExpr { func_name: HAS_VALUE.to_owned(), target: None, args });
+    }
+}
+
+/// Makes each field of null be null, as in a join without a match.
+pub fn select_through_null(part: &mut Expr) {
+    if let Expr::Select(select) = part
+        && matches!(select.operand.expr, Expr::Select(_))
+    {
+        let name = Expr::Literal(LiteralValue::String(CelString::from(select.field.clone())));
+        wrap(&mut select.operand, NULL_AS_OBJECT, [name]);
     }
 }
 
@@ -187,6 +201,15 @@ fn calculate<'b, 'v>(
         (Some(one), Some(other)) => operation(&one, &other).map(result).ok_or_else(|| refused(NO_RESULT)),
         _ => unless_null(values, otherwise).map_err(|_| refused(NO_NUMBER)),
     }
+}
+
+fn null_as_object<'b, 'v>(mut values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
+    if !has_null(&values) {
+        return Ok(values.swap_remove(0));
+    }
+    let name = CelMapKey::from(text_of(&values[1]).unwrap_or_default().to_owned());
+    let null: Box<dyn Val + 'v> = Box::new(CelNull);
+    Ok(CowVal::owned(CelMap::from(HashMap::from([(name, null)]))))
 }
 
 fn has_value<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {

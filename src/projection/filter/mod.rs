@@ -136,6 +136,7 @@ impl Usage {
             (_, Expr::Call(call)) => tags::replace(call).and_then(|()| exact::replace(call)),
             (_, part) => {
                 exact::replace_has(part);
+                exact::select_through_null(part);
                 exact::replace_literal(part, written)
             }
         }
@@ -258,6 +259,9 @@ impl Filter {
     /// All paths whose values can change the result. The empty path means the whole document. A path that is only
     /// compared with null ends with `..`.
     pub fn read_paths(expression: &str, list: Option<&str>) -> Result<BTreeSet<String>> {
+        let mut variables = BTreeMap::from([("doc".to_owned(), String::new())]);
+        variables.extend(list.map(|list| ("item".to_owned(), list.to_owned())));
+
         // How often each path occurs, other than as the beginning of a longer one.
         let mut uses: BTreeMap<String, i32> = BTreeMap::new();
         let mut count = |path: Option<String>, change: i32| {
@@ -267,14 +271,20 @@ impl Filter {
         };
 
         parts(&mut parse(expression)?, &mut |part| {
-            count(selected_path(part, list), 1);
+            count(selected_path(part, &variables), 1);
             match part {
+                // The whole list counts as read, so the paths in its elements only help to refuse missing fields.
+                Expr::Comprehension(walk) if !["doc", "item"].contains(&walk.iter_var.as_str()) => {
+                    let list = selected_path(&walk.iter_range.expr, &variables);
+                    variables.remove(&walk.iter_var);
+                    variables.extend(list.map(|list| (walk.iter_var.clone(), list)));
+                }
                 Expr::Select(select) if !select.field.contains('.') => {
-                    count(selected_path(&select.operand.expr, list), -1)
+                    count(selected_path(&select.operand.expr, &variables), -1)
                 }
                 Expr::Call(call) if [operators::EQUALS, operators::NOT_EQUALS].contains(&call.func_name.as_str()) => {
                     if let [operand, IdedExpr { expr: Expr::Literal(LiteralValue::Null), .. }] = &call.args[..] {
-                        let path = selected_path(&operand.expr, list);
+                        let path = selected_path(&operand.expr, &variables);
                         count(path.as_ref().map(|path| format!("{path}..")), 1);
                         count(path, -1);
                     }
@@ -349,12 +359,11 @@ fn value_of(json: serde_json::Value) -> Value {
 }
 
 /// The path of a part such as `doc`, `doc.order.id` or `item.price`.
-fn selected_path(part: &Expr, list: Option<&str>) -> Option<String> {
+fn selected_path(part: &Expr, variables: &BTreeMap<String, String>) -> Option<String> {
     match part {
-        Expr::Ident(name) if name == "doc" => Some(String::new()),
-        Expr::Ident(name) if name == "item" => list.map(str::to_owned),
+        Expr::Ident(name) => variables.get(name).cloned(),
         Expr::Select(select) => {
-            let outer = selected_path(&select.operand.expr, list)?;
+            let outer = selected_path(&select.operand.expr, variables)?;
             Some(if outer.is_empty() { select.field.clone() } else { format!("{outer}.{}", select.field) })
         }
         _ => None,

@@ -88,7 +88,7 @@ impl MatchFindings {
     pub fn summary(&self) -> String {
         let MatchFindings { name, table, matched, unmatched, unknown, .. } = self;
         let all = count(matched + unmatched + unknown, if self.is_fetch { "sampled key" } else { "sampled document" });
-        let known = format!("{name} finds no row of {table} for {unmatched} of {all}");
+        let known = format!("{name}: {unmatched} of {all} unmatched in {table}");
         if *unknown == 0 { known } else { format!("{known}; the matches of {unknown} were not read completely") }
     }
 

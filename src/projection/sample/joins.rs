@@ -8,9 +8,9 @@ use trivet_base::types::Result;
 
 use super::findings::MatchFindings;
 use super::{SampleLimits, SampleRead};
-use crate::document::{Document, scalar_of, without_mark};
+use crate::document::{Document, without_mark};
 use crate::elements::{ELEMENTS_MAX, path_inside};
-use crate::order::matching_text;
+use crate::join_side::value_in_pair;
 use crate::projector::Projector;
 use crate::related::{Join, KEY_FIELD};
 use crate::steps::{Matches, ViewStep};
@@ -129,7 +129,9 @@ impl JoinSample {
         let Some(place) = self.stored_pairs.iter().position(|(theirs, _)| theirs == KEY_FIELD) else {
             return SampleRead::scan(&self.join.table);
         };
-        let keys: BTreeSet<Bytes> = self.candidates.keys().map(|values| values[place].clone().into()).collect();
+        let written = self.candidates.keys().map(|values| &values[place]);
+        let with_fraction = written.clone().filter(|key| key.parse::<i128>().is_ok()).map(|key| format!("{key}.0"));
+        let keys: BTreeSet<Bytes> = written.cloned().chain(with_fraction).map(Bytes::from).collect();
         SampleRead::of_keys(&self.join.table, keys.into_iter())
     }
 
@@ -150,7 +152,7 @@ impl JoinSample {
         let document = Document::parse(value).unwrap_or_default();
         self.findings.examine(value, &document);
 
-        let theirs = self.stored_pairs.iter().map(|(theirs, _)| theirs);
+        let theirs = self.stored_pairs.iter().map(|pair| (pair, &pair.0));
         let Some(values) = join_values(theirs, key, &document) else { return true };
         let Some(candidates) = self.candidates.get_mut(&values) else { return true };
         // One match beyond the limit makes a document bad, so further ones change nothing.
@@ -176,7 +178,7 @@ impl JoinSample {
 
     fn our_values(&self, sampled: &SampledDocument) -> Option<JoinValues> {
         let document = Document::parse(without_mark(&sampled.value).1).ok()?;
-        join_values(self.stored_pairs.iter().map(|(_, ours)| ours), &sampled.key, &document)
+        join_values(self.stored_pairs.iter().map(|pair| (pair, &pair.1)), &sampled.key, &document)
     }
 
     /// The tag, the rest of the key and the value of the row that the step stores for one side.
@@ -240,10 +242,10 @@ impl JoinSample {
 }
 
 /// `None` if one of the fields can match nothing.
-fn join_values<'a>(paths: impl Iterator<Item = &'a String>, key: &[u8], document: &Document<'_>) -> Option<JoinValues> {
-    let value_at = |path: &String| match path.as_str() {
-        KEY_FIELD => String::from_utf8(key.to_vec()).ok(),
-        _ => Some(matching_text(scalar_of(document.raw(path)?)?)?.into_owned()),
-    };
-    paths.map(value_at).collect()
+fn join_values<'a>(
+    paths: impl Iterator<Item = (&'a (String, String), &'a String)>,
+    key: &[u8],
+    document: &Document<'_>,
+) -> Option<JoinValues> {
+    paths.map(|(pair, path)| Some(value_in_pair(pair, path, key, document).ok()??.into_owned())).collect()
 }

@@ -56,6 +56,7 @@ fn table(name: &str) -> BTreeMap<Bytes, Bytes> {
     let (rows, document): (u32, fn(u32) -> Value) = match name {
         "orders" => (12, |id| json!({"id": id, "user_id": id % 4, "status": "paid"})),
         "lines" => (36, |id| json!({"order_id": 1 + id % 12, "position": id / 12, "product_id": id % 5})),
+        "visits" => (300, |id| json!({"id": id, "user_id": if id < 200 { 3 } else { 1 }})),
         "users" => (3, |id| json!({"name": format!("user {id}")})),
         _ => (4, |id| json!({"title": format!("product {id}")})),
     };
@@ -103,9 +104,9 @@ fn a_sample_of_whole_tables_has_the_rows_of_the_view_and_no_warning() {
     }
 
     let expected = [
-        "join.lines finds no row of lines for 1 of 12 sampled documents",
-        "fetch.customer finds no row of users for 1 of 4 sampled keys",
-        "join.lines.fetch.product finds no row of products for 1 of 5 sampled keys",
+        "join.lines: 1 of 12 sampled documents unmatched in lines",
+        "fetch.customer: 1 of 4 sampled keys unmatched in users",
+        "join.lines.fetch.product: 1 of 5 sampled keys unmatched in products",
     ];
     assert_eq!(Vec::from_iter(sample(ORDERS, AMPLE).matches().map(MatchFindings::summary)), expected);
 }
@@ -150,6 +151,15 @@ fn misspelt_fields_of_joins_and_fetches_are_reported() {
     ] {
         assert_eq!(sample(&text, AMPLE).lacking(&[]), Ok(vec![(0, field.to_owned(), Some(meant.to_owned()))]));
     }
+}
+
+#[test]
+fn a_fetch_that_fails_only_for_the_first_rows_gives_no_warning() {
+    let text = "name = 'v'\nkind = 'rekeyed'\n[[sources]]\ntable = 'visits'\npartition_by = []\norder_by = ['id']\n\
+                fetch.user = { table = 'users', key = '{user_id}', include = ['name'] }";
+    let sample = sample(text, AMPLE);
+    assert_eq!(sample.warnings(), Vec::<String>::new());
+    assert_eq!(sample.rows(), whole_view(text)[..20]);
 }
 
 #[test]

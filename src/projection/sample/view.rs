@@ -16,8 +16,10 @@ use crate::projector::Projector;
 use crate::steps::{Evaluation, ViewPlan};
 use crate::warnings::SharedTagSearch;
 
-/// Number of visible rows that a sample keeps, and fetches for.
-const ROWS_KEPT: usize = 100;
+/// Number of visible rows that a sample shows.
+const FIRST_ROWS: usize = 20;
+/// Maximum number of further rows that it fetches for. The first ones often share a partition, and so their keys.
+const SPREAD_ROWS_MAX: usize = 100;
 
 /// What a view makes of a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -119,7 +121,7 @@ impl ViewSample {
 
     /// The first visible rows in the order of a scan. They come only from documents whose matches were all read.
     pub fn rows(&self) -> Vec<(Bytes, Bytes)> {
-        self.fetches.rows()
+        self.fetches.rows().into_iter().take(FIRST_ROWS).collect()
     }
 
     /// The findings about these documents, for each source.
@@ -212,7 +214,7 @@ impl ViewSample {
         Ok(())
     }
 
-    /// Runs the steps after the joins.
+    /// Runs the steps after the joins. Returns the first rows, and some of the others.
     fn stored_rows(&mut self) -> Result<Vec<(Bytes, Bytes)>> {
         let mut after_joins = self.definition.clone();
         for source in &mut after_joins.sources {
@@ -220,7 +222,10 @@ impl ViewSample {
             source.fetches.clear();
         }
         let tables = self.examined.iter_mut().map(|source| std::mem::take(&mut source.accepted)).collect();
-        Ok(Evaluation::of(&after_joins, self.edition, tables)?.stored_rows().into_iter().take(ROWS_KEPT).collect())
+        let rows = Evaluation::of(&after_joins, self.edition, tables)?.stored_rows();
+
+        let spread = rows.iter().skip(FIRST_ROWS).step_by(1 + rows.len() / SPREAD_ROWS_MAX);
+        Ok(rows.iter().take(FIRST_ROWS).chain(spread).cloned().collect())
     }
 }
 

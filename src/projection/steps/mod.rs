@@ -16,4 +16,4 @@ mod tests;
 pub use evaluation::Evaluation;
 pub(crate) use matches::Matches;
 pub use plan::{StepInput, StepKind, ViewPlan, ViewStep};
-pub use reader::{InputReader, Snapshots};
+pub use reader::{InputReader, Snapshots, hidden_range_around};

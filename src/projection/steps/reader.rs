@@ -14,7 +14,7 @@ use super::matches::Matches;
 use super::plan::{StepInput, StepKind, ViewPlan};
 use crate::document::push_text;
 use crate::join_side::{DOCUMENT, MATCH};
-use crate::key::{step_prefix, values_of_tag};
+use crate::key::{has_hidden_tag, step_prefix, values_of_tag};
 
 /// The bytes of an encoded key of a view before its tag: the table, the slot and a brace. Tags need no escaping.
 const TAG_OFFSET: usize = 7;
@@ -206,6 +206,13 @@ fn labelled(row: RowPair, tag: &[u8], labels: &[String], partition_values: usize
     let whole = |aggregates: Bytes| Bytes::from([fields.as_bytes(), aggregates.get(1..).unwrap_or_default()].concat());
     let key = values.get(partition_values..).unwrap_or_default().join(",");
     RowPair { key: key.into(), old: row.old.map(whole), new: row.new.map(whole) }
+}
+
+/// If an encoded key of a view has a hidden tag: the range of all such keys in its slot. Cursors skip this range, because
+/// its keys have values that readers of the view may not see.
+pub fn hidden_range_around(encoded: &[u8]) -> Option<(Bytes, Bytes)> {
+    let start = encoded.get(..=TAG_OFFSET).filter(|start| has_hidden_tag(&start[TAG_OFFSET - 1..]))?;
+    Some((Bytes::copy_from_slice(&start[..TAG_OFFSET]), prefix_end(start)?))
 }
 
 fn has_prefix(encoded: &[u8], tag_prefix: &str) -> bool {

@@ -131,6 +131,33 @@ fn fetches_fill_lists_and_each_other() {
 }
 
 #[test]
+fn keys_are_found_as_imports_write_them() {
+    let definition = "name = 'v'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = []\n\
+        join.joined = { table = 't', on = { '$key' = 'id' } }\nfetch.fetched = { table = 't', key = '{id}', include = ['id'] }";
+    for (key, id, is_found) in
+        [("17.0", "17.0", true), ("17", "17.0", true), ("1.50", "1.50", true), ("1.1", "\"1.10\"", false)]
+    {
+        let rows = values(&evaluate(definition, vec![Table::from([(key.into(), format!("{{\"id\":{id}}}").into())])]));
+        assert_eq!([rows[0]["joined"].is_object(), rows[0]["fetched"].is_object()], [is_found; 2], "{key} {id}");
+    }
+}
+
+#[test]
+fn a_calculation_with_a_missing_match_leaves_the_other_aggregates_alone() {
+    let definition = BEST_SELLERS.replace("doc.order != null", "true").replace("sum(n)", "sum(n * order.rate)");
+    let lines = table(&[json!({"order": 1, "n": 2}), json!({"order": 9, "n": 5})]);
+    let view = evaluate(&definition, vec![lines, table(&[json!({"id": 1, "rate": 3})])]);
+    assert_eq!(values(&view), json!([{"product": null, "lines": 2, "pieces": 6, "most": 5, "buyers": 0}]));
+}
+
+#[test]
+fn filters_compare_times_as_lookups_do() {
+    let rows = ["2030-01-01T12:00:00.5Z", "2030-01-01T13:00:00+02:00"].map(|at| json!({"at": at}).to_string().into());
+    let tests = ["at > 2030-01-01T12:00:00Z".parse().unwrap()];
+    assert_eq!(trivet_base::document::pass_all(&tests, &rows, crate::sort_text), [true, false]);
+}
+
+#[test]
 fn definitions_that_cannot_work_are_refused() {
     let fetch = r#"fetch.c = { table = "users", key = "{user}", include = ["name"] }"#;
     for (definition, hint) in [
@@ -139,6 +166,9 @@ fn definitions_that_cannot_work_are_refused() {
         (format!("{ORDERS}include = [\"lines.n\"]"), "leads into the list lines"),
         (format!("{NESTED}order_by = [\"parent.n\"]"), "add n to include of join.parent"),
         (format!("on_bad_document = \"stop\"{ORDERS}"), "whole transactions"),
+        (format!("{ORDERS}{fetch}\nfor_each = \"user\""), "needs one element"),
+        (format!("{ORDERS}for_each = \"id\""), "joins come before for_each"),
+        (ORDERS.replace("] }", "], include = ['n'] }\nwhere = 'doc.lines.all(l, has(l.x))'"), "add x to include"),
         (BEST_SELLERS.replace("-pieces", "n"), "the rows hold product, lines"),
     ] {
         let compiled = Definition::parse(&definition).and_then(|parsed| ViewPlan::compile(&parsed, Edition::NEWEST));
