@@ -56,7 +56,7 @@ export { type JobCounts, Queue, type QueueInfo, type Schedule, type TakeOptions 
 export type { Handler, WorkOptions } from "./queues/worker.js";
 export { Decimal, type DecimalLike } from "./rows/decimal.js";
 export { type Revision, Row, ViewRow } from "./rows/row.js";
-export type { KeyRange, LookupOptions, Partition, ScanOptions } from "./rows/scan.js";
+export type { FilterOptions, KeyRange, LookupOptions, Partition, ScanOptions } from "./rows/scan.js";
 export {
   type Batch,
   type GetOptions,

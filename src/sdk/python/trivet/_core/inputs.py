@@ -187,12 +187,12 @@ def money(name: str, given: object) -> str:
     raise ValueError(f"{name} must be an amount such as 12.50, with at most 12 digits and two decimal places")
 
 
-def field_tests(where: Where) -> list[kv.FieldTest]:
+def field_tests(where: Where, name: str = "where") -> list[kv.FieldTest]:
     """Tests of JSON fields, from tuples such as `("status", "==", "paid")`."""
     tests = []
-    for given in many("where", where):
+    for given in many(name, where):
         if not isinstance(given, (tuple, list)) or len(given) != 3:
-            raise TypeError('where must be a list of tuples such as ("status", "==", "paid")')
+            raise TypeError(f'{name} must be a list of tuples such as ("status", "==", "paid")')
         path, operator, operand = given
         test = kv.FieldTest(path=text("the field", path))
         if operator == "exists":

@@ -9,6 +9,8 @@ from functools import partial
 from typing import Any, Literal
 from uuid import UUID
 
+from google.protobuf.message import Message
+
 from trivet._core import decode, inputs, methods, writes
 from trivet._core.cache_entry import Policy
 from trivet._core.clock import monotonic, now_ms
@@ -335,6 +337,7 @@ class Table(Reader):
         prefix: Key | Omitted = OMITTED,
         start: Key | None = None,
         end: Key | None = None,
+        filter: Where = (),
         reverse: bool = False,
         limit: int | None = None,
         cursor: str | None = None,
@@ -342,12 +345,15 @@ class Table(Reader):
         """Lists the rows with a tag, with a prefix, or from `start` to before `end`; by default all.
 
         A range table is sorted by key, and a hash table only within a tag.
+        `filter` leaves only the documents that pass all its tests, such as `("total", ">", 100)`.
         """
         request = kv.ScanRequest(table=self.name, reverse=reverse)
         inputs.set_bounds(request, tag, prefix, start, end)
+        tests = inputs.field_tests(filter, "filter")
+        method = methods.FILTERED_SCAN if tests else methods.SCAN
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[Row], bytes | None]:
-            page = await self._page(methods.SCAN, request, cursor, limit)
+            page = await self._page(method, request, tests, cursor, limit)
             freshness = decode.age_of(page.header), page.header.degraded, decode.source_age_of(page.header)
             return [decode.row(row.key, row, *freshness) for row in page.rows], page.cursor or None
 
@@ -360,13 +366,16 @@ class Table(Reader):
         prefix: Key | Omitted = OMITTED,
         start: Key | None = None,
         end: Key | None = None,
+        filter: Where = (),
     ) -> int:
         """Counts the rows that `scan` would list."""
         request = kv.ScanRequest(table=self.name, count_only=True)
         inputs.set_bounds(request, tag, prefix, start, end)
+        tests = inputs.field_tests(filter, "filter")
+        method = methods.FILTERED_SCAN if tests else methods.SCAN
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[int], bytes | None]:
-            page = await self._page(methods.SCAN, request, cursor, limit)
+            page = await self._page(method, request, tests, cursor, limit)
             return [page.count] if page.count else [], page.cursor or None
 
         return sum(await Pages(fetch, None).all())
@@ -375,6 +384,7 @@ class Table(Reader):
         self,
         *partition: str | Number | date | UUID | Enum,
         where: Where = (),
+        filter: Where = (),
         reverse: bool = False,
         limit: int | None = None,
         cursor: str | None = None,
@@ -382,9 +392,8 @@ class Table(Reader):
         """Lists the rows of a view that have these values in the fields of `partition_by`.
 
         `where` tests the fields of `order_by`: `==` for each of the first, then at most two bounds for the next.
+        `filter` tests any fields, as in `scan`. A view with `partition_by = []` takes no values.
         """
-        if not partition:
-            raise ValueError("give a value for each part of the view's partition_by")
         parts = list(map(simplified, partition))
         for part in parts:
             if not isinstance(part, str | Number):
@@ -393,9 +402,11 @@ class Table(Reader):
         request = kv.LookupRequest(
             table=self.name, partition=values, conditions=inputs.field_tests(where), reverse=reverse
         )
+        tests = inputs.field_tests(filter, "filter")
+        method = methods.FILTERED_LOOKUP if tests else methods.LOOKUP
 
         async def fetch(cursor: bytes, limit: int) -> tuple[list[ViewRow], bytes | None]:
-            page = await self._page(methods.LOOKUP, request, cursor, limit)
+            page = await self._page(method, request, tests, cursor, limit)
             return [decode.view_row(row, page.header) for row in page.rows], page.cursor or None
 
         return Pages(fetch, limit, cursor)
@@ -447,12 +458,21 @@ class Table(Reader):
         return await write(self._cores.current(), self._origin, self.name, tests, operations, deadline)
 
     async def _page(
-        self, method: methods.Method[methods.R], request: kv.ScanRequest | kv.LookupRequest, cursor: bytes, limit: int
+        self,
+        method: methods.Method[methods.R],
+        request: kv.ScanRequest | kv.LookupRequest,
+        tests: list[kv.FieldTest],
+        cursor: bytes,
+        limit: int,
     ) -> methods.R:
-        def build(level: kv.ReadLevel | None) -> kv.ScanRequest | kv.LookupRequest:
+        def build(level: kv.ReadLevel | None) -> Message:
             page: Any = type(request)(cursor=cursor, limit=limit, level=level)
             page.MergeFrom(request)
-            return page  # type: ignore[no-any-return]
+            if not tests:
+                return page  # type: ignore[no-any-return]
+            if isinstance(request, kv.ScanRequest):
+                return kv.FilteredScanRequest(scan=page, filter=tests)
+            return kv.FilteredLookupRequest(lookup=page, filter=tests)
 
         core = self._cores.current()
         return await self._read(core, method, build, self._level, core.map.locate(self.name, None))

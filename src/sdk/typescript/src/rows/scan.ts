@@ -2,7 +2,7 @@
 
 import * as check from "../check.js";
 import { failure, required } from "../errors.js";
-import type { ScanRequestInit, ScanResponse } from "../generated/messages.js";
+import type { FieldTestInit, ScanRequestInit, ScanResponse } from "../generated/messages.js";
 import type { ReadOptions, Scope } from "../options.js";
 import { type PageOptions, Pages, pageSize } from "../pages.js";
 import { mapInParallel } from "../parallel.js";
@@ -35,8 +35,14 @@ export interface KeyRange {
   to?: Key | undefined;
 }
 
+/** Selects rows by their fields. */
+export interface FilterOptions {
+  /** Only documents that pass all these tests. The nodes still read the other rows. */
+  filter?: readonly FieldTest[] | undefined;
+}
+
 /** Options of `Table.scan`. */
-export interface ScanOptions extends KeyRange, PageOptions, ReadOptions {
+export interface ScanOptions extends KeyRange, FilterOptions, PageOptions, ReadOptions {
   reverse?: boolean | undefined;
 }
 
@@ -44,7 +50,7 @@ export interface ScanOptions extends KeyRange, PageOptions, ReadOptions {
 export type Partition = string | number | bigint | Decimal;
 
 /** Options of `Table.lookup`. */
-export interface LookupOptions extends PageOptions, ReadOptions {
+export interface LookupOptions extends FilterOptions, PageOptions, ReadOptions {
   /** `=` for each of the first `order_by` fields, then at most a lower and an upper bound for the next one. */
   where?: readonly FieldTest[] | undefined;
   reverse?: boolean | undefined;
@@ -70,9 +76,21 @@ function classed(scope: Scope, rows: number): Scope {
   return scope.class === undefined && rows > SHORT_SCAN_ROWS ? { ...scope, class: "bulk" } : scope;
 }
 
-async function scanPage(store: Store, scope: Scope, table: string, request: ScanRequestInit): Promise<ScanResponse> {
+function filterOf(options: FilterOptions | undefined): FieldTestInit[] {
+  return check.list("filter", options?.filter ?? []).map(fieldTest);
+}
+
+async function scanPage(
+  store: Store,
+  scope: Scope,
+  table: string,
+  { filter, ...request }: ScanRequestInit & { filter: FieldTestInit[] },
+): Promise<ScanResponse> {
   const answer = await store.ladder.read(scope, table, {
-    call: (level) => ({ scanPage: { ...request, table, level } }),
+    call: (level) => {
+      const asked = { ...request, table, level };
+      return filter.length > 0 ? { filteredScan: { scan: asked, filter } } : { scanPage: asked };
+    },
     headers: (got) => [got.scanPage?.header],
   });
   const page = required(answer.scanPage, "page");
@@ -84,7 +102,8 @@ async function scanPage(store: Store, scope: Scope, table: string, request: Scan
 
 /** @internal */
 export function scan<T>(store: Store, outer: Scope, table: string, options: ScanOptions | undefined): Pages<Row<T>> {
-  const request = { ...boundsOf(options), reverse: check.optional(check.flag, "reverse", options?.reverse) };
+  const reverse = check.optional(check.flag, "reverse", options?.reverse);
+  const request = { ...boundsOf(options), filter: filterOf(options), reverse };
   const scope = classed(outer, options?.limit ?? Infinity);
   return new Pages(options, async (cursor, left) => {
     const page = await scanPage(store, scope, table, { ...request, cursor, limit: pageSize(left) });
@@ -96,8 +115,13 @@ export function scan<T>(store: Store, outer: Scope, table: string, options: Scan
 }
 
 /** @internal */
-export async function count(store: Store, scope: Scope, table: string, range: KeyRange | undefined): Promise<number> {
-  const request = { ...boundsOf(range), countOnly: true };
+export async function count(
+  store: Store,
+  scope: Scope,
+  table: string,
+  options: (KeyRange & FilterOptions) | undefined,
+): Promise<number> {
+  const request = { ...boundsOf(options), filter: filterOf(options), countOnly: true };
   let [sum, cursor] = [0, undefined as Buffer | undefined];
   do {
     const page = await scanPage(store, classed(scope, Infinity), table, { ...request, cursor });
@@ -124,10 +148,14 @@ export function lookup<T>(
     conditions: check.list("where", options?.where ?? []).map(fieldTest),
     reverse: check.optional(check.flag, "reverse", options?.reverse),
   };
+  const filter = filterOf(options);
   const scope = classed(outer, options?.limit ?? Infinity);
   return new Pages(options, async (cursor, left) => {
     const answer = await store.ladder.read(scope, table, {
-      call: (level) => ({ lookup: { ...request, cursor, level, limit: pageSize(left) } }),
+      call: (level) => {
+        const asked = { ...request, cursor, level, limit: pageSize(left) };
+        return filter.length > 0 ? { filteredLookup: { lookup: asked, filter } } : { lookup: asked };
+      },
       headers: (got) => [got.lookup?.header],
     });
     const page = required(answer.lookup, "page");

@@ -21,6 +21,7 @@ import { parseExactJson, parseJson, refuseRounding, toJson } from "./json.js";
 import { type Revision, Row, type ViewRow } from "./row.js";
 import {
   count,
+  type FilterOptions,
   getMany,
   history,
   type KeyRange,
@@ -256,17 +257,18 @@ export class Table<T = unknown> {
 
   /** Lists rows. A range table is sorted by key, and a hash table only among keys with the same tag. */
   scan(options?: ScanOptions): Pages<Row<T>> {
-    return scan(this.store, this.readScope(options, [...READ, ...RANGE, ...PAGE, "reverse"]), this.name, options);
+    const scope = this.readScope(options, [...READ, ...RANGE, ...PAGE, "filter", "reverse"]);
+    return scan(this.store, scope, this.name, options);
   }
 
   /** Counts rows. */
-  async count(options?: KeyRange & ReadOptions): Promise<number> {
-    return count(this.store, this.readScope(options, [...READ, ...RANGE]), this.name, options);
+  async count(options?: KeyRange & FilterOptions & ReadOptions): Promise<number> {
+    return count(this.store, this.readScope(options, [...READ, ...RANGE, "filter"]), this.name, options);
   }
 
-  /** Lists the rows of a view that have a value in `partition_by`. Pass an array if that has several parts. */
+  /** Lists the rows of a view that have a value in `partition_by`. Pass an array if that has several parts, or none. */
   lookup(partition: Partition | readonly Partition[], options?: LookupOptions): Pages<ViewRow<T>> {
-    const scope = this.readScope(options, [...READ, ...PAGE, "where", "reverse"]);
+    const scope = this.readScope(options, [...READ, ...PAGE, "where", "filter", "reverse"]);
     return lookup(this.store, scope, this.name, [partition].flat(), options);
   }
 

@@ -133,6 +133,10 @@ class Pipeline:
 
 
 def _class_of(request: Message) -> Class:
+    if isinstance(request, kv.FilteredScanRequest):
+        return _class_of(request.scan)
+    if isinstance(request, kv.FilteredLookupRequest):
+        return _class_of(request.lookup)
     if isinstance(request, (kv.ScanRequest, kv.LookupRequest)):
         return "bulk" if request.count_only or not 1 <= request.limit <= SHORT_SCAN_ROWS else "normal"
     return "normal"

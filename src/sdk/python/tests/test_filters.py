@@ -1,0 +1,73 @@
+"""Filters, and views with joins, fetches and groups."""
+
+import time
+from collections.abc import Callable
+
+import pytest
+
+import trivet
+
+MAX_AGE = 0.2
+
+
+def test_filters_continue_after_empty_pages(db: trivet.Client, name: str) -> None:
+    table = db.create_table(name, shards=1)
+    # A page examines only a few of these rows.
+    for number in range(7):
+        table.put(f"{{a}}{number}", "x" * (1 << 20))
+    for total in (50, 150, 250):
+        table.put(f"{{a}}t{total:03}", {"total": total})
+    large = [("total", ">", 100)]
+
+    assert [len(page.items) for page in table.scan(filter=large).pages()] == [0, 2]
+    first = table.scan(tag="a", filter=large, limit=1).page()
+    rest = table.scan(tag="a", filter=large, cursor=first.cursor).all()
+    assert [row.json["total"] for row in first.items + rest] == [150, 250]
+    assert [row.json["total"] for row in table.scan(filter=large, reverse=True)] == [250, 150]
+    assert table.count(filter=[*large, ("total", "!=", 250)]) == 1
+    with pytest.raises(trivet.Invalid):
+        table.count(filter=[("total", "<", None)])
+
+
+def test_a_joined_view_is_filtered_and_cached(
+    connect: Callable[..., trivet.Client], name: str, caplog: pytest.LogCaptureFixture
+) -> None:
+    db = connect(near_cache_bytes=1 << 20)
+    users, lines = (db.create_table(f"{name}_{part}", shards=1) for part in ("users", "lines"))
+    orders = db.create_table(name, shards=1)
+    users.put("1", {"name": "Ana"})
+    lines.put("1", {"order": 8})
+    for number in (7, 8):
+        orders.put(str(number), {"id": number, "user": 1})
+
+    source = {
+        "table": name,
+        "partition_by": "user",
+        "join": {"lines": {"table": lines.name, "on": {"order": "id"}, "many": True}},
+        "fetch": {"customer": {"table": users.name, "key": "{user}", "include": ["name"]}},
+    }
+    definition = {"name": f"{name}_view", "kind": "rekeyed", "shards": 1, "sources": [source]}
+    db.create_view(definition)
+    caplog.clear()
+    view = db.create_view(definition, exist_ok=True)
+    assert caplog.messages == []
+
+    [row] = view.lookup(1, filter=[("customer.name", "==", "Ana"), ("lines.0", "exists", True)]).all()
+    assert row.json == {"id": 8, "user": 1, "lines": [{"order": 8}], "customer": {"name": "Ana"}}
+
+    for customer in ("Bea", "Cem"):
+        users.put("1", {"name": customer})
+        # From now on, an answer without the write is too old.
+        time.sleep(MAX_AGE)
+        cached = view.get(row.key, max_age=MAX_AGE)
+        assert cached and cached.json["customer"] == {"name": customer}
+
+
+def test_groups_are_looked_up_without_a_partition(db: trivet.Client, table: trivet.Table, name: str) -> None:
+    for number, day in enumerate([1, 2, 2, 3]):
+        table.put(str(number), {"day": day})
+    sources = [{"table": name, "partition_by": [], "group_by": ["day"]}]
+    view = db.create_view(
+        {"name": f"{name}_view", "kind": "aggregate", "shards": 1, "sources": sources, "aggregates": {"n": "count"}}
+    )
+    assert [row.json for row in view.lookup(where=[("day", ">", 1)])] == [{"day": 2, "n": 2}, {"day": 3, "n": 1}]

@@ -1,0 +1,79 @@
+// Filters, and views with joins, fetches and groups.
+
+import { deepEqual, equal, ok, rejects } from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { type FieldTest, Invalid, type Row } from "trivet";
+
+import { client, db, ENDPOINT, newTable, range, unique, warnedClient } from "./support.mjs";
+
+const MAX_AGE_MS = 200;
+const documents = (rows: Row[]): unknown[] => rows.map((row) => row.json);
+
+test("filters continue after empty pages", async () => {
+  const table = await newTable({ shards: 1 });
+  // A page examines only a few of these rows.
+  for (const number of range(7)) await table.put(`{a}${number}`, "x".repeat(1 << 20));
+  for (const total of [100, 150, 250]) await table.put(`{a}t${total}`, { total });
+  const filter: FieldTest[] = [["total", ">", 100]];
+
+  const lengths = [];
+  for await (const page of table.scan({ filter }).pages()) lengths.push(page.items.length);
+  deepEqual(lengths, [0, 2]);
+
+  const first = await table.scan({ tag: "a", filter, limit: 1 }).page();
+  const rest = await table.scan({ tag: "a", filter, cursor: first.cursor }).toArray();
+  deepEqual(documents([...first.items, ...rest]), [{ total: 150 }, { total: 250 }]);
+  deepEqual(documents(await table.scan({ filter, reverse: true }).toArray()), [{ total: 250 }, { total: 150 }]);
+  equal(await table.count({ filter: [...filter, ["total", "!=", 250]] }), 1);
+  await rejects(table.count({ filter: [["total", "<", null]] }), Invalid);
+});
+
+test("a joined view is filtered and cached", async (t) => {
+  const [orders, lines, users] = await Promise.all([newTable(), newTable(), newTable()]);
+  await users.put("1", { name: "Ana" });
+  await lines.put("1", { order: 8 });
+  for (const id of [7, 8]) await orders.put(String(id), { id, user: 1 });
+
+  const source = {
+    table: orders.name,
+    partition_by: "user",
+    join: { lines: { table: lines.name, on: { order: "id" }, many: true } },
+    fetch: { customer: { table: users.name, key: "{user}", include: ["name"] } },
+  };
+  const definition = { name: unique("v"), kind: "rekeyed", shards: 1, sources: [source] };
+  const { id } = await db.createView(definition);
+  const { remote, warnings } = warnedClient(t);
+  equal((await remote.createView(definition, { existOk: true })).id, id);
+  deepEqual(warnings, []);
+
+  const view = client(t, ENDPOINT, { nearCacheBytes: 1 << 20 }).table<{ customer: unknown }>(definition.name);
+  const filter: FieldTest[] = [
+    ["customer.name", "=", "Ana"],
+    ["lines.0", "present"],
+  ];
+  const rows = await view.lookup(1, { filter }).toArray();
+  deepEqual(documents(rows), [{ id: 8, user: 1, lines: [{ order: 8 }], customer: { name: "Ana" } }]);
+
+  ok(rows[0]);
+  for (const name of ["Bea", "Cem"]) {
+    await users.put("1", { name });
+    // From now on, an answer without the write is too old. A timer can fire a little early.
+    await sleep(MAX_AGE_MS + 5);
+    deepEqual((await view.get(rows[0].key, { maxAgeMs: MAX_AGE_MS }))?.json.customer, { name });
+  }
+});
+
+test("groups are looked up without a partition", async () => {
+  const table = await newTable();
+  await Promise.all([1, 2, 2, 3].map((day, number) => table.put(String(number), { day })));
+  const sources = [{ table: table.name, partition_by: [], group_by: ["day"] }];
+  const { name } = await db.createView({ name: unique("v"), kind: "aggregate", sources, aggregates: { n: "count" } });
+
+  const found = db.table(name).lookup([], { where: [["day", ">", 1]] });
+  deepEqual(documents(await found.toArray()), [
+    { day: 2, n: 2 },
+    { day: 3, n: 1 },
+  ]);
+});
