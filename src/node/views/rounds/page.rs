@@ -130,7 +130,8 @@ impl RoundPageAsk {
         shard.hold_recent_changes(if self.goal.base == 0 { upto } else { self.after });
         let range = (self.start.0.clone(), self.end.0.clone());
         let snapshots = shard.snapshots(&range, Interval { after: self.after, upto }, deadline).await?;
-        if snapshots.are_equal() {
+        // A range that begins inside the shard may continue the fan-out of a changed match before it.
+        if snapshots.are_equal() && range.0 == shard.state().start {
             return shard.check_history(&range.0, &range.1, Timestamp::ZERO).map(|()| unchanged);
         }
 
