@@ -10,6 +10,8 @@
 //! - A scan as of a version shows every transfer up to that version and no later one, and equals all other scans as of
 //!   that version.
 //! - Every version of an account comes from a transfer that did not fail, and no transfer creates two.
+//! - A `total`, the row of an aggregate, counts all accounts and has the same total. The row may be missing only in a
+//!   read that need not be fresh, at a cut before all that have shown it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -57,6 +59,7 @@ pub fn check(history: &History) -> Verdict {
     for (bank, opened) in &banks {
         forgotten(history, bank, &mut findings);
         moments(history, bank, &mut findings);
+        totals(history, bank, opened, &mut findings);
         unexplained(history, bank, opened, &mut findings);
     }
     if !findings.is_empty() {
@@ -64,7 +67,8 @@ pub fn check(history: &History) -> Verdict {
     } else if checked == 0 {
         Verdict::Unknown { why: "no bank was scanned".into() }
     } else {
-        Verdict::Valid { summary: format!("{checked} scans of {} banks show the right total", banks.len()) }
+        let reads = checked + history.oks("total").count();
+        Verdict::Valid { summary: format!("{reads} reads of {} banks show the right total", banks.len()) }
     }
 }
 
@@ -95,6 +99,26 @@ fn wrong(operation: &Operation, bank: &Opened) -> Option<String> {
     }
     let total: i64 = amounts.iter().sum();
     (total != bank.total).then(|| format!("a scan shows a total of {total} instead of {}", bank.total))
+}
+
+/// Finds reads of the aggregate that do not show the true total.
+fn totals(history: &History, bank: &str, opened: &Opened, findings: &mut Vec<Finding>) {
+    let reads = || history.oks("total").filter(|(_, read)| read.key == bank);
+    let cuts_with_row = reads().filter(|(_, read)| !read.output.is_null()).filter_map(|(_, read)| read.number("as_of"));
+    let first_cut = cuts_with_row.min().unwrap_or(u64::MAX);
+
+    for (place, read) in reads() {
+        let row = &read.output;
+        let is_right = if row.is_null() {
+            read.input["fresh"] == false && read.number("as_of") < Some(first_cut)
+        } else {
+            row["accounts"] == opened.accounts && row["total"] == opened.total && row["least"].is_u64()
+        };
+        if !is_right {
+            let what = format!("the aggregate shows {row}, but {} accounts have {}", opened.accounts, opened.total);
+            findings.push(Finding { what, key: bank.to_owned(), operations: vec![place] });
+        }
+    }
 }
 
 /// The answered scans of a bank, each with its index.
@@ -304,6 +328,26 @@ mod tests {
         let verdict = |ended: Line| check(&history(&[open(), ended, scan_at("followed", 20, ((15, 20), (25, 20)))]));
         assert!(verdict(transfer(20).info("RESULT_UNDETERMINED").at(11, 20)).is_valid());
         assert_eq!(named(verdict(transfer(20).fail("CLOCKS_APART").at(11, 20))), [[2], [2]]);
+    }
+
+    #[test]
+    fn the_aggregate_must_show_the_true_total() {
+        let row = |accounts: u64, total: i64, least: i64| json!({"accounts": accounts, "total": total, "least": least});
+        let total =
+            |fresh: bool, cut: u64, row| Line::new("total", "b", json!({"fresh": fresh})).ok(row).extra("as_of", cut);
+        let verdict = |last| check(&history(&[open(), scan("any", json!({})), total(true, 20, row(2, 40, 15)), last]));
+        assert!(verdict(total(false, 5, Value::Null)).is_valid());
+
+        let bad = [
+            ("torn", total(false, 30, row(2, 35, 15))),
+            ("an account is gone", total(false, 30, row(1, 40, 40))),
+            ("debt", total(false, 30, row(2, 40, -5))),
+            ("stale", total(true, 5, Value::Null)),
+            ("vanished", total(false, 30, Value::Null)),
+        ];
+        for (name, read) in bad {
+            assert_eq!(named(verdict(read)), [[3]], "{name}");
+        }
     }
 
     #[test]

@@ -14,6 +14,7 @@ pub mod changes;
 pub mod counter;
 pub mod mirror;
 pub mod names;
+pub mod orders;
 pub mod past;
 pub mod queue;
 pub mod refusals;

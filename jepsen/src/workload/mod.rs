@@ -158,6 +158,7 @@ pub fn all() -> Vec<Box<dyn Workload>> {
         Box::new(bank::Bank),
         Box::new(transactions::bank::BankOverTables),
         Box::new(transactions::names::ChangingNames),
+        Box::new(transactions::orders::WholeOrders),
         Box::new(scan::Scans),
         Box::new(ttl::Lives),
         Box::new(past::Past),

@@ -3,7 +3,8 @@
 //! A transfer is either a closure that reads and writes both accounts, or two increments, of which one has a lower
 //! bound. Clients read all accounts in a transaction, in a snapshot, or as of a past version. A follower of whole
 //! transactions records the accounts after each version. Backups are taken during the run and restored after it. Each
-//! of these must show the whole total and no account in debt.
+//! of these must show the whole total and no account in debt. So must an aggregate with `whole_transactions`, at every
+//! read level.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -19,17 +20,30 @@ use trivet::types::{Action, Error, Level, ReadLevel, Reason, Test, Timestamp, Tr
 use trivet::wire::admin::NewTable;
 
 use super::backups::{Backups, Scratch};
-use super::{snapshot, unless_stopped, unsettle};
+use super::{document, draw_view_read, snapshot, unless_stopped, unsettle};
 use crate::check::{Verdict, bank, refusals};
 use crate::history::{Extra, History, Pending, Process};
 use crate::workload::access::{Access, Lost, TableAccess};
 use crate::workload::bank::{balance, put};
-use crate::workload::worker::{Worker, drive, lose, made, until_read, with};
+use crate::workload::worker::{Worker, drive, lose, made, provenance, until_read, with};
 use crate::workload::{Context, Floors, HALF_SHARE, Workload};
 
 const TABLES: [&str; 3] = ["accounts_a", "accounts_b", "accounts_c"];
 /// The number of shards with which each table begins.
 const SHARDS: [u32; 3] = [2, 1, 1];
+const TOTAL: &str = "bank_total";
+const DEFINITION: &str = r#"
+name = "bank_total"
+kind = "aggregate"
+shards = 1
+whole_transactions = true
+sources = [
+    { table = "accounts_a", counter = true, partition_by = [] },
+    { table = "accounts_b", counter = true, partition_by = [] },
+    { table = "accounts_c", counter = true, partition_by = [] },
+]
+aggregates = { accounts = "count", total = "sum(value)", least = "min(value)" }
+"#;
 /// The key of all operations in the history.
 const BANK: &str = "bank";
 const ACCOUNTS: usize = 9;
@@ -53,11 +67,11 @@ impl Workload for BankOverTables {
     }
 
     fn promise(&self) -> &'static str {
-        "transactions, snapshots, past moments, followers and backups show the same total over three tables"
+        "transactions, snapshots, past moments, followers, backups and a view show the same total over three tables"
     }
 
     fn level(&self) -> Level {
-        Level::TRANSACTIONS
+        Level::VIEW_CUTS
     }
 
     fn share(&self) -> f64 {
@@ -66,6 +80,10 @@ impl Workload for BankOverTables {
 
     fn tables(&self) -> Vec<NewTable> {
         TABLES.into_iter().zip(SHARDS).map(|(table, shards)| NewTable::hash(table, shards)).collect()
+    }
+
+    fn views(&self) -> Vec<&'static str> {
+        vec![DEFINITION]
     }
 
     fn run(&self, context: Context) -> BoxFuture<'_, anyhow::Result<()>> {
@@ -104,6 +122,10 @@ impl Workload for BankOverTables {
                     read_snapshot(&mut *process.lock().await, table_access.client(), &access).await
                 })
                 .await?;
+                until_read("the total of the bank", || async {
+                    read_total(&mut *process.lock().await, &access.of_table(TOTAL), ReadLevel::Linearizable).await
+                })
+                .await?;
             }
             restore_all(&context, &table_access.routing()).await
         }
@@ -117,7 +139,15 @@ impl Workload for BankOverTables {
 
     fn floors(&self, short: bool) -> Floors {
         let times = if short { 1 } else { 3 };
-        let ok = [("transfer", 60), ("read", 12), ("snapshot", 12), ("as-of", 12), ("followed", 50), ("restored", 2)];
+        let ok = [
+            ("transfer", 60),
+            ("read", 12),
+            ("snapshot", 12),
+            ("as-of", 12),
+            ("followed", 50),
+            ("restored", 2),
+            ("total", 20),
+        ];
         Floors { ok: ok.into_iter().map(|(f, least)| (f, least * times)).collect(), info_share_max: 0.2 }
     }
 }
@@ -156,6 +186,10 @@ async fn turn(worker: &mut Worker, client: &Client, versions: &Mutex<Vec<Timesta
     match worker.random.random_range(0..100) {
         0..55 => {
             let Some(version) = transfer(worker, client).await else { return };
+            // Right after a transfer, its round is most likely under way.
+            let (access, level) = draw_view_read(worker, TOTAL, Some(version));
+            read_total(&mut worker.process, &access, level).await;
+
             let mut versions = versions.lock().unwrap_or_else(PoisonError::into_inner);
             if versions.len() == VERSIONS_MAX {
                 versions.remove(0);
@@ -277,6 +311,21 @@ async fn read_snapshot(process: &mut Process, client: &Client, access: &Access) 
             false
         }
     }
+}
+
+/// Reads the only row of the aggregate. Returns whether the view has answered.
+async fn read_total(process: &mut Process, view: &Access, level: ReadLevel) -> bool {
+    let is_fresh = matches!(level, ReadLevel::Linearizable | ReadLevel::AtLeast(_));
+    let pending = process.invoke("total", BANK, json!({"fresh": is_fresh}));
+    let read = view.read("{all}", level).await;
+    match &read {
+        Ok(answer) => {
+            let row = answer.body.as_ref().map_or(Value::Null, |row| document(&row.value));
+            pending.ok_with(row, provenance(&answer.header));
+        }
+        Err(lost) => lose(pending, lost),
+    }
+    read.is_ok()
 }
 
 /// Keeps a copy of the accounts, and records it after each version. After an error, it starts with a new copy.

@@ -1,24 +1,28 @@
-//! Workloads of transactions over shards and tables: a [`bank`], lists to [`append`] to, and changing [`names`].
+//! Workloads of transactions over shards and tables: a [`bank`], lists to [`append`] to, [`orders`] with their
+//! lines, and changing [`names`].
 //!
 //! A transaction commits in one log entry if its shards are guests of one carrier, and otherwise in two phases. In a
-//! calm cluster of three nodes, all shards would be guests. So the first two each make one of their shards leave its carrier
+//! calm cluster of three nodes, all shards would be guests. So the first three each make one of their shards leave its carrier
 //! every few seconds ([`unsettle`]). The shard joins again by itself.
 
 pub(super) mod append;
 mod backups;
 pub(super) mod bank;
 pub(super) mod names;
+pub(super) mod orders;
 
 use std::time::Duration;
 
+use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
+use serde_json::Value;
 use trivet::client::{Admin, Client};
-use trivet::types::{Error, Reason, Timestamp};
+use trivet::types::{Error, ReadLevel, Reason, Timestamp, Token};
 
 use super::Context;
-use super::access::TIMEOUT;
-use super::worker::{pace, random};
+use super::access::{Access, TIMEOUT};
+use super::worker::{Worker, pace, random};
 
 /// Mean time between two departures from a carrier, for each workload.
 const LEAVE_EVERY: Duration = Duration::from_secs(4);
@@ -45,6 +49,24 @@ async fn leave(admin: &Admin, table: &str, random: &mut StdRng) -> Result<(), Er
     }
     let Some(&(shard, to)) = moves.choose(random) else { return Ok(()) };
     admin.transfer_leader(shard, to).await
+}
+
+/// Chooses the replicas and the level for a read of a view. `written` is the version of a recent transaction.
+fn draw_view_read(worker: &mut Worker, view: &str, written: Option<Timestamp>) -> (Access, ReadLevel) {
+    let level = match (worker.random.random_range(0..6), written) {
+        (0, _) => ReadLevel::Linearizable,
+        (1, Some(timestamp)) => ReadLevel::AtLeast(Token { timestamp }),
+        (2, Some(timestamp)) => ReadLevel::AsOf(timestamp),
+        (3, _) => ReadLevel::MaxAge(Duration::from_secs(1)),
+        _ => ReadLevel::Any,
+    };
+    let access = worker.access.of_table(view);
+    (if worker.random.random_bool(0.5) { access.of_any_replica() } else { access }, level)
+}
+
+/// A row of a view as a history shows it. Anything but JSON becomes a text, which no checker accepts.
+fn document(value: &[u8]) -> Value {
+    serde_json::from_slice(value).unwrap_or_else(|_| String::from_utf8_lossy(value).into())
 }
 
 /// Runs `work` to its end. Returns `None` if the stop signal comes first.
