@@ -116,6 +116,7 @@ check_units_peers() { cargo test -p trivet-cli --features peers --lib bench::; }
 check_jepsen_1() { jepsen_half 1; }
 check_jepsen_2() { jepsen_half 2; }
 check_manual() { needs_binary && test_prerequisites && tests/manual/run; }
+check_tpch() { needs_binary && test_prerequisites && tests/tpch/run; }
 
 check_simulation_seeds() {
   [ "$LONG" = no ] || export TRIVET_SEEDS=${TRIVET_SEEDS:-0..5000} TRIVET_LINK_SEEDS=${TRIVET_LINK_SEEDS:-0..1000}
