@@ -38,6 +38,11 @@ pub const LINE_COMMANDS_MAX: usize = 8 * QUEUE_COMMANDS_MAX;
 /// Longest time that all writes of a shard may wait until they are proposed: much longer than a disk needs to sync.
 const QUEUE_WAIT_MAX: Duration = Duration::from_millis(100);
 
+/// Maximum number of turns that other tasks get before a proposal, as long as each turn queues further commands.
+const YIELDS_MAX: usize = 4;
+/// With this many commands, the fixed cost of an entry is too small a part to wait for more.
+const COMMANDS_ENOUGH: usize = 64;
+
 /// The limit of one proposal. A larger single command is proposed alone.
 const PROPOSAL_MAX: Size = Size { commands: 1_024, bytes: 1 << 20 };
 /// The limit of one guest's piece while other guests wait. A larger single command is the only one in its piece.
@@ -157,9 +162,7 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
                 None => return,
             }
         }
-        // Let other ready tasks queue their commands first, including tasks that still have to read a request from a
-        // socket.
-        yield_now().await;
+        yield_to_writers(&queue).await;
         while waiting.commands < LINE_COMMANDS_MAX
             && let Ok(pending) = queue.try_recv()
         {
@@ -182,6 +185,17 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
             let _ = canary.send(outcomes.as_ref().map(|_| Outcome::default()).map_err(refusal));
         }
         waiting.distribute(outcomes, proposal, answers);
+    }
+}
+
+/// Lets other ready tasks queue their commands, including tasks that still have to read a request from a socket.
+async fn yield_to_writers<T>(queue: &mpsc::Receiver<T>) {
+    for _ in 0..YIELDS_MAX {
+        let queued = queue.len();
+        yield_now().await;
+        if queue.len() == queued || queue.len() >= COMMANDS_ENOUGH {
+            return;
+        }
     }
 }
 
@@ -388,6 +402,7 @@ fn refusal(error: &ProposeError) -> Error {
 #[cfg(test)]
 mod tests {
     use bytes::Bytes;
+    use futures::FutureExt;
     use trivet_base::types::TableId;
 
     use super::*;
@@ -475,6 +490,20 @@ mod tests {
         let (mut proposal, _) = waiting.gather(Timestamp::ZERO, Clock::system().now());
         let commands = proposal.pieces.remove(0).proposal.expect("a part").commands;
         assert_eq!(commands.iter().map(|command| command.epoch).collect::<Vec<_>>(), [2, 3, 4]);
+    }
+
+    #[tokio::test]
+    async fn the_proposer_yields_again_only_while_a_small_queue_grows() {
+        for (commands_per_turn, expected_turns) in [(0, 1), (1, YIELDS_MAX), (COMMANDS_ENOUGH / 2, 2)] {
+            let (writer, commands) = mpsc::channel(QUEUE_COMMANDS_MAX);
+            let mut yielding = std::pin::pin!(yield_to_writers(&commands));
+            let mut turns = 0;
+            while yielding.as_mut().now_or_never().is_none() {
+                turns += 1;
+                (0..commands_per_turn).for_each(|_| writer.try_send(()).expect("the queue has space"));
+            }
+            assert_eq!(turns, expected_turns);
+        }
     }
 
     #[test]
