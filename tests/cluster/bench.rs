@@ -54,6 +54,35 @@ async fn the_order_job_and_its_parts_leave_exactly_the_orders_that_they_report()
     assert_eq!(job("--only pay").code, 2);
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn the_shop_load_accepts_whole_orders_and_reports_partial_ones() {
+    let cluster = cluster_built_by_cargo(1).await;
+    let trivet = |line: &str| {
+        let mut command = run(Path::new(BUILT_BY_CARGO));
+        command.current_dir(cluster.root()).env("TRIVET_ENDPOINTS", cluster.node(1).address());
+        finish(command.args(line.split(' ')).arg(format!("--deadline={}s", DEADLINE.as_secs())))
+    };
+    trivet("table create shop_orders --hash").ok();
+    trivet("table create shop_lines --hash").ok();
+    for (view, first_line) in [("whole", 1), ("partial", 2)] {
+        let definition = format!(
+            "name = '{view}'\nkind = 'rekeyed'\nshards = 1\n\
+             [[sources]]\ntable = 'shop_orders'\npartition_by = 'user_id'\norder_by = ['-created_ms']\n\
+             [sources.join.lines]\ntable = 'shop_lines'\non = {{ order_id = 'id' }}\nmany = true\n\
+             where = 'doc.position >= {first_line}'"
+        );
+        std::fs::write(cluster.root().join("view.toml"), definition).expect("a file");
+        trivet("view create view.toml --wait").ok();
+    }
+
+    let report = trivet("bench shop whole -o json --users 1 --readers 1 --rate 20 --time 1s --own").json();
+    assert_eq!(report["times"]["write"]["samples"], 20, "{report}");
+    assert_eq!(report["errors"], serde_json::json!({}));
+
+    let partial = trivet("bench shop partial --users 1 --readers 1");
+    assert!(partial.code == 6 && partial.err.contains(" lines: check"), "{partial:?}");
+}
+
 /// Starts a cluster whose nodes run the binary that cargo has built.
 async fn cluster_built_by_cargo(count: u64) -> Cluster {
     let mut cluster = Cluster::of_nodes(count, |node| node.program = BUILT_BY_CARGO.into());

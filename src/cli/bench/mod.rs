@@ -24,6 +24,7 @@ mod record;
 mod redis;
 mod report;
 mod sale;
+mod shop;
 mod stampede;
 mod switch;
 mod target;
@@ -192,6 +193,7 @@ pub struct Args {
 enum Scenario {
     Job(job::Args),
     Sale(sale::Args),
+    Shop(shop::Args),
     Orders(orders::Args),
     Queue(queue::Args),
     Stampede(stampede::Args),
@@ -267,6 +269,7 @@ async fn run_benchmark(args: Args, global: &Global) -> Ended {
     match &args.scenario {
         Some(Scenario::Job(args)) => return Box::pin(job::run(args, global)).await,
         Some(Scenario::Sale(args)) => return Box::pin(sale::run(args, global)).await,
+        Some(Scenario::Shop(args)) => return Box::pin(shop::run(args, global)).await,
         Some(Scenario::Orders(args)) => return Box::pin(orders::run(args, global)).await,
         Some(Scenario::Queue(args)) => return queue::run(args, global).await,
         Some(Scenario::Stampede(args)) => return stampede::run(args, global).await,
