@@ -13,7 +13,7 @@ use trivet::placement::sizing::Sizes;
 use trivet::runtime::simulation::Scope;
 use trivet::runtime::{Clock, sleep, timeout};
 use trivet::service::{EntryPoint, services};
-use trivet::storage::{Engine, LogWriter, Memory};
+use trivet::storage::{LogWriter, Memory};
 use trivet::types::{Limits, NodeId, ShardId};
 use trivet::views::ScrubOptions;
 
@@ -83,12 +83,25 @@ impl Member {
     }
 }
 
+/// A node that has started, and has not crashed or stopped since.
+#[derive(Clone)]
+pub struct RunningNode {
+    pub scope: Scope,
+    pub node: Arc<Node>,
+    pub engine: Arc<Memory>,
+}
+
+/// The running nodes, for tasks that work while the nemesis has the cluster.
+pub type RunningNodes = Arc<Mutex<BTreeMap<Host, RunningNode>>>;
+
 /// All nodes and their network.
 pub struct Cluster {
     /// The nodes, in the order of their ids.
     pub members: Vec<Member>,
     /// The network that connects them.
     pub network: Network,
+    /// The nodes that run.
+    pub running: RunningNodes,
     plan: Plan,
     report: Report,
     random: Random,
@@ -119,7 +132,7 @@ impl Cluster {
             }
         });
         let members = members.collect();
-        let mut cluster = Cluster { members, network, plan: plan.clone(), report, random };
+        let mut cluster = Cluster { members, network, running: Arc::default(), plan: plan.clone(), report, random };
         (0..cluster.members.len()).for_each(|at| cluster.boot(at));
         cluster
     }
@@ -160,14 +173,14 @@ impl Cluster {
         member.starts += 1;
         let (engine, slot, network) = (member.engine.clone(), member.inside.clone(), self.network.clone());
         let (id, address, report) = (member.id, member.address.clone(), self.report.clone());
+        let running = self.running.clone();
         report.event(format_args!("node {id} starts"));
         scope.spawn(async move {
             // Create the clock inside the scope, because each scope has its own wall clock.
             let clock = Clock::steady();
             let options = NodeOptions { clock: clock.clone(), ..options };
-            let engine: Arc<dyn Engine> = engine;
             let writer = LogWriter::start(engine.clone()).expect("a task can be started");
-            let node = match Node::start(options, engine, writer.clone()).await {
+            let node = match Node::start(options, engine.clone(), writer.clone()).await {
                 Ok(node) => node,
                 Err(error) => return report.violation(format!("node {id} cannot start: {error}")),
             };
@@ -175,6 +188,7 @@ impl Cluster {
             let routes = services(EntryPoint::Node(node.clone(), control.clone()), Limits::default(), clock);
             network.serve(&address, id, scope, routes);
             let mut fatal = node.fatal();
+            running.lock().insert(id, RunningNode { scope, node: node.clone(), engine });
             *slot.lock() = Some(Inside { node, control, writer });
             let failed = fatal.wait_for(Option::is_some).await.map(|error| error.clone());
             if let Ok(Some(error)) = failed {
@@ -209,6 +223,7 @@ impl Cluster {
         member.engine = survivor;
         (member.up, member.paused) = (false, false);
         *member.inside.lock() = None;
+        self.running.lock().remove(&member.id);
         self.network.dies(member.id, &member.address, silently);
         if whole == Ok(true) && invariants::every_key_is_owned(&member.engine) != Ok(true) {
             self.report.violation(format!("after a crash, no replica on node {} owns some of the keys", member.id));
@@ -247,6 +262,7 @@ impl Cluster {
         member.engine = member.engine.survivor(unsynced).expect("a temporary directory can be created");
         member.up = false;
         *member.inside.lock() = None;
+        self.running.lock().remove(&member.id);
         self.network.dies(member.id, &member.address, false);
         self.report.count("orderly restarts");
     }

@@ -26,6 +26,9 @@ use super::run::Report;
 use super::transactions::{locks::Locks, steps};
 use super::views::marks::Marks;
 
+/// Minimum time between two checks of a [sparse](Watch::sparse) watch, in microseconds.
+const SPARSE_PAUSE: u64 = 500_000;
+
 /// A Raft group: its shard and its generation.
 type GroupId = (ShardId, Option<u32>);
 
@@ -55,6 +58,8 @@ pub struct Watch {
     installs: BTreeMap<Host, u64>,
     marks: Marks,
     locks: Locks,
+    /// For a sparse watch: the time before which it checks nothing.
+    rests_until: Option<u64>,
 }
 
 impl Watch {
@@ -69,11 +74,24 @@ impl Watch {
             installs: BTreeMap::new(),
             marks: Marks::default(),
             locks: Locks::default(),
+            rests_until: None,
         }
+    }
+
+    /// A watch that skips most checks, which makes a run much cheaper.
+    pub fn sparse(report: Report) -> Watch {
+        Watch { rests_until: Some(0), ..Watch::new(report) }
     }
 
     /// Checks all running nodes.
     pub fn look(&mut self, cluster: &Cluster) {
+        if let Some(until) = &mut self.rests_until {
+            if self.report.micros() < *until {
+                return;
+            }
+            *until = self.report.micros() + SPARSE_PAUSE;
+        }
+
         for member in &cluster.members {
             let Some(node) = member.node() else { continue };
             let installs = member.engine().installs();

@@ -8,7 +8,7 @@
 //! While clients work, [`nemesis`] causes faults and [`invariants`] checks every replica. Then all faults are repaired,
 //! the cluster must recover in bounded time, and [`oracle`] checks all responses against the history of all keys.
 //!
-//! The runs of [`shop`] have a model of their own, for mirrors, backups and zones.
+//! The runs of [`shop`] have a model of their own, for mirrors, backups and zones. So do those of [`cuts`], for joins.
 //!
 //! ```text
 //! tests/run simulation        the default seeds, the planted faults, and the tests of the harness
@@ -19,6 +19,7 @@
 
 mod cluster;
 mod crowd;
+mod cuts;
 mod driver;
 mod entropy;
 mod first_candidate;
@@ -124,7 +125,8 @@ fn a_new_shard_survives_the_loss_of_its_first_candidate() {
 #[ignore = "slice simulation"]
 fn two_simulations_with_the_same_seed_produce_the_same_trace() {
     let mut lines = 0;
-    let forced = [Scenario::Link, Scenario::Mirror, Scenario::Zones].map(|scenario| (1, Some(scenario)));
+    let forced =
+        [Scenario::Link, Scenario::Mirror, Scenario::Zones, Scenario::Cuts].map(|scenario| (1, Some(scenario)));
     for (seed, scenario) in (0..8).map(|seed| (seed, None)).chain(forced) {
         let (one, other) = (driver::trace(seed, scenario), driver::trace(seed, scenario));
         let difference = one.lines().zip(other.lines()).position(|(one, other)| one != other);

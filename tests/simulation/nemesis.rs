@@ -19,7 +19,7 @@ use super::network::{LinkOptions, links_between};
 use super::plan::{Fault, Plan};
 use super::run::{Report, replica_states};
 use super::workload::TABLE;
-use super::{links, names, shop, transactions, views, zones};
+use super::{cuts, links, names, shop, transactions, views, zones};
 
 /// Interval between two checks of the invariants.
 const LOOK_EVERY: Duration = Duration::from_millis(25);
@@ -54,6 +54,8 @@ const SEALED_MS_MAX: u64 = 30;
 /// balancer.
 const REGROUP_INTERVAL: Duration = Duration::from_millis(5);
 const REGROUP_CHECKS: usize = 240;
+/// Number of checks, one every [`CHECK_INTERVAL`], for a driver that is in the middle of a round.
+const ROUND_CHECKS: usize = 300;
 
 /// The repair of a fault.
 enum Remedy {
@@ -186,6 +188,10 @@ impl Nemesis {
 
     async fn strike(&mut self, cluster: &mut Cluster, watch: &mut Watch, fault: Fault) {
         let Some(at) = self.target(cluster) else { return };
+        self.strike_node(cluster, watch, fault, at).await;
+    }
+
+    async fn strike_node(&mut self, cluster: &mut Cluster, watch: &mut Watch, fault: Fault, at: usize) {
         let hosts: Vec<u64> =
             cluster.members.iter().map(|member| member.id).chain(101..=100 + self.plan.clients).collect();
         let id = cluster.members[at].id;
@@ -211,6 +217,7 @@ impl Nemesis {
             }
             Fault::Steer => zones::steer(cluster, at, &mut self.random, &self.report),
             Fault::LoseZone => self.lose_zone(cluster, watch, at).await,
+            Fault::Driver => self.strike_driver(cluster, watch).await,
             Fault::Restart => {
                 if !cluster.members[at].paused {
                     cluster.stop(at).await;
@@ -321,6 +328,20 @@ impl Nemesis {
         }
     }
 
+    async fn strike_driver(&mut self, cluster: &mut Cluster, watch: &mut Watch) {
+        for _ in 0..ROUND_CHECKS {
+            self.pass(cluster, watch, CHECK_INTERVAL).await;
+            let drives =
+                |member: &Member| !member.paused && member.node().is_some_and(|node| cuts::stores::drives_round(&node));
+            // Not only at the beginning of a round.
+            if let Some(at) = cluster.members.iter().position(drives).filter(|_| self.random.per_mille(100)) {
+                let fault = *self.random.pick(&[Fault::Crash, Fault::Pause, Fault::Partition, Fault::Transfer]);
+                self.report.count("drivers struck during a round");
+                return Box::pin(self.strike_node(cluster, watch, fault, at)).await;
+            }
+        }
+    }
+
     /// At most one disk is lost per run. If a shard lost the disks of a majority, acknowledged data would be lost.
     fn wipe(&mut self, cluster: &mut Cluster, at: usize) {
         if !self.wiped {
@@ -396,6 +417,9 @@ impl Nemesis {
     /// their tables. In a run with views, it is a view or a source in half of the other cases. In a run with a
     /// link, it is the link's table or its view.
     fn table(&mut self, directory: &Directory) -> Option<Arc<TableEntry>> {
+        if let Some(plan) = &self.plan.cuts {
+            return directory.table_by_name(plan.draw_table(&mut self.random)).cloned();
+        }
         let name = match (&self.plan.transactions, &self.plan.views) {
             _ if self.plan.link.is_some() => *self.random.pick(&links::TABLES),
             _ if self.plan.shop.is_some() => *self.random.pick(&shop::TABLES),

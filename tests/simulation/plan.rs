@@ -5,6 +5,7 @@ use std::time::Duration;
 use trivet::raft::{LogBounds, Timers};
 use trivet::runtime::simulation::DiskPace;
 
+use super::cuts::CutPlan;
 use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::links::LinkPlan;
@@ -70,6 +71,8 @@ pub enum Fault {
     Steer,
     /// Once the cluster is healthy, all nodes of a zone fail. The others must serve.
     LoseZone,
+    /// The driver of a view crashes, pauses, is cut off or gives up its leaderships in the middle of a round.
+    Driver,
 }
 
 /// The unsynced batches that a crash loses.
@@ -174,6 +177,8 @@ pub struct Plan {
     pub names: Option<NameCalls>,
     /// The plan for a shop, which replaces all other workloads; `None` if the run has none.
     pub shop: Option<ShopPlan>,
+    /// The plan for views with cuts, which replaces all other workloads; `None` if the run has none.
+    pub cuts: Option<CutPlan>,
 }
 
 impl Plan {
@@ -241,6 +246,7 @@ impl Plan {
             link: None,
             names: None,
             shop: None,
+            cuts: None,
         };
         if let Some(transactions) = &plan.transactions {
             plan.faults.push(Fault::Void);

@@ -20,6 +20,12 @@ fn a_name_that_takes_a_transaction_with_it_is_found() {
     is_found_in(Scenario::CutOffCoordinator, Bug::UnfencedName);
 }
 
+#[test]
+#[ignore = "slice planted"]
+fn a_token_compared_with_the_local_version_of_a_cut_is_found() {
+    is_found_in(Scenario::CalmCuts, Bug::TokenOfTheView);
+}
+
 /// Searches until a seed finds the fault. With `TRIVET_SEEDS`, runs all of these seeds, to show how many find it.
 fn is_found_in(scenario: Scenario, bug: Bug) {
     let name = bug.name();
@@ -76,6 +82,7 @@ found! {
     an_understated_age_is_found: AgeUnderReported;
     a_merge_of_an_unsealed_shard_is_found: UnsealedMerge;
     a_scan_that_skips_keys_after_a_split_is_found: ScanSkipsAtSplit;
+    an_empty_page_that_ends_its_scan_is_found: EmptyPageEndsScan;
     changes_from_a_lagging_replica_are_found: ChangesOfALaggard;
     a_tail_of_changes_with_a_gap_is_found: TailAcrossAGap;
     a_view_row_left_in_its_old_partition_is_found: SkippedViewEvent;
@@ -93,6 +100,19 @@ found! {
     a_time_zone_from_the_build_is_found: ZoneFromBuild;
     a_comparison_that_misses_a_damaged_group_is_found: UncheckedGroupRow;
     a_stale_group_in_the_cache_is_found: StaleGroup;
+    a_round_that_passes_its_goal_is_found: RoundPassesGoal;
+    a_read_that_ignores_the_cut_is_found: ReadIgnoresCut;
+    an_idle_shard_that_writes_before_a_cut_is_found: IdleShardNotRaised;
+    a_second_goal_of_a_round_is_found: SecondGoal;
+    a_cut_lost_in_a_split_is_found: SplitLosesCut;
+    a_page_of_a_round_applied_twice_is_found: PageAppliedTwice;
+    a_deletion_that_beats_a_put_of_its_round_is_found: DeletionBeatsPut;
+    a_cut_during_a_fan_out_is_found: CutDuringFanOut;
+    an_old_document_joined_with_new_matches_is_found: OldChildNewParent;
+    a_visible_row_of_a_step_is_found: StepRowIsRead;
+    a_repair_without_a_round_is_found: NoRoundAfterRepair;
+    a_fetch_beyond_the_cut_is_found: FetchReadsNewest;
+    a_proof_without_a_fetched_table_is_found: FetchedTableNotInProof;
     a_node_that_follows_a_wrong_clock_is_found: ClockFollowedAnywhere;
     a_write_refused_after_it_was_sent_is_found: RefusedAfterSending;
     a_client_that_returns_to_older_rules_is_found: OlderRules;
@@ -118,6 +138,8 @@ found! {
     a_feed_with_an_old_token_is_found: OldFeedToken;
     a_sweep_that_reads_before_a_fed_commit_is_visible_is_found: SweepBeforeVisible;
     a_mark_that_is_fed_before_the_end_of_the_log_is_found: MarkBeforeEnd;
+    a_cut_of_a_link_inside_a_transaction_is_found: CutInsideTransaction;
+    a_mark_that_is_fed_before_its_cut_is_found: MarkBeforeCut;
     a_name_that_changes_hands_without_a_fence_is_found: UnfencedName;
     a_name_that_forgets_the_requests_of_its_former_table_is_found: FormerRequestsForgotten;
     a_switch_that_loses_the_last_writes_is_found: SwitchWithoutLastRound;

@@ -16,6 +16,7 @@ use trivet::wire::admin::NewTable;
 
 use super::cluster::Cluster;
 use super::crowd;
+use super::cuts;
 use super::entropy::{self, Random};
 use super::flood;
 use super::follow::Follower;
@@ -163,9 +164,10 @@ async fn simulate(seed: u64, scenario: Option<Scenario>) -> Verdict {
     report_panics(&report);
     report.event(format_args!("seed {seed}: {plan:?}"));
     let shown = plan.clone();
-    let result = match &plan.shop {
-        Some(shop) => Box::pin(shop::stage::phases(seed, &plan, shop, &report)).await,
-        None => phases(seed, plan, &report).await,
+    let result = match (&plan.shop, &plan.cuts) {
+        (Some(shop), _) => Box::pin(shop::stage::phases(seed, &plan, shop, &report)).await,
+        (_, Some(cuts)) => Box::pin(cuts::stage::phases(seed, &plan, cuts, &report)).await,
+        (None, None) => phases(seed, plan, &report).await,
     };
     if let Err(violation) = result {
         report.violation(violation);

@@ -15,6 +15,7 @@ use trivet::runtime::planted::Bug;
 use trivet::runtime::simulation::DiskPace;
 use trivet::types::LinkAction;
 
+use super::cuts::{CutPlan, ShopView};
 use super::entropy::Random;
 use super::flood::FloodPlan;
 use super::links::{LinkFault, LinkPlan};
@@ -47,6 +48,10 @@ pub enum Scenario {
     Zones,
     /// A shop has one switch, one promotion and two backups, and few faults.
     ShortDay,
+    /// Views with cuts run under the faults that the seed has drawn, with failing drivers, splits and merges.
+    Cuts,
+    /// A view with cuts runs with hardly any faults.
+    CalmCuts,
 }
 
 impl Scenario {
@@ -62,6 +67,8 @@ impl Scenario {
             Scenario::Backup => "backup",
             Scenario::Zones => "zones",
             Scenario::ShortDay => "short-day",
+            Scenario::Cuts => "cuts",
+            Scenario::CalmCuts => "calm-cuts",
         }
     }
 
@@ -76,6 +83,8 @@ impl Scenario {
             Scenario::Backup,
             Scenario::Zones,
             Scenario::ShortDay,
+            Scenario::Cuts,
+            Scenario::CalmCuts,
         ]);
         all.find(|scenario| scenario.name() == name)
     }
@@ -122,6 +131,18 @@ impl Scenario {
                 .short_day(&[Chore::Switch, Chore::Promote, Chore::Backup])
                 .faults(&[Fault::Pause, Fault::Partition])
                 .every_ms(1_000, 2_000),
+            Scenario::Cuts => {
+                let plan = Plan { nodes: drawn.nodes, ..plan }.cuts(CutPlan::draw(&mut random));
+                let mut plan = plan.faults_of(drawn).every_ms(200, 900).lasting_ms(50, 1_000);
+                if random.per_mille(700) {
+                    // With the drawn latencies, a run has only a few rounds.
+                    plan = Plan { log: LogBounds::default(), ..plan.fast() }.latency_ms(0, 2);
+                }
+                plan.faults.retain(|&fault| fault != Fault::Void);
+                plan.faults.extend([Fault::Driver, Fault::Split, Fault::Merge].repeat(plan.faults.len() / 3));
+                plan
+            }
+            Scenario::CalmCuts => plan.cuts(CutPlan::of(ShopView::UserOrders)),
             // With equal latencies, both other replicas vote before the candidate can win.
             Scenario::LostFirstCandidate => plan.faults(&[Fault::WipeFirstCandidate]).latency_ms(10, 10).sync_ms(0),
         }
@@ -172,6 +193,8 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::TornGuests => Plan { loss: Loss::LastBatch, ..plan }.carriers().faults(&[Crash]).lasting_ms(50, 200),
         // A forwarded write must lose its response, and its deadline must end before a retry succeeds.
         Bug::ForgottenAttempt => Plan { hasty: true, ..plan }.resets_per_100k(2_000),
+        // A scan must be forwarded to an empty shard.
+        Bug::EmptyPageEndsScan => Plan { tags: 1, shards: 3, ..plan },
         // A call must be under way while its shard is split.
         Bug::WrongEpochAccepted | Bug::ScanSkipsAtSplit => plan.latency_ms(1, 15).faults(&[Split, Split, Merge]),
         // A write must be acknowledged while a follower waits for a proof of its age.
@@ -214,6 +237,33 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
             let plan = Plan { storm: ms(8_000), ..plan }.views(false).fast().short_logs();
             plan.faults(&[Partition, Snapshot, Pause]).every_ms(800, 1_500).lasting_ms(500, 1_500)
         }
+        // The ordinary calls suffice: writes and reads during a round, changed foreign keys, scans of the whole view.
+        Bug::RoundPassesGoal | Bug::ReadIgnoresCut | Bug::StepRowIsRead | Bug::OldChildNewParent => {
+            plan.cuts(CutPlan::of(ShopView::BestSellers))
+        }
+        // A page must end among the lines of a changed product.
+        Bug::CutDuringFanOut => plan.cuts(CutPlan::of(ShopView::CityOrders)).fast(),
+        // Both join values must lead to the same row of the next step.
+        Bug::DeletionBeatsPut => plan.cuts(CutPlan::of(ShopView::CityOrders)),
+        // A fetched row must change alone, just before a read.
+        Bug::FetchReadsNewest | Bug::FetchedTableNotInProof => {
+            plan.cuts(CutPlan::of(ShopView::UserOrders)).fast().sync_ms(5)
+        }
+        // A write must have its version, but not be applied, while a round with a later goal reads its shard.
+        Bug::IdleShardNotRaised => plan
+            .cuts(CutPlan { think: ms(20), ..CutPlan::of(ShopView::Parts) })
+            .fast()
+            .sync_ms(20)
+            .lost_per_mille(5)
+            .faults(&[SlowDisk]),
+        // Another driver must finish a round that has changed a sum.
+        Bug::SecondGoal | Bug::PageAppliedTwice => plan.cuts(CutPlan::of(ShopView::Demand)).faults(&[Driver]),
+        Bug::SplitLosesCut => plan.cuts(CutPlan::of(ShopView::Parts)).faults(&[Split]),
+        // No write may cause the round instead.
+        Bug::NoRoundAfterRepair => Plan {
+            storm: ms(1),
+            ..plan.cuts(CutPlan { is_damaged_at_rest: true, ..CutPlan::of(ShopView::BestSellers) })
+        },
         // While one clock is hours off, the others must agree.
         Bug::ClockFollowedAnywhere => Plan { jump_ms: 2_000, ..plan }.faults(&[Hours]),
         // Calls must wait so long that the client refuses some, while others are unanswered.
@@ -266,6 +316,11 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         // A sweep must read a row whose change is applied, but not yet visible.
         Bug::SweepBeforeVisible => {
             plan.fast().link(LinkPlan { think: ms(150), invisible: ms(400), lag: ms(0), ..link })
+        }
+        // A cut must fall between two messages of a transaction, or between a commit and its arrival.
+        Bug::CutInsideTransaction | Bug::MarkBeforeCut => {
+            let link = LinkPlan { think: ms(100), invisible: ms(0), lag: ms(150), latency: ms(30), ..link };
+            Plan { storm: ms(8_000), ..plan }.fast().link(link.with_whole_transactions())
         }
         // The log must lag by more than the interval of the marks.
         Bug::MarkBeforeEnd => {
@@ -377,6 +432,11 @@ impl Plan {
     /// A shop. Clocks differ little, because a switch needs that.
     fn shop(self, shop: ShopPlan) -> Plan {
         Plan { shop: Some(shop), clients: 5, storm: ms(25_000), skew_ms: self.skew_ms.min(100), jump_ms: 100, ..self }
+    }
+
+    /// Views with cuts. Clocks differ by seconds at most, because transactions need that.
+    fn cuts(self, cuts: CutPlan) -> Plan {
+        Plan { cuts: Some(cuts), clients: 2, storm: ms(3_000), jump_ms: 2_000, ..self }
     }
 
     /// A busy shop whose operator does each chore about once, on fast disks and links.
