@@ -71,6 +71,25 @@ fn assert_refuses_transactions(cluster: &Cluster) {
     }
 }
 
+/// Checks that the views of [`Level::VIEW_CUTS`] are refused with the way out.
+fn assert_refuses_views_with_cuts(cluster: &Cluster) {
+    let path = cluster.root().join("too-early.toml");
+    for (top, source) in [
+        ("aggregates.n = 'count'", "partition_by = 'a', join.j = { table = 'plain', on = { a = 'b' } }"),
+        ("aggregates.n = 'count'", "partition_by = 'a', fetch.f = { table = 'plain', key = '{a}', include = ['b'] }"),
+        ("aggregates.n = 'count'", "partition_by = 'a', group_by = ['b']"),
+        ("aggregates.n = 'count'", "partition_by = []"),
+        ("aggregates.n = 'count_distinct(b)'", "partition_by = 'a'"),
+        ("aggregates.n = 'count'\nwhole_transactions = true", "partition_by = 'a'"),
+    ] {
+        let view =
+            format!("name = 'too-early'\nkind = 'aggregate'\n{top}\nsources = [{{ table = 'plain', {source} }}]");
+        std::fs::write(&path, &view).expect("written");
+        let refused = cluster.trivet(&["view", "create", path.to_str().expect("text")]);
+        assert!(refused.code == 1 && refused.err.contains("run `trivet cluster upgrade` first"), "{view}: {refused:?}");
+    }
+}
+
 /// Checks that the view `by_note` of a release leaves out a row with a time to live until the view is rebuilt.
 async fn assert_only_a_rebuild_adds_expiring_rows(cluster: &Cluster) {
     // The keys share a shard, so a view that has applied the second write has also applied the first.
@@ -96,6 +115,9 @@ pub fn raise(cluster: &Cluster, from: Level) {
     assert_marked(cluster, from);
     if from < Level::TRANSACTIONS {
         assert_refuses_transactions(cluster);
+    }
+    if from < Level::VIEW_CUTS {
+        assert_refuses_views_with_cuts(cluster);
     }
     for _ in 0..2 {
         let said = cluster.trivet(&["cluster", "upgrade"]).ok();
