@@ -11,7 +11,18 @@ const KEY: &str = "idempotency-key: once";
 const CONDITIONS: [(&str, &str); 3] =
     [("if-match", "\"1\""), ("if-none-match", "*"), ("if-unmodified-since", "Thu, 01 Jan 1970 00:00:00 GMT")];
 /// The unary methods of `Kv` that a repeat cannot harm.
-const HARMLESS: [&str; 8] = ["Get", "BatchGet", "ScanPage", "Lookup", "History", "ChangesPage", "Snapshot", "Claim"];
+const HARMLESS: [&str; 10] = [
+    "Get",
+    "BatchGet",
+    "ScanPage",
+    "Lookup",
+    "FilteredScan",
+    "FilteredLookup",
+    "History",
+    "ChangesPage",
+    "Snapshot",
+    "Claim",
+];
 
 /// A message that a method refuses only if it looks at the key: it has an id of its own, or cannot be protected.
 fn message_beside_key(path: &str) -> serde_json::Value {
