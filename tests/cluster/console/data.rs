@@ -47,6 +47,7 @@ async fn the_console_shows_orders_rows_views_and_any_bytes() {
     an_order_is_found_with_the_keyboard(&browser, &cluster).await;
     the_pages_of_a_table_have_each_row_once(&browser, &cluster).await;
     a_view_is_read_by_value(&browser, &cluster).await;
+    groups_are_read_in_their_order(&browser, &cluster).await;
     a_history_has_each_version_once(&browser, &cluster).await;
     any_bytes_are_shown_as_text(&browser, &cluster).await;
     assert_eq!(browser.value(INDENTS_LIKE_THE_BROWSER).await, serde_json::Value::Null);
@@ -163,7 +164,13 @@ async fn a_view_is_read_by_value(browser: &Browser, cluster: &Cluster) {
 
     browser.go("rows?table=by_user").await;
     browser.counts(KEYS, 4).await;
-    browser.fill("value0", "a n/a").await;
+    for (user, filter, key) in [("", "amount > 40", "s-4"), ("a n/a", "status != paid", "s-3")] {
+        browser.fill("value0", user).await;
+        browser.fill("filter", filter).await;
+        browser.click(".search [type=submit]").await;
+        browser.until(KEYS, filter, |shown| shown.len() == 1 && shown[0].ends_with(key)).await;
+    }
+    browser.fill("filter", "").await;
     for (conditions, keys) in [("", &["s-3", "s-2", "s-1"][..]), ("status = paid, amount >= 10", &["s-2"][..])] {
         browser.fill("where", conditions).await;
         browser.click(".search [type=submit]").await;
@@ -186,6 +193,26 @@ async fn a_view_is_read_by_value(browser: &Browser, cluster: &Cluster) {
     browser.shows("pre", r#""partition_by": "user""#).await;
     browser.shows(".notice", &format!("1 bad document in sales, such as {MARKUP}")).await;
     browser.check("view-definition").await;
+}
+
+async fn groups_are_read_in_their_order(browser: &Browser, cluster: &Cluster) {
+    let file = cluster.root().join("groups.toml");
+    let definition = "name = 'groups'\nkind = 'aggregate'\nshards = 1\norder_by = ['-n']\naggregates.n = 'count'\n\
+                      [[sources]]\ntable = 'sales'\npartition_by = []\ngroup_by = ['user']\n\
+                      fetch.note = { table = 'sales', key = '{user}', include = ['text'] }";
+    std::fs::write(&file, definition).expect("written");
+    cluster.trivet(&["view", "create", &file.to_string_lossy(), "--wait"]).ok();
+    browser.visit("tables").await;
+    browser.shows("tr:has(a[href='#rows?table=groups']) [data-name=State]", "Healthy").await;
+
+    browser.go("rows?table=groups").await;
+    browser.counts(KEYS, 2).await;
+    browser.fill("where", "n >= 2").await;
+    browser.click(".search [type=submit]").await;
+    browser.until(KEYS, "the key of one group", |keys| keys.len() == 1 && keys[0].starts_with("{all}")).await;
+
+    browser.click(".tabs a:last-child").await;
+    browser.shows(".notice", "fetch.note finds no row of sales").await;
 }
 
 async fn a_history_has_each_version_once(browser: &Browser, cluster: &Cluster) {
