@@ -28,6 +28,8 @@ use super::proposer::PendingKind;
 const CHECKSUM_MARK_AGE_MAX: Duration = Duration::from_secs(60);
 /// Minimum number of milliseconds by which the horizon advances, so that trimming costs few log entries.
 const HORIZON_STEP_MS: u64 = 30_000;
+/// The least history of a view with cuts. The later pages of a scan read the cut of the first one.
+const CUTS_KEPT_MS: u64 = 60_000;
 /// How long a pin lasts after its last renewal.
 const PIN_LASTS: Duration = Duration::from_secs(60);
 /// How much history a pin can hold back beyond the window: one day. A view that takes longer to build needs a source
@@ -115,7 +117,9 @@ impl Shard {
         if let Ok(Ok(bytes)) = spawn_blocking(move || engine.bytes_in(&start, &end)).await {
             self.load.set_bytes(bytes);
         }
-        let horizon_ms = self.clock.wall_ms().saturating_sub(self.shard_queue.history_ms.load(Ordering::Relaxed));
+        let least_ms = if state.rounds.cut.number > 0 { CUTS_KEPT_MS } else { 0 };
+        let history_ms = self.shard_queue.history_ms.load(Ordering::Relaxed).max(least_ms);
+        let horizon_ms = self.clock.wall_ms().saturating_sub(history_ms);
         let horizon = Timestamp::from_millis(horizon_ms).min(state.horizon_max());
         let horizon = self.pins.bound(horizon, held, now).min(horizon_max);
         // For an idle shard, the last step may be shorter than the minimum. Otherwise the horizon would never pass the

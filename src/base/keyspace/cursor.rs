@@ -7,9 +7,11 @@
 use bytes::{BufMut, Bytes};
 
 use super::Layout;
-use crate::types::{Error, Partitioning, Reason, Result, ScanBounds};
+use crate::types::{Error, Partitioning, Reason, Result, ScanBounds, Timestamp};
 
 const FORMAT: u8 = 1;
+/// Begins a [`CursorCut`]. No encoded key contains these bytes.
+const CUT_MARK: &[u8] = b"\0\0cut\0\0";
 
 /// A position in a scan.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,11 +52,49 @@ impl ScanCursor {
         if u32::from_be_bytes(*scan) != fingerprint(layout, bounds, reverse) {
             return refuse("belongs to a scan of another table, of other bounds or in the other direction");
         }
+        let next = CursorCut::split_off(next).map_or(next, |(key, _)| key);
         let plan = layout.scan_range(bounds.unfiltered())?;
         if !plan.ranges.iter().any(|(start, end)| &start[..] <= next && next <= &end[..]) {
             return refuse("points outside of the scan");
         }
         Ok(ScanCursor { next: Bytes::copy_from_slice(next) })
+    }
+}
+
+/// The cut at which the scan of a view continues. It follows the key, so released clients still route by the cursor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct CursorCut {
+    /// The version of the first page.
+    pub version: Timestamp,
+    /// The time from which the source age of that page counts, in milliseconds since 1970.
+    pub source_complete_ms: Option<u64>,
+}
+
+impl CursorCut {
+    /// The cut in an encoded cursor. [`ScanCursor::decode`] checks the cursor.
+    pub fn of(cursor: &[u8]) -> Option<CursorCut> {
+        let (body, _checksum) = cursor.split_last_chunk::<4>()?;
+        CursorCut::split_off(body).map(|(_, cut)| cut)
+    }
+
+    /// Adds the cut to an encoded cursor without one.
+    pub fn add_to(self, cursor: &[u8]) -> Bytes {
+        let mut out = cursor[..cursor.len().saturating_sub(4)].to_vec();
+        out.put_slice(CUT_MARK);
+        out.put_u64(self.version.0);
+        out.put_u64(self.source_complete_ms.unwrap_or(0));
+        out.put_u32(crc32fast::hash(&out));
+        out.into()
+    }
+
+    fn split_off(body: &[u8]) -> Option<(&[u8], CursorCut)> {
+        let (body, complete_ms) = body.split_last_chunk()?;
+        let (body, version) = body.split_last_chunk()?;
+        let cut = CursorCut {
+            version: Timestamp(u64::from_be_bytes(*version)),
+            source_complete_ms: Some(u64::from_be_bytes(*complete_ms)).filter(|&ms| ms > 0),
+        };
+        Some((body.strip_suffix(CUT_MARK)?, cut))
     }
 }
 

@@ -47,7 +47,7 @@ mod view;
 mod watermarks;
 
 pub use changes_cursor::{CHANGES_CURSOR_BYTES_MAX, ChangesCursor, Part};
-pub use cursor::ScanCursor;
+pub use cursor::{CursorCut, ScanCursor};
 pub use layout::Layout;
 pub use scan::{Filter, ScanPlan};
 pub use shard_map::ShardMap;

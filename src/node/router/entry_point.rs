@@ -157,6 +157,9 @@ impl Router {
 
         self.requests.of(request).increment(1);
         let boxed = match request {
+            Request::Scan(_) if entry.descriptor.has_cuts() && !context.forwarded => {
+                self.scan_one_cut(entry, stored(), context).boxed()
+            }
             _ if self.depends_on_role(entry, request, &context) => self.read_by_role(entry, stored(), context).boxed(),
             Request::Write(write) => return Left(Left(self.write(entry, write, context).map_ok(Response::Written))),
             Request::Read(read) if !is_view => {

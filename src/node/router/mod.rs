@@ -16,7 +16,7 @@
 //!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
 //!   them need no update of the replica.
 //! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `source_versions`: what the next cut needs;
-//!   `source_cuts`: how far links and mirrors let it go; `anchor`: where its rounds are driven.
+//!   `source_cuts`: how far links and mirrors let it go; `anchor`: where its rounds are driven; `cut_scans`: the same cut for all pages of a scan.
 //! - `source_age`: how far an answer can be behind the sources of links.
 //! - `roles`: reads in a pair of clusters; `at_cut`: those of a mirror; `cuts`: what a node knows about the cut;
 //!   `confirming`: how it learns that.
@@ -32,6 +32,7 @@ mod catalog;
 mod changes;
 mod confirming;
 mod copied_history;
+mod cut_scans;
 mod cuts;
 mod entry_point;
 mod feeding;

@@ -14,8 +14,8 @@ use trivet_base::keyspace::ScanCursor;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{
-    Answer, Error, Header, Level, Page, Reason, Request, Response, Result, ScanBounds, ScanRequest, ShardDescriptor,
-    TableId,
+    Answer, Error, Header, Level, Page, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest,
+    ShardDescriptor, TableId,
 };
 use trivet_shard::{PageRequest, Shard};
 
@@ -54,7 +54,8 @@ impl Router {
         let cursor_at = |next: Bytes| ScanCursor { next }.encode(layout, &scan.bounds, scan.reverse);
         let limits = &self.limits;
         let mut page = Page::default();
-        let mut header = None;
+        let mut header: Option<Header> = None;
+        let has_cuts = entry.descriptor.has_cuts();
         let mut entry = entry.clone();
         while selection.has_budget() {
             let Some((start, end)) = rest.next_range().cloned() else { break };
@@ -70,6 +71,7 @@ impl Router {
             assert!(start < end, "a scan selected {}, which owns no part of its range", descriptor.id);
             // A page shows a single point in time only if it comes from a single read.
             assert!(page.count == 0, "a page with {} rows is continued in {}", page.count, descriptor.id);
+            let level = header.as_ref().filter(|_| has_cuts).map_or(scan.level, |first| ReadLevel::AsOf(first.as_of));
             let request = PageRequest {
                 start: start.clone(),
                 end: end.clone(),
@@ -77,7 +79,7 @@ impl Router {
                 count_only: selection.shard_counts(),
                 rows_max: selection.rows_to_read(),
                 bytes_max: limits.page_bytes_max,
-                level: scan.level,
+                level,
             };
             let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
                 let request = request.clone();
@@ -110,8 +112,9 @@ impl Router {
                 }
             };
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
-            let remote = || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), ..scan.clone() });
-            let any_replica = copies_may_answer(scan.level, scan.any_replica);
+            let remote =
+                || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), level, ..scan.clone() });
+            let any_replica = copies_may_answer(level, scan.any_replica);
             let policy =
                 RoutePolicy { any_replica, repeatable: true, only_anchor: false, at_fence: AtFence::of(scan.level) };
             let routed = match self.routing.route_with(&entry, &start, policy, context, local, remote).await {
@@ -130,12 +133,15 @@ impl Router {
                     if let Some(learning) = learn_source_age(&self.member, &served, shard.id, context.deadline) {
                         learning.await;
                     }
-                    header = Some(after_empty_pages(self.header(&served, &shard), header));
+                    header = Some(after_empty_pages(self.header(&served, &shard), header, has_cuts));
                     served.body
                 }
                 // The other node has built a complete page, including the cursor.
                 Routed::There(Response::Page(answer)) => {
-                    return Ok(Answer { header: after_empty_pages(answer.header, header), body: answer.body });
+                    return Ok(Answer {
+                        header: after_empty_pages(answer.header, header, has_cuts),
+                        body: answer.body,
+                    });
                 }
                 Routed::There(_) => return Err(mismatched()),
             };
@@ -166,11 +172,13 @@ impl Router {
 }
 
 /// The header of a page that follows skipped ones. Those may be empty only because their shards are behind.
-fn after_empty_pages(mut header: Header, skipped: Option<Header>) -> Header {
-    if let Some(skipped) = skipped {
-        header.age = header.age.zip(skipped.age).map(|(own, skipped)| own.max(skipped));
-        header.include_source_age(skipped.source_age);
+fn after_empty_pages(mut header: Header, skipped: Option<Header>, is_same_cut: bool) -> Header {
+    let Some(skipped) = skipped else { return header };
+    if is_same_cut {
+        return Header { age: skipped.age, source_age: skipped.source_age, ..header };
     }
+    header.age = header.age.zip(skipped.age).map(|(own, skipped)| own.max(skipped));
+    header.include_source_age(skipped.source_age);
     header
 }
 

@@ -31,7 +31,12 @@ impl CutAtAsk {
     pub(crate) async fn answer(&self, member: &Member, deadline: Instant) -> Result<ViewCut> {
         let anchor = member.hosted(self.anchor)?;
         let keys = std::slice::from_ref(&self.key.0);
-        let row = anchor.read(anchor.epoch(), keys, ReadLevel::AsOf(self.at), deadline).await?.body.pop().flatten();
+        let mut served = if self.at <= anchor.state().last_timestamp {
+            anchor.read_settled(keys, self.at, deadline, |_| Ok(true)).await?
+        } else {
+            anchor.read(anchor.epoch(), keys, ReadLevel::AsOf(self.at), deadline).await?
+        };
+        let row = served.body.pop().flatten();
         row.map_or(Ok(ViewCut::default()), |row| decode_cut(&row.value))
     }
 }

@@ -126,7 +126,7 @@ impl Shard {
 
         if Timestamp::ZERO < at && at < state.trimmed.within(start, end) {
             let text = format!(
-                "the view needs version {at}, but history reaches back to {}: read at a later one",
+                "the view needs version {at}, but history reaches back to {}: begin the read again at a later one",
                 state.horizon
             );
             return Err(Error::new(Reason::HistoryTrimmed, text));
