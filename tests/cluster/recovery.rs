@@ -183,3 +183,74 @@ async fn a_lone_survivor_names_the_next_step_before_and_after_its_recovery_and_c
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice cluster"]
+async fn views_equal_their_tables_after_one_side_has_lost_writes_in_a_recovery() {
+    const LOSING: [u64; 3] = [1, 2, 3];
+    const KEEPING: [u64; 3] = [3, 4, 5];
+    let mut cluster = Cluster::of(5).await;
+    let root = cluster.root().to_owned();
+    let path = |name: &str| root.join(name).to_str().expect("a path of text").to_owned();
+    cluster.trivet(&["cluster", "pause"]).ok();
+
+    for table in ["lost", "kept"] {
+        cluster.create_hash_table(table, 1).await;
+        cluster.trivet(&["put", table, "k", r#"{"n":1}"#]).ok();
+    }
+    let views = [("plain", "lost", false, 1), ("ahead", "lost", true, 1), ("behind", "kept", true, 10)];
+    for (view, table, has_cuts, _) in views {
+        let definition = format!(
+            "name = '{view}'\nkind = 'aggregate'\nshards = 1\nwhole_transactions = {has_cuts}\naggregates.n = 'sum(n)'\n\
+             [[sources]]\ntable = '{table}'\npartition_by = []"
+        );
+        std::fs::write(path(view), definition).expect("written");
+        cluster.trivet(&["view", "create", &path(view), "--wait"]).ok();
+    }
+    for (table, wanted) in
+        [("lost", LOSING), ("plain", KEEPING), ("ahead", KEEPING), ("kept", KEEPING), ("behind", LOSING)]
+    {
+        let shard = cluster.shards(table).await.remove(0);
+        let hosts: BTreeSet<u64> = shard.replicas.iter().map(|replica| replica.node).collect();
+        let wanted = BTreeSet::from(wanted);
+        for (from, to) in hosts.difference(&wanted).zip(wanted.difference(&hosts)) {
+            let line = format!("shard move {} --from {from} --to {to} --wait 60s", shard.id);
+            cluster.trivet(&line.split(' ').collect::<Vec<_>>()).ok();
+        }
+        cluster.checksums_equal(table).await;
+    }
+
+    cluster.kill(1);
+    let kv = cluster.kv(4);
+    for table in ["lost", "kept"] {
+        eventually("the row is written", || async { kv.clone().put(put(table, "k", r#"{"n":10}"#)).await }).await;
+    }
+    for (view, ..) in views {
+        shows_total(&cluster, view, 10).await;
+    }
+    (2..=5).for_each(|id| cluster.kill(id));
+
+    let survivors = [1, 4, 5].map(|id| (id, cluster.node(id).directory.to_string_lossy().into_owned()));
+    for (id, directory) in &survivors {
+        std::fs::write(path(&format!("{id}.json")), debug(&["collect", "--data", directory]).ok()).expect("written");
+    }
+    debug(&["plan", &path("1.json"), &path("4.json"), &path("5.json"), "--lost", "2,3", "--save", &path("plan")]).ok();
+    for (_, directory) in &survivors {
+        debug(&["apply", &path("plan"), "--data", directory, "--yes-i-accept-that-data-may-be-lost"]).ok();
+    }
+    for (id, _) in survivors {
+        cluster.start(id);
+    }
+
+    for (view, _, _, total) in views {
+        shows_total(&cluster, view, total).await;
+    }
+}
+
+async fn shows_total(cluster: &Cluster, view: &str, total: u32) {
+    eventually(&format!("{view} shows {total}"), || async {
+        let said = cluster.trivet(&["get", view, "{all}"]);
+        if said.out.trim() == format!("{{\"n\":{total}}}") { Ok(()) } else { Err(said.said()) }
+    })
+    .await;
+}

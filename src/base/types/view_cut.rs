@@ -17,6 +17,8 @@ pub struct ViewCut {
     pub tables: BTreeMap<TableId, Timestamp>,
     /// The version at which the view's shards have this state. Zero while the cut is only the goal of a round.
     pub local: Timestamp,
+    /// The time of the last recovery from a lost quorum before all rows were derived; 0 if there was none.
+    pub recovery_ms: u64,
 }
 
 impl ViewCut {

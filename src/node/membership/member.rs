@@ -105,6 +105,13 @@ impl Member {
         self.recovery.as_ref()
     }
 
+    /// When the last recovery from a lost quorum was planned, in milliseconds since 1970; 0 if there was none.
+    #[doc(hidden)]
+    pub fn last_recovery_ms(&self) -> u64 {
+        let noted = self.directory().recovery().map(|row| row.made_ms);
+        noted.max(self.recovery().map(|row| row.made_ms)).unwrap_or(0)
+    }
+
     /// The node's clocks.
     pub fn clock(&self) -> &Clock {
         &self.options.clock

@@ -111,7 +111,9 @@ impl Freshness {
         level: ReadLevel,
         deadline: Instant,
     ) -> Result<Reached> {
-        let ready = view.ready || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
+        let predates_recovery =
+            view.has_cuts() && shard.state().rounds.cut.recovery_ms < self.member.last_recovery_ms();
+        let ready = (view.ready && !predates_recovery) || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
         if !ready && view.paused {
             return Err(paused(&entry.descriptor.name).with_retry_after(BUILT_RETRY));
         }
@@ -119,7 +121,7 @@ impl Freshness {
             let text = format!("{} is being built; `trivet view describe` shows the progress", entry.descriptor.name);
             return Err(Error::new(Reason::ViewBehind, text).with_retry_after(BUILT_RETRY));
         }
-        if matches!(level, ReadLevel::AsOf(_)) {
+        if matches!(level, ReadLevel::AsOf(_)) || predates_recovery {
             return Ok(Reached { level, proven: None, source_time: None });
         }
         let known = self.of(entry.descriptor.id);

@@ -78,12 +78,13 @@ fn cut_to_log(cut: &ViewCut) -> log::ViewCut {
         tables: cut.tables.keys().map(|table| table.0).collect(),
         versions: cut.tables.values().map(|version| version.0).collect(),
         local: cut.local.0,
+        recovery_ms: cut.recovery_ms,
     }
 }
 
 fn cut_from_log(cut: log::ViewCut) -> ViewCut {
     let tables = cut.tables.into_iter().map(TableId).zip(cut.versions.into_iter().map(Timestamp)).collect();
-    ViewCut { number: cut.number, base: cut.base, tables, local: Timestamp(cut.local) }
+    ViewCut { number: cut.number, base: cut.base, tables, local: Timestamp(cut.local), recovery_ms: cut.recovery_ms }
 }
 
 fn undecodable() -> Error {

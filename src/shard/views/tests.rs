@@ -253,7 +253,7 @@ fn the_encoding_of_view_commands_is_stable() {
 }
 
 fn goal(number: u64, base: u64) -> ViewCut {
-    ViewCut { number, base, tables: [(TableId(3), Timestamp(10 * number))].into(), local: Timestamp::ZERO }
+    ViewCut { number, base, tables: [(TableId(3), Timestamp(10 * number))].into(), ..ViewCut::default() }
 }
 
 fn page(start: u8, end: u8, value: Option<&'static str>) -> RoundAction {

@@ -29,8 +29,7 @@ use crate::views::{ChangeViewAsk, metrics};
 
 /// Time between the beginnings of two rounds, unless a reader waits.
 const ROUND_INTERVAL: Duration = Duration::from_millis(50);
-/// Interval at which an idle driver checks that all shards still have the cut.
-const CHECK_INTERVAL: Duration = Duration::from_secs(10);
+
 /// Pause after a failure.
 const RETRY_WAIT: Duration = Duration::from_millis(50);
 
@@ -74,10 +73,13 @@ impl Driver {
         let compiled = Compiled::of(&*entry_of(member, self.view)?, &member.directory()).await?;
         let plan = compiled.plan()?;
         let mut cut = self.recover(plan).await?;
-        let mut checked = member.clock().now();
         let mut wanted = self.wanted.subscribe();
 
         loop {
+            if cut.number > 0 && cut.recovery_ms < member.last_recovery_ms() {
+                cut = self.recover(plan).await?;
+            }
+
             let began = member.clock().now();
             let view = entry_of(member, self.view)?;
             let repaired = wanted.borrow_and_update().local;
@@ -90,13 +92,11 @@ impl Driver {
                     .iter()
                     .map(|(&table, &at)| (table, at.max(cut.version_of(table))))
                     .collect();
-                let goal = ViewCut { number: cut.number + 1, base: cut.number, tables, local: Timestamp::ZERO };
+                let recovery_ms = if cut.number == 0 { member.last_recovery_ms() } else { cut.recovery_ms };
+                let goal =
+                    ViewCut { number: cut.number + 1, base: cut.number, tables, local: Timestamp::ZERO, recovery_ms };
                 self.begin(&view, &goal, cut.number, cut.number).await?;
                 cut = Round { newest: repaired, ..self.round(view, plan, &cut, goal) }.finish().await?;
-                checked = began;
-            } else if began - checked >= CHECK_INTERVAL {
-                cut = self.recover(plan).await?;
-                checked = began;
             }
             *self.progress.lock() = None;
 
@@ -124,7 +124,9 @@ impl Driver {
         let asked: Vec<_> = view.shards.iter().map(|shard| RoundStatus::of(member, shard)).collect();
         let statuses = try_join_all(asked).await?;
         let newest_round = statuses.iter().map(RoundStatus::newest_round).fold(anchor.newest_round(), u64::max);
-        if !statuses.iter().all(|status| can_follow(&anchor, status)) {
+
+        // A recovery can take acknowledged entries from any shard of the view or of its tables.
+        if newest_round > 0 && anchor.goal.as_ref().unwrap_or(&anchor.cut).recovery_ms < member.last_recovery_ms() {
             return self.derive_again(view, plan, &anchor, newest_round).await;
         }
 
@@ -161,7 +163,13 @@ impl Driver {
         newest_round: u64,
     ) -> Result<ViewCut> {
         let tables = SourceVersions::of(&self.member, &view, false).await?.into_snapshot()?;
-        let goal = ViewCut { number: newest_round + 1, base: 0, tables, local: Timestamp::ZERO };
+        let goal = ViewCut {
+            number: newest_round + 1,
+            base: 0,
+            tables,
+            local: Timestamp::ZERO,
+            recovery_ms: self.member.last_recovery_ms(),
+        };
         self.begin(&view, &goal, anchor.newest_round(), anchor.cut.number).await?;
 
         let name = &view.descriptor.name;
@@ -226,16 +234,6 @@ impl Driver {
         }
         Some(PinAsk(pins))
     }
-}
-
-/// Whether a shard can take the anchor's next command. It cannot after a lost quorum was recovered from an older replica.
-fn can_follow(anchor: &RoundStatus, shard: &RoundStatus) -> bool {
-    let round = anchor.goal.as_ref().unwrap_or(&anchor.cut);
-    let has_rows = match &anchor.goal {
-        Some(goal) => goal.base == 0 || shard.cut == anchor.cut,
-        None => shard.cut == anchor.cut || shard.cut.number == round.base || shard.newest_round() == round.number,
-    };
-    has_rows && shard.newest_round() <= round.number && shard.cut.number <= anchor.cut.number
 }
 
 /// Returns when another caller wants a version that the cut lacks.
