@@ -49,6 +49,14 @@ pub fn declare(env: &mut Env) {
     declare_function(env, IN, 3, is_in);
 }
 
+/// An index as it was written, before [`count_steps`].
+pub fn written_index(index: &IdedExpr) -> &IdedExpr {
+    match &index.expr {
+        Expr::Call(call) if call.func_name == INDEX => &call.args[0],
+        _ => index,
+    }
+}
+
 /// Makes an expression count its steps. It must still have CEL's own operators.
 pub fn count_steps(expression: &mut IdedExpr) -> Result<()> {
     parts(expression, &mut |part| {

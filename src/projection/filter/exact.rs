@@ -15,9 +15,9 @@ use trivet_base::types::{Error, Result};
 
 use super::evaluation::{Evaluated, Function, declare_function};
 use super::exact_values::{number_of, value_of_number};
-use super::syntax::{parts, wrap};
+use super::syntax::{literal_text, parts, wrap};
 use super::tags::{self, refused, text_of};
-use super::{numbers, time_texts};
+use super::{cost, numbers, time_texts};
 use crate::decimal::DIGITS;
 use crate::exact_number::{ExactNumber, SIDE_DIGITS_MAX};
 use crate::excerpt::shortened;
@@ -128,11 +128,18 @@ pub fn replace_has(part: &mut Expr) {
 
 /// Makes each field of null be null, as in a join without a match.
 pub fn select_through_null(part: &mut Expr) {
-    if let Expr::Select(select) = part
-        && matches!(select.operand.expr, Expr::Select(_))
-    {
-        let name = Expr::Literal(LiteralValue::String(CelString::from(select.field.clone())));
-        wrap(&mut select.operand, NULL_AS_OBJECT, [name]);
+    let (object, name) = match part {
+        Expr::Select(select) => (&mut *select.operand, select.field.clone()),
+        Expr::Call(call) if call.func_name == operators::INDEX => {
+            let Some(name) = call.args.get(1).map(cost::written_index).and_then(literal_text).map(str::to_owned) else {
+                return;
+            };
+            (&mut call.args[0], name)
+        }
+        _ => return,
+    };
+    if !matches!(object.expr, Expr::Ident(_)) {
+        wrap(object, NULL_AS_OBJECT, [Expr::Literal(LiteralValue::String(CelString::from(name)))]);
     }
 }
 

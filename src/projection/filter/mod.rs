@@ -130,15 +130,15 @@ impl Usage {
         if matches!(self.place, Place::Aggregate(_)) {
             exact::add_only_numbers(part);
         }
+        if self.place.computed_name().is_some() {
+            exact::replace_has(part);
+            exact::select_through_null(part);
+        }
         match (&self.place, part) {
             (Place::Partition, Expr::Call(call)) => tags::replace(call).map(|()| tags::require_exact(call)),
             (Place::Where | Place::Partition, _) => Ok(()),
             (_, Expr::Call(call)) => tags::replace(call).and_then(|()| exact::replace(call)),
-            (_, part) => {
-                exact::replace_has(part);
-                exact::select_through_null(part);
-                exact::replace_literal(part, written)
-            }
+            (_, part) => exact::replace_literal(part, written),
         }
     }
 

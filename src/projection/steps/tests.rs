@@ -144,7 +144,9 @@ fn keys_are_found_as_imports_write_them() {
 
 #[test]
 fn a_calculation_with_a_missing_match_leaves_the_other_aggregates_alone() {
-    let definition = BEST_SELLERS.replace("doc.order != null", "true").replace("sum(n)", "sum(n * order.rate)");
+    let definition = BEST_SELLERS
+        .replace("doc.order != null", "true")
+        .replace("sum(n)", "sum(n * order.rate + 0 * doc['order']['rate'])");
     let lines = table(&[json!({"order": 1, "n": 2}), json!({"order": 9, "n": 5})]);
     let view = evaluate(&definition, vec![lines, table(&[json!({"id": 1, "rate": 3})])]);
     assert_eq!(values(&view), json!([{"product": null, "lines": 2, "pieces": 6, "most": 5, "buyers": 0}]));
