@@ -200,12 +200,12 @@ impl Taker<'_> {
         // A mirror is read at its cut, at which its own tables and those that it is still copying may not exist.
         let mut after_cut: Vec<TableDetails> = Vec::new();
         if let Some(cut) = self.origin.cut().await?.filter(|_| names.is_empty()) {
-            let has = |table: &TableId| cut.tables.contains_key(table);
-            (all, after_cut) = all.into_iter().partition(|TableDetails { table, .. }| {
-                table.view.as_ref().map_or(has(&table.id), |view| view.sources.iter().all(has))
-            });
+            (all, after_cut) = all
+                .into_iter()
+                .partition(|TableDetails { table, .. }| table.view.is_some() || cut.tables.contains_key(&table.id));
         }
-        let wanted = |name: &String| wanted(name) && after_cut.iter().all(|details| details.table.name != *name);
+        let is_in_cut = |name: &String| after_cut.iter().all(|details| details.table.name != *name);
+        let wanted = |name: &String| wanted(name) && is_in_cut(name);
         let existing: Vec<String> = all.iter().map(|details| details.table.name.clone()).collect();
         if let Some(name) = names.iter().find(|name| !existing.contains(name)) {
             return Err(BackupError::new(Cause::NotFound, format!("there is no table or view '{name}'")));
@@ -217,7 +217,9 @@ impl Taker<'_> {
         let found = if has_views { admin.views().await? } else { Vec::new() };
         let next: BTreeSet<String> = found.iter().map(|view| name_of_next(&view.table.table.name)).collect();
         let (mut views, mut replacements) = (Vec::new(), Vec::new());
-        for view in found.into_iter().filter(|view| wanted(&view.table.table.name)) {
+        for view in
+            found.into_iter().filter(|view| wanted(&view.table.table.name) && view.sources.iter().all(is_in_cut))
+        {
             let table = view.table.table;
             let definition: serde_json::Value =
                 serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
