@@ -1,6 +1,7 @@
 //! What the nodes answer in each role. The tests feed the shards themselves, so they decide what lies beyond the cut.
 
 pub(super) mod by_hand;
+mod whole_views;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -60,6 +61,8 @@ async fn every_kind_of_read_shows_the_cut_and_its_lag() {
     mirror.create("late").await;
     assert_eq!(value(&stored, "a").await, Some(document(2)));
     assert_eq!(client.snapshot(&["t"]).await, Ok(first));
+    let second = ScanBounds::All.filter(["number = 2".parse().expect("a test")]);
+    assert_eq!((table.count(second.clone()).await, stored.count(second).await), (Ok(0), Ok(2)));
     fails(client.table("late").get("a").await, Reason::SourceBehind, "copying late");
     fails(client.snapshot(&["t", "late"]).await, Reason::SourceBehind, "copying late");
     fails(table.get_with("a", ReadLevel::AsOf(first.next())).await, Reason::InvalidRequest, "later than");

@@ -1,5 +1,6 @@
 //! The promises that hold for every database as a source, tested with two real servers of each engine.
 
+mod cuts;
 mod faults;
 mod lifecycle;
 mod rows;
