@@ -1,10 +1,12 @@
 //! One link for several tables: it changes in place, and handles an administrator's routine work.
 
 use serde_json::Value;
+use trivet::types::{FedRange, Feed};
 
 use crate::harness::{Cluster, eventually};
 use crate::links::servers::{Engine, Server};
 use crate::links::site::Site;
+use crate::load::connect;
 
 const ORDERS: &str = "tables.orders = { from = 'shop.orders', key = '{id}', exclude = ['card'] }\n";
 const ITEMS: &str = "tables.items = { from = 'shop.items', key = '{id}' }\n";
@@ -187,4 +189,38 @@ async fn a_copy_asks_before_it_deletes_most_rows_that_the_source_still_has() {
     assert_eq!(count(), "30\n");
     schema.change("TRUNCATE items").await;
     assert_eq!(count(), "0\n");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice databases"]
+async fn a_table_that_returns_from_further_ahead_repeats_no_change() {
+    let Some(schema) = Schema::start(Engine::Mariadb).await else { return };
+    let site = &schema.site;
+    schema.define("link create", &format!("{ORDERS}{ITEMS}"));
+
+    let client = connect(&site.cluster).await;
+    let orders = client.table("orders");
+    let link = client.admin().links().await.expect("listed")[0].row.id;
+    let pause_and_claim = async || {
+        site.run("link pause shop").ok();
+        let token = client.snapshot(&[]).await.expect("a snapshot").0;
+        (token, orders.claim(link, token).await.expect("claimed").ranges.remove(0))
+    };
+    let (_, early) = pause_and_claim().await;
+    site.run("link resume shop").ok();
+    schema.change("INSERT INTO items VALUES (1, 'a')").await;
+    schema.change("UPDATE items SET note = 'b'").await;
+    schema.define("link alter", ORDERS);
+
+    // The remaining table gets the position that it would have if all its feeds since had failed.
+    let (token, FedRange { start, end, position }) = pause_and_claim().await;
+    let feed = Feed { link, token, start, end, from: position, to: early.position, ..Feed::default() };
+    assert!(orders.feed(feed).await.expect("fed").applied);
+
+    site.write("shop.toml", &format!("[links.shop]\nfrom.connections = ['db']\n{ORDERS}{ITEMS}"));
+    site.run("link alter shop.toml").ok();
+    site.run("link resume shop").ok();
+    site.wait("shop").ok();
+    let versions = client.table("items").history("1", None, 10).await.expect("a history").body.rows;
+    assert_eq!(versions.len(), 2, "{versions:?}");
 }
