@@ -172,6 +172,7 @@ fn the_mysql_demo_survives_its_kills_and_finds_no_difference() {
     for words in ["ord-000024  refunded", "SOURCE_BEHIND", "kill -9 of node", "compared 500 rows, no differences"] {
         assert!(out.contains(words), "{words}: {out}");
     }
+    assert!(out.contains("Customer 00005   39.97  3 x Album, 1 x Gift box"), "{out}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
