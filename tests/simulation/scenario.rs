@@ -139,6 +139,7 @@ impl Scenario {
                     plan = Plan { log: LogBounds::default(), ..plan.fast() }.latency_ms(0, 2);
                 }
                 plan.faults.retain(|&fault| fault != Fault::Void);
+                plan.faults.push(Fault::Hurry);
                 plan.faults.extend([Fault::Driver, Fault::Split, Fault::Merge].repeat(plan.faults.len() / 3));
                 plan
             }
@@ -249,13 +250,11 @@ fn exposing(bug: Bug, plan: Plan, link: LinkPlan) -> Plan {
         Bug::FetchReadsNewest | Bug::FetchedTableNotInProof => {
             plan.cuts(CutPlan::of(ShopView::UserOrders)).fast().sync_ms(5)
         }
-        // A write must have its version, but not be applied, while a round with a later goal reads its shard.
-        Bug::IdleShardNotRaised => plan
-            .cuts(CutPlan { think: ms(20), ..CutPlan::of(ShopView::Parts) })
-            .fast()
-            .sync_ms(20)
-            .lost_per_mille(5)
-            .faults(&[SlowDisk]),
+        // One shard must be ahead, and another one must write after the round.
+        Bug::IdleShardNotRaised => {
+            let plan = Plan { nodes: 5, skew_ms: 0, ..plan }.cuts(CutPlan::of(ShopView::Parts));
+            plan.fast().faults(&[Hurry])
+        }
         // Another driver must finish a round that has changed a sum.
         Bug::SecondGoal | Bug::PageAppliedTwice => plan.cuts(CutPlan::of(ShopView::Demand)).faults(&[Driver]),
         Bug::SplitLosesCut => plan.cuts(CutPlan::of(ShopView::Parts)).faults(&[Split]),

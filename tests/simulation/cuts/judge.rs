@@ -204,9 +204,6 @@ fn select_page(rows: &mut Rows, request: &ScanRequest, answer: &ViewAnswer, layo
 
     if let ScanBounds::Tag(tag) = &request.bounds {
         rows.retain(|(key, _)| has_tag(key, tag));
-    } else if !matches!(request.level, ReadLevel::AsOf(_)) {
-        // Before its first row, the node may have skipped ranges that were empty at other cuts.
-        rows.drain(..rows.len().saturating_sub(answer.rows.len()));
     }
     Ok(())
 }

@@ -32,7 +32,8 @@ use super::entropy::Random;
 use super::scenario::Scenario;
 
 const ORDERS: &str = "orders";
-const LINES: &str = "lines";
+/// The table with the lines of the orders.
+pub const LINES: &str = "lines";
 const USERS: &str = "users";
 const PRODUCTS: &str = "products";
 

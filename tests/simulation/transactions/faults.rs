@@ -10,6 +10,7 @@ use trivet::shard::{Command, Shard};
 
 use super::{COUNTERS, TABLES};
 use crate::cluster::{Cluster, Member};
+use crate::cuts::LINES;
 
 /// How far [`hurry`] puts a node's time ahead. Other nodes follow versions that are less than a second ahead.
 const AHEAD_MS: i64 = 3_000;
@@ -37,11 +38,12 @@ pub fn void_attempts(member: &Member) {
     }
 }
 
-/// Puts the time of a node that leads the counters ahead, until its next comparison of the clocks. The same happens
-/// when all clocks are set forward and this node notices it first. Returns the error of its time, in milliseconds.
+/// Puts the time of a node that leads the counters or the lines ahead, until its next comparison of the clocks. The
+/// same happens when all clocks are set forward and this node notices it first. Returns the error of its time, in
+/// milliseconds.
 pub fn hurry(cluster: &Cluster) -> Option<i64> {
     let mut running = cluster.members.iter().filter_map(|member| Some((member, member.node()?)));
-    let (member, node) = running.find(|(_, node)| !led(node, &[COUNTERS]).is_empty())?;
+    let (member, node) = running.find(|(_, node)| !led(node, &[COUNTERS, LINES]).is_empty())?;
     member.scope().spawn(async move {
         let clock = node.member().clock();
         clock.keeper().expect("a node has a timekeeper").set_lead(lead_of(clock.machine_ms()) + AHEAD_MS);
