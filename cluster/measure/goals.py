@@ -29,6 +29,16 @@ RESTARTS = 0.1
 BUILD_ORDERS, BUILD_RATIO = 5_000_000, 1.3
 IMPORT_CPU_RATIO = 2.5
 
+# The goals of views with cuts.
+CUTS_OWN_WRITE_MS, CUTS_RATE_RATIO = 100, 0.85
+SHOP_ORDERS, SHOP_RATE = 150_000, 1_000
+FETCHED_PAGE_CPU_RATIO, JOINED_PAGE_CPU_RATIO, BEST_SELLERS_CPU_RATIO = 0.8, 0.5, 0.01  # to PostgreSQL
+SHOP_LATENCIES_MS = {"own order visible, p50": ("own", "p50", 150), "own order visible, p99": ("own", "p99", 500),
+                     "age of the view, p99": ("age", "p99", 1_000)}
+WHOLE_PAGES = 1_000_000
+FAN_OUT_LINES, FAN_OUT_BUDGET_MIB, FAN_OUT_P99_RATIO = 1_000_000, 512, 2
+FETCHED_TITLE_SECONDS, JOINED_TITLE_SECONDS = 1, 90
+
 
 def add_ratio(results: Any, name: str, figure: str, pair: Sequence[Series], **bounds: float | None) -> None:
     """Adds a figure of the first series divided by that of the second. A failed call of either misses the goal."""

@@ -23,6 +23,7 @@ POLL_SECONDS, WAIT_SECONDS_MAX = 0.1, 300
 # The first line restores the defaults that cluster/databases.py changes for tests.
 SETTINGS = ("fsync=on", "wal_level=replica", "dynamic_shared_memory_type=posix",
             "shared_buffers=256MB", "min_wal_size=512MB", "max_wal_size=4GB", "random_page_cost=1.1", "search_path=shop")
+SIZE = "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r'"
 STATEMENTS = {
     "create": "SELECT * FROM place_order(:number, :user, false);",
     "pay": "SELECT * FROM pay_order(:number);",
@@ -99,22 +100,22 @@ class Postgres(Shop):
 
         pools = POOLS if callers > 1 else (1,)
         share = len(numbers) // len(pools)
-        samples = {pool: self.run(call, numbers[at * share:][:share], pool) for at, pool in enumerate(pools)}
+        samples = {pool: self.run(STATEMENTS[call], numbers[at * share:][:share], pool) for at, pool in enumerate(pools)}
         # Autovacuum would otherwise run at a random time, perhaps in a round of Trivet.
         self.members[0].sql("VACUUM ANALYZE orders, user_stats")
         return samples
 
-    def run(self, call: str, numbers: range, pool: int) -> Sample:
+    def run(self, statements: str, numbers: range, pool: int, *options: str) -> Sample:
         start, end = PLANNING_CALLS + 1, len(numbers) // pool + 2
         if end <= start + 1:
             sys.exit(f"{len(numbers)} calls only warm up the {pool} connections of PostgreSQL: raise --job-orders")
 
         primary = self.members[0]
-        script = SCRIPT.format(start=start, end=end, users=self.users, pool=pool, statements=STATEMENTS[call])
+        script = SCRIPT.format(start=start, end=end, users=self.users, pool=pool, statements=statements)
         (primary.directory / "calls").write_text(script)
         command = [str(primary.client_program.with_name("pgbench")), "--no-vacuum", "--log", "--protocol=prepared", "--file=calls",
                    f"--client={pool}", f"--transactions={end}", "--define=step=0", f"--define=next={numbers.start}",
-                   primary.address("writer")]
+                   *options, primary.address("writer")]
 
         self.query(f"SELECT pg_advisory_lock({start}), pg_advisory_lock({end})")
         with subprocess.Popen(command, cwd=primary.directory, stdout=subprocess.DEVNULL, text=True) as pgbench:
@@ -147,10 +148,9 @@ class Postgres(Shop):
         return Totals(*map(int, row.split("|")))
 
     def disk_bytes(self) -> tuple[float, float]:
-        size = "SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r'"
-        fresh = int(self.query(size))
+        fresh = int(self.query(SIZE))
         self.members[0].sql("VACUUM FULL orders, user_stats, product_stock, order_timeouts")
-        return fresh, int(self.query(size))
+        return fresh, int(self.query(SIZE))
 
 
 def processor_clocks(pids: list[int]) -> dict[int, float]:
@@ -166,7 +166,7 @@ def read_log(file: pathlib.Path, counts: dict[str, float]) -> Sample:
     """The calls between the gates, from a log of pgbench."""
     steps: dict[int, list[tuple[int, int]]] = {}  # start and end in microseconds, by connection
     for line in file.read_text().splitlines():
-        connection, _, latency, _, seconds, microseconds = map(int, line.split())
+        connection, _, latency, _, seconds, microseconds = map(int, line.split()[:6])
         ended = seconds * 10**6 + microseconds
         steps.setdefault(connection, []).append((ended - latency, ended))
 
@@ -183,14 +183,14 @@ def version() -> str:
 
 
 @contextlib.contextmanager
-def start(users: int) -> Iterator[Postgres]:
+def start(users: int, schema: str = "job.sql") -> Iterator[Postgres]:
     """Three new servers with the schema. The end of the block stops and wipes them."""
     with contextlib.ExitStack() as stack:
         root = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="trivet-postgres-")))
         root.chmod(0o755)  # the servers may run as another user
         try:
             primary = stack.enter_context(Member(root / "primary"))
-            primary.sql("DROP PUBLICATION trivet;\n" + pathlib.Path(__file__).with_name("job.sql").read_text())
+            primary.sql("DROP PUBLICATION trivet;\n" + pathlib.Path(__file__).with_name(schema).read_text())
             standbys = [stack.enter_context(Member(root / name, primary)) for name in STANDBYS]
             primary.sql(f"ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 ({', '.join(STANDBYS)})';\nSELECT pg_reload_conf();")
             os.sync()  # the new files must not delay the syncs of a round

@@ -24,9 +24,9 @@ PROBES_PER_SHARD = 16  # random keys then miss a shard once in ten million times
 WAIT_SECONDS_MAX = 600
 
 
-def create(store: Store, table: str, view: str, shards: int) -> None:
+def create(store: Store, table: str, view: str, shards: int, **settings: object) -> None:
     """Creates the view `TABLE_VIEW`."""
-    definition: dict[str, object] = {"name": f"{table}_{view}", "shards": shards}
+    definition: dict[str, object] = {"name": f"{table}_{view}", "shards": shards, **settings}
     if view in REKEYED:
         partition, order = REKEYED[view]
         source = {"where": IS_ORDER, "partition_by": partition, "order_by": [order], "include": FIELDS}
