@@ -14,6 +14,7 @@ use trivet_base::keyspace::Watermark;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{sleep, sleep_until};
 use trivet_base::types::{Reason, Result, TableId, Timestamp, ViewCut};
+use trivet_client::Backoff;
 use trivet_projection::ViewPlan;
 use trivet_shard::{RoundAction, RoundCommand};
 
@@ -30,8 +31,9 @@ use crate::views::{ChangeViewAsk, metrics};
 /// Time between the beginnings of two rounds, unless a reader waits.
 const ROUND_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Pause after a failure.
-const RETRY_WAIT: Duration = Duration::from_millis(50);
+/// The first and the longest pause after a failure. Each attempt asks all shards, which a cluster in trouble feels.
+const RETRY_WAIT_MIN: Duration = Duration::from_millis(50);
+const RETRY_WAIT_MAX: Duration = Duration::from_millis(500);
 
 /// The driver of one view.
 pub struct Driver {
@@ -57,18 +59,19 @@ impl Driver {
     }
 
     async fn drive_after_failures(&self) {
+        let mut backoff = Backoff::new(RETRY_WAIT_MIN, RETRY_WAIT_MAX);
         loop {
-            let Err(error) = self.drive().await;
+            let Err(error) = self.drive(&mut backoff).await;
             tracing::debug!(view = %self.view, %error, "a round of a view has failed; trying again");
             self.note_lag();
             if let Some(progress) = &mut *self.progress.lock() {
                 progress.activity = format!("repeating a request that has failed ({})", error.message);
             }
-            sleep(RETRY_WAIT).await;
+            sleep(backoff.next()).await;
         }
     }
 
-    async fn drive(&self) -> Result<std::convert::Infallible> {
+    async fn drive(&self, backoff: &mut Backoff) -> Result<std::convert::Infallible> {
         let member = &*self.member;
         let compiled = Compiled::of(&*entry_of(member, self.view)?, &member.directory()).await?;
         let plan = compiled.plan()?;
@@ -99,6 +102,7 @@ impl Driver {
                 cut = Round { newest: repaired, ..self.round(view, plan, &cut, goal) }.finish().await?;
             }
             *self.progress.lock() = None;
+            backoff.reset();
 
             let has_writes = async {
                 if !needs_round {
