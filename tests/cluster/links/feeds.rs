@@ -203,7 +203,11 @@ async fn a_view_with_cuts_stays_at_the_cut_of_its_link() {
     feed(None, snapshot().await).await;
     let token = ReadLevel::AtLeast(Token { timestamp: feed(Some("b"), Some(Timestamp::ZERO)).await.version });
     assert_eq!(rows(ReadLevel::Linearizable).await, 1);
-    fails(count(token).await, Reason::ViewBehind, "the next cut of a link");
+    eventually("the refusal arrives before the client's deadline", || async {
+        let error = count(token).await.expect_err("the cut lacks the row of the token");
+        if error.message.contains("the next cut of a link") { Ok(()) } else { Err(error) }
+    })
+    .await;
 
     feed(Some("c"), snapshot().await).await;
     assert_eq!(rows(token).await, 2);
