@@ -16,7 +16,7 @@ use futures::future::{join_all, try_join_all};
 use trivet_base::catalog::TableEntry;
 use trivet_base::catalog::change;
 use trivet_base::keyspace::Watermark;
-use trivet_base::runtime::{Instant, timeout, timeout_at};
+use trivet_base::runtime::{Instant, sleep, timeout, timeout_at};
 use trivet_base::types::{
     Edition, Error, Level, NodeId, Reason, Result, ShardDescriptor, ShardId, TableId, Timestamp, ViewDescriptor,
 };
@@ -48,6 +48,9 @@ const ALL_DOCUMENTS_TIME: Duration = Duration::from_millis(500);
 const LEADERS_AT_ONCE: usize = 4;
 /// Maximum number of comparisons after a repair: one for each step of the longest plan, and one that finds nothing.
 const REPAIR_PASSES_MAX: usize = 12;
+/// Maximum number of comparisons for one request while the view's shards are split, and the pause after each.
+const SPLIT_PASSES_MAX: usize = 4;
+const SPLIT_PAUSE: Duration = Duration::from_millis(500);
 
 /// How a view is compared with its sources.
 #[derive(Clone, Copy)]
@@ -203,7 +206,35 @@ pub async fn change_view_here(writer: &CatalogWriter, request: ChangeViewAsk) ->
 
 /// Compares a view, or one shard of it, with its sources, and repairs the rows that differ if requested.
 pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair: bool) -> Result<ViewVerification> {
-    let (entry, _) = view_named(node, name).await?;
+    let mut first_repair = None;
+    for _ in 0..SPLIT_PASSES_MAX {
+        let (entry, _) = view_named(node, name).await?;
+        let found = verify_known_shards(node, &entry, shard, repair).await?;
+        if shard.is_some() || !may_have_new_shards(node, &entry).await? {
+            return Ok(first_repair.unwrap_or(found));
+        }
+
+        first_repair = first_repair.or(Some(found).filter(|found| found.repaired > 0));
+        sleep(SPLIT_PAUSE).await;
+    }
+    Err(Error::new(Reason::ViewBehind, format!("shards of {name} were split during each comparison; try again")))
+}
+
+/// Whether a split may have moved rows to a shard that this entry lacks.
+async fn may_have_new_shards(node: &Node, known: &TableEntry) -> Result<bool> {
+    wait_for_newest(node).await?;
+    let directory = node.directory();
+    let Some(current) = directory.table(known.descriptor.id) else { return Ok(false) };
+    Ok(current.shards.iter().any(|shard| shard.split.is_some() || known.shards.locate(&shard.start).id != shard.id))
+}
+
+async fn verify_known_shards(
+    node: &Node,
+    entry: &TableEntry,
+    shard: Option<ShardId>,
+    repair: bool,
+) -> Result<ViewVerification> {
+    let name = &entry.descriptor.name;
     let shards: Vec<_> = entry.shards.iter().filter(|known| shard.is_none_or(|shard| known.id == shard)).collect();
     if shards.is_empty() {
         let text = format!("{name} has no such shard; `trivet view describe {name}` shows them");
@@ -213,7 +244,7 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
     let options = VerifyOptions { repair, gently: false };
     let checks = verify_shards(node, entry.descriptor.id, &shards, options).await?;
     if checks.all.repaired > 0 && entry.descriptor.has_cuts() {
-        repair_later_steps(node, &entry, options).await?;
+        repair_later_steps(node, entry, options).await?;
     }
 
     let shards = checks.shards.into_iter().map(|(shard, check)| (shard, verification(node, check))).collect();

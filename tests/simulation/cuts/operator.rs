@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet::runtime::{Clock, sleep};
+use trivet::runtime::{Clock, sleep, spawn};
 use trivet::shard::{Repair, ViewCommand};
-use trivet::types::{Error, Reason, Result, Timestamp};
-use trivet::wire::admin::{HISTORY_MS_DEFAULT, NewView, TableChange};
+use trivet::types::{Error, Reason, Result, Slot, Timestamp};
+use trivet::wire::admin::{HISTORY_MS_DEFAULT, NewView, SplitPoint, TableChange};
 
 use super::ShopView;
 use super::stage::{Actor, RETRY_PAUSE};
@@ -179,6 +179,9 @@ impl Actor {
         self.insist(async |actor| actor.rewrite(row).await).await;
         self.insist(async |actor| actor.read_whole(view).await).await;
 
+        if self.random.per_mille(500) {
+            self.begin_split(view).await;
+        }
         while self.compare(view, true).await > 0 {
             self.report.count("damaged views repaired");
             if is_at_rest {
@@ -189,6 +192,13 @@ impl Actor {
         let repaired = self.insist(async |actor| actor.read_whole(view).await).await;
         self.journal.lock().damaged.push((table, intact.next()..repaired));
         self.mismatches.reset();
+    }
+
+    /// Moves most rows of the first shard to a new one, which a comparison that begins now must not miss.
+    async fn begin_split(&mut self, view: ShopView) {
+        let admin = self.client.admin();
+        let first = self.insist(async |_| admin.table(view.name()).await).await.shards[0].id;
+        spawn(async move { admin.split_shard(first, SplitPoint::Slot(Slot(1)), false).await });
     }
 
     /// Deletes a row, overwrites it, or stores it under a second key.
