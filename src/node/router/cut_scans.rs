@@ -8,10 +8,11 @@ use std::time::Duration;
 
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::CursorCut;
-use trivet_base::types::{ReadLevel, Request, Response, Result};
+use trivet_base::types::{Error, ReadLevel, Reason, Request, Response, Result};
 
 use super::entry_point::Router;
 use super::routing::Context;
+use super::view_cuts::outlived_history;
 
 impl Router {
     /// Answers a client's request for a page of a view with cuts.
@@ -29,13 +30,20 @@ impl Router {
             scan.level = carried.map_or(scan.level, |cut| ReadLevel::AsOf(cut.version));
         }
 
+        let names_version = matches!(&request, Request::Scan(scan) if matches!(scan.level, ReadLevel::AsOf(_)));
+
         let clock = self.member.clock();
         let began_ms = clock.wall_ms();
-        let mut response = if self.depends_on_role(view, &request, &context) {
-            Box::pin(self.read_by_role(view, request, context)).await?
+        let read = if self.depends_on_role(view, &request, &context) {
+            Box::pin(self.read_by_role(view, request, context)).await
         } else {
-            self.read_stored(view, request, context).await?
+            self.read_stored(view, request, context).await
         };
+        // After skipped rows, even a first page reads as of its cut. Its reader can only wait for a newer one.
+        let mut response = read.map_err(|error| match error.reason {
+            Reason::HistoryTrimmed if !names_version => Error::new(Reason::ViewBehind, outlived_history(view)),
+            _ => error,
+        })?;
         let Response::Page(page) = &mut response else { return Ok(response) };
 
         if let Some(cut) = carried {

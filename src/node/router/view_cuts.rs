@@ -163,11 +163,16 @@ fn explain_old_cut(error: Error, view: &TableEntry, shard: &Shard, level: ReadLe
     if error.reason != Reason::HistoryTrimmed || matches!(level, ReadLevel::AsOf(_)) {
         return error;
     }
-    let name = &view.descriptor.name;
-    let text =
-        format!("{name} is older than the history of a table that it fetches from: see `trivet view describe {name}`");
+    let text = outlived_history(view);
     if shard.is_leader() {
         return Error::new(Reason::ViewBehind, text);
     }
     Error::new(Reason::TooStale, text).with_leader(shard.leader().map(|(_, node)| node))
+}
+
+/// Why a view cannot show its current cut.
+pub(super) fn outlived_history(view: &TableEntry) -> String {
+    let name = &view.descriptor.name;
+
+    format!("{name} is older than the history of a table that it fetches from: see `trivet view describe {name}`")
 }

@@ -10,9 +10,9 @@ use trivet::types::{
     Timestamp, Token,
 };
 
-use super::ShopView;
 use super::journal::{Selection, ViewAnswer};
 use super::stage::Actor;
+use super::{ShopView, ViewChore};
 
 /// Maximum pause between two reads of a reader.
 const PAUSE_MAX: Duration = Duration::from_millis(150);
@@ -91,7 +91,7 @@ impl Actor {
         match error.reason {
             // The view may be newer than the version, or the version ahead of a clock.
             Reason::HistoryTrimmed | Reason::InvalidRequest => is_of_the_past,
-            Reason::InvalidCursor => self.plan.chores.contains(&super::ViewChore::Replace),
+            Reason::InvalidCursor => self.plan.chores.contains(&ViewChore::Replace),
             _ => !matches!(error.kind(), Kind::Invalid | Kind::Corrupt | Kind::Internal),
         }
     }
@@ -151,10 +151,17 @@ impl Actor {
     }
 
     async fn scan(&mut self, view: ShopView, mut request: ScanRequest) -> Result<()> {
+        let trims = self.plan.chores.contains(&ViewChore::TrimHistory);
         let mut level = request.level;
         loop {
             let sent = self.report.micros();
-            let page = self.page(view, request.clone()).await?;
+            let page = match self.page(view, request.clone()).await {
+                // Later pages keep the cut of the first one, which can lose its history.
+                Err(error) if error.reason == Reason::HistoryTrimmed && request.cursor.is_some() && trims => {
+                    return Ok(());
+                }
+                page => page?,
+            };
             self.record_page(view, sent, level, Selection::Page(request.clone()), &page);
             level = level_of_next_page(level, &page);
 
