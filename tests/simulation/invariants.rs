@@ -41,6 +41,8 @@ struct Known {
     /// node.
     contents: BTreeMap<u64, (u32, Host)>,
     committed: u64,
+    /// The term of the replica that first reported this index. The leader of an earlier term may lack the entry.
+    committed_in: u64,
     /// The newest term in which a leader was seen, and the leader's node.
     led: (u64, Host),
 }
@@ -119,7 +121,7 @@ impl Watch {
         }
 
         if status.is_leader() && status.term > known.led.0 {
-            if status.last_log < known.committed {
+            if status.last_log < known.committed && status.term >= known.committed_in {
                 return Err(format!(
                     "it leads term {} with a log up to entry {}, but entry {} was already committed",
                     status.term, status.last_log, known.committed
@@ -172,7 +174,9 @@ impl Watch {
             }
             *compared = index;
         }
-        known.committed = known.committed.max(status.committed);
+        if status.committed > known.committed {
+            (known.committed, known.committed_in) = (status.committed, status.term);
+        }
 
         let summed = self.summed.entry(place).or_insert(0);
         // The keys of a replica that has ended belong to another log, although the replica may still run.
