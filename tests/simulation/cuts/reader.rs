@@ -151,13 +151,14 @@ impl Actor {
     }
 
     async fn scan(&mut self, view: ShopView, mut request: ScanRequest) -> Result<()> {
-        let trims = self.plan.chores.contains(&ViewChore::TrimHistory);
+        let loses_cuts =
+            self.plan.chores.iter().any(|chore| matches!(chore, ViewChore::TrimHistory | ViewChore::Replace));
         let mut level = request.level;
         loop {
             let sent = self.report.micros();
             let page = match self.page(view, request.clone()).await {
-                // Later pages keep the cut of the first one, which can lose its history.
-                Err(error) if error.reason == Reason::HistoryTrimmed && request.cursor.is_some() && trims => {
+                // Later pages keep the cut of the first one, which can lose its history or its view.
+                Err(error) if error.reason == Reason::HistoryTrimmed && request.cursor.is_some() && loses_cuts => {
                     return Ok(());
                 }
                 page => page?,
