@@ -1,5 +1,4 @@
-//! Repairs the rows of views after a node of another release has joined or left the cluster, and after a recovery from
-//! a lost quorum, in which a source can lose writes that its views still show.
+//! Repairs the rows of views after a node of another release has joined or left the cluster.
 //!
 //! Such a node may change the *edition* of a view: the set of rules by which documents become rows (`types::Edition`).
 //! The stored rows then still follow the former edition. So this task starts a comparison of the view with its sources,
@@ -28,9 +27,6 @@ const LOOK_WAIT: Duration = Duration::from_millis(500);
 /// new edition.
 const PROPAGATION_WAIT: Duration = Duration::from_secs(1);
 
-/// A node that starts this soon after a recovery compares the views, in milliseconds.
-const RECOVERY_RECENT_MS: u64 = 24 * 3_600_000;
-
 /// Watches the editions of views until the node begins to stop.
 pub async fn run(node: Arc<Node>) {
     // The edition that the rows of each view follow; `None` if it is unknown.
@@ -47,13 +43,11 @@ async fn look(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
     sleep(LOOK_WAIT).await;
     let directory = node.directory();
     rows_of.retain(|view, _| directory.table(*view).is_some());
-    let was_recovered = node.clock().wall_ms().saturating_sub(node.member().last_recovery_ms()) < RECOVERY_RECENT_MS;
     let mut changed = Vec::new();
     for entry in directory.tables() {
         let Some(view) = entry.descriptor.view.as_ref().filter(|view| view.ready && !view.paused) else { continue };
         let (id, now) = (entry.descriptor.id, view.edition.min(directory.edition()));
-        // A view with cuts derives all its rows again by itself.
-        let known = rows_of.entry(id).or_insert(Some(view.edition).filter(|_| !was_recovered || view.has_cuts()));
+        let known = rows_of.entry(id).or_insert(Some(view.edition));
         if *known != Some(now) {
             *known = None;
             changed.push((id, now));

@@ -2,7 +2,7 @@
 //!
 //! The command `trivet debug recover apply` leaves one replica of each recovered shard, the surviving one, and a record
 //! of the recovery on every node that took part. The leader of shard 0 then does the rest:
-//! 1. It copies its node's record to the catalog.
+//! 1. It marks the views as `REBUILDING`, and copies its node's record to the catalog.
 //! 2. It waits until the surviving replica of a shard leads, and until the catalog shows the end of any merge or split
 //!    of the shard. Then it updates the shard's row, which now lists the surviving replica, and new replicas in place
 //!    of the lost ones. The nodes create these like any other new replicas.
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use trivet_base::catalog::{Directory, RecoveryRow, change};
-use trivet_base::types::{NodeId, Result, ShardId};
+use trivet_base::types::{NodeId, Result, ShardId, TableState, ViewDescriptor};
 use trivet_node::{NodeReport, ShardReport};
 
 use crate::age::age_text;
@@ -31,8 +31,27 @@ pub async fn record(writer: &CatalogWriter) -> Result<()> {
     if let Some(mine) = node.member().recovery() {
         let known = |row: &RecoveryRow| row.made_ms >= mine.made_ms;
         if !node.directory().recovery().is_some_and(known) {
+            suspend_views(writer).await?;
             writer.write_if_due(|directory| change::note_recovery(directory, mine)).await?;
             tracing::warn!(lost = mine.lost.len(), shards = mine.shards.len(), "recovered from a lost quorum");
+        }
+    }
+    Ok(())
+}
+
+/// Takes the views out of service until they are compared and repaired, because they can show writes that their sources
+/// have lost. A view with cuts notices the recovery by itself.
+async fn suspend_views(writer: &CatalogWriter) -> Result<()> {
+    let suspend = |view: &mut ViewDescriptor| {
+        view.ready = false;
+        view.rebuilding = true;
+    };
+
+    let directory = writer.node().directory();
+    for entry in directory.tables() {
+        let table = &entry.descriptor;
+        if table.state == TableState::Ready && table.view.as_ref().is_some_and(|view| view.ready && !view.has_cuts()) {
+            writer.write_if_due(|directory| Ok(change::change_view(directory, &table.name, suspend)?.1)).await?;
         }
     }
     Ok(())

@@ -425,6 +425,13 @@ pub async fn look_after_view(writer: &CatalogWriter, id: TableId) -> Result<()> 
     if is_being_filled(node, entry).await? {
         return Ok(());
     }
+    // A view that has served before may have wrong rows, so no shard may escape the comparison. For a new view, which
+    // splits as it grows, the regular comparisons suffice.
+    let has_served = entry.descriptor.view.as_ref().is_some_and(|view| view.rebuilding);
+    if has_served && may_have_new_shards(node, entry).await? {
+        return Ok(());
+    }
+
     let ready = writer.change(|directory| change::mark_ready(directory, &entry.descriptor)).await?;
     if let Some(name) = ready {
         tracing::info!(view = name, table = %id, "a view is ready");

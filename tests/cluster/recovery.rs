@@ -250,7 +250,13 @@ async fn views_equal_their_tables_after_one_side_has_lost_writes_in_a_recovery()
 async fn shows_total(cluster: &Cluster, view: &str, total: u32) {
     eventually(&format!("{view} shows {total}"), || async {
         let said = cluster.trivet(&["get", view, "{all}"]);
-        if said.out.trim() == format!("{{\"n\":{total}}}") { Ok(()) } else { Err(said.said()) }
+        if said.out.is_empty() {
+            return Err(said.said());
+        }
+
+        // A view may refuse reads for a while, but its first answer must be right.
+        assert_eq!(said.out.trim(), format!("{{\"n\":{total}}}"), "{view}");
+        Ok(())
     })
     .await;
 }

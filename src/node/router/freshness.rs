@@ -111,8 +111,7 @@ impl Freshness {
         level: ReadLevel,
         deadline: Instant,
     ) -> Result<Reached> {
-        let predates_recovery =
-            view.has_cuts() && shard.state().rounds.cut.recovery_ms < self.member.last_recovery_ms();
+        let predates_recovery = self.predates_recovery(view, shard);
         let ready = (view.ready && !predates_recovery) || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
         if !ready && view.paused {
             return Err(paused(&entry.descriptor.name).with_retry_after(BUILT_RETRY));
@@ -132,6 +131,17 @@ impl Freshness {
         let proven = self.reach_level(entry, &known, shard, level, deadline).await?;
         let source_time = proven.filter(|_| is_fed).and_then(|proven| known.proofs.source_time(proven));
         Ok(Reached { level: ReadLevel::Any, proven, source_time })
+    }
+
+    /// Whether a replica may show writes that its sources lost with their quorum.
+    fn predates_recovery(&self, view: &ViewDescriptor, shard: &Shard) -> bool {
+        if view.has_cuts() {
+            return shard.state().rounds.cut.recovery_ms < self.member.last_recovery_ms();
+        }
+
+        // The catalog records a recovery only after it has marked these views as not ready.
+        let Some(own) = self.member.recovery() else { return false };
+        self.member.directory().recovery().is_none_or(|recorded| recorded.made_ms < own.made_ms)
     }
 
     /// Keeps the proofs recent, also if the reads allow a great age. An old proof would overstate the source age.
