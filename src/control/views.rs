@@ -217,15 +217,26 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
         first_repair = first_repair.or(Some(found).filter(|found| found.repaired > 0));
         sleep(SPLIT_PAUSE).await;
     }
-    Err(Error::new(Reason::ViewBehind, format!("shards of {name} were split during each comparison; try again")))
+    Err(Error::new(
+        Reason::ViewBehind,
+        format!("shards of {name} were split or merged during each comparison; try again"),
+    ))
 }
 
 /// Whether a split may have moved rows to a shard that this entry lacks.
 async fn may_have_new_shards(node: &Node, known: &TableEntry) -> Result<bool> {
     wait_for_newest(node).await?;
     let directory = node.directory();
-    let Some(current) = directory.table(known.descriptor.id) else { return Ok(false) };
-    Ok(current.shards.iter().any(|shard| shard.split.is_some() || known.shards.locate(&shard.start).id != shard.id))
+    Ok(directory.table(known.descriptor.id).is_some_and(|current| ranges_have_changed(known, current)))
+}
+
+/// Whether a shard has been split or merged between two entries, or is being split.
+fn ranges_have_changed(known: &TableEntry, current: &TableEntry) -> bool {
+    current.shards.iter().any(|shard| {
+        let before = known.shards.locate(&shard.start);
+        // After a split and a merge, only the epoch shows that the shard lacked rows for a while.
+        shard.split.is_some() || before.id != shard.id || before.epoch != shard.epoch
+    })
 }
 
 async fn verify_known_shards(
