@@ -15,6 +15,8 @@ const IDLE_READS: usize = 6;
 impl Actor {
     /// The views must catch up, survive a repair, stay idle, and keep no row of emptied tables.
     pub async fn check_at_rest(&mut self) -> Result<(), String> {
+        // The rows of the last transaction may still be locks, whose time to live no version shows.
+        self.read_all_views().await;
         while self.has_expiring_rows() {
             sleep(RETRY_PAUSE).await;
         }
