@@ -13,7 +13,7 @@
 //!
 //! How a command runs: the binary parses a [`Verb`], and [`run`] passes it to the module of its name. The module calls
 //! the cluster through the Rust client, and formats the result with the pure functions in [`render`]. This crate cannot
-//! run a node: the binary has the commands that do (`src/commands`).
+//! run a node: the binary has the commands that do (`src/bin/trivet`).
 //!
 //! Retries, routing and deadlines are not implemented here, but in the client. The nodes check the requests.
 

@@ -1,16 +1,4 @@
-//! The command line of the binary.
-//!
-//! The commands in this folder need the server: `serve` and `dev` run a node, and `debug` opens the data directories of
-//! stopped nodes. `completions` and `man` describe the whole command line. All other commands come from `trivet_cli`,
-//! which uses only the client.
-
-mod completions;
-mod debug;
-mod dev;
-mod overview;
-mod serve;
-#[cfg(test)]
-mod tests;
+//! Parses the command line, and runs the command.
 
 use std::ffi::OsString;
 
@@ -21,6 +9,8 @@ use futures::future::LocalBoxFuture;
 use tokio::runtime::{Builder, Runtime};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
+
+use crate::{completions, debug, dev, overview, serve};
 
 /// A distributed, sharded key-value store whose replicas know how stale their data is.
 #[derive(Debug, Parser)]
@@ -118,3 +108,6 @@ fn version(global: &Global) -> Ended {
     }
     Ok(Exit::Ok)
 }
+
+#[cfg(test)]
+mod tests;

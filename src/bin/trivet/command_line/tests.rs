@@ -20,7 +20,7 @@ fn every_command_has_a_help_text() {
     command.build();
     let mut text = String::new();
     helps(&mut command, "trivet", &mut text);
-    trivet_cli::golden!("src/commands/golden/help.txt", &text);
+    trivet_cli::golden!("src/bin/trivet/golden/help.txt", &text);
     for (at, _) in text.match_indices("\n$ ") {
         let help = text[at + 1..].split("\n$ ").next().unwrap_or_default();
         let is_group = help.contains("\nCommands:\n");
@@ -37,7 +37,7 @@ fn every_command_is_in_exactly_one_group() {
 
     let mut grouped: Vec<&str> = overview::GROUPS.iter().flat_map(|(_, names)| names.iter().copied()).collect();
     grouped.sort_unstable();
-    assert_eq!(grouped, commands, "list each command once in GROUPS of src/commands/overview.rs");
+    assert_eq!(grouped, commands, "list each command once in GROUPS of src/bin/trivet/overview.rs");
 
     for (heading, _) in overview::GROUPS {
         assert!(heading.ends_with(" commands"), "the reference would miss the group {heading}");

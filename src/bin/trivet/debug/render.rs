@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn recovery_output_matches_the_golden_file() {
-        let mut plan = Plan::from_json(include_str!("../../control/recover/testdata/plan.json")).expect("a plan");
+        let mut plan = Plan::from_json(include_str!("../../../control/recover/testdata/plan.json")).expect("a plan");
         plan.merges.push((ShardId(2), ShardId(3)));
         plan.unknown.push(ShardId(12));
         let change = |shard: u64, from: u64, to: u64, keeps_data: bool| ReplicaChange {
@@ -161,6 +161,6 @@ mod tests {
             recovery_applied(NodeId(2), &applied, false),
             recovery_applied(NodeId(2), &Applied::Before, false),
         ];
-        trivet_cli::golden!("src/commands/golden/recovery.txt", &text.join("----\n"));
+        trivet_cli::golden!("src/bin/trivet/golden/recovery.txt", &text.join("----\n"));
     }
 }

@@ -1,9 +1,18 @@
 //! The `trivet` binary: it runs a node and contains all command-line tools.
+//!
+//! The commands in this folder need the server: `serve` and `dev` run a node, and `debug` opens the data directories of
+//! stopped nodes. `completions` and `man` describe the whole command line. All other commands come from `trivet_cli`,
+//! which uses only the client.
 
 #[macro_use]
 extern crate trivet_cli;
 
-mod commands;
+mod command_line;
+mod completions;
+mod debug;
+mod dev;
+mod overview;
+mod serve;
 
 use std::process::ExitCode;
 
@@ -22,5 +31,5 @@ fn main() -> ExitCode {
     trivet::runtime::planted::plant_from_environment();
 
     let arguments: Vec<_> = std::env::args_os().collect();
-    commands::Cli::from_arguments(&arguments).unwrap_or_else(|error| error.exit()).run().into()
+    command_line::Cli::from_arguments(&arguments).unwrap_or_else(|error| error.exit()).run().into()
 }
