@@ -3,8 +3,8 @@
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Answer, Error, Outcome, Request, Response, Result, Transaction};
 
-use super::map::Anchor;
-use super::{Client, ReadFrom};
+use crate::routing::map::Anchor;
+use crate::{Client, ReadFrom};
 
 impl Client {
     /// Applies all operations of a transaction if all its conditions hold, and otherwise none. [`Outcome::applied`]

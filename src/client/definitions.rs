@@ -6,10 +6,10 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
 use trivet_wire::admin::{NewTable, NewView, ViewDetails, ViewState};
 
-use super::Admin;
-use super::backoff::Backoff;
-use super::edits::millis;
-use super::options::TIMEOUT_MAX;
+use crate::Admin;
+use crate::backoff::Backoff;
+use crate::options::TIMEOUT_MAX;
+use crate::table::edits::millis;
 
 /// First and longest pause between two requests for the state of a view.
 const PAUSE_FIRST: Duration = Duration::from_millis(20);

@@ -48,80 +48,54 @@ pub mod queue;
 
 pub mod metrics;
 
-mod access;
 mod admin;
-mod apply;
-mod approvals;
 mod backoff;
-mod backup;
-mod between;
 pub mod bulk;
 mod caching;
 mod changes;
 mod channel;
 mod commit;
-mod core;
 mod definitions;
-mod edits;
 mod fallback;
-mod feed;
-#[doc(hidden)]
-pub mod following;
 mod former_names;
-mod hot;
-mod known_rules;
 pub mod leftovers;
-mod links;
-mod lookup;
-mod map;
-mod mirror;
-mod mirrored;
-mod near;
 mod options;
 mod origin;
-mod outage;
-mod own_node;
-mod replicas;
-mod retry;
-mod rights;
-mod rollback;
-mod scan;
+mod routing;
 mod session;
-mod settings;
 #[doc(hidden)]
 pub mod snapshot;
 mod table;
 #[cfg(test)]
 mod tests;
-mod topologies;
 mod transact;
 mod whole;
-mod window;
-mod zones;
 
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use access::login;
 pub use admin::Admin;
+pub use admin::access::login;
+pub use admin::mirrored_schema::MirroredSchema;
+pub use admin::rights::CallerRights;
 #[doc(hidden)]
 pub use backoff::Backoff;
-pub use between::ChangesBetween;
+pub use bulk::feed::Claimed;
+pub use bulk::rollback::{Difference, Rollback, RollbackReport};
 pub use caching::{Caching, LoadError, Loaded, Source};
+pub use changes::between::ChangesBetween;
+#[doc(hidden)]
+pub use changes::following;
 pub use changes::{Changes, Followed};
 #[cfg(test)]
 pub(crate) use channel::fake;
 pub use channel::{Caller, Connection};
-pub use edits::{Counter, Refreshed};
-pub use feed::Claimed;
-pub use mirrored::MirroredSchema;
 pub use options::{Options, ReadFrom};
-pub use rights::CallerRights;
-pub use rollback::{Difference, Rollback, RollbackReport};
-pub use scan::Scan;
 pub use session::Session;
 pub use table::Table;
+pub use table::edits::{Counter, Refreshed};
+pub use table::scan::Scan;
 pub use transact::{Committed, Tx};
 pub use whole::{ChangeGroup, FollowedTransactions, TransactionsPage};
 
@@ -129,10 +103,10 @@ use trivet_base::runtime::Clock;
 use trivet_base::types::{Allowance, Check, Class, ClusterId, Epoch, Level, NodeId, Result, ShardId, TraceParent};
 use trivet_wire::Credentials;
 
-use self::core::Core;
 use self::options::TIMEOUT_MAX;
 use self::origin::Origin;
-use topologies::Topologies;
+use routing::core::Core;
+use routing::topologies::Topologies;
 pub use trivet_wire::{AccessToken, Tls};
 
 /// A client of one cluster. Clones and the handles made from them share connections and state. These are released when

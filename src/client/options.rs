@@ -32,7 +32,7 @@ pub struct Options {
     /// If true (the default), sends calls in batches over one stream per node. If false, sends each call as a separate
     /// unary call, as clients in other languages do. At most 256 of these are in progress, and further ones wait.
     pub pipelined: bool,
-    /// Selects the replica that answers reads. [`Table::read_from`](super::Table::read_from) overrides it for one
+    /// Selects the replica that answers reads. [`Table::read_from`](crate::Table::read_from) overrides it for one
     /// handle.
     pub read_from: ReadFrom,
     /// The client's zone, for [`ReadFrom::Nearest`].

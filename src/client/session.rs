@@ -10,9 +10,9 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use trivet_base::types::{Answer, Epoch, Header, Outcome, Result, ShardId, Timestamp, Token, Transaction};
 
-use super::core::Core;
-use super::origin::Origin;
-use super::{Client, Table};
+use crate::origin::Origin;
+use crate::routing::core::Core;
+use crate::{Client, Table};
 
 /// Maximum number of shards with a token of their own. All further shards share one token, the newest of all. This is
 /// correct but slower: the shared token may be newer than anything in a shard. A replica of that shard must then prove

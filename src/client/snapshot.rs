@@ -19,9 +19,9 @@ use trivet_base::keyspace::{Layout, ShardMap};
 use trivet_base::runtime::{self, Clock, Instant};
 use trivet_base::types::{Error, Header, ReadLevel, Reason, Result, ShardDescriptor, TableId, Timestamp};
 
-use super::core::Core;
-use super::origin::Origin;
-use super::{Client, Connection, Table};
+use crate::origin::Origin;
+use crate::routing::core::Core;
+use crate::{Client, Connection, Table};
 
 /// Maximum number of shards that are read at the same time.
 const READS_MAX: usize = 64;

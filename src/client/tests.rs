@@ -17,8 +17,8 @@ use trivet_wire::admin::{
     NewTable, NewView, NodeDetails, ReplicaDetails, ShardDetails, TableDetails, Topology, ViewState,
 };
 
-use super::channel::fake::{Act, FakeNode, Importance, Seen, header, plain_answer};
-use super::*;
+use crate::channel::fake::{Act, FakeNode, Importance, Seen, header, plain_answer};
+use crate::*;
 
 /// A table with these shards. Each shard is given by its id and the nodes of its replicas. The first of these nodes
 /// leads.

@@ -10,10 +10,12 @@ use trivet_base::catalog::change;
 use trivet_base::runtime::{Instant, sleep, spawn, timeout};
 use trivet_base::types::{LINKS_TABLE, NodeId, Result, TableId};
 
+use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
+use crate::nodes::recovery;
 use crate::requests::report_of;
-use crate::views::{look_after_view, unready_views};
-use crate::writer::{CatalogWriter, STEP_TIMEOUT};
-use crate::{copies, links, recovery, zones};
+use crate::schema::views::{look_after_view, unready_views};
+use crate::sharding::copies;
+use crate::{links, zones};
 
 /// Interval between checks of the catalog.
 const LOOK_WAIT: Duration = Duration::from_millis(100);

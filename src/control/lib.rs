@@ -37,64 +37,24 @@
 pub mod placement;
 pub mod recover;
 
-mod access;
-mod activity;
 mod age;
-mod alter;
 mod answers;
-mod approvals;
-mod approved_step;
-mod arrivals;
-mod balance;
+mod balancing;
 mod capacity;
-mod carriers;
-mod clocks;
-mod conditions;
-mod copies;
-mod documents;
+mod catalog_writes;
 mod duties;
-mod editions;
-mod fences;
 mod former_names;
-mod guests;
-mod holds;
-mod hot_keys;
-mod issued;
-mod lag;
-mod levels;
 mod links;
-mod measurements;
-mod members;
-mod merges;
 mod mirror;
-mod mirrored;
-mod moves;
-mod node_states;
-mod objects;
-mod order_tables;
+mod nodes;
+mod policies;
 mod printable;
-mod probes;
-mod problems;
-mod quotas;
-mod recovery;
-mod repairs;
 mod requests;
-mod revisions;
-mod rules;
-mod settings;
-mod shards;
-mod sizes;
-mod splits;
+mod schema;
+mod sharding;
 mod status;
-mod switches;
-mod table_groups;
-mod tables;
 #[cfg(test)]
 mod tests;
-mod turns;
-mod view_samples;
-mod views;
-mod writer;
 mod zones;
 
 use std::sync::Arc;
@@ -121,18 +81,18 @@ use trivet_wire::admin::{
 };
 use trivet_wire::proto::v1::{CatalogObject, DropTableRequest, ExpectedObject};
 
-pub use access::LOGIN_LASTS;
-pub use approvals::change_plans;
-pub use approved_step::{ApprovedStep, as_approved_step};
-use balance::Balancer;
+use balancing::balance::Balancer;
+pub use balancing::hot_keys::without_key;
 use capacity::UsageAsk;
 pub use capacity::{Capacity, DiskReading, ProcessorReading};
-pub use conditions::{Conditions, is_done as step_is_done};
-pub use hot_keys::without_key;
-pub use issued::issued_at;
-pub use lag::{OwnLag, own as own_lag};
-pub use views::described_view;
-use writer::CatalogWriter;
+pub use catalog_writes::approved_step::{ApprovedStep, as_approved_step};
+pub use catalog_writes::conditions::{Conditions, is_done as step_is_done};
+pub use catalog_writes::issued::issued_at;
+use catalog_writes::writer::CatalogWriter;
+pub use nodes::lag::{OwnLag, own as own_lag};
+pub use policies::access::LOGIN_LASTS;
+pub use policies::approvals::change_plans;
+pub use schema::views::described_view;
 
 /// Changes the desired state of the cluster. Every node has one `Control`.
 ///
@@ -173,8 +133,8 @@ impl Control {
             spawn(duties::run(control.writer.clone())),
             spawn(duties::look_after_views(control.writer.clone())),
             spawn(duties::lift_fences(control.writer.clone())),
-            spawn(editions::run(control.node.clone())),
-            spawn(switches::run(control.writer.clone())),
+            spawn(schema::editions::run(control.node.clone())),
+            spawn(policies::switches::run(control.writer.clone())),
             spawn(control.balancer.clone().run()),
             spawn(zones::run(control.writer.clone())),
         ];
@@ -183,7 +143,7 @@ impl Control {
 
     /// Keeps the gauges of problems up to date until the node stops.
     pub fn show_problems(self: &Arc<Self>) {
-        self.duties.lock().push(spawn(problems::run(self.node.clone())));
+        self.duties.lock().push(spawn(status::problems::run(self.node.clone())));
     }
 
     /// Names the nodes that are down in the error of a call that ran out of time, if the catalog has no majority.
@@ -211,7 +171,7 @@ impl Control {
 
     /// Like [`Control::create_table`], with a default time to live in milliseconds.
     pub fn create_table_with_ttl(&self, request: NewTable, ttl_ms: Option<u64>) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(tables::create_table(&self.node, request, ttl_ms))
+        Box::pin(schema::tables::create_table(&self.node, request, ttl_ms))
     }
 
     /// Drops a table and all its data. Returns the table's id, which is never used again.
@@ -221,7 +181,7 @@ impl Control {
 
     /// Like [`Control::drop_table`], with all options of the request.
     pub fn drop_requested(&self, request: DropTableRequest) -> BoxFuture<'_, Result<TableId>> {
-        Box::pin(tables::drop_table(&self.node, request))
+        Box::pin(schema::tables::drop_table(&self.node, request))
     }
 
     /// The table that currently has the name, with its shards and the leaders that this node knows. The catalog cache
@@ -229,12 +189,12 @@ impl Control {
     ///
     /// Errors: `UNKNOWN_TABLE`, or the reason why the catalog could not be read.
     pub fn describe_table<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<TableDetails>> {
-        Box::pin(tables::describe_table(&self.node, name))
+        Box::pin(schema::tables::describe_table(&self.node, name))
     }
 
     /// All tables that serve requests. Clients that route requests also need the system table.
     pub fn tables(&self, with_system: bool) -> Vec<TableDetails> {
-        tables::tables(&self.node, with_system)
+        schema::tables::tables(&self.node, with_system)
     }
 
     /// Changes a table or view. Returns when the nodes that respond know the change. The balancer then adds or removes
@@ -251,14 +211,14 @@ impl Control {
         request: TableChange,
         ttl_ms: Option<u64>,
     ) -> BoxFuture<'_, Result<TableDetails>> {
-        Box::pin(alter::alter_table(&self.node, request, ttl_ms))
+        Box::pin(schema::alter::alter_table(&self.node, request, ttl_ms))
     }
 
     /// Renames tables and views, all together or not at all. Returns when the nodes that respond know the change.
     ///
     /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS`, `TABLE_IN_USE`, `INVALID_REQUEST`.
     pub fn rename_tables(&self, tables: Vec<Renaming>) -> BoxFuture<'_, Result<()>> {
-        Box::pin(alter::rename_tables(&self.node, tables))
+        Box::pin(schema::alter::rename_tables(&self.node, tables))
     }
 
     /// Empties a table: an empty one with the same settings and shards takes its place in one write, and the former one
@@ -266,7 +226,7 @@ impl Control {
     ///
     /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE` if views or links need the table, `INVALID_REQUEST` for a view.
     pub fn truncate_table<'a>(&'a self, name: &'a str, dry_run: bool) -> BoxFuture<'a, Result<TableDetails>> {
-        Box::pin(alter::truncate_table(&self.node, name, dry_run))
+        Box::pin(schema::alter::truncate_table(&self.node, name, dry_run))
     }
 
     /// Prepares for a list of all tables or views: updates this node's catalog cache if the catalog can be read soon.
@@ -275,7 +235,7 @@ impl Control {
     /// Errors: `NOT_READY` if this node has just started and has not read the catalog yet, because its list would be
     /// empty.
     pub fn prepare_list(&self) -> BoxFuture<'_, Result<()>> {
-        Box::pin(revisions::prepare_list(&self.node))
+        Box::pin(catalog_writes::revisions::prepare_list(&self.node))
     }
 
     /// Creates a view. Returns when its shards have leaders; view maintenance then fills it from its sources. With
@@ -284,34 +244,34 @@ impl Control {
     /// Errors: `INVALID_REQUEST` for an invalid definition, `TABLE_EXISTS`, `UNKNOWN_TABLE` for a missing source or if
     /// there is no view to replace.
     pub fn create_view(&self, request: NewView) -> BoxFuture<'_, Result<ViewDetails>> {
-        Box::pin(views::create_view(&self.node, request, None, None))
+        Box::pin(schema::views::create_view(&self.node, request, None, None))
     }
 
     /// Like [`Control::create_view`], with findings about a sample of the sources. They are left out if they would take
     /// most of the call's `timeout`, because a late answer makes the creation undetermined.
     pub fn create_sampled_view(&self, request: NewView, timeout: Duration) -> BoxFuture<'_, Result<ViewDetails>> {
         let sample_deadline = self.node.clock().now() + timeout * 3 / 4;
-        Box::pin(views::create_view(&self.node, request, None, Some(sample_deadline)))
+        Box::pin(schema::views::create_view(&self.node, request, None, Some(sample_deadline)))
     }
 
     /// Like [`Control::create_view`], for a mirrored or restored view of this edition.
     pub fn copy_view(&self, request: NewView, edition: Edition) -> BoxFuture<'_, Result<ViewDetails>> {
-        Box::pin(views::create_view(&self.node, request, Some(edition), None))
+        Box::pin(schema::views::create_view(&self.node, request, Some(edition), None))
     }
 
     /// Describes a view: which of its sources it lags behind, and how many of their documents it uses or cannot use.
     pub fn describe_view<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<ViewDetails>> {
-        Box::pin(views::describe_view(&self.node, name))
+        Box::pin(schema::views::describe_view(&self.node, name))
     }
 
     /// All views, without their lags.
     pub fn views(&self) -> BoxFuture<'_, Vec<ViewDetails>> {
-        Box::pin(views::views(&self.node))
+        Box::pin(schema::views::views(&self.node))
     }
 
     /// Pauses or resumes the maintenance of a view.
     pub fn pause_view<'a>(&'a self, name: &'a str, paused: bool) -> BoxFuture<'a, Result<ViewDetails>> {
-        Box::pin(views::pause_view(&self.node, name, paused))
+        Box::pin(schema::views::pause_view(&self.node, name, paused))
     }
 
     /// Compares a view, or one shard of it, with its sources, and repairs the rows that differ if requested.
@@ -323,28 +283,28 @@ impl Control {
         shard: Option<ShardId>,
         repair: bool,
     ) -> BoxFuture<'a, Result<ViewVerification>> {
-        Box::pin(views::verify_view(&self.node, name, shard, repair))
+        Box::pin(schema::views::verify_view(&self.node, name, shard, repair))
     }
 
     /// A shard with its leader, if this node knows the leader.
     pub fn details_of(&self, shard: &ShardDescriptor) -> ShardDetails {
-        shards::details_of(&self.node, shard)
+        sharding::shards::details_of(&self.node, shard)
     }
 
     /// Describes a shard, with the log positions that its leader reports.
     pub fn describe_shard(&self, shard: ShardId) -> BoxFuture<'_, Result<ShardDetails>> {
-        Box::pin(shards::describe_shard(&self.node, shard))
+        Box::pin(sharding::shards::describe_shard(&self.node, shard))
     }
 
     /// The checksum of a shard's content at one position of its log, on every replica that the catalog lists.
     pub fn checksum(&self, shard: ShardId) -> BoxFuture<'_, Result<ChecksumReport>> {
-        Box::pin(shards::checksum(&self.node, shard))
+        Box::pin(sharding::shards::checksum(&self.node, shard))
     }
 
     /// Transfers the leadership of a shard to its voter on `to`. A guest first leaves its carrier, so that the other
     /// guests keep their leader.
     pub fn transfer_leader(&self, shard: ShardId, to: NodeId) -> BoxFuture<'_, Result<()>> {
-        Box::pin(shards::transfer_leader(&self.node, shard, to))
+        Box::pin(sharding::shards::transfer_leader(&self.node, shard, to))
     }
 
     /// Splits a shard and returns when this node's catalog cache shows both parts. If the shard was split at this place
@@ -353,7 +313,7 @@ impl Control {
     /// Errors: `UNKNOWN_SHARD`; `INVALID_REQUEST` if the shard cannot be cut there; `CONFLICT` if it is being split at
     /// another place; `RESULT_UNDETERMINED` after the timeout, in which case the split continues.
     pub fn split_shard(&self, shard: ShardId, at: SplitPoint, dry_run: bool) -> BoxFuture<'_, Result<SplitReport>> {
-        Box::pin(splits::split_shard(&self.node, shard, at, dry_run))
+        Box::pin(sharding::splits::split_shard(&self.node, shard, at, dry_run))
     }
 
     /// Requests that a shard absorbs its right neighbour. Returns when this node's catalog cache shows the request.
@@ -366,7 +326,7 @@ impl Control {
     /// Errors: `UNKNOWN_SHARD`; `INVALID_REQUEST` if the right shard does not follow the left one; `CONFLICT` if one of
     /// them is being split, or merged with another; `NO_QUORUM` if one of them has no leader.
     pub fn merge_shards(&self, left: ShardId, right: ShardId, dry_run: bool) -> BoxFuture<'_, Result<ShardDetails>> {
-        Box::pin(merges::merge_shards(&self.node, left, right, dry_run))
+        Box::pin(sharding::merges::merge_shards(&self.node, left, right, dry_run))
     }
 
     /// Requests that the replica of a shard on `from` moves to `to`. Returns when this node's catalog cache shows the
@@ -382,7 +342,7 @@ impl Control {
         to: NodeId,
         dry_run: bool,
     ) -> BoxFuture<'_, Result<ShardDetails>> {
-        Box::pin(moves::move_shard(&self.node, shard, from, to, dry_run))
+        Box::pin(sharding::moves::move_shard(&self.node, shard, from, to, dry_run))
     }
 
     /// Changes the desired state of a node. Returns when this node's catalog cache shows the new state, before any
@@ -390,7 +350,7 @@ impl Control {
     ///
     /// Errors: `UNKNOWN_NODE`.
     pub fn set_node_state(&self, node: NodeId, state: NodeState, dry_run: bool) -> BoxFuture<'_, Result<()>> {
-        Box::pin(node_states::set_node_state(&self.node, node, state, dry_run))
+        Box::pin(nodes::node_states::set_node_state(&self.node, node, state, dry_run))
     }
 
     /// Removes a node that holds nothing but its replica of the catalog. Its data directory can never join again.
@@ -399,7 +359,7 @@ impl Control {
     /// `CONFLICT` while the node is still deleting replicas that have moved; `RESULT_UNDETERMINED` if the catalog may
     /// still need its vote.
     pub fn decommission(&self, node: NodeId, dry_run: bool) -> BoxFuture<'_, Result<()>> {
-        Box::pin(node_states::decommission(&self.node, node, dry_run))
+        Box::pin(nodes::node_states::decommission(&self.node, node, dry_run))
     }
 
     /// The nodes with their zones and leaderships, the evacuations and the preferred zone.
@@ -416,13 +376,13 @@ impl Control {
 
     /// Pauses or resumes automatic balancing.
     pub fn set_balancing(&self, paused: bool) -> BoxFuture<'_, Result<()>> {
-        Box::pin(node_states::set_balancing(&self.node, paused))
+        Box::pin(nodes::node_states::set_balancing(&self.node, paused))
     }
 
     /// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them. `what_if` asks for
     /// the plan that would follow if a node had another state.
     pub fn balance(&self, what_if: Option<(NodeId, NodeState)>) -> BoxFuture<'_, Result<BalanceReport>> {
-        Box::pin(balance::balance(&self.node, what_if))
+        Box::pin(balancing::balance::balance(&self.node, what_if))
     }
 
     /// Raises the feature level to the newest one that the builds of all nodes know. Changes nothing if the cluster has
@@ -431,7 +391,7 @@ impl Control {
     /// Errors: `INVALID_REQUEST` if a node does not respond, or if its build knows no higher level while those of other
     /// nodes do.
     pub fn upgrade(&self, dry_run: bool) -> BoxFuture<'_, Result<LevelReport>> {
-        Box::pin(levels::upgrade(&self.node, dry_run))
+        Box::pin(nodes::levels::upgrade(&self.node, dry_run))
     }
 
     /// Keeps history for the backups in a place, or stops keeping it. Replaces the previous hold of the same place.
@@ -439,7 +399,7 @@ impl Control {
     /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if the feature level of the cluster is too low, or if there are too
     /// many holds.
     pub fn hold_history(&self, hold: HistoryHold) -> BoxFuture<'_, Result<()>> {
-        Box::pin(holds::hold_history(&self.node, hold))
+        Box::pin(schema::holds::hold_history(&self.node, hold))
     }
 
     /// All links in this node's catalog cache, by name, each with its newest status.
@@ -453,7 +413,7 @@ impl Control {
     /// because they ask different nodes, and an older list would undo a pause. Fails while the catalog has no leader.
     pub fn newest_links(&self) -> BoxFuture<'_, Result<Vec<LinkReport>>> {
         Box::pin(async {
-            revisions::wait_for_newest(&self.node).await?;
+            catalog_writes::revisions::wait_for_newest(&self.node).await?;
             self.links().await
         })
     }
@@ -510,7 +470,7 @@ impl Control {
     /// Like [`Control::mirror`], with every change of the row that was acknowledged before the call.
     pub fn newest_mirror(&self) -> BoxFuture<'_, Result<Option<MirrorReport>>> {
         Box::pin(async {
-            revisions::wait_for_newest(&self.node).await?;
+            catalog_writes::revisions::wait_for_newest(&self.node).await?;
             self.mirror().await
         })
     }
@@ -518,7 +478,7 @@ impl Control {
     /// The newest mirror row, and the mirrored tables and views unless their fingerprint is `known`.
     pub fn mirror_schema(&self, known: Option<u64>) -> BoxFuture<'_, Result<MirrorSchema>> {
         Box::pin(async move {
-            revisions::wait_for_newest(&self.node).await?;
+            catalog_writes::revisions::wait_for_newest(&self.node).await?;
             Ok(self.node.directory().mirror_schema(known, self.node.clock().wall_ms()))
         })
     }
@@ -539,27 +499,31 @@ impl Control {
     ///
     /// Errors: `INVALID_REQUEST` with the name of the rule and the reason.
     pub fn apply_rules(&self, change: RulesChange) -> BoxFuture<'_, Result<RulesReport>> {
-        Box::pin(rules::apply_rules(&self.node, change))
+        Box::pin(policies::rules::apply_rules(&self.node, change))
     }
 
     /// A dry run of [`Control::apply_rules`] that also returns the rules as they would be.
     pub fn preview_rules(&self, change: RulesChange) -> BoxFuture<'_, Result<RulesPreview>> {
-        Box::pin(rules::preview_rules(&self.node, change))
+        Box::pin(policies::rules::preview_rules(&self.node, change))
     }
 
     /// The settings, tables, views, roles, links and rules of the newest catalog, by kind and name.
     pub fn objects(&self) -> BoxFuture<'_, Result<Vec<CatalogObject>>> {
-        Box::pin(async { revisions::wait_for_newest(&self.node).await.map(|()| objects::all(&self.node.directory())) })
+        Box::pin(async {
+            catalog_writes::revisions::wait_for_newest(&self.node)
+                .await
+                .map(|()| catalog_writes::objects::all(&self.node.directory()))
+        })
     }
 
     /// Whether the newest catalog shows the result of a step. If so, the nodes that respond know it too.
     pub fn step_is_done<'a>(&'a self, expected: &'a [ExpectedObject]) -> BoxFuture<'a, Result<bool>> {
         Box::pin(async {
-            revisions::wait_for_newest(&self.node).await?;
+            catalog_writes::revisions::wait_for_newest(&self.node).await?;
             let directory = self.node.directory();
-            let is_done = conditions::is_done(&directory, expected);
+            let is_done = catalog_writes::conditions::is_done(&directory, expected);
             if is_done {
-                revisions::wait_until_known(&self.node, directory.revision()).await;
+                catalog_writes::revisions::wait_until_known(&self.node, directory.revision()).await;
             }
             Ok(is_done)
         })
@@ -567,61 +531,61 @@ impl Control {
 
     /// All rules that this node follows.
     pub fn rules(&self) -> RuleSet {
-        rules::rules(&self.node)
+        policies::rules::rules(&self.node)
     }
 
     /// The settings that can change without a restart, with the values of the nodes that respond. Needs no quorum.
     pub fn settings(&self) -> BoxFuture<'_, Result<SettingsReport>> {
-        Box::pin(settings::settings(&self.node))
+        Box::pin(policies::settings::settings(&self.node))
     }
 
     /// The settings that the cluster stores, with every change that was acknowledged before the call.
     pub fn stored_settings(&self) -> BoxFuture<'_, Result<SettingsReport>> {
-        Box::pin(settings::stored_settings(&self.node))
+        Box::pin(policies::settings::stored_settings(&self.node))
     }
 
     /// Sets and resets settings, all together or not at all, and waits until the nodes that respond use them.
     ///
     /// Errors: `INVALID_REQUEST` with the key and the reason.
     pub fn change_settings(&self, change: SettingsChange) -> BoxFuture<'_, Result<SettingsOutcome>> {
-        Box::pin(settings::change_settings(&self.node, change))
+        Box::pin(policies::settings::change_settings(&self.node, change))
     }
 
     /// All roles, users and tokens, without secrets.
     pub fn access(&self) -> BoxFuture<'_, Result<AccessList>> {
-        Box::pin(access::access(&self.node))
+        Box::pin(policies::access::access(&self.node))
     }
 
     /// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
     pub fn change_access<'a>(&'a self, caller: &'a Permit, change: AccessChange) -> BoxFuture<'a, Result<IssuedToken>> {
-        Box::pin(access::change_access(&self.node, caller, change))
+        Box::pin(policies::access::change_access(&self.node, caller, change))
     }
 
     /// All roles, users and tokens, with the hashes of their secrets.
     pub fn export_access(&self) -> BoxFuture<'_, Result<Policy>> {
-        Box::pin(access::export_access(&self.node))
+        Box::pin(policies::access::export_access(&self.node))
     }
 
     /// Creates a user or token whose secret is hashed already.
     pub fn import_access(&self, entry: AccessEntry) -> BoxFuture<'_, Result<()>> {
-        Box::pin(access::import_access(&self.node, entry))
+        Box::pin(policies::access::import_access(&self.node, entry))
     }
 
     /// Checks a password and issues a token.
     ///
     /// Errors: `UNAUTHENTICATED`; `RATE_LIMITED` after several failures.
     pub fn login<'a>(&'a self, caller: &'a Permit, request: LoginRequest) -> BoxFuture<'a, Result<IssuedToken>> {
-        Box::pin(access::login(&self.node, caller, request))
+        Box::pin(policies::access::login(&self.node, caller, request))
     }
 
     /// Revokes the caller's token if a login has issued it.
     pub fn logout<'a>(&'a self, caller: &'a Permit) -> BoxFuture<'a, Result<()>> {
-        Box::pin(access::logout(&self.node, caller))
+        Box::pin(policies::access::logout(&self.node, caller))
     }
 
     /// The callers without an identity of all nodes, the most recent first.
     pub fn callers(&self) -> BoxFuture<'_, CallersResponse> {
-        Box::pin(access::callers(&self.node))
+        Box::pin(policies::access::callers(&self.node))
     }
 
     /// Everything a client needs for routing, from this node's catalog cache.
@@ -637,19 +601,19 @@ impl Control {
 
     /// The problems that this node sees without asking another one.
     pub fn problems_seen_here(&self) -> Vec<Problem> {
-        problems::problems_seen_here(&self.node)
+        status::problems::problems_seen_here(&self.node)
     }
 
     /// The newest slow calls of all nodes that ended within the `last` time. Zero means no restriction, for both
     /// parameters; the result never has more than [`SLOW_CALLS_MAX`](trivet_node::monitor::SLOW_CALLS_MAX) calls.
     pub fn slow_calls(&self, last: Duration, limit: usize) -> BoxFuture<'_, SlowCalls> {
-        Box::pin(activity::slow_calls(&self.node, last, limit))
+        Box::pin(status::activity::slow_calls(&self.node, last, limit))
     }
 
     /// The entries of all slow logs that ended within the `last` time, and the nodes that did not respond. Zero means
     /// no restriction. The entries contain keys, so check the reader's rights.
     pub fn slow_entries(&self, last: Duration) -> BoxFuture<'_, (Vec<SlowEntry>, Vec<NodeId>)> {
-        Box::pin(activity::slow_entries(&self.node, last))
+        Box::pin(status::activity::slow_entries(&self.node, last))
     }
 
     /// The part that measures this node and reports the capacity of the cluster.
@@ -659,11 +623,11 @@ impl Control {
 
     /// Rows, size and calls per second of every table and view.
     pub fn table_loads(&self) -> BoxFuture<'_, TableLoads> {
-        Box::pin(activity::table_loads(&self.node))
+        Box::pin(status::activity::table_loads(&self.node))
     }
 
     /// Sends canaries to a page of Raft groups, from `first` on, and collects the nodes' counts of client calls.
     pub fn probe(&self, first: ShardId) -> BoxFuture<'_, ProbeReport> {
-        Box::pin(probes::probe(&self.node, first))
+        Box::pin(status::probes::probe(&self.node, first))
     }
 }

@@ -8,8 +8,8 @@ use trivet_base::types::{Error, NodeId, Result, ShardId};
 use trivet_node::peers::ask::{ASK_TIMEOUT, Question, decode, encode};
 use trivet_node::{Node, NodeReport, ReportAsk, ShardReport};
 
-use crate::conditions::{ConditionalAsk, Conditions};
-use crate::turns;
+use crate::catalog_writes::conditions::{ConditionalAsk, Conditions};
+use crate::catalog_writes::turns;
 
 /// Timeout of a request for a change, on the node that received it from the client. It allows for elections.
 pub const VERB_TIMEOUT: Duration = Duration::from_secs(20);

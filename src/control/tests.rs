@@ -49,7 +49,7 @@ use trivet_storage::{
 use trivet_wire::admin::{NewTable, SplitPoint, SplitReport};
 
 use self::world::{Process, now, pass};
-use super::Control;
+use crate::Control;
 use crate::placement::sizing::Sizes;
 
 /// Timeout of all waits, in simulated time.

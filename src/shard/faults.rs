@@ -4,11 +4,11 @@
 use trivet_base::keyspace::{Part, Watermarks};
 use trivet_base::types::{Result, Write};
 
-use super::command::WriteSettings;
-use super::evaluate::evaluate;
-use super::handle::Shard;
-use super::scratch::Scratch;
-use super::views::ViewUpdate;
+use crate::applying::evaluate::evaluate;
+use crate::applying::scratch::Scratch;
+use crate::handle::Shard;
+use crate::proposing::command::WriteSettings;
+use crate::views::ViewUpdate;
 
 /// Evaluates the conditions of a write against the applied state. If they hold, removes them from the write, so that
 /// the state machine does not check them.

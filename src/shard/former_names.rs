@@ -1,12 +1,12 @@
 //! Names of release 0.3.0 that have changed since. Programs that use them keep compiling.
 
-pub use crate::splitting::{CreatedReplica as Born, ReplicaEvent as News};
+pub use crate::resizing::splitting::{CreatedReplica as Born, ReplicaEvent as News};
 
 use trivet_base::types::ReplicaId;
 use trivet_storage::Batch;
 
-use crate::splitting::EVENTS_MAX;
-use crate::survivor::Survivor;
+use crate::replicas::survivor::Survivor;
+use crate::resizing::splitting::EVENTS_MAX;
 
 /// The former name of [`EVENTS_MAX`].
 #[deprecated(note = "use `EVENTS_MAX`")]

@@ -6,9 +6,9 @@
 use bytes::Bytes;
 use trivet_base::types::Reason;
 
-use super::outcomes::Record;
-use super::proposal::Proposal;
-use super::state::State;
+use crate::applying::outcomes::Record;
+use crate::proposing::proposal::Proposal;
+use crate::state::State;
 
 /// Decodes the bytes as each kind of record and checks the properties.
 pub fn check(bytes: &[u8]) {

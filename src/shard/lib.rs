@@ -6,7 +6,7 @@
 //! the request's effect (`outcomes`), so a repeated request gets the first outcome and has no second effect.
 //!
 //! The path of a write: `Shard::write` queues the command. The proposer puts a timestamp on the queued commands and
-//! proposes them as one entry. When the entry is committed, `machine::ShardMachine` evaluates its commands one after
+//! proposes them as one entry. When the entry is committed, `applying::machine::ShardMachine` evaluates its commands one after
 //! another, and writes versions, outcomes and the applied log position as one storage batch. Then the outcomes return
 //! to the callers.
 //!
@@ -49,80 +49,49 @@
 //! Out of scope: which shards exist and where (`catalog`, `control`), how a request finds its shard (`router`), and how
 //! entries are replicated (`raft`).
 
-mod age;
-mod awaited;
+mod applying;
 mod carrier;
 mod changes;
-mod changes_page;
-mod checking;
-mod checksum;
-mod clients_ahead;
-mod command;
-mod evaluate;
-mod expired;
 mod faults;
 mod feeds;
-mod fence;
 mod former_names;
 #[doc(hidden)]
 pub mod fuzz;
-mod gate;
 mod handle;
-mod ledger;
-mod line;
-mod load;
-mod machine;
-mod merging;
 pub mod metrics;
-mod middle;
-mod outcomes;
-mod owners;
-mod proposal;
-mod proposer;
+mod proposing;
 mod reads;
-mod record;
-mod redating;
-mod registry;
-mod replaced;
-mod sample;
-mod scratch;
-mod searches;
+mod replicas;
+mod resizing;
 mod shared;
-mod snapshot;
-mod splitting;
-mod start;
 mod state;
-mod survivor;
-mod tail;
 #[cfg(test)]
 mod tests;
 pub mod transactions;
-mod trimming;
 mod views;
-mod work_limits;
 
+pub use applying::fence::name_changes;
 pub use carrier::Departure;
-pub use changes_page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};
-pub use checksum::{Checksum, PieceBounds, PieceSum};
-pub use command::{Command, WriteSettings};
+pub use changes::page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};
 pub use feeds::{FeedCommand, Feeds};
-pub use fence::name_changes;
 #[doc(hidden)]
 pub use former_names::*;
 pub use handle::{Served, Shard, SourceProof};
-pub use load::Load;
-pub use merging::survivors;
-pub use owners::{other_owner, unowned};
-pub use proposal::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
+pub use proposing::command::{Command, WriteSettings};
+pub use proposing::proposal::{Abandon, Absorb, ChildReplica, Exchange, Leaver, Seal, Split};
 pub use reads::{PageRequest, ShardPage, ShardSnapshots};
-pub use record::Record;
-pub use registry::Registry;
-pub use sample::{KeySample, SAMPLE_MAX};
-pub use snapshot::Summary;
-pub use splitting::{CreatedReplica, EVENTS_MAX, Home, ReplicaEvent};
-pub use start::ShardOptions;
-pub use state::{REQUEST_RETENTION_MS, State, request_expired, requests_from};
-pub use survivor::Survivor;
+pub use replicas::checksum::{Checksum, PieceBounds, PieceSum};
+pub use replicas::owners::{other_owner, unowned};
+pub use replicas::record::Record;
+pub use replicas::registry::Registry;
+pub use replicas::snapshot::Summary;
+pub use replicas::start::ShardOptions;
+pub use replicas::survivor::Survivor;
 #[doc(hidden)]
-pub use survivor::testing;
+pub use replicas::survivor::testing;
+pub use resizing::load::Load;
+pub use resizing::merging::survivors;
+pub use resizing::sample::{KeySample, SAMPLE_MAX};
+pub use resizing::splitting::{CreatedReplica, EVENTS_MAX, Home, ReplicaEvent};
+pub use state::{REQUEST_RETENTION_MS, State, request_expired, requests_from};
 pub use views::{Repair, Reset, RoundAction, RoundCommand, RoundState, ViewCommand, ViewUpdate, decode_cut};

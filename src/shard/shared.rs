@@ -12,9 +12,9 @@ use trivet_base::types::{Epoch, Timestamp};
 use trivet_storage::Reader;
 use trivet_storage::budget::{self, Budgeted};
 
-use super::replaced::Replaced;
-use super::state::State;
-use super::tail::Tail;
+use crate::changes::replaced::Replaced;
+use crate::changes::tail::Tail;
+use crate::state::State;
 
 /// A log position at which a checksum of the content is to be computed, with the state at that position.
 pub struct ChecksumMark {

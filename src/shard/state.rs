@@ -8,9 +8,9 @@ use trivet_base::types::{Epoch, Error, Reason, Result, ShardId, TableId, Timesta
 use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
-use super::feeds::Feeds;
-use super::transactions::{Pending, Span};
-use super::views::RoundState;
+use crate::feeds::Feeds;
+use crate::transactions::{Pending, Span};
+use crate::views::RoundState;
 
 /// How long a shard accepts repeats of a request and keeps the request's outcome, in milliseconds. This is long enough
 /// for any client's retries and for clocks that differ by minutes, and short enough that outcomes are a small part of

@@ -17,12 +17,12 @@ use trivet_raft::{Entry, Machine};
 use trivet_storage::mvcc;
 use trivet_storage::{Engine, Lookup, Memory, Tier};
 
-use super::checksum;
-use super::command::Command;
-use super::machine::ShardMachine;
-use super::proposal::Proposal;
-use super::splitting::Home;
-use super::state::{REQUEST_RETENTION_MS, State};
+use crate::applying::machine::ShardMachine;
+use crate::proposing::command::Command;
+use crate::proposing::proposal::Proposal;
+use crate::replicas::checksum;
+use crate::resizing::splitting::Home;
+use crate::state::{REQUEST_RETENTION_MS, State};
 
 const SHARD: ShardId = ShardId(7);
 const NOW_MS: u64 = 1_700_000_000_000;

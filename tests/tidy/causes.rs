@@ -16,11 +16,11 @@ const ALLOWED: &[&str] = &[
     // same words, so one file has the constructor, the words and the predicate.
     "src/base/types/credentials.rs",
     "src/base/types/outage.rs",
-    "src/control/hot_keys.rs",
+    "src/control/balancing/hot_keys.rs",
     "src/node/replicas/disk_space.rs",
     // The text comes from a node of an earlier release, and cannot change.
     "src/base/types/mirror/cause.rs",
-    "src/control/turns.rs",
+    "src/control/catalog_writes/turns.rs",
     "src/wire/errors.rs",
     "src/wire/writes.rs",
     // The text comes from a library that offers no value.

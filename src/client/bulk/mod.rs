@@ -8,7 +8,9 @@
 //! Each caller decides how many requests are in flight, and how it saves its progress.
 
 mod comparison;
+pub(crate) mod feed;
 mod reader;
+pub(crate) mod rollback;
 mod writer;
 
 pub use comparison::{ComparedKeys, Mismatch, TableComparison};

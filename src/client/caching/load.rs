@@ -13,8 +13,8 @@ use super::entry::{Content, Entry, Stored};
 use super::flights::{Ended, Flight};
 use super::options::Caching;
 use super::outcome::{LoadError, Loaded, Source};
-use crate::edits::millis;
 use crate::table::Table;
+use crate::table::edits::millis;
 
 /// First and longest pause between the reads of a key that another client loads.
 const PAUSE_FIRST: Duration = Duration::from_millis(10);

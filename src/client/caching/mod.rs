@@ -12,7 +12,9 @@
 
 mod entry;
 pub(super) mod flights;
+pub mod hot;
 mod load;
+pub mod near;
 mod nesting;
 mod options;
 mod outcome;

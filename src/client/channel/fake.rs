@@ -464,7 +464,7 @@ impl Table for SharedState {
         let table = NewTable::decode(asked.into_inner(), &Limits::default()).map_err(|error| to_status(&error))?;
         let mut topology = self.topology.lock();
         let topology = topology.as_mut().ok_or_else(|| Status::unavailable("no topology yet"))?;
-        let details = super::super::tests::table(50, &table.name, table.partitioning, &[(500, &[1])]);
+        let details = crate::tests::table(50, &table.name, table.partitioning, &[(500, &[1])]);
         topology.revision += 1;
         topology.tables.push(details.clone());
         Ok(Reply::new(details.into()))
@@ -498,7 +498,7 @@ impl Table for SharedState {
 
 /// A view with this name. A fake node uses the definition as the name.
 fn view(name: &str) -> ViewDetails {
-    let table = super::super::tests::table(60, name, trivet_base::types::Partitioning::Hash, &[(600, &[1])]);
+    let table = crate::tests::table(60, name, trivet_base::types::Partitioning::Hash, &[(600, &[1])]);
     let definition = name.to_owned();
     ViewDetails {
         table,

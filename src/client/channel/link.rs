@@ -21,8 +21,8 @@ use trivet_wire::{Channel, Credentials, RESPONSE_BYTES_MAX, error_of_status};
 use super::SWEEP;
 use super::flight::Flight;
 use crate::backoff::Backoff;
-use crate::known_rules::KnownRules;
 use crate::metrics;
+use crate::routing::known_rules::KnownRules;
 
 /// Longest wait for a connection and its stream. If a node takes longer, the client tries another one.
 const CONNECT_MAX: Duration = Duration::from_secs(1);

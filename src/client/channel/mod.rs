@@ -16,7 +16,7 @@
 //! fails, calls fail at once until an attempt succeeds. If calls time out and the node sends no other responses either,
 //! the node counts as unhealthy for a short time, and the client prefers other nodes.
 //!
-//! This module does not select the node and does not retry. The [`Client`](super::Client) does both.
+//! This module does not select the node and does not retry. The [`Client`](crate::Client) does both.
 
 mod apply;
 mod approvals;
@@ -45,7 +45,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use link::{Cause, Failed, Link};
 
-use super::known_rules::KnownRules;
+use crate::routing::known_rules::KnownRules;
 use trivet_base::runtime::{Clock, Instant, Stopwatch};
 use trivet_base::types::{
     Action, Class, Condition, Error, Operation, Rank, Reason, Request, Response, Result, ScanBounds, TableRef,

@@ -13,8 +13,8 @@ use trivet_base::types::{
 
 use super::buffer::Buffer;
 use crate::Client;
-use crate::edits::{Counter, millis};
 use crate::queue::{NewJob, Queue};
+use crate::table::edits::{Counter, millis};
 
 /// One run of the closure of [`Client::transact`]. Clones belong to the same run. Writes take effect at the commit, in
 /// their order.

@@ -18,7 +18,7 @@ use trivet_base::types::{Error, Failed, Outcome, Reason, Result, Timestamp, Tran
 use self::buffer::{Buffer, impossible};
 use self::contention::Contention;
 pub use self::handle::Tx;
-use super::Client;
+use crate::Client;
 
 /// The result of [`Client::transact`] and [`Table::update`](crate::Table::update).
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use trivet_base::types::{Action, Condition, Level, Operation, Result, Test, Vers
 use super::Committed;
 use super::contention::Contention;
 use crate::Table;
-use crate::edits::millis;
+use crate::table::edits::millis;
 
 /// How long an updated value lives.
 #[derive(Clone, Copy)]

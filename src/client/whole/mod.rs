@@ -16,8 +16,8 @@ use trivet_base::runtime::{self, Instant};
 use trivet_base::types::{Answer, Change, ChangesPage, Error, Result, ScanBounds, Timestamp};
 
 use self::merge::Merger;
-use super::Client;
-use super::following::is_final;
+use crate::Client;
+use crate::changes::following::is_final;
 
 /// Maximum number of bytes of changes that wait for other shards.
 const WAITING_BYTES_MAX: usize = 64 << 20;

@@ -8,7 +8,7 @@ use trivet_node::Node;
 use trivet_wire::proto::v1::{CreateLinkRequest, EarlierChanges, EarlierLink};
 
 use super::offers;
-use crate::revisions::wait_for_newest;
+use crate::catalog_writes::revisions::wait_for_newest;
 
 /// Maximum number of earlier drops, and of earlier creations.
 const EARLIER_MAX: usize = 64;

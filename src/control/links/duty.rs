@@ -13,7 +13,7 @@ use trivet_base::types::{Action, LINKS_TABLE, LinkId, Operation, Result, ScanBou
 
 use super::reports::reports;
 use super::table;
-use crate::writer::{CatalogWriter, STEP_TIMEOUT};
+use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
 
 /// Interval between checks of the history that links need.
 const RELEASE_WAIT: Duration = Duration::from_secs(10);

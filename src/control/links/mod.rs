@@ -20,10 +20,10 @@ use trivet_base::types::{ConnectionKind, Link, LinkAction, LinkId, Result, Times
 use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
+use crate::catalog_writes::revisions::{wait_for_newest, wait_until_known};
+use crate::catalog_writes::writer::CatalogWriter;
 use crate::printable::printable;
 use crate::requests::ask_leader;
-use crate::revisions::{wait_for_newest, wait_until_known};
-use crate::writer::CatalogWriter;
 pub use offers::wait_for_cluster_connection;
 pub use problems::problems;
 pub use reports::reports;
@@ -52,7 +52,7 @@ impl Question for LinkAsk {
 pub async fn create_link(node: &Node, name: &str, link: Link) -> Result<bool> {
     wait_for_newest(node).await?;
     let directory = node.directory();
-    if crate::levels::once_known(&directory, change::check_link(&directory, name, &link))?.is_none() {
+    if crate::nodes::levels::once_known(&directory, change::check_link(&directory, name, &link))?.is_none() {
         wait_until_known(node, directory.revision()).await;
         return Ok(false);
     }
@@ -65,7 +65,7 @@ pub async fn create_link(node: &Node, name: &str, link: Link) -> Result<bool> {
 pub async fn alter_link(node: &Node, name: &str, link: Link) -> Result<bool> {
     wait_for_newest(node).await?;
     let directory = node.directory();
-    if crate::levels::once_known(&directory, change::alter_link(&directory, name, &link))?.is_none() {
+    if crate::nodes::levels::once_known(&directory, change::alter_link(&directory, name, &link))?.is_none() {
         wait_until_known(node, directory.revision()).await;
         return Ok(false);
     }

@@ -10,11 +10,11 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 
 use super::reports::report;
-use crate::fences::Unfenced;
+use crate::catalog_writes::fences::Unfenced;
+use crate::catalog_writes::revisions::{wait_for_newest, wait_for_revision, wait_until_known};
+use crate::catalog_writes::writer::CatalogWriter;
 use crate::links::wait_for_cluster_connection;
 use crate::requests::ask_leader;
-use crate::revisions::{wait_for_newest, wait_for_revision, wait_until_known};
-use crate::writer::CatalogWriter;
 
 /// How long a change waits for the other nodes. It is short, because writes pause during a switch. Claims stop the
 /// writes through a node that learns of the change later.

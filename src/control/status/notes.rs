@@ -7,7 +7,7 @@ use trivet_base::types::ShardId;
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
 use super::{Reports, count};
-use crate::copies::{ADD_A_NODE, Prospects, has_majority};
+use crate::sharding::copies::{ADD_A_NODE, Prospects, has_majority};
 
 /// The notes about nodes and moves. There are none while the catalog has no majority, because nothing can change then.
 pub fn of_balance(directory: &Directory, balance: &BalanceReport, reports: &Reports) -> Vec<String> {

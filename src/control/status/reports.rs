@@ -11,8 +11,8 @@ use trivet_base::runtime::{sleep, timeout_at};
 use trivet_base::types::{NodeId, ReplicaId, ShardDescriptor};
 use trivet_node::{Node, NodeReport, ReportAsk};
 
-use crate::copies::has_majority;
 use crate::requests::{GATHER_TIMEOUT, gather, led_by};
+use crate::sharding::copies::has_majority;
 
 /// The reports of the nodes that respond.
 pub type Reports = BTreeMap<NodeId, NodeReport>;

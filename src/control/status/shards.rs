@@ -12,9 +12,9 @@ use trivet_node::{NodeReport, ShardReport};
 use trivet_wire::admin::{ShardDetails, ShardLoad};
 
 use super::Reports;
-use crate::copies::{has_majority, name_shards};
-use crate::problems;
-use crate::recovery::is_given_up;
+use crate::nodes::recovery::is_given_up;
+use crate::sharding::copies::{has_majority, name_shards};
+use crate::status::problems;
 
 /// The remedy for shards without a majority.
 const LOST_MAJORITY: &str = "Start these nodes; nothing can be replaced without a majority. If their data is lost for \

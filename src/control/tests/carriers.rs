@@ -49,7 +49,7 @@ fn a_guest_leaves_and_joins_again_after_a_crash_at_any_step() {
         let generation = house.shards()[0].generation;
         house.limit(victim, writes);
         until(&mut house, victim, "the guest leaves", |house| {
-            let _ = house.ask(3, async |control| crate::guests::leave(&control.node, shard).await);
+            let _ = house.ask(3, async |control| crate::sharding::guests::leave(&control.node, shard).await);
             house.shards()[0].generation > generation
         });
         until(&mut house, victim, "the shard joins again", all_are_guests);

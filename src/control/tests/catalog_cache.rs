@@ -11,7 +11,7 @@ use trivet_storage::mvcc;
 
 use super::world::{now, pass};
 use super::{FOUNDERS, House, LOOK_EVERY, TIMEOUT};
-use crate::writer::CatalogWriter;
+use crate::catalog_writes::writer::CatalogWriter;
 
 /// The cache of a node with all acknowledged changes, after a comparison with the rows that the node stores.
 fn checked_cache(house: &House, id: u64) -> Arc<Directory> {

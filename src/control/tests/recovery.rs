@@ -130,7 +130,8 @@ fn no_node_joins_until_the_catalog_names_its_surviving_replica() {
 
     let row = NodeRow { id: NodeId(4), address: "127.0.0.1:1".to_owned(), ..house.node(LEFT_OVER).member().row() };
     let question = JoinAsk { cluster: None, row, passed_on: false, level: Level::NEWEST };
-    let Err(refusal) = house.ask(LEFT_OVER, async |control| crate::members::join(&control.writer, question).await)
+    let Err(refusal) =
+        house.ask(LEFT_OVER, async |control| crate::nodes::members::join(&control.writer, question).await)
     else {
         panic!("the node has joined with a replica id that the recovery will replace");
     };

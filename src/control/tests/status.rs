@@ -101,7 +101,7 @@ fn followers_that_keep_up_with_constant_writes_never_count_as_lagging() {
                 sleep(Duration::from_millis(20)).await;
                 reports.insert(NodeId(leader), control.node.report());
                 let lagging =
-                    crate::lag::find(&control.node, &control.node.directory(), &reports, began, |_| true).await;
+                    crate::nodes::lag::find(&control.node, &control.node.directory(), &reports, began, |_| true).await;
                 assert!(lagging.is_empty(), "{lagging:?}");
                 assert_eq!(control.status().await.problems, [""; 0]);
             }

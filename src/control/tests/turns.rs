@@ -5,8 +5,8 @@ use trivet_base::types::Reason;
 use trivet_wire::admin::NewTable;
 
 use super::House;
+use crate::catalog_writes::turns::{InTurn, InTurnAsk};
 use crate::issued_at;
-use crate::turns::{InTurn, InTurnAsk};
 
 #[test]
 fn a_delayed_copy_of_a_drop_spares_the_next_table_of_that_name() {

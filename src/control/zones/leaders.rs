@@ -18,7 +18,7 @@ use trivet_node::Node;
 use trivet_node::peers::ask::Question;
 use trivet_node::replicas::TransferAsk;
 
-use crate::writer::CatalogWriter;
+use crate::catalog_writes::writer::CatalogWriter;
 
 /// Interval between rounds.
 const ROUND_WAIT: Duration = Duration::from_millis(100);

@@ -16,9 +16,9 @@ use trivet_node::peers::ask::Question;
 
 pub use self::leaders::{PriorityAsk, outranked, priority_here, run};
 pub use self::report::{critical, note, pending_changes, problems};
+use crate::catalog_writes::revisions::{prepare_list, wait_for_newest, wait_for_revision, wait_until_known};
+use crate::catalog_writes::writer::CatalogWriter;
 use crate::requests::{GATHER_TIMEOUT, ask_leader};
-use crate::revisions::{prepare_list, wait_for_newest, wait_for_revision, wait_until_known};
-use crate::writer::CatalogWriter;
 
 /// A request between nodes for a change. The answer says whether anything has changed, and has the revision.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]

@@ -11,9 +11,9 @@ use trivet_node::{Node, NodeReport, ReportAsk};
 use trivet_wire::admin::BalanceReport;
 
 use super::leaders::follows_priorities;
-use crate::copies::{can_add_voters, has_majority, name_shards};
-use crate::lag;
+use crate::nodes::lag;
 use crate::requests::{gather, led_by};
+use crate::sharding::copies::{can_add_voters, has_majority, name_shards};
 
 /// The reports of the nodes that respond.
 pub async fn collect(node: &Node) -> BTreeMap<NodeId, NodeReport> {

@@ -25,6 +25,12 @@ const CRATES: &[(&str, &[&str])] = &[
     ("server", &["console", "ops", "service", "testing"]),
 ];
 
+/// The folders of a crate that only group its modules. Public paths leave them out.
+const FOLDERS: &[(&str, &[&str])] = &[
+    ("client", &["routing"]),
+    ("control", &["balancing", "catalog_writes", "nodes", "policies", "schema", "sharding"]),
+];
+
 /// Modules that had another name in a release, with today's name. A filter may use either.
 const RENAMED: &[(&str, &str)] = &[
     ("control::standing", "control::node_states"),
@@ -56,8 +62,19 @@ fn public_path(target: &str) -> Option<String> {
     let path = target.strip_prefix("trivet_")?;
     let (name, inside) = path.split_once("::").unwrap_or((path, ""));
     let (_, modules) = CRATES.iter().find(|(known, _)| *known == name)?;
+
+    if let Some((folder, module)) = inside.split_once("::")
+        && folders_of(name).contains(&folder)
+    {
+        return Some(format!("trivet::{name}::{module}"));
+    }
+
     let has_own_path = inside.split("::").next().is_some_and(|first| modules.contains(&first));
     Some(format!("trivet::{}", if has_own_path { inside } else { path }))
+}
+
+fn folders_of(crate_name: &str) -> &'static [&'static str] {
+    FOLDERS.iter().find(|(name, _)| *name == crate_name).map_or(&[], |(_, folders)| folders)
 }
 
 /// Returns the filter with further directives, which give the events of each module the level that the filter names for
@@ -81,8 +98,19 @@ pub fn translate(filter: &str) -> String {
         }
     }
     // Of two directives for one target, the later one counts. So the filter itself comes last.
-    added.push(filter);
-    added.join(",")
+    added.extend(filter.split(',').map(str::to_owned));
+    added.into_iter().flat_map(in_all_folders).collect::<Vec<_>>().join(",")
+}
+
+/// Returns the directive, after a copy for each folder in which its module may lie.
+fn in_all_folders(directive: String) -> Vec<String> {
+    let mut all = Vec::new();
+    if let Some((name, inside)) = directive.strip_prefix("trivet_").and_then(|path| path.split_once("::")) {
+        all.extend(folders_of(name).iter().map(|folder| format!("trivet_{name}::{folder}::{inside}")));
+    }
+
+    all.push(directive);
+    all
 }
 
 /// Splits a directive after its target: `a::b[span]=info` into `a::b` and `[span]=info`.

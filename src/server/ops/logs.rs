@@ -210,6 +210,23 @@ mod tests {
     }
 
     #[test]
+    fn log_lines_and_filters_leave_out_the_folders_that_group_modules() {
+        for level in
+            ["warn,trivet::control::sizes=info", "warn,trivet_control::sizes=info", "info,trivet::control::balance=off"]
+        {
+            let sink = Sink::default();
+            let filter = filter(level).expect("a valid filter");
+            tracing::subscriber::with_default(subscriber(filter, Format::Text, sink.clone()), || {
+                tracing::info!(target: "trivet_control::balancing::sizes", "shown");
+                tracing::info!(target: "trivet_control::balancing::balance", "hidden");
+            });
+
+            let text = String::from_utf8(sink.0.lock().clone()).expect("a log is text");
+            assert!(text.contains(" trivet::control::sizes: shown") && !text.contains("hidden"), "{level}: {text}");
+        }
+    }
+
+    #[test]
     fn each_json_log_line_is_an_object() {
         let text = logged("info", Format::Json);
         let line: serde_json::Value = serde_json::from_str(text.lines().next().expect("a line")).expect("JSON");

@@ -10,10 +10,10 @@ use trivet_base::types::{Epoch, Result, ShardId};
 use trivet_storage::{self as storage, Batch, Engine, Family, Reader};
 use trivet_wire::proto::internal as log;
 
-use crate::owners;
-use crate::proposal::Leaver;
-use crate::record::Record;
-use crate::splitting::{Home, initial_state};
+use crate::proposing::proposal::Leaver;
+use crate::replicas::owners;
+use crate::replicas::record::Record;
+use crate::resizing::splitting::{Home, initial_state};
 use crate::state::State;
 
 /// A former guest on this node.

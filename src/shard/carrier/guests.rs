@@ -11,14 +11,15 @@ use trivet_base::types::{Epoch, Error, Outcome, Outcomes, Reason, Result, ShardI
 use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::departure::Departure;
-use crate::command::Command;
-use crate::ledger::{Ledger, Work};
-use crate::proposal::{Exchange, Piece, Proposal};
+use crate::applying::ledger::{Ledger, Work};
+use crate::proposing::command::Command;
+use crate::proposing::proposal::{Exchange, Piece, Proposal};
+use crate::replicas::owners;
+use crate::resizing::merging;
+use crate::resizing::splitting::{ReplicaEvent, initial_state};
 use crate::shared::Shared;
-use crate::splitting::{ReplicaEvent, initial_state};
 use crate::state::State;
 use crate::transactions::{Joints, Neighbours, TransactionStep};
-use crate::{merging, owners};
 
 /// The log of a carrier that has had guests is removed up to this index. So a new member begins with a snapshot, and
 /// never applies the entry of a shard that joined before the member was added.

@@ -13,10 +13,10 @@ use trivet_raft::{Entry, Machine};
 use trivet_storage::{self as storage, Engine, Family, Lookup, Memory, Options, Rocks, Tier, mvcc};
 
 use super::Departure;
-use crate::command::Command;
+use crate::applying::machine::ShardMachine;
 use crate::feeds::FeedCommand;
-use crate::machine::ShardMachine;
-use crate::proposal::{ChildReplica, Exchange, Leaver, Piece, Proposal, Seal};
+use crate::proposing::command::Command;
+use crate::proposing::proposal::{ChildReplica, Exchange, Leaver, Piece, Proposal, Seal};
 use crate::tests::heap::measure;
 use crate::transactions::TransactionStep;
 use crate::{Home, Record, State, other_owner, survivors};

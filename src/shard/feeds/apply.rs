@@ -5,8 +5,8 @@ use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
 use super::FeedCommand;
-use crate::ledger::{Ledger, Work};
-use crate::outcomes::Verdict;
+use crate::applying::ledger::{Ledger, Work};
+use crate::applying::outcomes::Verdict;
 
 impl Ledger {
     /// Applies the command of a link. The command is admitted.

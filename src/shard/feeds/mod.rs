@@ -27,9 +27,9 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{Claim, Epoch, Fed, FedRange, Feed, LinkId, Outcome, Reason, Result, Role, Timestamp};
 
 pub use self::state::Feeds;
-use super::command::Command;
-use super::handle::{Served, Shard, SourceProof};
-use super::proposer::PendingKind;
+use crate::handle::{Served, Shard, SourceProof};
+use crate::proposing::command::Command;
+use crate::proposing::proposer::PendingKind;
 
 /// One command of a link.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Error, FedRange, Feed, LinkId, Reason, Result, Timestamp};
 
-use crate::command::WriteSettings;
+use crate::proposing::command::WriteSettings;
 
 /// Maximum number of parts into which feeds may divide a shard. A merge keeps the parts of both shards, because no
 /// position may be lost. A feed of a range that a claim has just returned never adds a part.

@@ -7,7 +7,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{Epoch, ReadLevel, Result, Versioned};
 use trivet_storage::{Lookup, Tier, mvcc};
 
-use crate::evaluate::live;
+use crate::applying::evaluate::live;
 use crate::handle::{Served, Shard};
 use crate::transactions::Span;
 

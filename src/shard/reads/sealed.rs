@@ -4,7 +4,7 @@ use bytes::Bytes;
 use trivet_base::types::{ReadLevel, Result, Timestamp, Versioned};
 
 use super::{Lookups, PageRequest, ShardPage};
-use crate::evaluate::live;
+use crate::applying::evaluate::live;
 use crate::handle::{Served, Shard};
 use crate::state::State;
 use crate::transactions::Span;

@@ -17,7 +17,7 @@ use trivet_storage::mvcc::Version;
 use trivet_storage::pairs::{self, PairQuery};
 
 use super::{Lookups, PageRequest, ShardPage};
-use crate::evaluate::live;
+use crate::applying::evaluate::live;
 use crate::handle::{Served, Shard};
 use crate::transactions::Span;
 

@@ -10,8 +10,8 @@ use trivet_storage::{Options, Rocks};
 use super::heap::measure;
 use super::*;
 use crate::WriteSettings;
+use crate::applying::work_limits::{BATCH_WORK_BYTES_MAX, ENTRY_READ_BYTES_MAX, RESTORED_BYTES_MAX, is_deferral};
 use crate::transactions::{Attempt, TransactionStep};
-use crate::work_limits::{BATCH_WORK_BYTES_MAX, ENTRY_READ_BYTES_MAX, RESTORED_BYTES_MAX, is_deferral};
 
 const VALUE_BYTES: usize = 1_000_000;
 /// The memory that applying any entry may take.

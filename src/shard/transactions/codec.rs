@@ -8,7 +8,7 @@ use trivet_wire::proto::internal::{self as log, transaction_step::Step};
 
 use super::pending::{Decision, Effect, Lock};
 use super::steps::{Attempt, Decide, Places, TransactionStep, Vote};
-use crate::outcomes::{Record, Verdict};
+use crate::applying::outcomes::{Record, Verdict};
 
 impl Attempt {
     fn to_log(&self) -> log::Attempt {

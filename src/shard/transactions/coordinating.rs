@@ -8,10 +8,10 @@ use trivet_base::runtime::{Instant, random_u64, spawn_blocking};
 use trivet_base::types::{Error, Outcome, Reason, Result};
 
 use super::steps::{Attempt, TransactionStep};
-use crate::command::Command;
+use crate::applying::outcomes;
 use crate::handle::{OVERLOADED_RETRY, Shard};
-use crate::outcomes;
-use crate::proposer::PendingKind;
+use crate::proposing::command::Command;
+use crate::proposing::proposer::PendingKind;
 
 /// Maximum number of attempts that one replica coordinates at a time.
 const ATTEMPTS_MAX: usize = 4_096;

@@ -10,10 +10,10 @@ use trivet_base::types::{ShardId, TableId, Timestamp};
 use trivet_storage as storage;
 
 use super::steps::check_clocks;
-use crate::command::Command;
-use crate::evaluate::evaluate;
-use crate::ledger::{Ledger, Work};
-use crate::outcomes::{Record, Verdict};
+use crate::applying::evaluate::evaluate;
+use crate::applying::ledger::{Ledger, Work};
+use crate::applying::outcomes::{Record, Verdict};
+use crate::proposing::command::Command;
 
 /// Maximum number of tables that [`Joints`] tells apart.
 const TABLES_MAX: usize = 4_096;

@@ -9,9 +9,9 @@ use trivet_storage as storage;
 
 use super::pending::{Decision, Effect, Lock};
 use super::steps::{Attempt, Decide, Decided, TransactionStep, Vote};
-use crate::command::Command;
-use crate::ledger::{Ledger, Work};
-use crate::outcomes::{Record, Verdict};
+use crate::applying::ledger::{Ledger, Work};
+use crate::applying::outcomes::{Record, Verdict};
+use crate::proposing::command::Command;
 
 impl Ledger {
     /// Applies a step of a transaction with two phases. The command is admitted.

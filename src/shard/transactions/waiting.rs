@@ -13,8 +13,8 @@ use trivet_base::runtime::{Instant, Wait, timeout_at, waiting};
 use trivet_base::types::{Reason, Result, Timestamp};
 
 use super::pending::{Effect, Lock, locked};
-use crate::age::Proof;
 use crate::handle::Shard;
+use crate::reads::age::Proof;
 use crate::state::State;
 
 /// Longest wait of one request for locks. The caller may then repeat the request, perhaps at another replica.

@@ -46,9 +46,9 @@ pub use self::groups::Groups;
 pub use self::round_codec::decode_cut;
 pub(crate) use self::rounds::interim_versions;
 pub use self::rounds::{RoundAction, RoundCommand, RoundState};
-use super::outcomes::Verdict;
-use super::scratch::Scratch;
-use super::state::State;
+use crate::applying::outcomes::Verdict;
+use crate::applying::scratch::Scratch;
+use crate::state::State;
 
 /// Rows removed by one [`Reset`].
 const RESET_ROWS: usize = 2_000;

@@ -14,7 +14,7 @@ use trivet_storage::mvcc::Version;
 use super::round_codec::encode_cut;
 use super::update::write_effects;
 use super::{Decision, Groups, layout, outcome, version};
-use crate::scratch::Scratch;
+use crate::applying::scratch::Scratch;
 use crate::state::State;
 
 /// What a shard of a view knows about the rounds. Other shards have the default.

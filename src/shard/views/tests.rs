@@ -11,10 +11,10 @@ use trivet_raft::{Entry, Machine};
 use trivet_storage::{Engine, Memory};
 
 use super::*;
-use crate::command::Command;
-use crate::machine::ShardMachine;
-use crate::proposal::Proposal;
-use crate::splitting::Home;
+use crate::applying::machine::ShardMachine;
+use crate::proposing::command::Command;
+use crate::proposing::proposal::Proposal;
+use crate::resizing::splitting::Home;
 
 const NOW_MS: u64 = 1_700_000_000_000;
 const STATS: &str = r#"{"name":"stats","kind":"aggregate","sources":[{"table":"t","partition_by":"u"}],

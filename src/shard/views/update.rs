@@ -18,8 +18,8 @@ use trivet_storage as storage;
 use trivet_storage::mvcc::ScanLimits;
 
 use super::{Decision, Groups, ViewUpdate, layout, outcome, version};
+use crate::applying::scratch::Scratch;
 use crate::faults;
-use crate::scratch::Scratch;
 use crate::state::State;
 
 /// Limits on the hidden rows of a tag that are read together. For a larger group, this scan is wasted.

@@ -10,7 +10,7 @@ use self::shards::{Shards, key};
 use super::FeedCommand;
 use super::apply::fed;
 use super::state::PARTS_MAX;
-use crate::proposal::Proposal;
+use crate::proposing::proposal::Proposal;
 use crate::transactions::{Attempt, Ballot, Decide, Places, TransactionStep};
 use crate::{Command, State};
 

@@ -12,9 +12,10 @@ use trivet_base::types::{
 use trivet_raft::{Entry, Machine};
 use trivet_storage::{Engine, Memory, mvcc};
 
-use crate::machine::ShardMachine;
-use crate::proposal::Proposal;
-use crate::{Absorb, ChildReplica, Command, Home, Record, Seal, Split, State, checksum};
+use crate::applying::machine::ShardMachine;
+use crate::proposing::proposal::Proposal;
+use crate::replicas::checksum;
+use crate::{Absorb, ChildReplica, Command, Home, Record, Seal, Split, State};
 
 const NOW_MS: u64 = 1_700_000_000_000;
 

@@ -7,7 +7,7 @@
 use trivet_base::types::{Action, Condition, Epoch, Operation, Outcome, RequestId, Test, Timestamp, Write};
 
 use super::shards::{AnswerId, NOW_MS, Shards, StateId, key};
-use crate::command::Command;
+use crate::proposing::command::Command;
 use crate::transactions::{Attempt, Ballot, Decide, Decided, Places, TransactionStep, Vote};
 
 /// Maximum number of attempts in a scenario.

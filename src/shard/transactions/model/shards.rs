@@ -14,10 +14,10 @@ use trivet_raft::{Entry, Machine};
 use trivet_storage::{Batch, Engine, Family, Memory, mvcc};
 
 use super::drivers::Message;
-use crate::command::Command;
-use crate::machine::ShardMachine;
-use crate::proposal::Proposal;
-use crate::splitting::Home;
+use crate::applying::machine::ShardMachine;
+use crate::proposing::command::Command;
+use crate::proposing::proposal::Proposal;
+use crate::resizing::splitting::Home;
 use crate::state::State;
 
 /// The time of all clocks and request ids. The clocks differ only in the counters of their timestamps.

@@ -1,0 +1,63 @@
+//! The administrative operations behind `trivet apply`.
+
+use std::collections::BTreeMap;
+
+use trivet_base::types::{Edition, Error, Kind, Reason, Result};
+use trivet_wire::admin::NewView;
+use trivet_wire::proto::v1::step::Request;
+use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, RunStepRequest, Step};
+
+use crate::admin::{Admin, Presence, QUESTION_MAX};
+
+impl Admin {
+    /// Returns the settings, tables, views, roles, links and rules that this client may see, with every change that was
+    /// acknowledged before the call.
+    pub async fn objects(&self) -> Result<ListObjectsResponse> {
+        let mut all = ListObjectsResponse { more: true, ..ListObjectsResponse::default() };
+        while all.more {
+            let (after_kind, after_name) =
+                all.objects.last().map(|last| (last.kind, last.name.clone())).unwrap_or_default();
+            let request = &ListObjectsRequest { after_kind, after_name };
+            let mut part = self
+                .ask(Some(QUESTION_MAX), |node, until| async move { node.list_objects(request.clone(), until).await })
+                .await?;
+            all.objects.append(&mut part.objects);
+            all = ListObjectsResponse { objects: all.objects, ..part };
+        }
+        Ok(all)
+    }
+
+    /// Runs the request of a step if its objects are as expected. Repeats the step if the answer is lost.
+    ///
+    /// Errors: `PRECONDITION_FAILED` if an object has changed; `RESULT_UNDETERMINED` if the cluster stays unavailable;
+    /// those of the request.
+    pub async fn run_step(&self, step: &Step) -> Result<()> {
+        self.send_step(&RunStepRequest { step: Some(step.clone()), ..RunStepRequest::default() }).await
+    }
+
+    /// Returns the edition of each view, by name. Nodes of 0.4.0 report none.
+    pub async fn view_editions(&self) -> Result<BTreeMap<String, Edition>> {
+        let objects = self.objects().await?.objects;
+        Ok(objects.into_iter().filter_map(|object| Some((object.name, Edition::from(object.edition?)))).collect())
+    }
+
+    /// Like [`Admin::create_view`], for the view `name` that follows the rules of this edition. Needs feature level 4.
+    pub async fn restore_view(&self, name: &str, view: NewView, edition: Edition) -> Result<()> {
+        let dry_run = view.dry_run;
+        let step = Some(Step { expected: Vec::new(), request: Some(Request::CreateView(view.encode())) });
+        self.send_step(&RunStepRequest { step, mirror: None, view_edition: Some(edition.into()) }).await?;
+        if !dry_run {
+            self.settle(name, Presence::Present).await;
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn send_step(&self, step: &RunStepRequest) -> Result<()> {
+        let turn =
+            |error: Error, kind, reason| if error.kind() == kind { Error::new(reason, error.message) } else { error };
+        let repeated = self.ask(None, |node, until| async move {
+            node.run_step(step.clone(), until).await.map_err(|error| turn(error, Kind::Undetermined, Reason::NoQuorum))
+        });
+        repeated.await.map_err(|error| turn(error, Kind::Unavailable, Reason::ResultUndetermined))
+    }
+}

@@ -1,0 +1,38 @@
+//! The administrative operations that backups and restores need.
+
+use trivet_base::access::Policy;
+use trivet_base::types::{Limits, Result};
+use trivet_wire::admin::{AccessEntry, Renaming};
+
+use crate::admin::{Admin, QUESTION_MAX};
+
+impl Admin {
+    /// Returns the limits on writes that one of the nodes checks. The limits on reads have their default values. `None`
+    /// if the node's release does not report its limits.
+    pub async fn limits(&self) -> Result<Option<Limits>> {
+        self.ask(Some(QUESTION_MAX), |node, until| async move { node.limits(until).await }).await
+    }
+
+    /// Renames tables and views, all together or not at all. One may get the name that another gives up.
+    ///
+    /// Errors: `UNKNOWN_TABLE` if a table no longer has its name; `TABLE_EXISTS`; `TABLE_IN_USE` for a view that is
+    /// being replaced, or a table that links need; `INVALID_REQUEST`, also for too many tables and from nodes of older
+    /// releases; `RESULT_UNDETERMINED` if the node failed during the call.
+    pub async fn rename_tables(&self, tables: &[Renaming]) -> Result<()> {
+        self.ask(None, |node, until| async move { node.rename_tables(tables, until).await }).await
+    }
+
+    /// Returns roles, users and the tokens of programs, with the hashes of their secrets. Needs the right `users`.
+    pub async fn export_access(&self) -> Result<Policy> {
+        self.ask(None, |node, until| async move { node.export_access(until).await }).await
+    }
+
+    /// Creates a user or token from [`Admin::export_access`]. Needs the right `users`.
+    ///
+    /// Errors: `KEY_TAKEN` if another user or token has the name; `UNKNOWN_DOCUMENT` for an unknown role;
+    /// `INVALID_REQUEST`.
+    pub async fn import_access(&self, entry: AccessEntry) -> Result<()> {
+        let entry = &entry;
+        self.ask(None, |node, until| async move { node.import_access(entry.clone(), until).await }).await
+    }
+}

@@ -1,0 +1,458 @@
+//! Runs one call: selects a node for each attempt and retries until the deadline.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use futures::future::{Either, select};
+use parking_lot::Mutex;
+use trivet_base::limits::RetryBudget;
+use trivet_base::runtime::{self, Clock, Instant, random_u64};
+use trivet_base::types::{
+    Class, Epoch, Error, Header, Kind, NodeId, ReadLevel, Reason, Request, RequestId, Response, Result, Role, ShardId,
+    TableId, TableRef,
+};
+
+use crate::caching::flights::Flights;
+use crate::caching::hot::Hot;
+use crate::caching::near::Near;
+use crate::changes::Beginnings;
+use crate::channel::CallOptions;
+use crate::origin::Origin;
+use crate::routing::known_rules::Manner;
+use crate::routing::map::{Anchor, ShardState};
+use crate::routing::own_node::OwnNode;
+use crate::routing::replicas::{Requirements, choose};
+use crate::routing::retry::{Next, Trouble};
+use crate::routing::topologies::Topologies;
+use crate::routing::window::UnaryWindow;
+use crate::{Caller, Connection, Options, ReadFrom, metrics};
+
+/// Retries per 100 calls that the retry budget allows in the long run. So a failing cluster receives little more load
+/// than a healthy one.
+const RETRY_PERCENT: f64 = 10.0;
+/// Maximum number of retries that the budget saves up. The budget also gains this many per second, regardless of calls.
+/// While it is empty, callers pause longer before each retry. The pause ends early if another caller reaches the
+/// shard's leader.
+const RETRY_BURST: f64 = 300.0;
+/// Retries per second after refusals because of overload, regardless of calls: enough to notice the end of an overload.
+/// While this budget is empty, calls wait for a retry that others have earned.
+const REFUSED_RETRIES_PER_SECOND: f64 = 5.0;
+
+/// State shared by all handles of one client.
+pub(crate) struct Core {
+    pub(crate) topologies: Arc<Topologies>,
+    pub(crate) options: Options,
+    pub(crate) clock: Clock,
+    pub(crate) beginnings: Arc<Beginnings>,
+    /// The near cache, if the client has one.
+    pub(crate) near: Option<Near>,
+    pub(crate) hot: Hot,
+    pub(crate) flights: Flights,
+    pub(crate) window: UnaryWindow,
+    /// Set in the client of a node.
+    pub(crate) own_node: OnceLock<OwnNode>,
+    client: u64,
+    sequence: AtomicU64,
+    /// Number of calls without a user.
+    drawn: AtomicU64,
+    budget: Mutex<RetryBudget>,
+    /// Limits the retries of calls that were refused because of overload. They would prolong it. Each class has its own
+    /// budget, so that refused bulk work cannot use up the retries of critical calls.
+    refused: [Mutex<RetryBudget>; 3],
+}
+
+trivet_base::thread_safe!(
+    Core: topologies, options, clock, beginnings, near, hot, flights, window, client, sequence, drawn, budget, refused,
+    own_node
+);
+
+/// The node and shard that an attempt is sent to.
+struct Target {
+    node: NodeId,
+    connection: Connection,
+    state: Arc<ShardState>,
+    shard: ShardId,
+    table: TableId,
+    /// Number of responses from the shard's leader when this target was selected.
+    responses_seen: u64,
+    /// Number of topology fetches that had ended when this target was selected. A retry can wait for a later fetch.
+    seen: u64,
+}
+
+impl Drop for Core {
+    fn drop(&mut self) {
+        self.topologies.closed.cancel();
+    }
+}
+
+impl Core {
+    pub(crate) fn new(topologies: Arc<Topologies>, options: Options, clock: Clock) -> Core {
+        let (ratio, now) = (RETRY_PERCENT / 100.0, clock.now());
+        let budget = Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now));
+        let refused = Class::ALL
+            .map(|_| Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now).with_gain(REFUSED_RETRIES_PER_SECOND)));
+        let (client, sequence, drawn) = (random_u64(), AtomicU64::new(1), AtomicU64::new(0));
+        let near =
+            Some(options.near_cache_bytes).filter(|bytes| *bytes > 0).map(|bytes| Near::new(bytes, clock.clone()));
+        let (beginnings, hot, flights) = (Arc::default(), Hot::new(), Flights::default());
+        let window = UnaryWindow::new();
+        Core {
+            topologies,
+            options,
+            clock,
+            beginnings,
+            near,
+            hot,
+            flights,
+            window,
+            own_node: OnceLock::new(),
+            client,
+            sequence,
+            drawn,
+            budget,
+            refused,
+        }
+    }
+
+    /// A unique id for a write. Its time comes from this machine's wall clock, which must be correct to within minutes:
+    /// a shard uses that time to decide when to forget the write's outcome.
+    pub(crate) fn request_id(&self) -> RequestId {
+        RequestId {
+            client: self.client,
+            sequence: self.sequence.fetch_add(1, Ordering::Relaxed),
+            issued_ms: self.clock.wall_ms(),
+        }
+    }
+
+    /// Whether a table is a view, according to the newest cluster map. False if the map lacks the table. That is safe,
+    /// because the node also recognizes views.
+    pub(crate) fn is_view(&self, table: &str) -> bool {
+        self.topologies.current().as_ref().and_then(|map| map.table(table)).is_some_and(|entry| entry.is_view)
+    }
+
+    /// The shard that owns a key, and the shard's epoch, according to the newest cluster map.
+    pub(crate) fn shard_of(&self, table: &str, key: &[u8]) -> Option<(ShardId, Epoch)> {
+        let map = self.topologies.current();
+        let entry = map.as_ref()?.table(table)?;
+        let (shard, _) = entry.locate(Anchor::Key(key)).ok()?;
+        Some((shard.id, shard.epoch))
+    }
+
+    /// What the client knows about the shard that a request is sent to.
+    pub(crate) fn state_of(&self, table: &str, anchor: Anchor<'_>) -> Option<Arc<ShardState>> {
+        let map = self.topologies.current();
+        let (_, state) = map.as_ref()?.table(table)?.locate(anchor).ok()?;
+        Some(state.clone())
+    }
+
+    /// How the rules want a call to be sent.
+    pub(crate) fn manner(&self, table: &str, request: &Request, origin: &Origin) -> Manner {
+        let user = origin.user.as_deref();
+        self.topologies.rules().manner(table, request, origin.class, user, || self.clock.wall_ms())
+    }
+
+    /// The id of a table, according to the newest cluster map.
+    pub(crate) fn table_id(&self, table: &str) -> Option<TableId> {
+        self.topologies.current().as_ref()?.table(table).map(|entry| entry.id)
+    }
+
+    /// The node that leads the key's shard, if known.
+    pub(crate) fn leader_of(&self, table: &str, key: &[u8]) -> Option<NodeId> {
+        let map = self.topologies.current();
+        let (_, state) = map.as_ref()?.table(table)?.locate(Anchor::Key(key)).ok()?;
+        state.leader()
+    }
+
+    /// Runs a call until it succeeds or fails for good. Every attempt sends the same request with the same request id.
+    pub(crate) async fn execute(
+        &self,
+        table: &str,
+        request: &Request,
+        anchor: Anchor<'_>,
+        read_from: ReadFrom,
+        origin: &Origin,
+        deadline: Instant,
+    ) -> Result<Response> {
+        let (level, repeatable) = match request {
+            Request::Read(read) => (read.level, true),
+            Request::Scan(scan) => (scan.level, true),
+            Request::History { .. } | Request::Changes(_) | Request::Claim(_) => (ReadLevel::Linearizable, true),
+            Request::Feed(feed) => (ReadLevel::Linearizable, feed.is_repeatable()),
+            Request::Write(write) => (ReadLevel::Linearizable, write.request.is_some()),
+            Request::Transact(transaction) => (ReadLevel::Linearizable, transaction.request.is_some()),
+        };
+        let is_read = matches!(request, Request::Read(_) | Request::Scan(_) | Request::Changes(_));
+        let mut now = self.clock.now();
+        self.budget.lock().earn(now);
+        let ruled = self.manner(table, request, origin).class;
+        let refused = &self.refused[origin.class_of(request, ruled) as usize];
+        refused.lock().earn(now);
+        let mut trouble = Trouble::new(repeatable, now, deadline);
+        let mut is_first = true;
+        // Unary calls cannot read beyond the cut.
+        let is_pipelined = self.options.pipelined || origin.beyond_cut;
+        // A request for changes waits in the node, where it would keep its place from other calls.
+        let needs_place = !is_pipelined
+            && !matches!(request, Request::Changes(_))
+            && origin.class_of(request, ruled) != Class::Critical;
+        loop {
+            let mut place = None;
+            if needs_place {
+                place =
+                    Some(Box::pin(self.window.enter(now, deadline)).await.map_err(|error| trouble.last_word(error))?);
+                now = self.clock.now();
+            }
+            let requirements = Requirements { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
+            let mut target = match self.target(table, anchor, requirements, &trouble)? {
+                Some(target) => target,
+                None => {
+                    let target =
+                        Box::pin(self.target_of_new_table(table, anchor, requirements, &trouble, deadline)).await?;
+                    now = self.clock.now();
+                    target
+                }
+            };
+            if let Some(last_node) = &origin.last_node {
+                if std::mem::take(&mut is_first) {
+                    self.redirect(&mut target, NodeId(last_node.load(Ordering::Relaxed)));
+                }
+                last_node.store(target.node.0, Ordering::Relaxed);
+            }
+            let until = trouble.attempt_until(now, deadline);
+            let result = if is_pipelined {
+                let table = TableRef { name: table, id: Some(target.table) };
+                let rank = |class| origin.rank(request, class, &self.drawn, || self.clock.wall_ms());
+                let caller = Caller {
+                    rank: rank(None),
+                    ruled: ruled.map(|class| rank(Some(class))),
+                    user: origin.user.as_deref(),
+                    trace: origin.trace.as_ref(),
+                };
+                let options = CallOptions {
+                    forwarded: false,
+                    beyond_cut: origin.beyond_cut,
+                    unless_version: origin.unless_version,
+                    address: origin.address,
+                };
+                match self.own_node.get().filter(|own| own.id == target.node) {
+                    Some(own) => Box::pin(own.call(table, request, until, caller, options)).await,
+                    None => target.connection.call_with(table, request, until, caller, options).await,
+                }
+            } else {
+                // Boxed, so that this large future does not enlarge that of every pipelined call.
+                Box::pin(target.connection.call_unary_for(origin, table, request, until)).await
+            };
+            drop(place);
+            // A shard's verdict, such as "too little is left", shows free capacity as well as a success does.
+            if trouble.was_refused() && result.as_ref().err().is_none_or(|error| error.reason.is_verdict()) {
+                refused.lock().refund();
+            }
+            let error = match result {
+                Ok(response) => {
+                    // A request for changes waits at the node until there is something to return, so its duration says
+                    // nothing about the node's latency.
+                    if !matches!(request, Request::Changes(_)) {
+                        target.connection.note_latency(self.clock.now().saturating_duration_since(now));
+                    }
+                    self.topologies.clock.observe(response.as_of());
+                    target.learn(&response);
+                    return Ok(response);
+                }
+                // Only the caller can divide a feed among new shards.
+                Err(error) if error.reason == Reason::WrongEpoch && matches!(request, Request::Feed(_)) => {
+                    self.topologies.want();
+                    return Err(trouble.last_word(error));
+                }
+                Err(error) => error,
+            };
+            now = self.clock.now();
+            // A second timeout may have another cause. For example, a leader with a stalled disk still answers some
+            // calls.
+            let slow = now >= until && !trouble.has_timed_out() && target.is_leader_alive();
+            if !slow {
+                self.note(&error, &target);
+            }
+            let next = trouble.judge(error, target.node, now);
+            if slow {
+                // Another node would only forward the call to this one.
+                trouble.avoid = None;
+            }
+            match next {
+                Next::Fail(error) => return Err(error),
+                Next::Again => self.spend(&mut trouble, &target, deadline).await,
+                Next::Refresh => {
+                    self.topologies.newer(target.seen, deadline).await;
+                    self.spend(&mut trouble, &target, deadline).await;
+                }
+                Next::Pause(pause) => {
+                    target.pause(pause).await;
+                    self.spend(&mut trouble, &target, deadline).await;
+                }
+                Next::BackOff(pause) => self.back_off(refused, pause, &mut trouble).await,
+            }
+            now = self.clock.now();
+            if trouble.is_late(now) {
+                return Err(trouble.give_up());
+            }
+            ::metrics::counter!(metrics::RETRIES).increment(1);
+        }
+    }
+
+    /// Selects the target of the next attempt from the newest cluster map. None if the map lacks the table.
+    fn target(
+        &self,
+        table: &str,
+        anchor: Anchor<'_>,
+        requirements: Requirements,
+        trouble: &Trouble,
+    ) -> Result<Option<Target>> {
+        let seen = self.topologies.ended();
+        let current = self.topologies.current();
+        let map = current.as_ref().ok_or_else(|| Error::internal("the client has no topology of the cluster"))?;
+        let Some(entry) = map.table(table) else { return Ok(None) };
+        let (shard, state) = entry.locate(anchor).map_err(|error| trouble.last_word(error))?;
+        let zone = self.options.zone.as_deref();
+        let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
+        let (node, connection) = choose(map, shard, state, requirements, zone, self.topologies.rules(), trouble)
+            .ok_or_else(|| trouble.last_word(nobody()))?;
+        let responses_seen = state.responses.load(Ordering::Relaxed);
+        Ok(Some(Target {
+            node,
+            connection,
+            state: state.clone(),
+            shard: shard.id,
+            table: shard.table,
+            responses_seen,
+            seen,
+        }))
+    }
+
+    /// Sends an attempt through this node, if it is known and healthy.
+    fn redirect(&self, target: &mut Target, node: NodeId) {
+        let map = self.topologies.current();
+        let connection = map.as_ref().and_then(|map| map.nodes.get(&node));
+        if let Some(connection) = connection.filter(|connection| connection.is_healthy()) {
+            (target.node, target.connection) = (node, connection.clone());
+        }
+    }
+
+    /// Fetches newer cluster maps until one contains the table, and selects the target from it.
+    async fn target_of_new_table(
+        &self,
+        table: &str,
+        anchor: Anchor<'_>,
+        requirements: Requirements,
+        trouble: &Trouble,
+        deadline: Instant,
+    ) -> Result<Target> {
+        /// Number of fetches before the table counts as missing. One is not enough, because the node that responds may
+        /// lag behind.
+        const NODES: usize = 2;
+        for _ in 0..NODES {
+            let seen = self.topologies.ended();
+            self.topologies.newer(seen, deadline).await;
+            if let Some(target) = self.target(table, anchor, requirements, trouble)? {
+                return Ok(target);
+            }
+        }
+        // A secured cluster leaves out the tables that this client may not see. A node can tell the two cases apart.
+        if self.options.tls.is_some()
+            && let Some(node) = self.topologies.connections().first()
+            && let Err(error) = Box::pin(node.describe_table(table, deadline)).await
+            && matches!(error.reason, Reason::PermissionDenied | Reason::Unauthenticated)
+        {
+            return Err(trouble.last_word(error));
+        }
+        Err(trouble.no_such_table(table))
+    }
+
+    /// After a failed attempt, updates the routing state that all callers share.
+    fn note(&self, error: &Error, target: &Target) {
+        match error.kind() {
+            Kind::Redirect if error.reason == Reason::NotLeader => match error.leader {
+                Some(leader) if leader != target.node => {
+                    target.state.set_leader(Some(leader));
+                    let known = self.topologies.current().as_ref().is_some_and(|map| map.nodes.contains_key(&leader));
+                    if !known {
+                        self.topologies.want();
+                    }
+                }
+                _ => target.state.doubt(target.node),
+            },
+            Kind::Unavailable | Kind::Undetermined | Kind::Corrupt => {
+                target.state.doubt(target.node);
+                self.topologies.want();
+            }
+            _ => {}
+        }
+    }
+
+    /// Waits until the budget for calls that were refused because of overload allows a retry, or until it is too late
+    /// for one. Answers to other callers do not shorten the wait, because they say nothing about the overload.
+    async fn back_off(&self, budget: &Mutex<RetryBudget>, first: Duration, trouble: &mut Trouble) {
+        let mut pause = first;
+        loop {
+            runtime::sleep(pause).await;
+            let now = self.clock.now();
+            if trouble.is_late(now) || budget.lock().try_spend(now) {
+                return;
+            }
+            ::metrics::counter!(metrics::THROTTLED).increment(1);
+            pause = trouble.refused_again(now);
+        }
+    }
+
+    /// Takes a retry from the budget. If the budget is empty, pauses instead, so that callers retry slowly but do not
+    /// fail.
+    async fn spend(&self, trouble: &mut Trouble, target: &Target, deadline: Instant) {
+        let now = self.clock.now();
+        if !self.budget.lock().try_spend(now) {
+            ::metrics::counter!(metrics::THROTTLED).increment(1);
+            target.pause(trouble.throttled().min(deadline.saturating_duration_since(now))).await;
+        }
+    }
+}
+
+impl Target {
+    /// If the shard's leader sent this response, stores it as the known leader and wakes the callers that pause.
+    fn learn(&self, response: &Response) {
+        let header: Option<&Header> = match response {
+            Response::Values(values) => values.first().map(|answer| &answer.header),
+            Response::Written(answer) => Some(&answer.header),
+            Response::Page(answer) => Some(&answer.header),
+            Response::Changes(answer) => Some(&answer.header),
+            Response::Claimed(answer) => Some(&answer.header),
+            Response::Fed(answer) => Some(&answer.header),
+        };
+        if let Some(header) = header
+            && header.role == Role::Leader
+            && header.shard == self.shard
+        {
+            self.state.note_response(header.node);
+        }
+    }
+
+    /// Whether this is the shard's leader and has responded to other calls since this target was selected. If a call
+    /// times out nevertheless, the node is busy.
+    fn is_leader_alive(&self) -> bool {
+        self.state.leader() == Some(self.node) && self.state.responses.load(Ordering::Relaxed) != self.responses_seen
+    }
+
+    /// Waits for the given time, or until another caller gets a response from the shard's leader.
+    async fn pause(&self, pause: Duration) {
+        struct Pausing<'a>(&'a ShardState);
+        impl Drop for Pausing<'_> {
+            fn drop(&mut self) {
+                self.0.pausing.fetch_sub(1, Ordering::Relaxed);
+            }
+        }
+        self.state.pausing.fetch_add(1, Ordering::Relaxed);
+        let _counted = Pausing(&self.state);
+        let sleep = std::pin::pin!(runtime::sleep(pause));
+        let recovered = std::pin::pin!(self.state.recovered.notified());
+        match select(sleep, recovered).await {
+            Either::Left(_) | Either::Right(_) => {}
+        }
+    }
+}

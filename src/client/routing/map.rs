@@ -1,0 +1,278 @@
+//! The cluster map: the nodes, tables and shards that a client knows. The client uses it to route calls.
+//!
+//! A [`Map`] is immutable and is replaced by a newer one. The leader of a shard, and the number of callers that wait
+//! for it, change more often. They are stored in a [`ShardState`], which the next map inherits.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use trivet_base::keyspace::{ChangesCursor, Layout, ScanCursor, ShardMap, scanned_in_view};
+use trivet_base::runtime::Clock;
+use trivet_base::types::{
+    ChangesRequest, ClusterId, Level, NodeId, Result, ScanBounds, ScanRequest, ShardDescriptor, ShardId, TableId,
+};
+use trivet_wire::Credentials;
+use trivet_wire::admin::{TableDetails, Topology};
+use trivet_wire::channel::Meant;
+
+use crate::Connection;
+use crate::fallback::outage::Outages;
+use crate::routing::known_rules::KnownRules;
+use crate::snapshot::SnapshotTable;
+
+/// Value of `leader` when no leader is known. Operators number nodes upwards from 1, so no node has this id.
+const NOBODY: u64 = u64::MAX;
+
+/// The cluster map.
+pub(crate) struct Map {
+    /// Sequence number of this map. The client's first map has number 1.
+    pub(crate) fetch: u64,
+    pub(crate) cluster: ClusterId,
+    pub(crate) revision: u64,
+    pub(crate) level: Level,
+    pub(crate) nodes: HashMap<NodeId, Connection>,
+    /// The zone of each node that has one.
+    pub(crate) zones: HashMap<NodeId, String>,
+    tables: BTreeMap<String, Arc<TableEntry>>,
+}
+
+/// A table of the cluster map. All its shards are known.
+pub(crate) struct TableEntry {
+    pub(crate) id: TableId,
+    pub(crate) is_view: bool,
+    pub(crate) layout: Layout,
+    pub(crate) shards: ShardMap,
+    states: BTreeMap<ShardId, Arc<ShardState>>,
+}
+
+/// What the client has learned about a shard from responses.
+pub(crate) struct ShardState {
+    leader: AtomicU64,
+    /// Number of responses from the leader.
+    pub(crate) responses: AtomicU64,
+    /// Round-robin counter over the replicas, used when no leader is known and to spread reads.
+    pub(crate) turn: AtomicUsize,
+    /// Number of callers that pause before they retry.
+    pub(crate) pausing: AtomicUsize,
+    /// Wakes the pausing callers when the shard's leader has responded to any caller.
+    pub(crate) recovered: Notify,
+    /// Whether reads with a fallback should avoid the shard.
+    pub(crate) outages: Outages,
+}
+
+/// The client's connections by address. If a node has the address of an endpoint that the client was given, both share
+/// a connection. Connections are kept when the cluster map is replaced.
+pub(crate) struct Pool {
+    clock: Clock,
+    credentials: Credentials,
+    /// The id of the client's cluster, taken from the first map. Connections send it with each call. So if a node of
+    /// another cluster has taken over an address, it refuses the calls.
+    pub(crate) meant: Meant,
+    /// The rules that the nodes have sent.
+    pub(crate) rules: Arc<KnownRules>,
+    connections: Mutex<HashMap<Arc<str>, Connection>>,
+}
+
+/// The part of a request that determines its shard.
+#[derive(Clone, Copy)]
+pub(crate) enum Anchor<'a> {
+    /// A user key.
+    Key(&'a [u8]),
+    /// An encoded key. A key outside the table selects the first shard.
+    Encoded(&'a [u8]),
+    /// The position at which this page of a scan starts.
+    Page(&'a ScanRequest),
+    /// The position at which this page of changes starts.
+    Changes(&'a ChangesRequest),
+}
+
+impl Pool {
+    pub(crate) fn new(clock: Clock, credentials: Credentials) -> Pool {
+        Pool { clock, credentials, meant: Meant::default(), rules: Arc::default(), connections: Mutex::default() }
+    }
+
+    pub(crate) fn connection(&self, address: &str) -> Connection {
+        let mut connections = self.connections.lock();
+        if let Some(connection) = connections.get(address) {
+            return connection.clone();
+        }
+        let address: Arc<str> = address.into();
+        let (meant, rules) = (self.meant.clone(), self.rules.clone());
+        let connection =
+            Connection::meant_for(meant, self.credentials.clone(), rules, address.clone(), self.clock.clone());
+        connections.insert(address, connection.clone());
+        connection
+    }
+
+    /// Drops all connections except those whose address satisfies `keep`.
+    fn retain(&self, keep: impl Fn(&str) -> bool) {
+        self.connections.lock().retain(|address, _| keep(address));
+    }
+}
+
+impl Map {
+    /// Builds the cluster map from a topology. Tables with missing shards are omitted. The shard states, and the
+    /// connections of the nodes that are still in the cluster, are taken over from the previous map.
+    pub(crate) fn new(fetch: u64, topology: Topology, before: Option<&Map>, pool: &Pool, seeds: &[String]) -> Map {
+        let nodes: HashMap<_, _> =
+            topology.nodes.iter().map(|node| (node.id, pool.connection(&node.address))).collect();
+        let zones = topology.nodes.iter().filter(|node| !node.zone.is_empty());
+        let zones = zones.map(|node| (node.id, node.zone.clone())).collect();
+        pool.retain(|address| {
+            seeds.iter().any(|seed| seed == address) || topology.nodes.iter().any(|node| node.address == address)
+        });
+        let known = |shard| {
+            before.into_iter().flat_map(|map| map.tables.values()).find_map(|table| table.states.get(&shard).cloned())
+        };
+        let tables = topology.tables.into_iter().filter_map(|table| {
+            let name = table.table.name.clone();
+            TableEntry::new(table, known).map(|entry| (name, Arc::new(entry)))
+        });
+        let tables = tables.collect();
+        Map {
+            fetch,
+            cluster: topology.cluster,
+            revision: topology.revision,
+            level: topology.level,
+            nodes,
+            zones,
+            tables,
+        }
+    }
+
+    pub(crate) fn table(&self, name: &str) -> Option<&Arc<TableEntry>> {
+        self.tables.get(name)
+    }
+
+    /// All tables, as the choice of a snapshot needs them.
+    pub(crate) fn snapshot_tables(&self) -> impl Iterator<Item = SnapshotTable> {
+        self.tables.iter().map(|(name, entry)| SnapshotTable {
+            name: name.clone(),
+            layout: entry.layout.clone(),
+            shards: entry.shards.clone(),
+            is_view: entry.is_view,
+        })
+    }
+}
+
+impl TableEntry {
+    fn new(details: TableDetails, known: impl Fn(ShardId) -> Option<Arc<ShardState>>) -> Option<TableEntry> {
+        let layout = Layout::of(&details.table);
+        let states = details.shards.iter().map(|shard| {
+            let state = known(shard.id).unwrap_or_else(|| Arc::new(ShardState::new()));
+            // Keep a leader that was learned from a response: it is more recent than the one in a topology.
+            if state.leader().is_none() {
+                state.set_leader(shard.leader);
+            }
+            (shard.id, state)
+        });
+        let states = states.collect();
+        let shards = ShardMap::new(details.shards.iter().map(|shard| shard.descriptor()), &layout).ok()?;
+        Some(TableEntry { id: details.table.id, is_view: details.table.view.is_some(), layout, shards, states })
+    }
+
+    /// The shard that a request is sent to.
+    ///
+    /// Errors: `INVALID_REQUEST` for invalid scan bounds, `INVALID_CURSOR`.
+    pub(crate) fn locate(&self, anchor: Anchor<'_>) -> Result<(&Arc<ShardDescriptor>, &Arc<ShardState>)> {
+        let shard = match anchor {
+            Anchor::Key(key) => self.shards.locate(&self.layout.encode(key)),
+            Anchor::Encoded(key) => {
+                let (start, end) = self.layout.table_range();
+                self.shards.locate(if (&start[..]..&end[..]).contains(&key) { key } else { &start })
+            }
+            Anchor::Page(scan) => self.first_of(scan)?,
+            Anchor::Changes(ChangesRequest { bounds, cursor: Some(cursor), .. }) => {
+                let cursor = ChangesCursor::decode(cursor, &self.layout, bounds)?;
+                let first = cursor.parts.first().map(|part| part.start.clone());
+                self.shards.locate(&first.unwrap_or_else(|| self.layout.table_range().0))
+            }
+            Anchor::Changes(ChangesRequest { bounds, .. }) => {
+                let first = self.layout.scan_range(bounds)?.ranges.first().map(|range| range.0.clone());
+                self.shards.locate(&first.unwrap_or_else(|| self.layout.table_range().0))
+            }
+        };
+        // This does not fail, because every shard of the cluster map has a state.
+        let state = self.states.get(&shard.id).ok_or_else(|| {
+            trivet_base::types::Error::internal(format!(
+                "the client's shard map has no routing state for shard {}",
+                shard.id
+            ))
+        })?;
+        Ok((shard, state))
+    }
+
+    /// The shard in which a page of a scan starts.
+    fn first_of(&self, scan: &ScanRequest) -> Result<&Arc<ShardDescriptor>> {
+        let (start, end) = self.layout.table_range();
+        let ScanRequest { bounds, reverse, cursor, .. } = scan;
+        let bounds = bounds.unfiltered();
+        if let ScanBounds::Lookup(_) = bounds {
+            // All rows of a partition lie in one shard.
+            let plan = self.layout.scan_range(&scanned_in_view(bounds))?;
+            return Ok(self.shards.locate(plan.ranges.first().map_or(&start, |range| &range.0)));
+        }
+        let position = match cursor {
+            Some(cursor) => Some(ScanCursor::decode(cursor, &self.layout, bounds, *reverse)?.next),
+            None if *bounds == ScanBounds::All => None,
+            None => {
+                let plan = self.layout.scan_range(bounds)?;
+                if *reverse {
+                    plan.ranges.last().map(|range| range.1.clone())
+                } else {
+                    plan.ranges.first().map(|range| range.0.clone())
+                }
+            }
+        };
+        let first = if *reverse {
+            // A descending page starts with the last key before its position.
+            self.shards.overlapping(&start, &position.unwrap_or(end)).next_back()
+        } else {
+            Some(self.shards.locate(&position.unwrap_or(start)))
+        };
+        Ok(first.unwrap_or_else(|| self.shards.locate(&self.layout.table_range().0)))
+    }
+}
+
+impl ShardState {
+    fn new() -> ShardState {
+        ShardState {
+            leader: AtomicU64::new(NOBODY),
+            responses: AtomicU64::new(0),
+            turn: AtomicUsize::new(0),
+            pausing: AtomicUsize::new(0),
+            recovered: Notify::new(),
+            outages: Outages::default(),
+        }
+    }
+
+    /// The last known leader of the shard.
+    pub(crate) fn leader(&self) -> Option<NodeId> {
+        Some(self.leader.load(Ordering::Relaxed)).filter(|&node| node != NOBODY).map(NodeId)
+    }
+
+    pub(crate) fn set_leader(&self, leader: Option<NodeId>) {
+        let leader = leader.map_or(NOBODY, |node| node.0);
+        // Most calls confirm the known leader. Storing it again would invalidate the cache line on every core.
+        if self.leader.load(Ordering::Relaxed) != leader {
+            self.leader.store(leader, Ordering::Relaxed);
+        }
+    }
+
+    /// Forgets the known leader if that is `node`.
+    pub(crate) fn doubt(&self, node: NodeId) {
+        let _ = self.leader.compare_exchange(node.0, NOBODY, Ordering::Relaxed, Ordering::Relaxed);
+    }
+
+    /// Stores the leader, which has just responded, and wakes the pausing callers.
+    pub(crate) fn note_response(&self, leader: NodeId) {
+        self.set_leader(Some(leader));
+        self.responses.fetch_add(1, Ordering::Relaxed);
+        if self.pausing.load(Ordering::Relaxed) > 0 {
+            self.recovered.notify_waiters();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! Selects the node that a request is sent to.
+//!
+//! Order of preference
+//! 1. the leader, if the request needs it
+//! 2. the replica that [`ReadFrom`] selects
+//! 3. any other replica of the shard, those on evacuated nodes last
+//! 4. any other node, which forwards the request
+//!
+//! An unhealthy node, or the node at which the previous attempt failed, is only used if no other is left. The choice
+//! does not affect correctness, because a replica answers only if it can prove the requested freshness.
+
+use std::sync::atomic::Ordering;
+
+use trivet_base::types::{NodeId, ReadLevel, ShardDescriptor};
+
+use crate::routing::known_rules::KnownRules;
+use crate::routing::map::{Map, ShardState};
+use crate::routing::retry::Trouble;
+use crate::{Connection, ReadFrom};
+
+/// One of this many reads goes to the next replica in turn instead of the nearest one, to measure the latency of all
+/// replicas.
+const EXPLORE_EVERY: usize = 64;
+
+/// What a call requires of the replica that answers it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Requirements {
+    /// How fresh the response must be.
+    pub(crate) level: ReadLevel,
+    /// The replica that should answer. For requests other than reads, this is always the leader.
+    pub(crate) read_from: ReadFrom,
+}
+
+/// Selects a node. None if the cluster map has no nodes.
+pub(crate) fn choose(
+    map: &Map,
+    shard: &ShardDescriptor,
+    state: &ShardState,
+    requirements: Requirements,
+    zone: Option<&str>,
+    rules: &KnownRules,
+    trouble: &Trouble,
+) -> Option<(NodeId, Connection)> {
+    let named = |node: NodeId| map.nodes.get(&node).map(|connection| (node, connection.clone()));
+    let wanted = |target: &(NodeId, Connection)| trouble.avoid != Some(target.0) && target.1.is_healthy();
+    // A read goes to the leader, unless its level or the client's choice of replica allows others.
+    let any_will_do = matches!(requirements.level, ReadLevel::Any | ReadLevel::MaxAge(_))
+        || requirements.read_from != ReadFrom::Leader;
+    let spread = any_will_do && !trouble.leader_only;
+    let leader = state.leader().and_then(named);
+    if !spread && let Some(leader) = leader.clone().filter(wanted) {
+        return Some(leader);
+    }
+    let count = shard.replicas.len();
+    let taken = if count == 0 { 0 } else { state.turn.fetch_add(1, Ordering::Relaxed) };
+    let turn = if count == 0 { 0 } else { taken % count };
+    let replicas = || shard.replicas.iter().cycle().skip(turn).take(count).filter_map(|replica| named(replica.node));
+    let evacuated = rules.evacuated();
+    let serving = || replicas().filter(wanted).filter(|(node, _)| !evacuated.contains(node));
+    // Among equally good replicas, the first one is selected. `replicas` starts with a different one each time.
+    let best = match requirements.read_from {
+        ReadFrom::Nearest if spread => {
+            let elsewhere = |node: &NodeId| zone.is_some() && map.zones.get(node).map(String::as_str) != zone;
+            let explore = taken.is_multiple_of(EXPLORE_EVERY);
+            let quickness = |connection: &Connection| if explore { 0 } else { connection.latency_us() };
+            serving().min_by_key(|(node, connection)| (elsewhere(node), quickness(connection)))
+        }
+        ReadFrom::LeastLoaded if spread => serving().min_by_key(|(_, there)| there.under_way()),
+        _ => serving().next(),
+    };
+    let best = best.or_else(|| replicas().find(wanted));
+    if best.is_some() {
+        return best;
+    }
+    let nodes = || map.nodes.iter().map(|(&node, connection)| (node, connection.clone()));
+    nodes()
+        .find(wanted)
+        // No healthy node is left, except perhaps the one to avoid. Try that one if it is healthy, then the unhealthy
+        // ones.
+        .or_else(|| nodes().find(|target| target.1.is_healthy()))
+        .or_else(|| replicas().find(|target| trouble.avoid != Some(target.0)))
+        .or(leader)
+        .or_else(|| nodes().next())
+}

@@ -1,0 +1,447 @@
+//! Automatic balancing on the leader of shard 0: it collects the reports of the nodes, lets `placement` plan what to
+//! move next, and writes the planned steps to the catalog.
+//!
+//! None of its state is stored. So a new leader of shard 0 again waits the whole delay before it treats a silent node
+//! as lost, and needs several rounds to measure the load of each shard.
+//!
+//! [`Bounds`] limits how much moves at once. While balancing is paused, the balancer moves nothing.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use parking_lot::Mutex;
+use trivet_base::catalog::{self, Directory, change};
+use trivet_base::runtime::{Instant, sleep};
+use trivet_base::types::{
+    NodeId, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableId, TableState,
+};
+use trivet_node::peers::ask::Question;
+use trivet_node::replicas::TransferAsk;
+use trivet_node::{Node, NodeReport};
+use trivet_wire::admin::{BalanceReport, NodeShare};
+
+use crate::balancing::carriers::{Planned, any_is_abandoned, plan_carriers};
+use crate::balancing::measurements::Measurements;
+use crate::balancing::sizes::{SizeHistory, plan_sizes};
+use crate::balancing::table_groups::{self, GroupDecisions, Together};
+use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
+use crate::nodes::node_states::put_spare_into_service;
+use crate::placement::balance::{self, Bounds, Faults, Inventory, NodeEntry, Plan, ReplicaEntry, ShardEntry, Step};
+use crate::placement::carriers::Planner;
+use crate::requests::{led_by, report_of};
+use crate::sharding::guests::{carrier_of, leave_carriers};
+use crate::sharding::moves::is_free_for;
+use crate::zones::outranked;
+
+/// Interval between rounds while there is something to do.
+const LOOK_WAIT: Duration = Duration::from_secs(1);
+/// Interval between rounds while there is nothing to do.
+const REST_WAIT: Duration = Duration::from_secs(3);
+/// How long the leader of shard 0 may take to report the balance.
+const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Balances the cluster while this node leads shard 0, and reports the balance.
+pub struct Balancer {
+    writer: Arc<CatalogWriter>,
+    started: Instant,
+    state: Mutex<BalancerState>,
+    /// Observations of the shards, from which automatic splits and merges are decided. To hold both locks, take that of
+    /// `state` first.
+    sizes: Mutex<SizeHistory>,
+}
+
+/// The balancer's measurements of nodes and shards between rounds.
+#[derive(Default)]
+struct BalancerState {
+    /// The time since which each silent node has been silent.
+    silent: HashMap<NodeId, Instant>,
+    /// The load of shards and nodes.
+    measured: Measurements,
+    /// Which tables stay together.
+    groups: GroupDecisions,
+}
+
+/// A request for the balance of the cluster, sent to the leader of shard 0. If it names a node and a state, the
+/// response describes the balance as it would be with the node in that state.
+#[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
+pub struct BalanceAsk(Option<(NodeId, catalog::NodeState)>);
+
+impl Question for BalanceAsk {
+    const KIND: &'static str = "balance";
+    type Answer = BalanceReport;
+}
+
+/// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them.
+pub async fn balance(node: &Node, what_if: Option<(NodeId, catalog::NodeState)>) -> Result<BalanceReport> {
+    node.member().ask_system_leader_for(&BalanceAsk(what_if), REPORT_TIMEOUT).await
+}
+
+/// The limits of one plan.
+fn bounds(node: &Node) -> Bounds {
+    let default = Bounds::default();
+    Bounds { moves_max: node.tuning().moves_max.get().unwrap_or(default.moves_max), ..default }
+}
+
+impl Balancer {
+    /// A balancer without measurements, for a node that has run since `started`.
+    pub fn new(writer: Arc<CatalogWriter>, started: Instant) -> Balancer {
+        Balancer { writer, started, state: Mutex::default(), sizes: Mutex::default() }
+    }
+
+    /// Balances the cluster until the node begins to stop.
+    pub async fn run(self: Arc<Self>) {
+        let mut planner = Planner::default();
+        // A stopping node does not wait for the round to end. Changes that have begun continue without this node.
+        let rounds = async {
+            loop {
+                self.turn(&mut planner).await;
+            }
+        };
+        self.writer.node().member().life().run_until_stopping(rounds).await;
+    }
+
+    /// Does one round if this node leads shard 0, then waits.
+    async fn turn(&self, planner: &mut Planner) {
+        let mut wait = LOOK_WAIT;
+        if self.writer.node().member().leads_system() {
+            match self.look(planner).await {
+                Ok(true) => wait = REST_WAIT,
+                Ok(false) => {}
+                Err(error) => tracing::debug!(%error, "the cluster could not be balanced yet"),
+            }
+        } else {
+            let (mut state, mut sizes) = (self.state.lock(), self.sizes.lock());
+            (*state, *sizes, *planner) = Default::default();
+        }
+        sleep(wait).await;
+    }
+
+    /// Plans and begins the next steps. Returns true if nothing is left to do.
+    async fn look(&self, planner: &mut Planner) -> Result<bool> {
+        let (writer, node) = (&*self.writer, self.writer.node());
+        let directory = node.directory();
+        if directory.cluster().is_none() {
+            return Ok(true);
+        }
+        let (picture, lost, reports) = self.picture(&directory, None).await;
+        let faults = faults(node, &reports);
+        planner.avoid_leaders(faults.not_leading.clone());
+
+        table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
+        let group_may_change = self.observe_groups(&directory, &picture);
+        let together = self.together(&directory, &picture);
+        let bound = picture.shards.iter().filter(|shard| together.bound.contains(&shard.table));
+        let bound: BTreeSet<ShardId> = bound.map(|shard| shard.shard).collect();
+        planner.bind(bound.clone());
+        self.sizes.lock().bind(bound);
+
+        let plan = balance::plan_around(&faults, &together.groups, &picture, &bounds(node));
+        let spreading = self.sizes.lock().spreading();
+        if directory.balancing_is_paused() {
+            let planned = Planned { steps: &[], spreading: &spreading };
+            return Ok(!plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await);
+        }
+        if let Some(successor) = successor(node.id(), &directory, &reports, &faults) {
+            match writer.hand_over(successor).await {
+                Ok(()) => return Ok(false),
+                Err(error) => tracing::debug!(%error, "this node drains, but has to lead the catalog for now"),
+            }
+        }
+        let assign_votes =
+            |directory: &Directory| change::assign_votes(directory, &lost, |id| reports.contains_key(&id));
+        if assign_votes(&directory)?.is_some() && writer.write_if_due(assign_votes).await? {
+            tracing::info!("changing the voters of the catalog");
+        }
+        // The transfer of a guest's leadership moves that of its carrier. For any other step, the guest has to leave.
+        let changed = plan.steps.iter().filter(|step| !matches!(step, Step::Transfer { .. })).map(Step::shard);
+        if let Err(error) = leave_carriers(writer, &changed.collect::<Vec<_>>(), STEP_TIMEOUT).await {
+            tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
+        }
+        join_all(plan.steps.iter().map(|step| take(writer, step, &picture))).await;
+        let planned = Planned { steps: &plan.steps, spreading: &spreading };
+        let gathers = plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await;
+        let watched = plan_sizes(writer, &self.sizes, &directory, &picture).await?;
+        Ok(plan.settled && !watched && !gathers && !group_may_change)
+    }
+
+    /// Measures the table groups. Returns whether the next rounds may gather or spread one.
+    fn observe_groups(&self, directory: &Directory, picture: &Inventory) -> bool {
+        let node = self.writer.node();
+        let groups = table_groups::find(node, directory);
+        let now = node.clock().now().saturating_duration_since(self.started);
+        self.state.lock().groups.observe(&groups, picture, &node.tuning().sizes.get(), now)
+    }
+
+    /// The tables that belong on the same nodes now.
+    fn together(&self, directory: &Directory, picture: &Inventory) -> Together {
+        let node = self.writer.node();
+        let groups = table_groups::find(node, directory);
+        let now = node.clock().now().saturating_duration_since(self.started);
+        self.state.lock().groups.together(&groups, picture, &node.tuning().sizes.get(), now)
+    }
+
+    /// Computes the report for [`balance()`], on the leader of shard 0.
+    pub async fn balance_here(&self, BalanceAsk(what_if): BalanceAsk) -> Result<BalanceReport> {
+        let node = self.writer.node();
+        let directory = node.directory();
+        if let Some((id, state)) = what_if {
+            change::set_node_state(&directory, id, state)?;
+        }
+        let (picture, _, reports) = self.picture(&directory, what_if).await;
+        table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
+        let Together { groups, will_gather, .. } = self.together(&directory, &picture);
+        let together = groups.iter().flatten().copied().collect();
+        let plan = balance::plan_around(&faults(node, &reports), &groups, &picture, &bounds(node));
+        let now = node.clock().now();
+        let delay = node.tuning().replace_lost_after.get();
+        let (memory, sizes) = (self.state.lock(), self.sizes.lock());
+        let silent = |node: NodeId| memory.silent.get(&node).map(|&since| now.saturating_duration_since(since));
+        let nodes = shares(&directory, &picture, &plan).map(|share| NodeShare {
+            silent: silent(share.node),
+            replaced_in: silent(share.node).map(|silent| delay.saturating_sub(silent)),
+            ..share
+        });
+        let gathering = will_gather.then(|| "gather tables that share transactions".to_owned());
+        Ok(BalanceReport {
+            paused: directory.balancing_is_paused(),
+            // A draining node is empty only when the carriers that its shards have left are gone too.
+            settled: plan.settled && !will_gather && !any_is_abandoned(&directory),
+            moving: picture.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
+            steps: plan.steps.iter().map(|step| describe(step, &directory, &together)).chain(gathering).collect(),
+            nodes: nodes.collect(),
+            stuck: plan.stuck.into_iter().chain(sizes.notes().cloned()).collect(),
+        })
+    }
+
+    /// The inventory for the planner, the nodes that count as lost, and the reports of the nodes that respond.
+    async fn picture(
+        &self,
+        directory: &Directory,
+        what_if: Option<(NodeId, catalog::NodeState)>,
+    ) -> (Inventory, BTreeSet<NodeId>, BTreeMap<NodeId, NodeReport>) {
+        let node = self.writer.node();
+        let alive: Vec<NodeId> = directory.nodes().map(|row| row.id).filter(|&id| node.member().is_alive(id)).collect();
+        let reports: BTreeMap<NodeId, NodeReport> = join_all(alive.iter().map(|&id| report_of(node, id)))
+            .await
+            .into_iter()
+            .flatten()
+            .map(|report| (report.node, report))
+            .collect();
+        let now = node.clock().now();
+        let mut memory = self.state.lock();
+        memory.silent.retain(|node, _| directory.node(*node).is_some() && !reports.contains_key(node));
+        for row in directory.nodes().filter(|row| !reports.contains_key(&row.id)) {
+            memory.silent.entry(row.id).or_insert(now);
+        }
+        let delay = node.tuning().replace_lost_after.get();
+        let is_lost = |row: &&catalog::NodeRow| {
+            let silent = memory.silent.get(&row.id).map(|&since| now.saturating_duration_since(since));
+            let given_up = directory.recovery().is_some_and(|recovery| recovery.has_lost(row.id, row.incarnation));
+            silent.is_some_and(|silent| silent >= delay || given_up)
+        };
+        let lost: BTreeSet<NodeId> = directory.nodes().filter(is_lost).map(|row| row.id).collect();
+        let nodes = directory.nodes().map(|row| {
+            let state = what_if.filter(|&(node, _)| node == row.id).map_or(row.standing, |(_, state)| state);
+            NodeEntry {
+                node: row.id,
+                zone: row.zone.clone(),
+                capacity: 1,
+                standing: match state {
+                    _ if lost.contains(&row.id) => balance::NodeState::Lost,
+                    catalog::NodeState::Draining => balance::NodeState::Draining,
+                    catalog::NodeState::Serving | catalog::NodeState::Spare => balance::NodeState::Serving,
+                },
+                reachable: reports.contains_key(&row.id),
+                leaves: state == catalog::NodeState::Draining,
+                spare: state == catalog::NodeState::Spare,
+                processors: reports.get(&row.id).and_then(|report| memory.measured.processors(report)),
+            }
+        });
+        let nodes = nodes.collect();
+        let serves = |shard: &&Arc<ShardDescriptor>| {
+            let table = directory.descriptor(shard.table);
+            // A shard that is being merged is left out, because its replicas already move to the nodes of its left
+            // neighbour.
+            let left = shard.merging_into.and_then(|left| directory.shard(left));
+            let free = shard.id != ShardId::SYSTEM && left.is_none_or(|left| left.is_carrier());
+            free && table.is_some_and(|table| table.state == TableState::Ready)
+        };
+        let shards: Vec<ShardEntry> = directory
+            .shards()
+            .filter(serves)
+            .map(|shard| {
+                let led = led_by(shard.id, &reports);
+                let table = directory.descriptor(shard.table);
+                let load = led.map_or(0.0, |(leader, report)| memory.measured.rate(shard, leader, report, now));
+                let waits_for_lost = shard.replicas.iter().any(|replica| lost.contains(&replica.node));
+                // The catalog may list a voter that the group has not accepted yet. If the voter's node is lost, the
+                // voter does not count towards the quorum.
+                let counts = |replica: &ReplicaDescriptor| {
+                    let votes = led.is_none_or(|(_, report)| report.voters.contains(&replica.id));
+                    replica.role == ReplicaRole::Voter && (votes || !lost.contains(&replica.node))
+                };
+                ShardEntry {
+                    shard: shard.id,
+                    table: shard.table,
+                    replicas: (shard.replicas.iter())
+                        .map(|replica| ReplicaEntry {
+                            replica: replica.id,
+                            node: replica.node,
+                            voter: counts(replica),
+                            reader: replica.role == ReplicaRole::Learner,
+                        })
+                        .collect(),
+                    desired: table.map_or(0, |table| table.desired_voters() as usize),
+                    desired_readers: table.map_or(0, |table| table.read_replicas as usize),
+                    reader_zone: table.and_then(|table| table.read_replica_zone.clone()),
+                    least: table.map_or(0, |table| table.replication as usize),
+                    leader: led.map(|(leader, _)| leader),
+                    carrier: carrier_of(directory, shard.id),
+                    bytes: led.map_or(0, |(_, report)| report.bytes),
+                    load: load as u64,
+                    // The catalog lists the desired replicas, so a shard is busy until its group has exactly these. But
+                    // a shard with a replica on a lost node must not count as busy, or that replica would never be
+                    // replaced.
+                    busy: led.is_some_and(|(_, report)| !report.is_settled(shard)) && !waits_for_lost,
+                    moving: None,
+                }
+            })
+            .collect();
+        memory.measured.forget_others(directory, &reports);
+        (Inventory { nodes, shards }, lost, reports)
+    }
+}
+
+/// The nodes that would refuse or return what they are given.
+fn faults(node: &Node, reports: &BTreeMap<NodeId, NodeReport>) -> Faults {
+    let must_not_lead = |report: &&NodeReport| report.disk.is_some() || node.clocks().is_wrong_on(report.node);
+    let fit = reports.values().filter(|report| !must_not_lead(report)).map(|report| report.node);
+    let outranked = outranked(&node.directory(), node.clock().wall_ms(), fit);
+    Faults {
+        full: reports.values().filter(|report| report.disk_is_full()).map(|report| report.node).collect(),
+        not_leading: reports.values().filter(must_not_lead).map(|report| report.node).chain(outranked).collect(),
+    }
+}
+
+/// The node that should lead the catalog instead of this one, if this one drains.
+fn successor(
+    own: NodeId,
+    directory: &Directory,
+    reports: &BTreeMap<NodeId, NodeReport>,
+    faults: &Faults,
+) -> Option<NodeId> {
+    let stays = |node: NodeId| directory.node(node).is_some_and(|row| row.standing != catalog::NodeState::Draining);
+    if stays(own) {
+        return None;
+    }
+    let voters = directory.shard(ShardId::SYSTEM)?.replicas.iter().filter(|one| one.role == ReplicaRole::Voter);
+    let mut nodes = voters.map(|voter| voter.node);
+    nodes.find(|node| stays(*node) && reports.contains_key(node) && !faults.not_leading.contains(node))
+}
+
+/// A step in the operator's terms.
+fn describe(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) -> String {
+    let row = directory.shard(step.shard());
+    let table = row.and_then(|row| directory.descriptor(row.table));
+    let node_of = |replica: ReplicaId| Some(row?.replicas.iter().find(|one| one.id == replica)?.node.0);
+    let described = table.and_then(|table| {
+        let shard = format!("shard {} of {}", step.shard().0, table.name);
+        Some(match *step {
+            Step::Move { replica, to, why, .. } => {
+                let is_gathered = why == balance::Why::ReplicasUneven && together.contains(&table.id);
+                let why = if is_gathered { "its table group stays together".to_owned() } else { why.to_string() };
+                format!("move {shard} from node {} to node {}: {why}", node_of(replica)?, to.0)
+            }
+            Step::Add { to, voter: true, why, .. } => format!("copy {shard} to node {}: {why}", to.0),
+            Step::Add { to, why, .. } => format!("add a read replica of {shard} on node {}: {why}", to.0),
+            Step::Remove { replica, why, .. } => format!("remove {shard} from node {}: {why}", node_of(replica)?),
+            Step::Transfer { to, why, .. } => format!("let node {} lead {shard}: {why}", to.0),
+        })
+    });
+    described.unwrap_or_else(|| step.to_string())
+}
+
+/// Begins one step of a plan. If it cannot be done now, the next round plans again.
+async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
+    let node = writer.node();
+    tracing::info!(%step, "beginning a balancing step");
+    if let Step::Move { shard, to, .. } | Step::Add { shard, to, .. } = *step
+        && let Err(error) = is_free_for(node, shard, to).await
+    {
+        tracing::debug!(%step, %error, "the target node cannot take the replica now; the next round plans again");
+        return;
+    }
+    // The state changes first, so that a spare never holds a replica without serving, even after a crash.
+    if let Step::Move { to, .. } = *step
+        && let Err(error) = put_spare_into_service(writer, to).await
+    {
+        tracing::debug!(%step, %error, "a spare cannot be put into service now; the next round plans again");
+        return;
+    }
+    // A shard that has just left its carrier has new replicas on the same nodes.
+    let present = |directory: &Directory, shard: ShardId, planned: ReplicaId| {
+        let known = picture.shards.iter().find(|known| known.shard == shard && known.carrier.is_some());
+        let former = known.and_then(|known| known.replicas.iter().find(|known| known.replica == planned));
+        let own = former.and_then(|known| directory.shard(shard)?.replica_on(known.node));
+        own.map_or(planned, |own| own.id)
+    };
+    let done = match *step {
+        Step::Move { shard, replica, to, .. } => {
+            let moved = writer.write_if_due(|directory| {
+                let replica = present(directory, shard, replica);
+                // Another change may have moved the replica in the meantime.
+                let there = directory.shard(shard).is_some_and(|known| {
+                    known.replicas.iter().any(|known| known.id == replica) && known.replica_on(to).is_none()
+                });
+                Ok(if there { Some(change::move_replica(directory, shard, replica, to)?.1) } else { None })
+            });
+            moved.await.map(|_| ())
+        }
+        Step::Add { shard, to, voter, .. } => {
+            let role = if voter { ReplicaRole::Voter } else { ReplicaRole::Learner };
+            writer.write_if_due(|directory| change::add_replica(directory, shard, to, role)).await.map(|_| ())
+        }
+        Step::Remove { shard, replica, .. } => {
+            let removed = writer.write_if_due(|directory| {
+                let replica = present(directory, shard, replica);
+                change::remove_replica(directory, shard, replica)
+            });
+            removed.await.map(|_| ())
+        }
+        Step::Transfer { shard, to, .. } => {
+            let leader = picture.shards.iter().find(|known| known.shard == shard).and_then(|known| known.leader);
+            let Some(leader) = leader else { return };
+            node.member().peers().ask(leader, &TransferAsk { shard, to }).await
+        }
+    };
+    if let Err(error) = done {
+        tracing::debug!(%step, %error, "a balancing step could not begin; the next round plans again");
+    }
+}
+
+/// Compares each node's replicas and load with its fair share.
+fn shares<'a>(
+    directory: &'a Directory,
+    picture: &'a Inventory,
+    plan: &'a Plan,
+) -> impl Iterator<Item = NodeShare> + use<'a> {
+    picture.nodes.iter().zip(&plan.nodes).filter_map(|(node, parts)| {
+        let row = directory.node(node.node)?;
+        assert_eq!(node.node, parts.node, "both lists are in the order of the ids");
+        Some(NodeShare {
+            node: node.node,
+            standing: row.standing.as_str().to_owned(),
+            lost: node.standing == balance::NodeState::Lost,
+            replicas: parts.replicas.count,
+            replicas_fair: parts.replicas.fair,
+            leaders: parts.leaders.count,
+            leaders_fair: parts.leaders.fair,
+            load: parts.load.count,
+            load_fair: parts.load.fair,
+            silent: None,
+            replaced_in: None,
+        })
+    })
+}

@@ -1,0 +1,217 @@
+//! Changes roles, users and tokens, and logs users in and out.
+//!
+//! The node that receives a request hashes its secrets. Only hashes reach the leader of shard 0 and the catalog.
+
+use std::time::Duration;
+
+use futures::future::join_all;
+use serde_json::json;
+use trivet_base::access::{Grant, Policy, PolicyChange, Token, User};
+use trivet_base::catalog::change;
+use trivet_base::types::{Error, Reason, Result, Timestamp};
+use trivet_node::Node;
+use trivet_node::peers::ask::Question;
+use trivet_node::security::{CallerCount, CallersAsk, NewSecret, Permit, login_name, refusal_of_plaintext};
+use trivet_wire::access::{
+    AccessChange, AccessList, AnonymousCaller, CallersResponse, GrantInfo, IssuedToken, LoginRequest, NewToken,
+    UserChange,
+};
+use trivet_wire::admin::AccessEntry;
+
+use crate::catalog_writes::revisions::{prepare_list, wait_for_newest, wait_until_known};
+use crate::catalog_writes::writer::CatalogWriter;
+use crate::requests::ask_leader;
+
+/// How long the token of a login lasts.
+pub const LOGIN_LASTS: Duration = Duration::from_secs(12 * 3_600);
+/// How every hash of a password begins: the algorithm and its costs. A hash with higher costs would let one login take
+/// all memory of a node.
+const PASSWORD_HASH_START: &str = "$argon2id$v=19$m=19456,t=2,p=1$";
+/// Maximum length of the hash of a password.
+const PASSWORD_HASH_BYTES_MAX: usize = 256;
+/// Length of the hash of a token: SHA-256 in hex.
+const TOKEN_HASH_BYTES: usize = 64;
+
+/// A request between nodes to change the policy.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct AccessAsk(PolicyChange);
+
+impl Question for AccessAsk {
+    const KIND: &'static str = "access";
+    type Answer = Timestamp;
+}
+
+/// All roles, users and tokens, without secrets.
+pub async fn access(node: &Node) -> Result<AccessList> {
+    prepare_list(node).await?;
+    Ok(node.directory().policy().into())
+}
+
+/// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
+pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -> Result<IssuedToken> {
+    let grants = |grants: Vec<GrantInfo>| grants.into_iter().map(Grant::try_from).collect::<Result<Vec<_>>>();
+    let (passwords, mut issued) = (caller.keeper().passwords(), IssuedToken::default());
+    let change = match change {
+        AccessChange::CreateRole(role) => PolicyChange::CreateRole(role.name, grants(role.grants)?),
+        AccessChange::Grant(role) => PolicyChange::Grant(role.name, grants(role.grants)?),
+        AccessChange::Revoke(role) => PolicyChange::Revoke(role.name, grants(role.grants)?),
+        AccessChange::DropRole(name) => PolicyChange::DropRole(name),
+        AccessChange::CreateUser(UserChange { name, roles, password }) => {
+            PolicyChange::CreateUser(name, User { roles, password_hash: passwords.hash(password).await? })
+        }
+        AccessChange::AlterUser(UserChange { name, roles, password }) => {
+            PolicyChange::AlterUser(name, User { roles, password_hash: passwords.hash(password).await? })
+        }
+        AccessChange::DropUser(name) => PolicyChange::DropUser(name),
+        AccessChange::CreateToken(NewToken { name, roles, lasts_ms }) => {
+            let token;
+            (issued, token) = issue(node, &name, lasts_ms);
+            PolicyChange::CreateToken(name, Token { roles, ..token })
+        }
+        AccessChange::RevokeToken(name) => PolicyChange::RevokeToken(name),
+        AccessChange::Enforce(on) => {
+            if on {
+                check_all_have_tls(node).await?;
+            }
+            PolicyChange::Enforce(on)
+        }
+        AccessChange::Audit(tables) => PolicyChange::Audit(tables.patterns),
+    };
+    change_policy(node, change).await.map(|()| issued)
+}
+
+/// All roles, users and tokens, with their hashes. Reads the newest catalog, so that no revoked token is among them.
+pub async fn export_access(node: &Node) -> Result<Policy> {
+    wait_for_newest(node).await?;
+    Ok(node.directory().policy().clone())
+}
+
+/// Creates a user or token from an export.
+pub async fn import_access(node: &Node, entry: AccessEntry) -> Result<()> {
+    change_policy(node, creation_of(entry)?).await
+}
+
+fn creation_of(entry: AccessEntry) -> Result<PolicyChange> {
+    let (is_valid, change) = match entry {
+        AccessEntry::User(user) => {
+            let (name, user): (String, User) = user.into();
+            let hash = user.password_hash.as_deref().unwrap_or(PASSWORD_HASH_START);
+            let is_valid = hash.starts_with(PASSWORD_HASH_START) && hash.len() <= PASSWORD_HASH_BYTES_MAX;
+            (is_valid, PolicyChange::CreateUser(name, user))
+        }
+        AccessEntry::Token(token) => {
+            let (name, token): (String, Token) = token.into();
+            let is_valid = token.hash.len() == TOKEN_HASH_BYTES && token.hash.bytes().all(|c| c.is_ascii_hexdigit());
+            (is_valid, PolicyChange::CreateToken(name, token))
+        }
+    };
+    if is_valid { Ok(change) } else { Err(Error::invalid("Trivet has not made this hash: import an export unchanged")) }
+}
+
+/// Checks a password and issues a token.
+pub async fn login(node: &Node, caller: &Permit, request: LoginRequest) -> Result<IssuedToken> {
+    let LoginRequest { user, password, new_password } = request;
+    if !caller.peer().tls {
+        return Err(refusal_of_plaintext());
+    }
+    caller.keeper().catch_up().await?;
+    let known = node.directory().policy().users.get(&user).cloned();
+    // An unknown name is not recorded, because it may be a password that was typed into the wrong field.
+    let details = json!({ "user": known.as_ref().map(|_| &user) });
+    let (passwords, stored) = (caller.keeper().passwords(), known.and_then(|user| user.password_hash));
+    let checked = passwords.verify(&user, password, stored, caller.peer().address, node.clock().now()).await;
+    let checked = checked.inspect_err(|error| caller.deny(error, details))?;
+    let (name, new_password_hash) = (login_name(&user), passwords.hash(new_password).await?);
+    caller.record("login", json!({ "user": user, "token": name, "new_password": new_password_hash.is_some() })).await?;
+    let (issued, token) = issue(node, &name, Some(LOGIN_LASTS.as_millis() as u64));
+    let token = Token { user: Some(user), ..token };
+    change_policy(node, PolicyChange::Login { name, token, checked, new_password_hash }).await.map(|()| issued)
+}
+
+/// Revokes the caller's token if a login has issued it.
+pub async fn logout(node: &Node, caller: &Permit) -> Result<()> {
+    if caller.inspect(|_| ()).is_none() && !caller.is_anonymous() {
+        // The login may be newer than this node's catalog cache.
+        caller.keeper().catch_up().await?;
+    }
+    let Some(name) = caller.login() else { return Ok(()) };
+    change_policy(node, PolicyChange::RevokeToken(name)).await?;
+    caller.note("logout", json!({}));
+    Ok(())
+}
+
+/// The callers without an identity of all nodes, the most recent first.
+pub async fn callers(node: &Node) -> CallersResponse {
+    let (directory, peers) = (node.directory(), node.member().peers());
+    let answers = join_all(directory.nodes().map(|row| peers.ask(row.id, &CallersAsk))).await;
+    let mut all = CallersResponse::default();
+    for (node, answer) in directory.nodes().map(|row| row.id.0).zip(answers) {
+        let caller = |CallerCount { address, tls, method, calls, idle_ms }| AnonymousCaller {
+            node,
+            address: address.to_string(),
+            tls,
+            method,
+            calls,
+            idle_ms,
+        };
+        match answer {
+            Ok(Some(callers)) => all.callers.extend(callers.into_iter().map(caller)),
+            // A build without TLS does not know the question.
+            Ok(None) | Err(Error { reason: Reason::InvalidRequest, .. }) => all.without_tls.push(node),
+            Err(_) => all.silent.push(node),
+        }
+    }
+    all.callers.sort_by_key(|caller| caller.idle_ms);
+    all
+}
+
+/// Writes a change of the policy, on the leader of shard 0.
+pub async fn change_access_here(writer: &CatalogWriter, AccessAsk(change): AccessAsk) -> Result<Timestamp> {
+    let now_ms = writer.node().clock().wall_ms();
+    writer.write_if_due(|directory| change::change_access(directory, change.clone(), now_ms)).await?;
+    Ok(writer.revision())
+}
+
+async fn change_policy(node: &Node, change: PolicyChange) -> Result<()> {
+    let revision = ask_leader(node, &AccessAsk(change)).await?;
+    wait_until_known(node, revision).await;
+    Ok(())
+}
+
+/// A node without TLS would be cut off by enforcement, and would still serve its data to every caller.
+async fn check_all_have_tls(node: &Node) -> Result<()> {
+    let CallersResponse { without_tls, silent, .. } = callers(node).await;
+    match (without_tls.first(), silent.first()) {
+        (Some(node), _) => Err(Error::invalid(format!(
+            "node {node} runs without TLS: restart it with --tls DIR --set tls.plaintext=accept first"
+        ))),
+        (_, Some(node)) => Err(Error::invalid(format!("node {node} does not respond: start it, or decommission it"))),
+        (None, None) => Ok(()),
+    }
+}
+
+/// Creates a token without roles: the text for the caller, and the row for the catalog.
+fn issue(node: &Node, name: &str, lasts_ms: Option<u64>) -> (IssuedToken, Token) {
+    let (NewSecret { text, hash }, created_ms) = (NewSecret::named(name), node.clock().wall_ms());
+    let expires_ms = lasts_ms.map(|lasts_ms| created_ms.saturating_add(lasts_ms));
+    (IssuedToken { token: text, expires_ms }, Token { hash, roles: Vec::new(), user: None, created_ms, expires_ms })
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_wire::proto::v1::{StoredToken, StoredUser};
+
+    use super::*;
+
+    #[test]
+    fn only_hashes_in_the_form_that_nodes_make_can_be_imported() {
+        let user = |hash: Option<String>| {
+            creation_of(AccessEntry::User(StoredUser { password_hash: hash, ..StoredUser::default() })).is_ok()
+        };
+        assert!(user(None) && user(Some(format!("{PASSWORD_HASH_START}c2FsdHNhbHQ$aGFzaA"))));
+        assert!(!user(Some("$argon2id$v=19$m=4194304,t=2,p=1$c2FsdHNhbHQ$aGFzaA".into())), "it would take 4 GiB");
+        assert!(!user(Some(format!("{PASSWORD_HASH_START}{}", "a".repeat(300)))));
+        let token = |hash| creation_of(AccessEntry::Token(StoredToken { hash, ..StoredToken::default() })).is_ok();
+        assert!(token("0f".repeat(32)) && !token("0f".repeat(31)) && !token("zz".repeat(32)));
+    }
+}

@@ -1,0 +1,127 @@
+//! Changes the names and the settings of tables, and empties a table.
+
+use trivet_base::catalog::change::{self, Alteration, Renaming, SHARDS_MAX};
+use trivet_base::types::{Error, Partitioning, Result, TableDescriptor, Timestamp};
+use trivet_node::Node;
+use trivet_node::peers::ask::Question;
+use trivet_wire::admin::{NewTable, TableChange, TableDetails};
+
+use crate::catalog_writes::fences::Unfenced;
+use crate::catalog_writes::revisions::wait_until_known;
+use crate::catalog_writes::writer::CatalogWriter;
+use crate::requests::ask_leader;
+use crate::schema::tables::{CreateAsk, check_default_ttl, create_asked, describe_table};
+use crate::sharding::copies;
+use crate::sharding::shards::details_of;
+
+/// A request between nodes to change a table.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct AlterAsk {
+    table: String,
+    change: Alteration,
+    dry_run: bool,
+}
+
+impl Question for AlterAsk {
+    const KIND: &'static str = "alter_table";
+    type Answer = (TableDescriptor, Timestamp);
+}
+
+/// A request between nodes to rename several tables at once.
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
+pub struct RenameAsk(Vec<Renaming>);
+
+impl Question for RenameAsk {
+    const KIND: &'static str = "rename_tables";
+    type Answer = Timestamp;
+}
+
+/// Renames tables and views, all together or not at all.
+pub async fn rename_tables(node: &Node, tables: Vec<Renaming>) -> Result<()> {
+    let revision = ask_leader(node, &RenameAsk(tables)).await?;
+    wait_until_known(node, revision).await;
+    Ok(())
+}
+
+/// Renames tables and views on the leader of shard 0.
+pub async fn rename_here(writer: &CatalogWriter, RenameAsk(tables): RenameAsk) -> Result<Timestamp> {
+    if writer.write_if_due(|directory| change::rename_tables(directory, &tables)).await? {
+        tracing::info!(?tables, "renamed tables");
+    }
+    Ok(writer.revision())
+}
+
+/// Changes a table or view.
+pub async fn alter_table(node: &Node, request: TableChange, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
+    check_default_ttl(node, default_ttl_ms)?;
+    let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = request;
+    let change =
+        Alteration { name: new_name, replication, history_ms, default_ttl_ms, read_replicas, read_replica_zone };
+    let question = AlterAsk { table, change, dry_run };
+    let (table, revision) = ask_leader(node, &question).await?;
+    if !dry_run {
+        wait_until_known(node, revision).await;
+    }
+    let entry = node.directory().table(table.id).cloned().ok_or_else(|| change::unknown_table(&table.name))?;
+    Ok(copies::details(&table, entry.shards.iter().map(|shard| details_of(node, shard)).collect()))
+}
+
+/// Changes a table on the leader of shard 0.
+pub async fn alter_here(writer: &CatalogWriter, request: AlterAsk) -> Result<(TableDescriptor, Timestamp)> {
+    let node = writer.node();
+    let AlterAsk { table: name, change, dry_run } = request;
+    if dry_run {
+        let directory = node.directory();
+        let (table, write) = change::alter_table(&directory, &name, &change)?;
+        writer.rehearse(&directory, write, Unfenced::Refuse).await?;
+        return Ok((table, Timestamp::ZERO));
+    }
+    let altered = writer
+        .change(|directory| {
+            let (table, write) = change::alter_table(directory, &name, &change)?;
+            Ok(write.map(|write| (table, write)))
+        })
+        .await?;
+    let table = match altered {
+        Some(table) => {
+            tracing::info!(table = %table.id, ?change, "altered a table");
+            table
+        }
+        None => change::alter_table(&node.directory(), &name, &Alteration::default())?.0,
+    };
+    Ok((table, writer.revision()))
+}
+
+/// Empties a table: an empty one with the same settings and shards takes its place in one write.
+pub async fn truncate_table(node: &Node, name: &str, dry_run: bool) -> Result<TableDetails> {
+    let former = describe_table(node, name).await?;
+    let entry = node.directory().table(former.table.id).cloned();
+    let entry = entry.ok_or_else(|| change::unknown_table(name))?;
+    if entry.descriptor.view.is_some() {
+        let text = format!("{name} is a view, whose rows follow from its sources: delete their rows, or drop the view");
+        return Err(Error::invalid(text));
+    }
+    let TableDescriptor { partitioning, read_replicas, read_replica_zone, history_ms, .. } = entry.descriptor.clone();
+    let starts = entry.shards.iter().skip(1).filter_map(|shard| entry.layout.decode(&shard.start).ok());
+    // A table that was split very often begins with fewer shards.
+    let split_points: Vec<_> = match partitioning {
+        Partitioning::Hash => Vec::new(),
+        Partitioning::Range { .. } => starts.step_by(entry.shards.len().div_ceil(SHARDS_MAX)).collect(),
+    };
+    let shards = match partitioning {
+        Partitioning::Hash => entry.shards.len().min(SHARDS_MAX),
+        Partitioning::Range { .. } => split_points.len() + 1,
+    };
+    let request = NewTable {
+        name: name.to_owned(),
+        partitioning,
+        shards: shards as u32,
+        split_points,
+        replication: None,
+        read_replicas,
+        read_replica_zone,
+        history_ms,
+        dry_run,
+    };
+    create_asked(node, CreateAsk::of(request).emptying()).await
+}

@@ -1,0 +1,106 @@
+//! Merges of adjacent shards: checks the request and writes the desired state; the nodes carry it out.
+
+use trivet_base::catalog::{Directory, change};
+use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
+use trivet_node::Node;
+use trivet_node::peers::ask::Question;
+use trivet_node::replicas::MergeEvent;
+use trivet_wire::admin::ShardDetails;
+
+use crate::catalog_writes::revisions::{wait_for_newest, wait_for_revision};
+use crate::catalog_writes::writer::CatalogWriter;
+use crate::requests::ask_leader;
+use crate::sharding::guests::{apart, is_due_to_carrier};
+use crate::sharding::moves::is_free_for;
+use crate::sharding::shards::{descriptor_of, details_of, leader_of};
+
+/// A request between nodes to merge two shards.
+#[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
+pub struct MergeAsk {
+    pub left: ShardId,
+    pub right: ShardId,
+}
+
+impl Question for MergeAsk {
+    const KIND: &'static str = "merge";
+    type Answer = Timestamp;
+}
+
+/// Requests that a shard absorbs its right neighbour.
+pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: bool) -> Result<ShardDetails> {
+    let request = MergeAsk { left, right };
+    // The shards may have been split or merged since this node's catalog cache was updated.
+    wait_for_newest(node).await?;
+    let (one, other) = (descriptor_of(node, left)?, descriptor_of(node, right)?);
+    // Refuses shards without a leader: a group that never had one must first be bootstrapped by its initial members.
+    leader_of(node, &one).await?;
+    leader_of(node, &other).await?;
+    if dry_run {
+        check_merge(node, request).await?;
+        let mut details = details_of(node, &one);
+        details.end = other.end.clone().into();
+        return Ok(details);
+    }
+    let revision = ask_leader(node, &request).await?;
+    wait_for_revision(node, revision).await?;
+    Ok(details_of(node, &*descriptor_of(node, left)?))
+}
+
+/// Writes the desired merge, on the leader of shard 0. Returns a revision of the catalog that contains it.
+pub async fn merge_here(writer: &CatalogWriter, request: MergeAsk) -> Result<Timestamp> {
+    check_merge(writer.node(), request).await?;
+    let begin = || writer.write_if_due(|directory| wanted(directory, request));
+    if apart(writer, &[request.left, request.right], begin).await? {
+        tracing::info!(shard = %request.left, right = %request.right, "merging two shards");
+    }
+    Ok(writer.revision())
+}
+
+/// Checks that two shards can be merged: each node that would get a replica of the right shard must be able to take it.
+async fn check_merge(node: &Node, request: MergeAsk) -> Result<()> {
+    let directory = node.directory();
+    let begins = match wanted(&directory, request) {
+        Err(error) if is_due_to_carrier(node, &[request.left, request.right], &error) => true,
+        write => write?.is_some(),
+    };
+    if begins {
+        for to in newcomers(&directory, request) {
+            is_free_for(node, request.right, to).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Records in the catalog, on the leader of shard 0, that two shards were merged or that their merge was aborted.
+pub async fn note_merge(writer: &CatalogWriter, event: MergeEvent) -> Result<()> {
+    let note = if event.merged { change::finish_merge } else { change::abandon_merge };
+    if writer.write_if_due(|directory| note(directory, event.shard, event.epoch)).await? {
+        tracing::info!(shard = %event.shard, merged = event.merged, "a merge has ended");
+    }
+    Ok(())
+}
+
+/// The write that requests the merge; `None` if it is requested already.
+fn wanted(directory: &Directory, request: MergeAsk) -> Result<Option<Write>> {
+    let known = |shard: ShardId| {
+        directory.shard(shard).ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {shard}")))
+    };
+    let (left, right) = (known(request.left)?, known(request.right)?);
+    if left.table != right.table || left.end != right.start {
+        return Err(Error::invalid(format!(
+            "{} does not begin where {} ends: only adjacent shards can be merged, the left one named first; `trivet \
+             shard list` shows their order",
+            right.id, left.id
+        )));
+    }
+    change::begin_merge(directory, left.id).map(|(_, write)| write)
+}
+
+/// The nodes on which the right shard needs a new replica.
+fn newcomers(directory: &Directory, request: MergeAsk) -> Vec<NodeId> {
+    let (Some(left), Some(right)) = (directory.shard(request.left), directory.shard(request.right)) else {
+        return Vec::new();
+    };
+    let nodes = left.replicas.iter().map(|replica| replica.node);
+    nodes.filter(|&node| right.replica_on(node).is_none()).collect()
+}

@@ -1,0 +1,472 @@
+//! The outcomes of request ids: records stored with the data, and a cache of recent ones.
+//!
+//! Promise: a repeated request finds the first outcome, as long as the request is not older than the retention time.
+//! Older requests are refused before their outcome is looked up (`requests_from_ms`), so a record may be dropped once
+//! its request would be refused.
+//!
+//! The most common request is a single put. Its outcome follows from the version that it wrote. So if the table keeps
+//! history for longer than a request can be repeated, the version *carries the outcome*: the request's id is stored in
+//! the version (`storage::mvcc::Origin`), and there is no record. That halves what storage has to write. For a repeat,
+//! the replica searches the versions written around the request's time of issue. If the put was applied too long before
+//! or after that time ([`is_carried`]), the outcome is stored as a record.
+//!
+//! A record is stored in the column family `Data`, under the encoded key of the command's first key, so it moves with
+//! its range. Therefore the first key is part of a request's identity. If an id is used again with the same first key
+//! but a different payload, the request is refused. If the first key differs, the request counts as a new one. The time
+//! of issue is part of the identity too, so a repeat must have the same time of issue.
+//!
+//! The cache can answer "never seen" without reading the disk, because it contains the records of *all* requests issued
+//! at or after `covered_from_ms`. The cache evicts records by `issued_ms` alone, so this holds even if the clocks of
+//! clients are wrong.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use prost::Message;
+use trivet_base::catalog::SeenRequests;
+use trivet_base::keyspace::side;
+use trivet_base::types::{Action, Error, Observed, Outcome, Reason, RequestId, Result, Timestamp, Versioned, Write};
+use trivet_storage::budget::{Evict, allocated};
+use trivet_storage::mvcc::{self, Origin};
+use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
+use trivet_wire::proto::internal as log;
+
+use crate::state::{REQUEST_RETENTION_MS, State};
+
+/// Maximum number of outcomes in memory per replica: several seconds of a busy shard's writes, about 2 MB.
+pub const RECENT_OUTCOMES_MAX: usize = 8_192;
+/// Maximum size of the values that these outcomes report for unmet conditions, in bytes.
+const OBSERVED_BYTES_MAX: usize = 4 << 20;
+/// The same limit within a storage batch. Further values are not copied, and leave the cache when the batch is stored.
+const COPIED_BYTES_MAX: usize = 3 * OBSERVED_BYTES_MAX;
+/// Maximum number of stored records that a summary reads. The calls to a fenced table wait meanwhile.
+const SUMMARIZED_RECORDS_MAX: usize = 200_000;
+
+/// Minimum history window of a table whose versions carry outcomes. Such a version must not be trimmed before its
+/// request has expired. With a window this long, the request has normally expired by then. If it has not, the state
+/// machine holds the horizon back.
+pub const CARRYING_HISTORY_MS_MIN: u64 = 2 * REQUEST_RETENTION_MS;
+/// A version can carry the outcome of its request only if its timestamp is at most this much earlier than the request's
+/// time of issue. The tolerance allows for a difference between the clocks of client and leader.
+pub const CARRIED_EARLY_MS: u64 = 500;
+/// A version can carry the outcome of its request only if its timestamp is at most this much later than the request's
+/// time of issue. This is enough for the first attempt on a busy shard. A longer interval would slow down repeated
+/// requests: the shard searches all versions of the key in this interval for the outcome.
+const CARRIED_LATE_MS: u64 = 2_000;
+
+/// The outcome of a request, or a refusal that is the same on every replica.
+pub type Verdict = Result<Outcome>;
+
+/// The stored outcome of a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Record {
+    /// Fingerprint of the command (`Command::fingerprint`).
+    pub fingerprint: u32,
+    /// Timestamp at which the command was evaluated.
+    pub decided: Timestamp,
+    /// The outcome or the refusal.
+    pub verdict: Verdict,
+}
+
+impl Record {
+    /// The response to a repeat: the same outcome, or `REQUEST_MISMATCH` if its payload differs.
+    pub fn answer(&self, fingerprint: u32) -> Verdict {
+        if self.fingerprint == fingerprint {
+            self.verdict.clone()
+        } else {
+            Err(Error::new(
+                Reason::RequestMismatch,
+                "this request id was used for another write; give every write an id of its own",
+            ))
+        }
+    }
+
+    /// Encodes the record for storage.
+    pub fn encode(&self) -> Bytes {
+        let mut record =
+            log::OutcomeRecord { fingerprint: self.fingerprint, timestamp: self.decided.0, ..Default::default() };
+        match &self.verdict {
+            Ok(outcome) => {
+                record.applied = outcome.applied;
+                record.tested = Some(outcome.timestamp.0).filter(|&tested| tested != self.decided.0);
+                record.integers = outcome.integers.iter().map(|value| log::OptionalInteger { value: *value }).collect();
+                if let Some(observed) = &outcome.observed {
+                    record.failed_condition = Some(observed.condition);
+                    record.observed = observed.current.as_ref().map(|current| log::ObservedValue {
+                        timestamp: current.timestamp.0,
+                        value: current.value.clone(),
+                        expires_ms: current.expires_ms,
+                    });
+                }
+            }
+            Err(error) => {
+                record.reason = Some(error.reason.as_str().to_owned());
+                record.message = Some(error.message.clone());
+            }
+        }
+        record.encode_to_vec().into()
+    }
+
+    /// Decodes a stored record.
+    pub fn decode(bytes: Bytes) -> Result<Record> {
+        let record = log::OutcomeRecord::decode(bytes)
+            .map_err(|error| Error::new(Reason::Corruption, format!("an outcome record cannot be decoded: {error}")))?;
+        let verdict = match record.reason {
+            Some(reason) => {
+                Err(Error::new(Reason::parse(&reason).unwrap_or(Reason::Internal), record.message.unwrap_or_default()))
+            }
+            None => Ok(Outcome {
+                applied: record.applied,
+                timestamp: Timestamp(record.tested.unwrap_or(record.timestamp)),
+                integers: record.integers.into_iter().map(|integer| integer.value).collect(),
+                observed: record.failed_condition.map(|condition| Observed {
+                    condition,
+                    current: record.observed.map(|current| Versioned {
+                        timestamp: Timestamp(current.timestamp),
+                        value: current.value,
+                        expires_ms: current.expires_ms,
+                    }),
+                }),
+            }),
+        };
+        Ok(Record { fingerprint: record.fingerprint, decided: Timestamp(record.timestamp), verdict })
+    }
+}
+
+/// Whether the version that this write creates at `timestamp` can carry the outcome, so that no record is needed.
+pub fn is_carried(write: &Write, timestamp: Timestamp) -> bool {
+    let single_put = write.conditions.is_empty()
+        && matches!(write.operations.as_slice(), [operation] if matches!(operation.action, Action::Put { .. }));
+    single_put
+        && write.request.is_some_and(|request| {
+            let (from, to) = carried_within(request.issued_ms);
+            from <= timestamp && timestamp <= to
+        })
+}
+
+/// The first and last timestamp of versions that may carry the outcome of a request issued at `issued_ms`.
+fn carried_within(issued_ms: u64) -> (Timestamp, Timestamp) {
+    let from = Timestamp::from_millis(issued_ms.saturating_sub(CARRIED_EARLY_MS));
+    let beyond = Timestamp::from_millis(issued_ms.saturating_add(CARRIED_LATE_MS + 1));
+    (from, beyond.previous())
+}
+
+/// The earliest timestamp of a version that may carry the outcome of a request that the shard still accepts. The shard
+/// accepts requests issued at `requests_from_ms` or later.
+pub fn carried_from(requests_from_ms: u64) -> Timestamp {
+    carried_within(requests_from_ms).0
+}
+
+/// The oldest `issued_ms` of requests whose outcomes certainly still exist. Normally this is `requests_from_ms`. It is
+/// later if versions that carry outcomes may have been trimmed: versions up to `carried_until` may carry outcomes, and
+/// versions up to `horizon` may have been trimmed.
+pub fn answerable_from(horizon: Timestamp, carried_until: Timestamp, requests_from_ms: u64) -> u64 {
+    let carried_from = carried_from(requests_from_ms);
+    if carried_until < carried_from || horizon < carried_from {
+        return requests_from_ms;
+    }
+    horizon.millis().saturating_add(CARRIED_EARLY_MS + 1)
+}
+
+/// Finds the outcome of a request in its record or its version. Reads the disk.
+pub fn stored(reader: &dyn Reader, place: &OutcomeKey, carried_until: Timestamp) -> storage::Result<Option<Record>> {
+    let (anchor, request) = place;
+    match reader.get(Family::Data, &side::outcome(anchor, request), Tier::Disk)? {
+        Lookup::Found(bytes) => Record::decode(bytes).map(Some).map_err(storage::Error::from),
+        Lookup::Missing => carried(reader, place, carried_until),
+        Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
+    }
+}
+
+/// Like [`RecentOutcomes::seen_by`], from the stored records. `None` if there are too many. Reads the disk.
+pub fn seen_on_disk(reader: &dyn Reader, state: &State) -> storage::Result<Option<SeenRequests>> {
+    // The outcome of an earlier request may be in a version, or trimmed.
+    let carried_ms = state.carried_until.millis().saturating_add(CARRIED_EARLY_MS + 1);
+    let mut seen = SeenRequests::all_before(carried_ms.max(state.requests_from_ms));
+
+    let is_complete = visit_stored(reader, state, |request| seen.insert(request))?;
+    Ok(is_complete.then_some(seen))
+}
+
+/// Calls `visit` for the request of each stored record. Returns false if there are too many. Reads the disk.
+pub fn visit_stored(reader: &dyn Reader, state: &State, mut visit: impl FnMut(&RequestId)) -> storage::Result<bool> {
+    let (start, end) = side::outcome_range(&state.start, &state.end);
+    let mut cursor = reader.cursor(Family::Data, &start, &end);
+    cursor.seek_first();
+
+    for _ in 0..SUMMARIZED_RECORDS_MAX {
+        let Some((key, _)) = cursor.entry() else { return cursor.status().map(|()| true) };
+        let undecodable = || storage::Error::corruption("the key of an outcome record cannot be decoded");
+        let (_, request) = side::outcome_split(key).ok_or_else(undecodable)?;
+        visit(&request);
+        cursor.next();
+    }
+    Ok(false)
+}
+
+/// Finds the version that carries the outcome of a request, and makes a record from it. Reads the disk.
+pub fn carried(
+    reader: &dyn Reader,
+    (anchor, request): &OutcomeKey,
+    carried_until: Timestamp,
+) -> storage::Result<Option<Record>> {
+    let (from, to) = carried_within(request.issued_ms);
+    if carried_until < from {
+        return Ok(None);
+    }
+    let found = mvcc::written_by(reader, anchor, request, from, to)?;
+    Ok(found.map(|(timestamp, Origin { fingerprint, .. })| {
+        let verdict = Ok(Outcome { applied: true, timestamp, ..Outcome::default() });
+        Record { fingerprint, decided: timestamp, verdict }
+    }))
+}
+
+/// Identifies a record: the encoded key of the command's first key, and the request id with its time of issue. Lookups
+/// in the cache and on the disk must both compare all these fields. Otherwise they could disagree on whether a request
+/// was seen.
+pub type OutcomeKey = (Bytes, RequestId);
+
+/// The key of a cached record: the request's time of issue, then the parts of its [`OutcomeKey`].
+type ByAge = (u64, RequestId, Bytes);
+
+/// The recent records of one replica.
+#[derive(Debug)]
+pub struct RecentOutcomes {
+    /// Ordered by the time of issue first. So lookups and insertions of new requests touch only the last few nodes of
+    /// the tree, which stay in the processor's cache.
+    records: BTreeMap<ByAge, Record>,
+    covered_from_ms: u64,
+    records_max: usize,
+    /// The size of the values in `records`.
+    observed_bytes: usize,
+    /// The memory of `records`, with these values.
+    memory: usize,
+}
+
+/// Result of a lookup in the cache.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Recent<'a> {
+    /// The request was seen and has this record.
+    Seen(&'a Record),
+    /// The request was never seen.
+    Unseen,
+    /// The request may be older than the cache covers: read the disk.
+    Unknown,
+}
+
+impl RecentOutcomes {
+    /// An empty cache. It covers only requests issued after `issued_max_ms`, the newest time of issue ever stored (0 if
+    /// none).
+    pub fn new(issued_max_ms: u64, records_max: usize) -> RecentOutcomes {
+        assert!(records_max > 0, "the cache must hold at least one record");
+        RecentOutcomes {
+            records: BTreeMap::new(),
+            covered_from_ms: if issued_max_ms == 0 { 0 } else { issued_max_ms.saturating_add(1) },
+            records_max,
+            observed_bytes: 0,
+            memory: 0,
+        }
+    }
+
+    /// Stops the cache from answering "never seen" for requests issued up to `issued_max_ms`. Call this after the shard
+    /// has absorbed another shard, because the cache lacks the requests of that shard. Records inserted since the last
+    /// [`trim`](RecentOutcomes::trim) stay until the next one, because they may not be stored yet.
+    pub fn forget_until(&mut self, issued_max_ms: u64) {
+        self.covered_from_ms = self.covered_from_ms.max(issued_max_ms.saturating_add(1));
+    }
+
+    /// Looks up a request.
+    pub fn find(&self, (anchor, request): &OutcomeKey) -> Recent<'_> {
+        match self.records.get(&(request.issued_ms, *request, anchor.clone())) {
+            Some(record) => Recent::Seen(record),
+            None if request.issued_ms >= self.covered_from_ms => Recent::Unseen,
+            None => Recent::Unknown,
+        }
+    }
+
+    /// A summary of all requests that the shard with this state has seen, also of those that the cache lacks.
+    pub fn seen_by(&self, state: &State) -> SeenRequests {
+        if state.issued_max_ms == 0 {
+            return SeenRequests::default();
+        }
+        let mut seen = SeenRequests::all_before(self.covered_from_ms.min(state.issued_max_ms.saturating_add(1)));
+        for (_, request, _) in self.records.keys().filter(|(_, _, anchor)| state.owns(anchor)) {
+            seen.insert(request);
+        }
+        seen
+    }
+
+    /// Adds a record, which may not be stored yet. The cache holds the record at least until the next
+    /// [`trim`](RecentOutcomes::trim), whatever its age.
+    pub fn insert(&mut self, (anchor, request): OutcomeKey, mut record: Record) {
+        // Key and value are copied, because a slice would keep its whole log entry in memory.
+        if let Some(value) = observed_value(&mut record.verdict) {
+            if self.observed_bytes <= COPIED_BYTES_MAX {
+                *value = Bytes::copy_from_slice(value);
+            } else {
+                self.forget_until(request.issued_ms);
+            }
+            self.observed_bytes += value.len();
+        }
+        self.memory += memory_of(&anchor, &record);
+        let key = (request.issued_ms, request, Bytes::copy_from_slice(&anchor));
+        if let Some(replaced) = self.records.insert(key, record) {
+            self.note_removed(&anchor, replaced);
+        }
+    }
+
+    fn note_removed(&mut self, anchor: &[u8], mut record: Record) {
+        self.memory -= memory_of(anchor, &record);
+        self.observed_bytes -= observed_value(&mut record.verdict).map_or(0, |value| value.len());
+    }
+
+    /// Drops the oldest records until the cache is within its limits. Store all inserted records first, because the
+    /// shard reads a dropped record from the disk.
+    pub fn trim(&mut self) {
+        self.evict_to(usize::MAX);
+    }
+}
+
+impl Evict for RecentOutcomes {
+    fn memory(&self) -> usize {
+        self.memory
+    }
+
+    fn evict_to(&mut self, bytes_max: usize) {
+        while let Some((&(issued_ms, ..), _)) = self.records.first_key_value() {
+            let is_full = self.records.len() > self.records_max || self.observed_bytes > OBSERVED_BYTES_MAX;
+            if is_full || self.memory > bytes_max {
+                // The other records of this millisecond go too, because the cache no longer covers it.
+                self.covered_from_ms = self.covered_from_ms.max(issued_ms.saturating_add(1));
+            } else if issued_ms >= self.covered_from_ms {
+                break;
+            }
+            if let Some(((.., anchor), oldest)) = self.records.pop_first() {
+                self.note_removed(&anchor, oldest);
+            }
+        }
+    }
+}
+
+/// The memory of a cached record. Keys arrive in ascending order, which leaves the nodes of the tree half empty.
+fn memory_of(anchor: &[u8], record: &Record) -> usize {
+    let details = match &record.verdict {
+        Ok(outcome) => {
+            let current = outcome.observed.as_ref().and_then(|observed| observed.current.as_ref());
+            size_of_val(outcome.integers.as_slice()) + current.map_or(0, |current| allocated(current.value.len()))
+        }
+        Err(error) => error.message.len(),
+    };
+    2 * size_of::<(ByAge, Record)>() + allocated(anchor.len()) + details
+}
+
+/// The value that an outcome reports for an unmet condition.
+pub fn observed_value(verdict: &mut Verdict) -> Option<&mut Bytes> {
+    Some(&mut verdict.as_mut().ok()?.observed.as_mut()?.current.as_mut()?.value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(sequence: u64, issued_ms: u64) -> OutcomeKey {
+        (Bytes::from_static(b"anchor"), RequestId { client: 1, sequence, issued_ms })
+    }
+
+    fn record() -> Record {
+        let verdict = Ok(Outcome { applied: true, ..Outcome::default() });
+        Record { fingerprint: 1, decided: Timestamp::ZERO, verdict }
+    }
+
+    #[test]
+    fn outcome_records_survive_encoding_and_decoding() {
+        let outcomes = [
+            Ok(Outcome { applied: true, timestamp: Timestamp(3), integers: vec![None, Some(-4)], observed: None }),
+            Ok(Outcome {
+                applied: false,
+                timestamp: Timestamp(3),
+                integers: vec![],
+                observed: Some(Observed {
+                    condition: 0,
+                    current: Some(Versioned {
+                        timestamp: Timestamp(2),
+                        value: Bytes::from_static(b"v"),
+                        expires_ms: Some(9),
+                    }),
+                }),
+            }),
+            Ok(Outcome {
+                applied: false,
+                timestamp: Timestamp(3),
+                integers: vec![],
+                observed: Some(Observed { condition: 2, current: None }),
+            }),
+            Err(Error::new(Reason::NotAnInteger, "no")),
+        ];
+        for verdict in outcomes {
+            let record = Record { fingerprint: 6, decided: Timestamp(3), verdict };
+            assert_eq!(Record::decode(record.encode()).unwrap(), record);
+        }
+    }
+
+    #[test]
+    fn recent_outcomes_keep_no_log_entry_and_few_large_values_in_memory() {
+        let entry = Bytes::from(vec![7; OBSERVED_BYTES_MAX / 2]);
+        let key = |number| (entry.slice(..4), at(number, number).1);
+        let mut cache = RecentOutcomes::new(0, 100);
+        for number in 1..=3 {
+            let current = Some(Versioned { timestamp: Timestamp(2), value: entry.clone(), expires_ms: None });
+            let unmet = Outcome { observed: Some(Observed { condition: 0, current }), ..Outcome::default() };
+            cache.insert(key(number), Record { verdict: Ok(unmet), ..record() });
+            cache.trim();
+        }
+        assert!(entry.is_unique());
+        assert_eq!(cache.find(&key(1)), Recent::Unknown);
+        assert!(matches!(cache.find(&key(2)), Recent::Seen(_)));
+    }
+
+    #[test]
+    fn a_request_id_reused_with_a_different_payload_is_refused() {
+        assert!(record().answer(1).is_ok());
+        assert_eq!(record().answer(2).unwrap_err().reason, Reason::RequestMismatch);
+    }
+
+    #[test]
+    fn a_new_outcome_cache_reports_older_requests_as_unknown() {
+        let cache = RecentOutcomes::new(100, 10);
+        assert_eq!(cache.find(&at(1, 100)), Recent::Unknown);
+        assert_eq!(cache.find(&at(1, 101)), Recent::Unseen);
+        assert_eq!(RecentOutcomes::new(0, 10).find(&at(1, 0)), Recent::Unseen);
+    }
+
+    #[test]
+    fn the_outcome_cache_never_reports_an_evicted_request_as_unseen() {
+        let mut cache = RecentOutcomes::new(0, 4);
+        // The clocks of clients differ: times of issue arrive in any order, several in one millisecond.
+        let issued = [50u64, 10, 50, 10, 60, 20, 50, 70, 10, 65];
+        for (sequence, &when) in issued.iter().enumerate() {
+            cache.insert(at(sequence as u64, when), record());
+            assert!(matches!(cache.find(&at(sequence as u64, when)), Recent::Seen(_)));
+            cache.trim();
+            for (earlier, &when) in issued.iter().enumerate().take(sequence + 1) {
+                assert_ne!(cache.find(&at(earlier as u64, when)), Recent::Unseen);
+            }
+            assert!(cache.records.len() <= 4);
+        }
+        assert_eq!(cache.find(&at(99, 71)), Recent::Unseen);
+    }
+
+    #[test]
+    fn requests_that_the_memory_budget_evicts_are_looked_up_on_the_disk() {
+        let mut cache = RecentOutcomes::new(0, 100);
+        (1..=10).for_each(|number| cache.insert(at(number, number), record()));
+
+        cache.evict_to(cache.memory() / 2);
+        assert_eq!(cache.find(&at(5, 5)), Recent::Unknown);
+        assert_eq!(cache.find(&at(6, 6)), Recent::Seen(&record()));
+
+        cache.evict_to(0);
+        assert_eq!([cache.find(&at(10, 10)), cache.find(&at(11, 11))], [Recent::Unknown, Recent::Unseen]);
+        assert_eq!(cache.memory(), 0);
+    }
+}

@@ -1,0 +1,170 @@
+//! Trims the history of a shard, except for the part that new views, backups and links still have to read.
+//!
+//! The leader advances the horizon of its shard in steps, each by an entry of the log, so that all replicas trim the
+//! same history. The horizon stays behind the current time by the table's history window, and it does not pass *pinned*
+//! history. A view that is being built pins the history of its source: it reads the source as of one time, and then all
+//! changes since, which may take longer than the window. A requested comparison of a view pins history too.
+//!
+//! A pin is a request by a view worker on this node, and expires soon after its last renewal. So nothing has to be
+//! cleaned up if the worker disappears. Pins are not replicated, so a new leader has none. Normally the workers renew
+//! their pins with the new leader before it advances the horizon. Otherwise they have to start building their views
+//! again. No pin, however old, holds back more than [`PINNED_MAX_MS`] of history beyond the window. The same limit
+//! applies to history that the catalog holds for backups and links. Only the cut of a mirror is kept without a limit.
+
+use std::collections::HashMap;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use trivet_base::runtime::{Instant, spawn_blocking};
+use trivet_base::types::{TableId, Timestamp};
+use trivet_storage::budget::CHANGES;
+
+use crate::handle::Shard;
+use crate::metrics;
+use crate::proposing::proposer::PendingKind;
+
+/// How long a checksum mark is kept for late requests.
+const CHECKSUM_MARK_AGE_MAX: Duration = Duration::from_secs(60);
+/// Minimum number of milliseconds by which the horizon advances, so that trimming costs few log entries.
+const HORIZON_STEP_MS: u64 = 30_000;
+/// The least history of a view with cuts. The later pages of a scan read the cut of the first one.
+const CUTS_KEPT_MS: u64 = 60_000;
+/// How long a pin lasts after its last renewal.
+const PIN_LASTS: Duration = Duration::from_secs(60);
+/// How much history a pin can hold back beyond the window: one day. A view that takes longer to build needs a source
+/// with a longer history window.
+const PINNED_MAX_MS: u64 = 24 * 3_600_000;
+
+/// The owner of a pin.
+#[derive(PartialEq, Eq, Hash)]
+enum Holder {
+    /// A view that is being built. Its pin moves forward.
+    View(TableId),
+    /// All comparisons of views that read this version.
+    Readers(Timestamp),
+}
+
+/// The pins of a shard: for each holder, the start of the history that it still has to read, and the time of its last
+/// renewal.
+#[derive(Default)]
+pub(crate) struct Pins(Mutex<HashMap<Holder, (Timestamp, Instant)>>);
+
+impl Pins {
+    fn set(&self, holder: Holder, from: Timestamp, now: Instant) {
+        let mut pins = self.0.lock();
+        // A follower never calls `bound`.
+        pins.retain(|_, (_, renewed)| now.saturating_duration_since(*renewed) < PIN_LASTS);
+        pins.insert(holder, (from, now));
+    }
+
+    /// The latest horizon that the pins and `held` allow, at most `wanted`, which is the horizon without them. `held` is
+    /// the start of the history that backups and links still need.
+    fn bound(&self, wanted: Timestamp, held: Option<Timestamp>, now: Instant) -> Timestamp {
+        let mut pins = self.0.lock();
+        pins.retain(|_, (_, renewed)| now.saturating_duration_since(*renewed) < PIN_LASTS);
+        let oldest = pins.values().map(|(from, _)| *from).chain(held).min().unwrap_or(wanted);
+        let floor = Timestamp::from_millis(wanted.millis().saturating_sub(PINNED_MAX_MS));
+        oldest.max(floor).min(wanted)
+    }
+}
+
+impl Shard {
+    /// Keeps the shard's history from this version on, for a view that is being built. The pin expires unless the view
+    /// worker calls this again in time. Only pins on the leader have an effect.
+    pub fn pin_history(&self, holder: TableId, from: Timestamp) {
+        self.pins.set(Holder::View(holder), from, self.clock.now());
+    }
+
+    /// Like [`Shard::pin_history`], for a comparison that reads this version.
+    pub fn pin_version(&self, version: Timestamp) {
+        self.pins.set(Holder::Readers(version), version, self.clock.now());
+    }
+
+    /// Lets all pins expire. Only for tests, which cannot wait a day until a view loses its history.
+    #[doc(hidden)]
+    pub fn expire_pins(&self) {
+        self.pins.0.lock().clear();
+    }
+
+    /// Regular maintenance: drops old checksum marks and searches and, on the leader, measures the shard's size and
+    /// proposes to trim history.
+    ///
+    /// `held` is the start of the history that backups and links still need.
+    pub async fn maintain(&self, held: Option<Timestamp>, deadline: Instant) {
+        self.maintain_up_to(Timestamp::MAX, held, deadline).await;
+    }
+
+    /// Like [`Shard::maintain`], but the horizon never passes `horizon_max`, however old that is.
+    pub async fn maintain_up_to(&self, horizon_max: Timestamp, held: Option<Timestamp>, deadline: Instant) {
+        let now = self.clock.now();
+        self.shared.marks.lock().retain(|mark| now.saturating_duration_since(mark.noted) < CHECKSUM_MARK_AGE_MAX);
+        self.searches.forget_unused(now);
+        ::metrics::gauge!(metrics::RECENT_CHANGES_BYTES).set(CHANGES.used() as f64);
+        let state = self.state();
+        // While memory is plentiful, old changes stay for consumers that ask rarely.
+        if CHANGES.used() > CHANGES.limit() / 2 {
+            self.shared.tail.lock().release_unneeded(state.last_timestamp, now);
+        }
+        self.ahead.note(&state, self.clock.wall_ms(), false);
+        if !self.is_leader() {
+            return;
+        }
+        if state.sealed_for.is_some() {
+            return;
+        }
+        let (engine, start, end) = (self.engine.clone(), state.start.clone(), state.end.clone());
+        if let Ok(Ok(bytes)) = spawn_blocking(move || engine.bytes_in(&start, &end)).await {
+            self.load.set_bytes(bytes);
+        }
+        let least_ms = if state.rounds.cut.number > 0 { CUTS_KEPT_MS } else { 0 };
+        let history_ms = self.shard_queue.history_ms.load(Ordering::Relaxed).max(least_ms);
+        let horizon_ms = self.clock.wall_ms().saturating_sub(history_ms);
+        let horizon = Timestamp::from_millis(horizon_ms).min(state.horizon_max());
+        let horizon = self.pins.bound(horizon, held, now).min(horizon_max);
+        // For an idle shard, the last step may be shorter than the minimum. Otherwise the horizon would never pass the
+        // shard's last deletions, and they would never be trimmed.
+        let moved = horizon.millis() >= state.horizon.millis() + HORIZON_STEP_MS;
+        let comes_to_rest = horizon == state.last_timestamp && horizon > state.horizon && self.is_idle(horizon_ms);
+        if moved || comes_to_rest {
+            // A failure does no harm: the next call, or the next leader, proposes it again.
+            let _ = self.enqueue(PendingKind::Horizon(horizon), 0, deadline).await;
+        }
+    }
+
+    /// Whether nothing was written for at least [`HORIZON_STEP_MS`] before `horizon_ms`.
+    fn is_idle(&self, horizon_ms: u64) -> bool {
+        horizon_ms >= self.state().last_timestamp.millis() + HORIZON_STEP_MS
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::runtime::Clock;
+
+    use super::*;
+
+    #[test]
+    fn a_view_being_built_can_delay_the_trimming_of_history_only_for_a_limited_time() {
+        let (pins, now) = (Pins::default(), Clock::system().now());
+        let at = Timestamp::from_millis;
+        let wanted = at(PINNED_MAX_MS * 2);
+        assert_eq!(pins.bound(wanted, None, now), wanted);
+        let (one, other) = (at(wanted.millis() - 5_000), at(wanted.millis() - 9_000));
+        pins.set(Holder::View(TableId(7)), one, now);
+        pins.set(Holder::View(TableId(8)), other, now);
+        assert_eq!(pins.bound(wanted, None, now), other);
+        // The worker renews its pin with its new position.
+        pins.set(Holder::View(TableId(8)), at(wanted.millis() + 1), now + PIN_LASTS / 2);
+        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS / 2), one);
+        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), wanted, "one has expired, the other is later");
+        assert_eq!(pins.bound(wanted, Some(other), now + PIN_LASTS), other, "held for a backup");
+        // A later comparison does not release the history of one that still runs.
+        pins.set(Holder::Readers(other), other, now + PIN_LASTS);
+        pins.set(Holder::Readers(one), one, now + PIN_LASTS);
+        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), other);
+        // A pin holds back at most one day of history beyond the window.
+        pins.set(Holder::View(TableId(9)), at(1), now + PIN_LASTS);
+        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), at(wanted.millis() - PINNED_MAX_MS));
+    }
+}
