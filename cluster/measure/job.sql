@@ -31,7 +31,7 @@ INSERT INTO product_stock VALUES ('bench-hot', 0);
 CREATE TABLE order_timeouts (order_id bigint PRIMARY KEY, due_at timestamptz NOT NULL, products json NOT NULL);
 CREATE INDEX timeouts_by_time ON order_timeouts (due_at);
 
--- The variables of pgbench are numbers, so this derives the order from its number, as src/cli/bench/job/buyer.rs does.
+-- The variables of pgbench are numbers, so this derives the order from its number, as src/bench/job/buyer.rs does.
 CREATE FUNCTION place_order(number bigint, user_number bigint, is_checkout boolean) RETURNS orders LANGUAGE plpgsql AS $$
 DECLARE
     buyer    text := 'bench-' || user_number;

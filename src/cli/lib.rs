@@ -23,7 +23,6 @@ pub mod common;
 mod apply;
 mod backup;
 mod batch;
-mod bench;
 mod capacity;
 mod checkpoint;
 mod cluster;

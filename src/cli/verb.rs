@@ -8,8 +8,8 @@ use crate::backup::StartCluster;
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 use crate::{
-    apply, backup, batch, bench, cluster, data, drill, edit, export, import, lease, link, lookup, mirror, node, orders,
-    queue, rollback, rule, scan, security, shard, slow, snapshot, table, view, watch, zone,
+    apply, backup, batch, cluster, data, drill, edit, export, import, lease, link, lookup, mirror, node, orders, queue,
+    rollback, rule, scan, security, shard, slow, snapshot, table, view, watch, zone,
 };
 
 #[allow(missing_docs, reason = "clap prints the comments of the arguments' types, which a comment here would replace")]
@@ -77,7 +77,6 @@ pub enum Verb {
     Login(security::login::Login),
     Logout(security::login::Logout),
     Slow(slow::Args),
-    Bench(Box<bench::Args>),
 }
 
 impl Verb {
@@ -85,7 +84,6 @@ impl Verb {
     /// cores. `with_node` is the number for a process that may also run a node.
     pub fn threads(&self, with_node: usize) -> usize {
         match self {
-            Verb::Bench(args) => args.threads(),
             Verb::Backup(_) => with_node,
             _ => 1,
         }
@@ -144,6 +142,5 @@ async fn dispatch(verb: Verb, global: &Global, start_cluster: StartCluster) -> E
         Verb::Login(args) => security::login::login(args, global).await,
         Verb::Logout(_) => security::login::logout(global).await,
         Verb::Slow(args) => slow::run(args, global).await,
-        Verb::Bench(args) => bench::run(*args, global).await,
     }
 }

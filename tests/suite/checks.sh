@@ -112,7 +112,7 @@ check_released_older() { needs_binary && marked_tests "slice older" 1; }
 check_released_libraries() { needs_binary && test_prerequisites && tests/released/libraries; }
 check_planted() { optimised_simulation planted; }
 check_units_models() { marked_tests "slice models" "$(nproc)" && cargo test -p jepsen --lib; }
-check_units_peers() { cargo test -p trivet-cli --features peers --lib bench::; }
+check_units_peers() { cargo test -p trivet-bench --features peers --lib; }
 check_jepsen_1() { jepsen_half 1; }
 check_jepsen_2() { jepsen_half 2; }
 check_manual() { needs_binary && test_prerequisites && tests/manual/run; }

@@ -67,8 +67,9 @@ pub const CRATES: &[Crate] = &[
     Crate {
         name: "cli",
         needs: "base wire client projection link backup",
-        layers: &["common", "cli", "backup bench", "verb"],
+        layers: &["common", "cli", "backup", "verb"],
     },
+    Crate { name: "bench", needs: "base wire client cli", layers: &["bench"] },
 ];
 
 /// Folders under `src/` whose code does no I/O, starts no tasks, reads no clock and does not use protobuf.
@@ -99,9 +100,9 @@ const CONFINED: &[(&str, &str)] = &[
     (
         "tonic::",
         "wire/ client/channel node/peers/ node/monitor/otlp node/peer_service node/testing server/service/ server/tests \
-         cli/bench/",
+         bench/",
     ),
-    ("prost::", "wire/ client/channel raft/ shard/ node/peers/ server/service/ server/rest/ backup/ cli/bench/"),
+    ("prost::", "wire/ client/channel raft/ shard/ node/peers/ server/service/ server/rest/ backup/ bench/"),
     ("openraft::", "raft/"),
     ("rocksdb::", "storage/"),
 ];

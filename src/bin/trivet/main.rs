@@ -1,8 +1,8 @@
 //! The `trivet` binary: it runs a node and contains all command-line tools.
 //!
 //! The commands in this folder need the server: `serve` and `dev` run a node, and `debug` opens the data directories of
-//! stopped nodes. `completions` and `man` describe the whole command line. All other commands come from `trivet_cli`,
-//! which uses only the client.
+//! stopped nodes. `completions` and `man` describe the whole command line. All other commands come from `trivet_cli`
+//! and `trivet_bench`, which use only the client.
 
 #[macro_use]
 extern crate trivet_cli;

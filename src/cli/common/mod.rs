@@ -1,7 +1,7 @@
 //! What all commands share: the common options and the connection that they describe (`global`, `identity`), exit codes
 //! (`exit`), commands under a lease (`child`, `supervisor`, `signals`), small files (`files`), the checks of dry runs
 //! (`limits`), the standard output and error (`output`), and the parsing and formatting of text and times (`text`,
-//! `time`). `pair` asks for the cluster's role, and `rights` for the caller's rights.
+//! `time`, `levels`). `pair` asks for the cluster's role, and `rights` for the caller's rights.
 //!
 //! This module uses no command, so `backup`, `bench` and the commands of the binary can all use it.
 
@@ -15,6 +15,7 @@ pub mod global;
 #[doc(hidden)]
 pub mod golden;
 pub mod identity;
+pub mod levels;
 pub mod limits;
 pub mod pair;
 pub mod rights;

@@ -9,8 +9,8 @@ use trivet_client::orders::{ListParams, Orders, PAGE_SIZE_MAX, Status};
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::levels::parse_level;
 use crate::common::{text, time};
-use crate::data;
 
 /// Default of --limit.
 const LIMIT_DEFAULT: u64 = 50;
@@ -21,7 +21,7 @@ const DEFINITION_TIMEOUT: Duration = Duration::from_secs(2);
 #[derive(Clone, Debug, clap::Args)]
 pub struct Freshness {
     /// How fresh the data must be: linearizable, any, max-age=DURATION or at-least=VERSION (from an earlier answer)
-    #[arg(long, value_name = "LEVEL", default_value = "linearizable", value_parser = data::parse_level)]
+    #[arg(long, value_name = "LEVEL", default_value = "linearizable", value_parser = parse_level)]
     level: ReadLevel,
     /// Fail if the answer may be further than this behind the database or topic that feeds it through a link
     #[arg(long, value_name = "AGE", value_parser = time::parse_duration)]

@@ -28,6 +28,7 @@ enum Verb {
     Serve(trivet::server::Flags),
     #[command(flatten)]
     Client(trivet_cli::Verb),
+    Bench(Box<trivet_bench::Args>),
     #[command(subcommand)]
     Debug(debug::Verb),
     Dev(dev::Args),
@@ -63,6 +64,7 @@ impl Cli {
             Verb::Client(verb) => {
                 complete(verb.threads(with_node), trivet_cli::run(verb, &global, dev::temporary_cluster))
             }
+            Verb::Bench(args) => complete(args.threads(), trivet_bench::run(*args, &global)),
             Verb::Debug(verb) => debug::run(verb, &global),
             Verb::Dev(args) => complete(with_node, dev::run(args, &global).boxed_local()),
             Verb::Completions(args) => completions::print(&args, Cli::command()),

@@ -9,8 +9,8 @@ use trivet_client::Client;
 use trivet_wire::admin::{RuleSwitch, RulesChange};
 
 use super::view::Spread;
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
 
 /// The rule that is switched. It is dropped at the end.
 const RULE: &str = "bench-switch";

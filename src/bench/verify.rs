@@ -27,8 +27,8 @@ use super::pace::Pace;
 use super::record::{Done, Figures, InWindow, Recorder, Stall};
 use super::workload::{Kind, Numbers, Workload};
 use super::{Args, table as ensure_table};
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
 
 /// How long to keep trying to read keys back. A cluster that has just restarted may still have to elect leaders.
 const READ_BACK_TIMEOUT: Duration = Duration::from_secs(60);
@@ -455,6 +455,6 @@ mod tests {
         let bad = Verdict { stalls: None, doubled: 1, violations: vec!["k: stale".to_owned()], ..unreadable.clone() };
         assert_eq!([good.exit(), unreadable.exit(), bad.exit()], [Exit::Ok, Exit::Unavailable, Exit::Mismatch]);
         let text = [good, unreadable, bad].map(|verdict| verdict.render()).join("\n");
-        crate::golden!("golden/bench_verdict.txt", &text);
+        trivet_cli::golden!("golden/bench_verdict.txt", &text);
     }
 }

@@ -97,7 +97,7 @@ impl Report {
             settings.read_from,
             self.window_s
         );
-        let mut table = crate::render::Table::new(&[
+        let mut table = trivet_cli::render::Table::new(&[
             "operation",
             "ops/s",
             "mean ms",
@@ -215,7 +215,7 @@ mod tests {
         report.view = Some(ViewFigures { view: "orders_by_user".to_owned(), age: spread, own: spread });
         text.push('\n');
         text.push_str(&report.render());
-        crate::golden!("golden/bench_report.txt", &text);
+        trivet_cli::golden!("golden/bench_report.txt", &text);
         assert_eq!(report.failed(), 0);
     }
 }

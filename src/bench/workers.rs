@@ -14,8 +14,8 @@ use super::report::{Report, Servers, Settings};
 use super::target::Target;
 use super::workload::{Kind, Numbers, Workload};
 use super::{Args, view};
-use crate::common::exit::{Ended, Stop};
-use crate::common::global::Global;
+use trivet_cli::common::exit::{Ended, Stop};
+use trivet_cli::common::global::Global;
 
 /// State that all workers of a run share.
 pub(super) struct Shared {

@@ -21,9 +21,9 @@ use trivet_wire::proto::orders::v1::{
 };
 use trivet_wire::{CLASS_HEADER, Channel, USER_HEADER, error_of_status};
 
-use crate::bench::queue::insist;
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
+use crate::queue::insist;
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
 
 const CREATE: &str = "/trivet.orders.v1.Orders/CreateOrder";
 const CHECKOUT: &str = "/trivet.orders.v1.Orders/Checkout";

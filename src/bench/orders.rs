@@ -5,8 +5,8 @@ use serde_json::json;
 use trivet_base::runtime::{Clock, random_u64};
 use trivet_client::orders::{Amount, Item, NewOrder, Orders, Submission};
 
-use crate::common::exit::{Ended, Exit};
-use crate::common::global::Global;
+use trivet_cli::common::exit::{Ended, Exit};
+use trivet_cli::common::global::Global;
 
 /// Number of users that the orders belong to.
 const USERS: u32 = 1_000;

@@ -14,8 +14,8 @@ use trivet_wire::proto::v1::TopologyRequest;
 use trivet_wire::proto::v1::cluster_client::ClusterClient;
 use trivet_wire::{Channel, Credentials, RESPONSE_BYTES_MAX, UNOPTIMISED_HEADER};
 
-use crate::common::exit::Ended;
-use crate::common::global::Global;
+use trivet_cli::common::exit::Ended;
+use trivet_cli::common::global::Global;
 
 /// A benchmark waits this long for the nodes to state their builds. Then it starts, so a silent node cannot delay it.
 const START_DELAY_MAX: Duration = Duration::from_millis(500);

@@ -15,10 +15,10 @@ use trivet_client::{Client, Table};
 
 use super::pace::{Length, Pace};
 use super::view::{Spread, histogram, micros};
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
-use crate::common::time;
-use crate::data::parse_level;
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
+use trivet_cli::common::levels::parse_level;
+use trivet_cli::common::time;
 
 const ORDERS: &str = "shop_orders";
 const LINES: &str = "shop_lines";

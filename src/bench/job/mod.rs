@@ -19,9 +19,9 @@ use self::buyer::{Buyer, HOT_PRODUCT};
 use self::service::OrderConnection;
 use super::processes::{cpu_between, usage};
 use super::view::{Spread, histogram, micros};
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
-use crate::common::{files, time};
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
+use trivet_cli::common::{files, time};
 
 /// Maximum number of operations in a run, which also limits the order ids in memory.
 const OPS_MAX: u64 = 10_000_000;

@@ -13,9 +13,9 @@ use trivet_base::types::{Error, Kind, Result};
 use trivet_client::queue::{Job, NewJob, Queue, Take, Work};
 
 use super::view::Spread;
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
-use crate::common::time;
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
+use trivet_cli::common::time;
 
 /// The body of each job.
 const BODY: &[u8] = &[b'x'; 100];

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use trivet_base::runtime::{Clock, sleep_until};
 use trivet_base::types::{Class, Header};
 
-use crate::common::exit::Ended;
+use trivet_cli::common::exit::Ended;
 
 /// The columns: their titles, and their names in JSON.
 const COLUMNS: [(&str, &str); 10] = [

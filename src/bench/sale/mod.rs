@@ -14,9 +14,9 @@ use trivet_base::runtime::{Clock, sleep, sleep_until, spawn};
 use trivet_client::Options;
 
 use self::shop::Shop;
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
-use crate::common::time;
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
+use trivet_cli::common::time;
 
 /// Maximum number of buyers in the shop. Further buyers wait.
 const VISITS_MAX: usize = 8_192;

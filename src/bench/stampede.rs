@@ -7,8 +7,8 @@ use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::ReadLevel;
 use trivet_client::Options;
 
-use crate::common::exit::{Ended, Exit};
-use crate::common::global::Global;
+use trivet_cli::common::exit::{Ended, Exit};
+use trivet_cli::common::global::Global;
 
 /// The age that the callers allow.
 const AGE_MAX: Duration = Duration::from_millis(200);

@@ -6,7 +6,7 @@ use trivet_base::runtime::random_u64;
 use trivet_wire::proto::orders::v1::{CreateOrderRequest, Item, OrderStatus, TransitionRequest};
 
 use super::service::{OrderConnection, OrderSummary, SubmittedOrder};
-use crate::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::exit::{Ended, Exit, Stop};
 
 /// The product of all checkouts.
 pub const HOT_PRODUCT: &str = "bench-hot";

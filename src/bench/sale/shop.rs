@@ -25,8 +25,8 @@ use trivet_client::queue::{Job, NewJob, Queue, Work};
 use trivet_client::{Client, Table};
 
 use super::board::Board;
-use crate::bench::queue::insist;
-use crate::common::exit::Ended;
+use crate::queue::insist;
+use trivet_cli::common::exit::Ended;
 
 /// The name of the table and of the queue.
 const NAME: &str = "sale";
@@ -64,7 +64,7 @@ impl Shop {
         let orders = Orders::new(client.clone());
         let checkout = orders.can_check_out();
         set_up(&client, &SetUp { checkout, ..SetUp::default() }).await?;
-        crate::bench::table(&client, NAME, 0).await?;
+        crate::table(&client, NAME, 0).await?;
         let (table, item) = (client.table(NAME), format!("sale-{}", Clock::system().wall_ms()));
         try_join_all((0..RECOMMENDED).map(|number| table.put(format!("{{recommended}}{number}"), "a product"))).await?;
         let (stock, queue): ((Table, Bytes), _) = match checkout {

@@ -7,8 +7,11 @@
 //! (`record.rs`). The measured window starts after the warm-up. The CPU time and memory of the servers are read from
 //! /proc at the start and the end of the window (`processes.rs`). The result is a report (`report.rs`) as text or JSON.
 //!
-//! This module does not compare runs. To compare two builds, interleave their runs, and look at operations per server
+//! This crate does not compare runs. To compare two builds, interleave their runs, and look at operations per server
 //! CPU-second first.
+
+#[macro_use]
+extern crate trivet_cli;
 
 mod builds;
 #[cfg(feature = "peers")]
@@ -39,6 +42,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt;
+use futures::future::LocalBoxFuture;
 use trivet_base::runtime::Clock;
 use trivet_base::types::{ReadLevel, Reason};
 use trivet_client::orders::Orders;
@@ -50,10 +54,10 @@ use self::report::Settings;
 use self::target::{Target, Trivet};
 use self::workers::measure;
 use self::workload::{Distribution, Kind, Mix, Op, SCAN_ROWS_MAX, Workload};
-use crate::common::exit::{Ended, Exit, Stop};
-use crate::common::global::Global;
-use crate::common::{text, time};
-use crate::data::{parse_age, parse_level, parse_read_from, show_level, show_read_from};
+use trivet_cli::common::exit::{Ended, Exit, Stop};
+use trivet_cli::common::global::Global;
+use trivet_cli::common::levels::{parse_age, parse_level, parse_read_from, show_level, show_read_from};
+use trivet_cli::common::{text, time};
 
 /// Measures the speed of a cluster, or verifies that it loses and duplicates no write.
 ///
@@ -251,7 +255,13 @@ impl Args {
 }
 
 /// Runs `bench`.
-pub async fn run(args: Args, global: &Global) -> Ended {
+///
+/// The future is boxed, so the compiler generates the benchmarks once, in this crate.
+pub fn run(args: Args, global: &Global) -> LocalBoxFuture<'_, Ended> {
+    Box::pin(run_load(args, global))
+}
+
+async fn run_load(args: Args, global: &Global) -> Ended {
     // This only reads back, and measures nothing.
     if let Some(journal) = &args.verify_only {
         return verify::check_only(journal, global).await;
