@@ -11,7 +11,7 @@ pub mod client {
     };
 
     #[doc(hidden)]
-    pub use trivet_client::Backoff;
+    pub use trivet_base::runtime::Backoff;
 
     pub use crate::{orders, queue};
 

@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{Backoff, sleep};
 use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
 use trivet_wire::admin::{NewTable, NewView, ViewDetails, ViewState};
 
 use crate::Admin;
-use crate::backoff::Backoff;
 use crate::options::TIMEOUT_MAX;
 use crate::table::edits::millis;
 

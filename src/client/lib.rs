@@ -49,7 +49,6 @@ pub mod queue;
 pub mod metrics;
 
 mod admin;
-mod backoff;
 pub mod bulk;
 mod caching;
 mod changes;
@@ -79,8 +78,6 @@ pub use admin::Admin;
 pub use admin::access::login;
 pub use admin::mirrored_schema::MirroredSchema;
 pub use admin::rights::CallerRights;
-#[doc(hidden)]
-pub use backoff::Backoff;
 pub use bulk::feed::Claimed;
 pub use bulk::rollback::{Difference, Rollback, RollbackReport};
 pub use caching::{Caching, LoadError, Loaded, Source};

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use trivet_base::runtime::{Instant, sleep, timeout, timeout_at};
+use trivet_base::runtime::{Backoff, Instant, sleep, timeout, timeout_at};
 use trivet_base::types::{Answer, Change, ChangesPage, Error, LinkCause, ReadLevel, Reason, Result, Row, ScanBounds};
 use trivet_client::bulk::{PageReader, is_history_gone};
-use trivet_client::{Backoff, Client, Followed, Table};
+use trivet_client::{Client, Followed, Table};
 
 use crate::position::{Phase, Position};
 use crate::record::Record;

@@ -12,8 +12,11 @@
 //! [`Guarded`] is a stream that holds a permit while it is open, and that can be closed from outside. Both servers,
 //! gRPC and HTTP, use it. [`Lifecycle`] notifies the tasks of a node when the node stops.
 //! [`Stopwatch`] measures what a call waits for. [`Pool`] limits the threads of one kind of blocking work.
-//! [`Live`] is a value that an operator can change while tasks use it.
+//! [`Live`] is a value that an operator can change while tasks use it. [`Attempts`] waits for a condition or retries a
+//! call until a deadline, and [`Backoff`] computes growing pauses.
 
+mod attempts;
+mod backoff;
 mod clock;
 mod guarded;
 mod lifecycle;
@@ -29,6 +32,8 @@ mod tasks;
 mod thread_safe;
 mod timekeeper;
 
+pub use attempts::{Attempts, Pauses};
+pub use backoff::{Backoff, jitter};
 pub use clock::{Clock, ManualClock};
 pub use guarded::{Guard, Guarded};
 pub use lifecycle::Lifecycle;

@@ -16,7 +16,7 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet_base::runtime::{self, Instant};
+use trivet_base::runtime::{self, Backoff, Instant};
 use trivet_base::types::{Error, Kind, KnownOutage, NodeId, Reason, Result, RuleSet, ShardId};
 use trivet_wire::admin::{
     BalanceReport, ChecksumReport, ClusterStatus, HistoryHold, LevelReport, NewTable, NewView, ProbeReport,
@@ -25,7 +25,6 @@ use trivet_wire::admin::{
 };
 use trivet_wire::proto::v1;
 
-use crate::backoff::Backoff;
 use crate::routing::core::Core;
 use crate::{Connection, metrics};
 

@@ -24,10 +24,8 @@ use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use trivet_base::keyspace::{ChangesCursor, Layout, Part, bounds_of_view};
-use trivet_base::runtime::{self, Clock, Instant};
+use trivet_base::runtime::{self, Backoff, Clock, Instant};
 use trivet_base::types::{Answer, ChangesPage, ChangesRequest, Error, Header, Kind, Reason, Result};
-
-use crate::backoff::Backoff;
 
 /// How long a request waits at the shard for changes: half of the timeout of an attempt, so that the attempt does not
 /// time out.

@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tonic::Streaming;
 use tonic::transport::Endpoint;
-use trivet_base::runtime::{self, Clock, Instant};
+use trivet_base::runtime::{self, Backoff, Clock, Instant};
 use trivet_base::types::{Error, Reason, Result};
 use trivet_wire::channel::{Meant, awaits_name_server, distrust, why_not};
 use trivet_wire::proto::v1;
@@ -20,7 +20,6 @@ use trivet_wire::{Channel, Credentials, RESPONSE_BYTES_MAX, error_of_status};
 
 use super::SWEEP;
 use super::flight::Flight;
-use crate::backoff::Backoff;
 use crate::metrics;
 use crate::routing::known_rules::KnownRules;
 

@@ -6,10 +6,8 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::Instant;
+use trivet_base::runtime::{Backoff, Instant, jitter};
 use trivet_base::types::{Attempts, Error, Kind, KnownOutage, NodeId, Reason};
-
-use crate::backoff::{Backoff, jitter};
 
 /// Timeout of the first attempts. A healthy node responds much faster, and a hung node delays a call by no more than
 /// this.

@@ -9,12 +9,11 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
-use trivet_base::runtime::{self, Clock, Instant, random_u64};
+use trivet_base::runtime::{self, Backoff, Clock, Instant, jitter, random_u64};
 use trivet_base::types::{ClusterId, Error, Reason, Result};
 use trivet_wire::Credentials;
 use trivet_wire::admin::Topology;
 
-use crate::backoff::{Backoff, jitter};
 use crate::routing::known_rules::KnownRules;
 use crate::routing::map::{Map, Pool};
 use crate::{Connection, metrics};

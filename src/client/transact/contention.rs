@@ -2,10 +2,8 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::{self, Clock, Instant};
+use trivet_base::runtime::{self, Backoff, Clock, Instant};
 use trivet_base::types::{Error, Reason, Result};
-
-use crate::backoff::Backoff;
 
 /// First and longest pause before the closure runs again.
 const PAUSE_FIRST: Duration = Duration::from_millis(1);

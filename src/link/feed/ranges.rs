@@ -8,9 +8,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use trivet_base::keyspace::Layout;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{Backoff, sleep};
 use trivet_base::types::{FEED_POSITION_BYTES_MAX, FedRange, Feed, Timestamp};
-use trivet_client::{Backoff, Claimed, Table};
+use trivet_client::{Claimed, Table};
 
 use super::cuts::TableCut;
 use super::position::Position;

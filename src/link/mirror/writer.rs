@@ -9,11 +9,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::{StreamExt, stream};
-use trivet_base::runtime::{random_u64, sleep};
+use trivet_base::runtime::{Backoff, random_u64, sleep};
 use trivet_base::types::{
     Error, FEED_ROWS_MAX, FedRange, Feed, LinkId, Reason, Result, Row, TableDescriptor, TableId, Timestamp,
 };
-use trivet_client::{Backoff, Claimed, Client, Table};
+use trivet_client::{Claimed, Client, Table};
 
 /// Maximum number of feeds in flight.
 const FEEDS_MAX: usize = 32;

@@ -4,9 +4,9 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{Backoff, sleep};
 use trivet_base::types::{LinkCause, RetainedLog};
-use trivet_client::{Backoff, Client};
+use trivet_client::Client;
 
 use crate::context::{Context, Failure};
 use crate::progress::Saver;

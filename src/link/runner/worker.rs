@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::{Notify, watch};
-use trivet_base::runtime::{random_u64, sleep, timeout};
+use trivet_base::runtime::{Backoff, random_u64, sleep, timeout};
 use trivet_base::types::{Class, LINKS_TABLE, LinkRequests, Result};
+use trivet_client::Client;
 use trivet_client::queue::Acquired;
-use trivet_client::{Backoff, Client};
 
 use super::pump::Pump;
 use super::retention;

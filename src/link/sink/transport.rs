@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use reqwest::redirect::Policy;
 use reqwest::{Client, ClientBuilder};
-use trivet_client::Backoff;
 
 use crate::connections::{Secrets, Trust};
+use trivet_base::runtime::Backoff;
 
 /// The first and the longest pause after a failure.
 const PAUSE_FIRST: Duration = Duration::from_millis(50);

@@ -4,8 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use tokio::process::Command;
 use tokio_util::sync::CancellationToken;
-use trivet_base::runtime::{Clock, Task, sleep, spawn, spawn_blocking};
-use trivet_client::Backoff;
+use trivet_base::runtime::{Backoff, Clock, Task, sleep, spawn, spawn_blocking};
 
 use super::{Links, child};
 use crate::config::Config;

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::{StreamExt, TryStreamExt, stream};
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{Backoff, sleep};
 use trivet_base::types::{Error, LEASES_TABLE, MirrorReport, MirrorRow, Reason, Result, TableDescriptor, no_mirror};
-use trivet_client::{Backoff, Client};
+use trivet_client::Client;
 
 use crate::mirror::schema::Schema;
 use crate::mirror::transfer::TABLES_MAX;

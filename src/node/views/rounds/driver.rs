@@ -12,9 +12,8 @@ use tokio::sync::watch;
 use trivet_base::catalog::TableEntry;
 use trivet_base::keyspace::Watermark;
 use trivet_base::runtime::planted::{self, Bug};
-use trivet_base::runtime::{sleep, sleep_until};
+use trivet_base::runtime::{Backoff, sleep, sleep_until};
 use trivet_base::types::{Reason, Result, TableId, Timestamp, ViewCut};
-use trivet_client::Backoff;
 use trivet_projection::ViewPlan;
 use trivet_shard::{RoundAction, RoundCommand};
 

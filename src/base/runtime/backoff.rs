@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::random_u64;
+use super::random_u64;
 
 /// Computes the pauses. The step doubles after each pause, up to a limit. A pause lasts between half a step and a whole
 /// one.
@@ -34,7 +34,7 @@ impl Backoff {
 }
 
 /// A random duration between half of `span` and all of it.
-pub(super) fn jitter(span: Duration) -> Duration {
+pub fn jitter(span: Duration) -> Duration {
     let half = span / 2;
     let micros = u64::try_from(half.as_micros()).unwrap_or(u64::MAX);
     half + Duration::from_micros(random_u64() % micros.saturating_add(1))
