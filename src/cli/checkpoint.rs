@@ -10,6 +10,7 @@ use std::path::PathBuf;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use trivet_base::runtime::files::{Survives, replace_file};
 
 /// A longer file is not a checkpoint.
 const FILE_BYTES_MAX: u64 = 64 << 20;
@@ -70,12 +71,10 @@ impl Checkpoint {
                 self.path.display()
             )
         };
-        let mut name = self.path.file_name().unwrap_or_default().to_owned();
-        name.push(".new");
-        let beside = self.path.with_file_name(name);
+
         let text = serde_json::to_vec(&Stored { fingerprint: self.fingerprint.clone(), position })
             .map_err(|error| fail(error.into()))?;
-        fs::write(&beside, text).and_then(|()| fs::rename(&beside, &self.path)).map_err(fail)
+        replace_file(&self.path, &text, Survives::ProcessCrash).map_err(fail)
     }
 
     /// Deletes the checkpoint file, because the job is done.

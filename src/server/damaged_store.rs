@@ -10,7 +10,7 @@
 //! The note moves with the store, so the node continues after a crash at any point.
 
 use std::fs::{self, File};
-use std::io::{self, Write};
+use std::io;
 use std::path::Path;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
@@ -18,6 +18,7 @@ use std::time::Duration;
 use rustix::fs::{FlockOperation, flock, statvfs};
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
+use trivet_base::runtime::files::{Survives, replace_file};
 use trivet_base::runtime::{Clock, sleep, spawn_blocking, timeout};
 use trivet_base::types::{self, ClusterId, Reason};
 use trivet_node::Node;
@@ -69,12 +70,7 @@ impl Note {
         if Note::read(store).as_ref() == Some(&note) {
             return Ok(());
         }
-        let beside = store.join(NOTE).with_extension("new");
-        let mut file = File::create(&beside)?;
-        file.write_all(&encode(&note))?;
-        file.sync_all()?;
-        fs::rename(beside, store.join(NOTE))?;
-        File::open(store)?.sync_all()
+        replace_file(&store.join(NOTE), &encode(&note), Survives::PowerLoss)
     }
 }
 

@@ -13,11 +13,12 @@
 //! gRPC and HTTP, use it. [`Lifecycle`] notifies the tasks of a node when the node stops.
 //! [`Stopwatch`] measures what a call waits for. [`Pool`] limits the threads of one kind of blocking work.
 //! [`Live`] is a value that an operator can change while tasks use it. [`Attempts`] waits for a condition or retries a
-//! call until a deadline, and [`Backoff`] computes growing pauses.
+//! call until a deadline, and [`Backoff`] computes growing pauses. [`files`] replaces a file in one step.
 
 mod attempts;
 mod backoff;
 mod clock;
+pub mod files;
 mod guarded;
 mod lifecycle;
 mod live;

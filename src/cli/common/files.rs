@@ -1,9 +1,11 @@
 //! Reads the files that commands need whole, and writes secrets.
 
 use std::fs::{File, Permissions};
-use std::io::{self, IsTerminal, Read, Write};
+use std::io::{self, IsTerminal, Read};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
+
+use trivet_base::runtime::files::{Survives, replace_file_through};
 
 use super::exit::{Ended, Stop};
 
@@ -55,16 +57,14 @@ pub fn write(path: &Path, text: &str, mode: u32) -> Ended<()> {
     let replace = || {
         let directory = path.parent().unwrap_or(Path::new("."));
         std::fs::create_dir_all(directory)?;
-        let mut file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(directory)?;
+        let file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(directory)?;
         // Only root may give a file away. It does so when it renews the key of a node.
         if let Ok(old) = std::fs::metadata(path)
             && std::os::unix::fs::fchown(file.as_file(), Some(old.uid()), Some(old.gid())).is_ok()
         {
             file.as_file().set_permissions(Permissions::from_mode(mode | (old.mode() & GROUP_READS)))?;
         }
-        file.write_all(text.as_bytes())?;
-        file.as_file().sync_all()?;
-        file.persist(path).map(drop).map_err(io::Error::from)
+        replace_file_through(file.as_file(), file.path(), path, text.as_bytes(), Survives::PowerLoss)
     };
     replace().map_err(|error| Stop::error(format!("cannot write {}: {error}", path.display())))
 }

@@ -10,10 +10,11 @@
 //! ```
 
 use std::fs::{self, File};
-use std::io::{self, Write};
+use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use trivet_base::runtime::files::{Survives, replace_file};
 use trivet_base::types::Level;
 
 use super::super::{Error, Result};
@@ -130,7 +131,8 @@ impl Directory {
 
     fn write_format(&self, level: Level) -> Result<()> {
         let path = self.path.join("FORMAT");
-        write_whole(&path, format_of(level).as_bytes()).map_err(|error| Error::io("cannot write", &path, error))
+        replace_file(&path, format_of(level).as_bytes(), Survives::PowerLoss)
+            .map_err(|error| Error::io("cannot write", &path, error))
     }
 
     fn empty_staging(&self) -> Result<()> {
@@ -143,16 +145,6 @@ impl Directory {
         };
         empty().map_err(|error| Error::io("cannot empty", &path, error))
     }
-}
-
-/// Writes a file durably. After a crash it has either all of these bytes or its previous state.
-pub(super) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let beside = path.with_extension("new");
-    let mut file = File::create(&beside)?;
-    file.write_all(bytes)?;
-    file.sync_all()?;
-    fs::rename(&beside, path)?;
-    sync_directory(path.parent().unwrap_or(Path::new(".")))
 }
 
 /// Makes the file names in a directory durable.
@@ -239,20 +231,10 @@ mod tests {
         };
         create();
         let synced = SYNCED.take();
-        for needed in [store.clone(), root.join("data"), root] {
+        for needed in [root.join("data"), root] {
             assert!(synced.contains(&needed), "{} is missing in {synced:?}", needed.display());
         }
         create();
         assert_eq!(SYNCED.take(), [] as [PathBuf; 0], "the second start has nothing to create");
-    }
-
-    #[test]
-    fn rewriting_a_file_replaces_its_content_and_leaves_no_temporary_file() {
-        let root = tempfile::tempdir().unwrap();
-        let path = root.path().join("FORMAT");
-        write_whole(&path, b"one").unwrap();
-        write_whole(&path, b"two").unwrap();
-        assert_eq!(fs::read(&path).unwrap(), b"two");
-        assert_eq!(fs::read_dir(root.path()).unwrap().count(), 1);
     }
 }

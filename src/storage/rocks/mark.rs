@@ -17,8 +17,9 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
+use trivet_base::runtime::files::{Survives, replace_file};
+
 use super::super::{Error, Result};
-use super::directory::write_whole;
 
 const NAME: &str = "SYNCED";
 const MAGIC: &[u8; 8] = b"TRIVMARK";
@@ -46,7 +47,7 @@ impl Mark {
     pub(super) fn create(directory: &Path) -> Result<Mark> {
         let path = directory.join(NAME);
         let slots = [slot_of(0), slot_of(0)].concat();
-        write_whole(&path, &slots).map_err(|error| Error::io("cannot create", &path, error))?;
+        replace_file(&path, &slots, Survives::PowerLoss).map_err(|error| Error::io("cannot create", &path, error))?;
         Mark::open(directory)
     }
 
