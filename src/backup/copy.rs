@@ -163,7 +163,8 @@ impl Run<'_> {
     /// Writes the manifest if all its files are there, and removes the files that it does not list.
     async fn publish(&self, manifest: &Manifest) -> Result<()> {
         self.claim.confirm().await?;
-        let (name, stored) = (&self.name, self.place.files(&self.name).await?);
+        let name = &self.name;
+        let stored = self.place.files(&self.name).await?;
         let listed: BTreeSet<&str> = manifest.files().map(|file| file.name.as_str()).collect();
         if stored.contains_key(MANIFEST) || !listed.iter().all(|file| stored.contains_key(*file)) {
             let place = self.place.shown();
@@ -206,7 +207,8 @@ impl Run<'_> {
                 continue;
             }
             let unhex = |hex: &str| text::unhex(hex).map_err(BackupError::internal);
-            let (details, cursor) = (&self.tables[table], cursor.as_deref().map(unhex).transpose()?);
+            let details = &self.tables[table];
+            let cursor = cursor.as_deref().map(unhex).transpose()?;
             self.show(details, 0);
             match work {
                 Work::Rows { start, end } => self.rows(part, details, unhex(&start)?, &unhex(&end)?, cursor).await?,
@@ -231,7 +233,8 @@ impl Run<'_> {
              up more often, or use --hold",
             table.name
         ));
-        (table.continues, table.files) = (None, Vec::new());
+        table.continues = None;
+        table.files = Vec::new();
     }
 
     /// Reads the rows in a range of encoded keys.
@@ -278,7 +281,8 @@ impl Run<'_> {
         after: Timestamp,
         cursor: Option<Bytes>,
     ) -> Result<(), Failure> {
-        let (layout, bounds) = (Layout::of(&details.table), ScanBounds::All);
+        let layout = Layout::of(&details.table);
+        let bounds = ScanBounds::All;
         let name = &details.table.name;
         let follow = |cursor: Option<Bytes>, wait: Duration| {
             let changes = self.client.table(name.as_str()).within(PAGE_TIMEOUT).changes(bounds.clone());
@@ -395,13 +399,15 @@ impl Pace {
 
     fn after_page(&mut self, has_advanced: bool, now: Instant) -> Next {
         if has_advanced {
-            (self.advanced, self.changed) = (now, now);
+            self.advanced = now;
+            self.changed = now;
         }
         if now - self.advanced >= PAGE_TIMEOUT {
             return Next::GiveUp;
         }
         if self.wait < WAIT_MAX && now - self.changed >= self.wait * IDLE_WAITS_MAX {
-            (self.wait, self.changed) = ((self.wait * 2).min(WAIT_MAX), now);
+            self.wait = (self.wait * 2).min(WAIT_MAX);
+            self.changed = now;
             return Next::WaitLonger;
         }
         Next::Continue

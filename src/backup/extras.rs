@@ -66,7 +66,8 @@ pub fn encode(part: &impl Serialize) -> Result<String> {
 pub async fn read<T: DeserializeOwned>(reader: &BackupReader, backup: &Backup, kind: &str) -> Result<Option<T>> {
     let Some(file) = backup.manifest.extras.get(kind) else { return Ok(None) };
     serde_json::from_slice(&reader.bytes(backup, file).await?).map(Some).map_err(|error| {
-        let (name, release) = (&backup.name, &backup.manifest.trivet);
+        let name = &backup.name;
+        let release = &backup.manifest.trivet;
         let message = format!("the {kind} of the backup {name} cannot be read ({error}): use release {release}");
         BackupError::new(Cause::Damaged, message)
     })

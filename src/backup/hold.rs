@@ -45,7 +45,8 @@ impl<'a> Hold<'a> {
     }
 
     async fn set(&self, place: &str, from: Timestamp, lasts: Duration) -> Result<(), Error> {
-        let (place, tables) = (name_of(place), self.tables.clone());
+        let place = name_of(place);
+        let tables = self.tables.clone();
         // If the user wants a next backup and this one fails, the status of the cluster says that a backup is overdue.
         let awaits_next = self.next.is_some();
         self.admin.hold_history(HistoryHold { place, tables, from, lasts, awaits_next }).await

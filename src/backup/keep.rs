@@ -96,7 +96,8 @@ pub async fn remove_obsolete(
         place.remove_folder(name).await?;
     }
     if !names.is_empty() {
-        let (count, keep) = (text::count(names.len(), "backup"), show_duration_ms(millis(keep)));
+        let count = text::count(names.len(), "backup");
+        let keep = show_duration_ms(millis(keep));
         meter.milestone(&format!("removed {count} older than {keep}"));
     }
     Ok(())

@@ -304,7 +304,9 @@ impl Backups {
             (name, stored)
         };
         let mut folders = stream::iter(place.top().await?.folders).map(read).buffered(READS_MAX);
-        let (mut readable, mut damaged, mut unfinished) = (Vec::new(), Vec::new(), Vec::new());
+        let mut readable = Vec::new();
+        let mut damaged = Vec::new();
+        let mut unfinished = Vec::new();
         while let Some((name, stored)) = folders.next().await {
             // A folder with another name counts only if it contains a backup, which its user may have renamed.
             let time_ms = folder_time_ms(&name);

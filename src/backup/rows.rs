@@ -74,7 +74,8 @@ impl Writer {
 pub fn file_of(name: String, compressed: Vec<u8>, rows: u64, keys: &[PublicKey]) -> Result<(Vec<u8>, File)> {
     let encrypted = !keys.is_empty();
     let content = if encrypted { cipher::encrypt(keys, &compressed)? } else { compressed };
-    let (bytes, sha256) = (content.len() as u64, checksum(&content));
+    let bytes = content.len() as u64;
+    let sha256 = checksum(&content);
     Ok((content, File { name, bytes, rows, sha256, encrypted }))
 }
 

@@ -162,11 +162,13 @@ impl Taker<'_> {
                 Some(unfinished) => unfinished,
                 None => self.begin(&backups, &mut selection, full).await?,
             };
-            let (began, started_ms) = (progress.manifest.clone(), self.clock.wall_ms());
+            let began = progress.manifest.clone();
+            let started_ms = self.clock.wall_ms();
             match self.copy(name.clone(), progress, &selection).await {
                 Ok(backup) if is_continued && backup.time_ms() + CONTINUED_AGE_MS_MAX < started_ms => {
                     self.meter.note("the continued backup is complete; a backup of the changes since then follows");
-                    (selection, full) = (self.select().await?, false);
+                    selection = self.select().await?;
+                    full = false;
                 }
                 Ok(backup) => {
                     self.remove_obsolete(&backup, &selection).await;
@@ -192,7 +194,8 @@ impl Taker<'_> {
 
     /// The tables and views that the options name, or all.
     async fn select(&self) -> Result<Selection> {
-        let (admin, names) = (self.client.admin(), &self.options.tables);
+        let admin = self.client.admin();
+        let names = &self.options.tables;
         let wanted = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
         let mut all = admin.tables().await?;
         // The positions of links are useless without the links, and their short history would limit `restore --as-of`.
@@ -216,7 +219,8 @@ impl Taker<'_> {
         let has_views = all.iter().any(|details| details.table.view.is_some());
         let found = if has_views { admin.views().await? } else { Vec::new() };
         let next: BTreeSet<String> = found.iter().map(|view| name_of_next(&view.table.table.name)).collect();
-        let (mut views, mut replacements) = (Vec::new(), Vec::new());
+        let mut views = Vec::new();
+        let mut replacements = Vec::new();
         for view in
             found.into_iter().filter(|view| wanted(&view.table.table.name) && view.sources.iter().all(is_in_cut))
         {
@@ -378,14 +382,16 @@ impl Taker<'_> {
         let BackupMoment { version, primary_ms, mirror_since_ms, history_from, incomplete, .. } =
             self.settle(selection).await?;
 
-        let (mut entries, mut parts) = (Vec::new(), Vec::new());
+        let mut entries = Vec::new();
+        let mut parts = Vec::new();
         for (at, details) in selection.tables.iter().enumerate() {
             let base = bases.get(&identity(details)).copied().flatten().filter(|base| base.version <= version);
             match base {
                 Some(base) => parts.push(Part::changes(at, &base.manifest.version)),
                 None => parts.extend(Part::rows(at, details)),
             }
-            let (name, id) = (details.table.name.clone(), details.table.id.0);
+            let name = details.table.name.clone();
+            let id = details.table.id.0;
             let continues = base.map(|base| base.name.clone());
             entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
         }

@@ -120,7 +120,8 @@ async fn check<'a>(
 
 /// Raises limits so that they admit a row.
 fn admit(limits: &mut Limits, row: &Row) {
-    let (key, value) = (row.key.len(), row.value.as_ref().map_or(0, |value| value.len()));
+    let key = row.key.len();
+    let value = row.value.as_ref().map_or(0, |value| value.len());
     limits.key_bytes_max = limits.key_bytes_max.max(key);
     limits.value_bytes_max = limits.value_bytes_max.max(value);
     limits.batch_bytes_max = limits.batch_bytes_max.max(key + value);

@@ -342,7 +342,8 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         table(&client, name, args.shards.unwrap_or(0)).await?;
     }
     if args.spread {
-        let (endpoints, deadline) = ((&global.endpoints[..], &global.identity.credentials()?), global.deadline);
+        let endpoints = (&global.endpoints[..], &global.identity.credentials()?);
+        let deadline = global.deadline;
         let clock = Clock::system();
         let caller = (global.class, global.on_behalf_of.as_deref());
         let calls = unary::connect(endpoints, connections, &args.table, args.level, deadline, caller, &clock).await;

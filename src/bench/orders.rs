@@ -25,8 +25,11 @@ pub struct Args {
 
 /// Runs `bench orders`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
-    let (orders, clock) = (&Orders::new(global.connect().await?), Clock::system());
-    let (series, amount, begun) = (random_u64(), Amount::parse("9.99")?, clock.now());
+    let orders = &Orders::new(global.connect().await?);
+    let clock = Clock::system();
+    let series = random_u64();
+    let amount = Amount::parse("9.99")?;
+    let begun = clock.now();
     let create = |number: u32| async move {
         let request_id = format!("bench-{series:016x}-{number}");
         let submission = Submission {

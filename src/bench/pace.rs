@@ -182,7 +182,8 @@ mod tests {
     async fn a_closed_loop_benchmark_ends_after_a_given_time_or_number_of_operations() {
         let run = async |length| {
             let pace = Pace::new(Clock::system(), 3 * MS, length, None, MS);
-            let (mut warm, mut measured) = (0, 0);
+            let mut warm = 0;
+            let mut measured = 0;
             while let Some(begin) = pace.next(pace.now()).await {
                 *(if begin.measured { &mut measured } else { &mut warm }) += 1;
                 trivet_base::runtime::sleep(MS).await;

@@ -56,7 +56,8 @@ pub struct Args {
 
 /// Runs `bench queue`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
-    let (queue, clock) = (global.connect().await?.queue(&args.queue)?.existing(), Clock::system());
+    let queue = global.connect().await?.queue(&args.queue)?.existing();
+    let clock = Clock::system();
     let begun = clock.now();
     let (jobs, takes) = match (&args.work, args.take) {
         (Some(journal), _) => (work(&queue, journal, args).await?, None),
@@ -76,7 +77,8 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
 }
 
 async fn put(queue: &Queue, args: &Args) -> Result<u64> {
-    let (first, jobs) = (u64::from(args.first), u64::from(args.put.unwrap_or_default()));
+    let first = u64::from(args.first);
+    let jobs = u64::from(args.put.unwrap_or_default());
     let put = |number: u64| async move { insist(|| queue.put(NewJob::new(number.to_string(), BODY))).await.map(drop) };
     futures::stream::iter(first..first + jobs)
         .map(Ok)
@@ -106,7 +108,8 @@ async fn work(queue: &Queue, journal: &Path, args: &Args) -> Ended<u64> {
 }
 
 async fn time_takes(queue: &Queue, jobs: u32, lease: Duration) -> Result<Spread> {
-    let (mut times, clock) = (Histogram::<u64>::new(3).expect("the precision is valid"), Clock::system());
+    let mut times = Histogram::<u64>::new(3).expect("the precision is valid");
+    let clock = Clock::system();
     for _ in 0..jobs {
         let begun = clock.now();
         let taken = queue.take(&Take { lease, ..Take::default() }).await?;

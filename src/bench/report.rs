@@ -150,7 +150,9 @@ impl Report {
         if let Some(view) = &self.view {
             let spread = |spread: &Spread| {
                 let ms = |us: u64| us as f64 / 1_000.0;
-                let (p50, p99, max) = (ms(spread.p50_us), ms(spread.p99_us), ms(spread.max_us));
+                let p50 = ms(spread.p50_us);
+                let p99 = ms(spread.p99_us);
+                let max = ms(spread.max_us);
                 format!("p50 {p50:.1} ms, p99 {p99:.1} ms, max {max:.1} ms ({} samples)", spread.samples)
             };
             let _ = writeln!(text, "view {}: age {}", view.view, spread(&view.age));

@@ -21,7 +21,8 @@ const KNOWN_WITHIN: Duration = Duration::from_secs(10);
 
 /// Turns a rule on and off this many times. Measures the time from the operator's call until each client knows.
 pub async fn run(switches: u32, clients: u16, global: &Global) -> Ended {
-    let (admin, clock) = (global.connect().await?.admin(), Clock::system());
+    let admin = global.connect().await?.admin();
+    let clock = Clock::system();
     let mut all: Vec<Client> = Vec::new();
     for _ in 0..clients {
         all.push(global.connect().await?);

@@ -46,7 +46,8 @@ pub async fn connect(
 ) -> Result<Vec<Unary>, String> {
     let user = caller.1.map(|user| percent_encoded(user.as_bytes()).parse()).transpose();
     let user = user.map_err(|_| "the user cannot be sent".to_owned())?;
-    let (id, sequence) = (random_u64(), Arc::new(AtomicU64::new(0)));
+    let id = random_u64();
+    let sequence = Arc::new(AtomicU64::new(0));
     use proto::read_level::Level;
     let level = match level {
         ReadLevel::Linearizable => None,
@@ -121,7 +122,8 @@ impl Unary {
                 let found = self.client.get(get).await?.into_inner().found;
                 use proto::compare_and_swap_request::Expected;
                 let expected = found.map_or(Expected::Absent(true), |found| Expected::Version(found.version));
-                let (expected, request) = (Some(expected), self.request());
+                let expected = Some(expected);
+                let request = self.request();
                 let swap = proto::CompareAndSwapRequest {
                     table,
                     key,

@@ -347,7 +347,8 @@ async fn check(path: &Path, global: &Global) -> Ended<Verdict> {
     let until = clock.now() + READ_BACK_TIMEOUT;
     let keys = oracle.puts.keys().map(|key| (key, true)).chain(oracle.counts.keys().map(|key| (key, false)));
     let reads = keys.map(|(key, is_put)| {
-        let (table, clock) = (table.clone(), clock.clone());
+        let table = table.clone();
+        let clock = clock.clone();
         async move { (key, is_put, read_back(&table, key, until, &clock).await) }
     });
     let mut reads = futures::stream::iter(reads).buffer_unordered(READ_BACK_CONCURRENCY);

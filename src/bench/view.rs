@@ -67,7 +67,8 @@ impl Spread {
 
 /// Repeats both measurements until the run ends.
 pub(super) async fn look(shared: &Shared, client: &Client, source: &str, view: &str) -> Result<ViewFigures, Error> {
-    let (source, table) = (client.table(source), client.table(view));
+    let source = client.table(source);
+    let table = client.table(view);
     let (age, own) = try_join(ages(shared, &table), own_orders(shared, &source, &table)).await?;
     Ok(ViewFigures { view: view.to_owned(), age, own })
 }

@@ -54,15 +54,18 @@ pub(super) async fn measure(
     let workers: Vec<_> = (0..args.concurrency as usize).map(worker_of).collect();
 
     let looking = looking.map(|(client, view)| {
-        let (shared, source) = (shared.clone(), args.table.clone());
+        let shared = shared.clone();
+        let source = args.table.clone();
         spawn(async move { view::look(&shared, &client, &source, &view).await })
     });
 
     let pace = &shared.pace;
     sleep_until(pace.measured_from()).await;
     shared.stall.begin(pace.measured_from() - pace.start());
-    let (servers_before, own_before) = (read_all(&pids), read_all(&[std::process::id()]));
-    let (mut after, mut ended) = (None, None);
+    let servers_before = read_all(&pids);
+    let own_before = read_all(&[std::process::id()]);
+    let mut after = None;
+    let mut ended = None;
     if let Some(end) = pace.end() {
         sleep_until(end).await;
         shared.stall.acknowledged(end - pace.start());

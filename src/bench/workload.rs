@@ -428,9 +428,12 @@ impl Workload {
 /// Generates the document of an order. Its amount and creation time are derived from `number`.
 pub fn order(id: &[u8], user: &[u8], number: u64) -> Bytes {
     let text = |bytes| String::from_utf8_lossy(bytes);
-    let (id, user) = (text(id), text(user));
-    let (amount, created_ms) = (number % 100_000, 1_700_000_000_000 + number / 100_000 % 10_000_000_000);
-    let (whole, cents) = (amount / 100, amount % 100);
+    let id = text(id);
+    let user = text(user);
+    let amount = number % 100_000;
+    let created_ms = 1_700_000_000_000 + number / 100_000 % 10_000_000_000;
+    let whole = amount / 100;
+    let cents = amount % 100;
     format!(
         concat!(
             r#"{{"order_id":"{id}","business_key":"cart-{id}","user_id":"{user}","status":"paid","amount":{whole}.{cents:02},"#,

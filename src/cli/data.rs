@@ -322,7 +322,8 @@ pub async fn cas(args: Cas, global: &Global) -> Ended {
 fn difference(test: &Test, current: Option<&Versioned>) -> String {
     let Some(current) = current else { return "the key does not exist".to_owned() };
     let shown = |value: &[u8]| text::show_within(value, Some(VALUE_WIDTH));
-    let (value, version) = (shown(&current.value), current.timestamp);
+    let value = shown(&current.value);
+    let version = current.timestamp;
     match test {
         Test::Value(expected) => format!("the value is {value}, not {}", shown(expected)),
         Test::Version(expected) => format!("the version is {version}, not {expected}; the value is {value}"),

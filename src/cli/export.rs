@@ -144,7 +144,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 /// the file must be written again from the beginning, because it needs the column `expires`.
 async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut Sink, bar: &ProgressBar) -> Ended<Option<u64>> {
     let mut headless = sink.cursor.is_none();
-    let (mut pages, mut unsaid) = (0, 0);
+    let mut pages = 0;
+    let mut unsaid = 0;
     loop {
         let (rows, next) = reader.page(sink.cursor.take()).await?;
         let ending = rows.iter().filter(|row| row.expires_ms.is_some()).count() as u64;

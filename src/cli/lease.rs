@@ -143,6 +143,7 @@ async fn execute(line: &[String], token: u64, expiry: Expiry) -> Ended<End> {
 }
 
 fn describe(lease: &Lease) -> String {
-    let (holder, until) = (text::show(lease.holder.as_bytes()), time::show_time_ms(lease.expires_ms));
+    let holder = text::show(lease.holder.as_bytes());
+    let until = time::show_time_ms(lease.expires_ms);
     format!("{holder} holds the lease {} until {until}, with token {}", lease.name, lease.token)
 }

@@ -84,7 +84,8 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         scan = scan.limit(limit);
     }
     let width = (!args.full && io::stdout().is_terminal()).then_some(VALUE_WIDTH);
-    let (mut count, mut ages) = (0, PageAges::default());
+    let mut count = 0;
+    let mut ages = PageAges::default();
     while let Some(page) = scan.next_page().await? {
         ages.note(&page.header);
         let is_first = count == 0;

@@ -42,7 +42,8 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
         rights::require_monitor(client).await?;
     }
 
-    let (left, right) = (ShardId(args.left), ShardId(args.right));
+    let left = ShardId(args.left);
+    let right = ShardId(args.right);
     let mut shard = client.admin().merge_shards(left, right, args.dry_run).await?;
     let mut done = false;
     if let Some(timeout) = args.wait {
@@ -72,7 +73,8 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
         say!("{}", serde_json::json!({"shard": shard, "right": args.right, "done": done, "dry_run": args.dry_run}));
     } else {
         let owned = table.as_ref().map_or_else(String::new, |table| render::owned(table, &shard));
-        let (left, right) = (args.left, args.right);
+        let left = args.left;
+        let right = args.right;
         if args.dry_run {
             say!("shard {left} would absorb shard {right} and own {owned}");
         } else if done {

@@ -126,14 +126,16 @@ async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> End
 
 /// Prints each difference as soon as it is found.
 async fn preview(mut rollback: Rollback, global: &Global) -> Ended {
-    let (mut restored, mut deleted) = (0_u64, 0_u64);
+    let mut restored = 0_u64;
+    let mut deleted = 0_u64;
     while let Some(difference) = rollback.next_difference().await? {
         *(if difference.then.is_some() { &mut restored } else { &mut deleted }) += 1;
         let line = if global.json() { difference_json(difference).to_string() } else { difference_line(&difference) };
         output::stream(&(line + "\n"))?;
     }
     if !global.json() {
-        let (restored, deleted) = (text::count(restored, "key"), text::count(deleted, "key"));
+        let restored = text::count(restored, "key");
+        let deleted = text::count(deleted, "key");
         say!(
             "would restore {restored} and delete {deleted}, {}; nothing changed (--dry-run)",
             how(rollback.is_atomic())
@@ -149,7 +151,8 @@ fn until(found: &Versioned) -> String {
 
 fn difference_line(Difference { key, now, then, expired }: &Difference) -> String {
     let shown = |found: &Versioned| text::show_within(&found.value, Some(VALUE_WIDTH)) + &until(found);
-    let (key, now) = (text::show(key), now.as_ref().map_or("absent".to_owned(), shown));
+    let key = text::show(key);
+    let now = now.as_ref().map_or("absent".to_owned(), shown);
     match then {
         Some(then) => format!("restore  {key}  {}  (now {now})", shown(then)),
         None if *expired => format!("delete   {key}  (now {now}; {EXPIRED})"),

@@ -162,7 +162,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Off(Off { switched }) => switches(&switched, false, None),
         Verb::Drop(Drop { names }) => RulesChange { drop: names, ..RulesChange::default() },
     };
-    let (dry_run, applies_file) = (change.dry_run, change.switches.is_empty() && change.drop.is_empty());
+    let dry_run = change.dry_run;
+    let applies_file = change.switches.is_empty() && change.drop.is_empty();
     let client = global.connect().await?;
     let mut notes = match change.switches.is_empty() {
         true => Vec::new(),
@@ -270,14 +271,16 @@ fn is_mistyped(typed: &str, known: &str) -> bool {
         3..8 => 1,
         _ => 2,
     };
-    let (one, other) = (typed.to_ascii_lowercase(), known.to_ascii_lowercase());
+    let one = typed.to_ascii_lowercase();
+    let other = known.to_ascii_lowercase();
     letters(typed) != letters(known) && is_within(one.as_bytes(), other.as_bytes(), edits)
 }
 
 /// Whether this many edits turn one text into the other. An edit adds, removes or replaces a byte, or swaps two.
 fn is_within(one: &[u8], other: &[u8], edits: usize) -> bool {
     let same = one.iter().zip(other).take_while(|(one, other)| one == other).count();
-    let (one, other) = (&one[same..], &other[same..]);
+    let one = &one[same..];
+    let other = &other[same..];
     if one.is_empty() || other.is_empty() || edits == 0 {
         return one.len().max(other.len()) <= edits;
     }

@@ -158,7 +158,8 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
     if let Some(limit) = args.limit {
         scan = scan.limit(limit);
     }
-    let (mut count, mut ages) = (0, PageAges::default());
+    let mut count = 0;
+    let mut ages = PageAges::default();
     while let Some(page) = scan.next_page().await? {
         count += page.body.count.max(page.body.rows.len() as u64);
         ages.note(&page.header);

@@ -88,7 +88,8 @@ async fn list(prefix: &str, global: &Global) -> Ended {
     }
     let mut table = Table::new(&["key", "effective", "cluster", "configured"]);
     for Setting { key, value, nodes } in settings {
-        let (effective, configured) = (by_node(&nodes, |one| &one.effective), by_node(&nodes, |one| &one.configured));
+        let effective = by_node(&nodes, |one| &one.effective);
+        let configured = by_node(&nodes, |one| &one.configured);
         table.row(vec![key, effective, value.unwrap_or_else(|| "-".to_owned()), configured]);
     }
     say_text!("{}", table.render());

@@ -162,7 +162,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Merge(args) => return merge::run(&args, &client, global).await,
         Verb::Move(args) => return relocate(&args, &client, global).await,
         Verb::Transfer(args) => {
-            let (shard, to) = (ShardId(args.id), NodeId(args.to));
+            let shard = ShardId(args.id);
+            let to = NodeId(args.to);
             let before = client.admin().shard(shard).await?;
             if !before.replicas.iter().any(|replica| replica.node == to && replica.voter) {
                 return Err(Stop::error(format!(
@@ -212,7 +213,9 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
         rights::require_monitor(client).await?;
     }
 
-    let (id, from, to) = (ShardId(args.id), NodeId(args.from), NodeId(args.to));
+    let id = ShardId(args.id);
+    let from = NodeId(args.from);
+    let to = NodeId(args.to);
     let mut shard = client.admin().move_shard(id, from, to, args.dry_run).await?;
     let mut settled = false;
     if let Some(timeout) = args.wait {

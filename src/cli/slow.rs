@@ -60,15 +60,21 @@ impl From<Args> for SlowFilter {
     fn from(args: Args) -> SlowFilter {
         let mut filter = SlowFilter::default();
         (filter.last, filter.limit, filter.at_least) = (args.last, args.limit, args.at_least.unwrap_or_default());
-        (filter.node, filter.method, filter.table) = (args.node.map(NodeId), args.method, args.table);
-        (filter.cause, filter.caller, filter.user, filter.key) = (args.cause, args.caller, args.end_user, args.prefix);
+        filter.node = args.node.map(NodeId);
+        filter.method = args.method;
+        filter.table = args.table;
+        filter.cause = args.cause;
+        filter.caller = args.caller;
+        filter.user = args.end_user;
+        filter.key = args.prefix;
         filter
     }
 }
 
 /// Runs `slow`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    let (grouped, filter) = (args.group, SlowFilter::from(args));
+    let grouped = args.group;
+    let filter = SlowFilter::from(args);
     let mut slow = global.connect().await?.admin().within(global.deadline).slow_report(&filter).await?;
     eprint!("{}", render::missing_nodes(&slow.missing));
     slow.groups.truncate(filter.limit as usize);

@@ -308,7 +308,8 @@ async fn note_mirror(client: &Client, table: &str) {
 
 /// Renames a table, and names the views that stay with it and the rules that do not.
 async fn rename(change: TableChange, global: &Global) -> Ended<()> {
-    let (client, old) = (global.connect().await?, change.table.clone());
+    let client = global.connect().await?;
+    let old = change.table.clone();
     let views = client.admin().views().await?;
     let derived = views.iter().filter(|view| view.sources.contains(&old));
     let derived: Vec<&str> = derived.map(|view| view.table.table.name.as_str()).collect();

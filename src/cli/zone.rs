@@ -128,7 +128,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     }
     let moving = report.moving();
     if global.json() {
-        let (zones, at_risk) = (zones_json(&report), &report.at_risk);
+        let zones = zones_json(&report);
+        let at_risk = &report.at_risk;
         say!(
             "{}",
             json!({"changed": changed, "dry_run": dry_run, "moving": moving, "at_risk": at_risk, "zones": zones})
@@ -213,8 +214,8 @@ fn risk(report: &ZoneReport) -> String {
         return "no shard needs the evacuated nodes for its quorum\n".to_owned();
     }
     let named: Vec<String> = report.at_risk.iter().take(NAMED_MAX).map(|shard| shard.0.to_string()).collect();
-    let (shards, more) =
-        (count(report.at_risk.len(), "shard"), if report.at_risk.len() > NAMED_MAX { ", …" } else { "" });
+    let shards = count(report.at_risk.len(), "shard");
+    let more = if report.at_risk.len() > NAMED_MAX { ", …" } else { "" };
     format!("warning: without the evacuated nodes, there is no quorum for {shards}: {}{more}\n", named.join(", "))
 }
 
@@ -259,7 +260,8 @@ fn zones_json(report: &ZoneReport) -> Vec<Value> {
         let evacuations = concerned.map(|Evacuation { site, since_ms, until_ms, drill }| {
             json!({"site": site, "since_ms": since_ms, "until_ms": until_ms, "drill": drill.is_some()})
         });
-        let (preferred, evacuations) = (report.preferred.as_deref() == Some(name), Vec::from_iter(evacuations));
+        let preferred = report.preferred.as_deref() == Some(name);
+        let evacuations = Vec::from_iter(evacuations);
         json!({"zone": name, "state": state, "preferred": preferred, "nodes": nodes, "evacuations": evacuations})
     });
     documents.collect()

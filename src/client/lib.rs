@@ -245,7 +245,8 @@ impl Client {
     ///
     /// Errors: `INVALID_REQUEST`; `NO_QUORUM` if a limit per day cannot be counted.
     pub async fn check(&self, check: impl Into<Check>) -> Result<Allowance> {
-        let (check, origin): (&Check, _) = (&check.into(), &self.origin);
+        let check: &Check = &check.into();
+        let origin = &self.origin;
         check.validate()?;
 
         let deadline = self.clock().now() + self.deadline();

@@ -72,7 +72,8 @@ impl Client {
         let names: Vec<String> = tables.iter().map(|&name| name.to_owned()).collect();
         let clock = self.core.clock.clone();
         let until = clock.now() + self.admin_deadline();
-        let (asked, beyond_cut) = (&names, self.origin.beyond_cut);
+        let asked = &names;
+        let beyond_cut = self.origin.beyond_cut;
         let chosen = self
             .ask_with_growing_attempts(|node, until| async move { node.snapshot(asked, beyond_cut, until).await })
             .await?;

@@ -221,7 +221,8 @@ async fn a_client_waits_until_its_node_belongs_to_a_cluster() {
 
 #[tokio::test(start_paused = true)]
 async fn a_hung_leader_delays_one_call_by_a_second_and_later_calls_not_at_all() {
-    let (first, second) = (willing(1), willing(2));
+    let first = willing(1);
+    let second = willing(2);
     let all = [&first, &second];
     set_topology(&all, &one_shard(&all));
     let client = connect(&all).await;
@@ -265,7 +266,8 @@ async fn a_call_that_times_out_is_sent_to_the_same_leader_again_if_others_get_an
 
 #[tokio::test(start_paused = true)]
 async fn calls_move_to_another_node_quickly_when_the_leader_dies() {
-    let (mut first, second) = (willing(1), willing(2));
+    let mut first = willing(1);
+    let second = willing(2);
     set_topology(&[&first, &second], &one_shard(&[&first, &second]));
     let client = connect(&[&first, &second]).await;
     let orders = client.table("t");
@@ -282,7 +284,8 @@ async fn calls_move_to_another_node_quickly_when_the_leader_dies() {
 async fn concurrent_writes_succeed_despite_an_election() {
     // Node 1 leads and dies. Node 2 knows no leader for a while, then becomes the leader.
     let elected = Arc::new(AtomicBool::new(false));
-    let (mut first, is_elected) = (willing(1), elected.clone());
+    let mut first = willing(1);
+    let is_elected = elected.clone();
     let second = FakeNode::start(
         move |seen| {
             if is_elected.load(Ordering::Relaxed) { ok(2, seen) } else { fail(Reason::NoQuorum) }
@@ -292,9 +295,13 @@ async fn concurrent_writes_succeed_despite_an_election() {
     let client = connect(&[&first, &second]).await;
     client.table("t").put("k", "v").await.expect("written");
     let stop = Arc::new(AtomicBool::new(false));
-    let (written, longest) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicU64::new(0)));
+    let written = Arc::new(AtomicU64::new(0));
+    let longest = Arc::new(AtomicU64::new(0));
     let callers = (0..64).map(|_| {
-        let (orders, stop, written, longest) = (client.table("t"), stop.clone(), written.clone(), longest.clone());
+        let orders = client.table("t");
+        let stop = stop.clone();
+        let written = written.clone();
+        let longest = longest.clone();
         spawn(async move {
             while !stop.load(Ordering::Relaxed) {
                 let begun = Clock::system().now();
@@ -560,7 +567,8 @@ async fn views_are_created_paused_verified_and_dropped() {
 
 #[tokio::test(start_paused = true)]
 async fn admin_calls_avoid_a_dead_node() {
-    let (first, mut second) = (willing(1), willing(2));
+    let first = willing(1);
+    let mut second = willing(2);
     set_topology(&[&first, &second], &one_shard(&[&first, &second]));
     let client = connect(&[&first, &second]).await;
     second.kill();
@@ -790,7 +798,8 @@ impl Digits {
         let details = table(2, "digits", Partitioning::Range { group_delimiter: None }, &shards);
         let wrong: Arc<Mutex<Vec<String>>> = Arc::default();
         let nodes = [1, 2, 3].map(|node| {
-            let (details, wrong) = (details.clone(), wrong.clone());
+            let details = details.clone();
+            let wrong = wrong.clone();
             FakeNode::start(move |seen| Digits::page(node, &details, seen, &wrong))
         });
         let all = [&nodes[0], &nodes[1], &nodes[2]];
@@ -813,7 +822,8 @@ impl Digits {
         if shard.replicas[0].node != NodeId(node) {
             wrong.lock().push(format!("node {node} was asked for a page of shard {}", shard.id));
         }
-        let (low, high) = (start.max(shard.start.clone().into()), end.clone().min(shard.end.clone().into()));
+        let low = start.max(shard.start.clone().into());
+        let high = end.clone().min(shard.end.clone().into());
         let mut keys: Vec<Bytes> = (0..100).map(|number| Bytes::from(format!("{number:02}"))).collect();
         keys.retain(|key| (&low..&high).contains(&&layout.encode(key)));
         if scan.reverse {

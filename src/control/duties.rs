@@ -35,7 +35,8 @@ const VIEWS_AT_ONCE: usize = 4;
 /// Does the catalog's automatic work until the node begins to stop.
 pub async fn run(writer: Arc<CatalogWriter>) {
     let node = writer.node();
-    let (mut for_links, mut for_mirror) = (None, None);
+    let mut for_links = None;
+    let mut for_mirror = None;
     while !node.member().life().is_stopping() {
         sleep(LOOK_WAIT).await;
         if !node.member().leads_system() {

@@ -50,7 +50,8 @@ impl Bucket {
     /// role of this cloud machine replaces missing keys.
     pub fn open(name: &str, allows_instance: bool, variables: &[(String, String)]) -> Result<Bucket, String> {
         check_name(name)?;
-        let (mut settings, mut options) = (Vec::new(), ClientOptions::new());
+        let mut settings = Vec::new();
+        let mut options = ClientOptions::new();
         for (variable, value) in variables.iter().filter(|(name, value)| name.starts_with("AWS_") && !value.is_empty())
         {
             if variable == "AWS_CA_BUNDLE" {

@@ -117,7 +117,8 @@ impl Letters {
     }
 
     fn note_row(&mut self, row: &Row, refusal: Option<Refused>) -> bool {
-        let (key, version) = (&row.key[..], row.timestamp);
+        let key = &row.key[..];
+        let version = row.timestamp;
         match refusal {
             // The record is a repetition from before the letter.
             _ if self.by_key.get(key).is_some_and(|letter| letter.version > version) => {}
@@ -217,17 +218,21 @@ mod tests {
                 usize::from(Sha256::digest(format!("{seed} {step}"))[0]) % below
             };
             let mut model = BTreeMap::new();
-            let (mut records, mut is_bad) = (Vec::new(), Vec::new());
+            let mut records = Vec::new();
+            let mut is_bad = Vec::new();
             for version in 1..60 {
-                let (key, kind) = (draw(6) as u64, draw(30));
+                let key = draw(6) as u64;
+                let kind = draw(30);
                 records.push(if kind == 0 { Record::SweepEnd(Timestamp(version)) } else { row(key, version) });
                 is_bad.push(kind > 15);
                 model.retain(|other, _| kind != 0 && *other != key);
                 model.extend((kind > 15).then_some((key, version)));
             }
 
-            let (mut letters, mut saved) = (Letters::default(), BTreeMap::new());
-            let (mut sent, mut saved_position) = (0, 0);
+            let mut letters = Letters::default();
+            let mut saved = BTreeMap::new();
+            let mut sent = 0;
+            let mut saved_position = 0;
             while saved_position < records.len() {
                 let end = records.len().min(sent + draw(8));
                 assert!(letters.note(&records[sent..end], refusals((0..end - sent).filter(|at| is_bad[sent + at]))));
@@ -237,7 +242,8 @@ mod tests {
                     saved.insert(key, letter);
                 }
                 if crashes {
-                    (letters, sent) = (Letters::new(saved.values().flatten().cloned().collect()), saved_position);
+                    letters = Letters::new(saved.values().flatten().cloned().collect());
+                    sent = saved_position;
                 }
                 saved_position = sent;
             }

@@ -38,7 +38,8 @@ pub struct Chunk {
 
 /// What a failed read of its table means for a link.
 pub fn read_failure(error: &Error, context: &Context) -> Failure {
-    let (table, link) = (&context.link.from.table, &context.name);
+    let table = &context.link.from.table;
+    let link = &context.name;
     if is_history_gone(error) || error.reason == Reason::InvalidCursor {
         return Failure::position_lost(format!(
             "the table {table} no longer has the history that the link needs: run `trivet link sweep {link}` to send \

@@ -115,7 +115,9 @@ impl Answers for Node {
     fn answer<'a>(&'a self, kind: &'a str, body: Bytes) -> BoxFuture<'a, Result<Bytes>> {
         Box::pin(async move {
             let deadline = self.clock().now() + ASK_TIMEOUT;
-            let (member, host, views) = (self.member(), self.host(), self.views());
+            let member = self.member();
+            let host = self.host();
+            let views = self.views();
             match kind {
                 Introduction::KIND => reply::<Introduction>(Ok(self.meet(decode(&body).ok()))),
                 StartAsk::KIND => reply::<StartAsk>(self.admit(&decode(&body)?)),

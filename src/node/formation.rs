@@ -75,7 +75,10 @@ pub fn start(
     host: &Arc<Host>,
     join_as: NodeState,
 ) {
-    let (member, clocks, reach, host) = (member.clone(), clocks.clone(), reach.clone(), host.clone());
+    let member = member.clone();
+    let clocks = clocks.clone();
+    let reach = reach.clone();
+    let host = host.clone();
     spawn(run(Newcomer { member, clocks, reach, host, join_as }));
 }
 

@@ -95,7 +95,8 @@ impl Node {
         let routing = Arc::new(Routing::new(member.clone()));
         let freshness = Arc::new(Freshness::new(member.clone()));
         let router = Router::new(member.clone(), routing.clone(), freshness.clone(), fitness.clone(), options.limits);
-        let (swept, transactions) = (member.clone(), router.transactions().clone());
+        let swept = member.clone();
+        let transactions = router.transactions().clone();
         spawn(async move {
             tokio::select! {
                 biased;

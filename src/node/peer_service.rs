@@ -149,7 +149,8 @@ impl PeerService {
         let mut ready: Vec<Frame> = Vec::new();
         let from_node = hello.to_node;
         let to_node = hello.from_node;
-        let (cluster, clock) = (hello.cluster, self.node.member().clock());
+        let cluster = hello.cluster;
+        let clock = self.node.member().clock();
         // A node that has stopped closes its side of the link. Otherwise its port would stay open until the other side
         // closes.
         let stopped = self.node.member().life().stopped();
@@ -165,7 +166,8 @@ impl PeerService {
                     let Some(frame) = poll_ready(&mut in_hand).await else { break };
                     ready.push(frame);
                 }
-                let (frames, seen) = (std::mem::take(&mut ready), clock.newest_seen().0);
+                let frames = std::mem::take(&mut ready);
+                let seen = clock.newest_seen().0;
                 permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen }));
             }
             if !open && in_hand.is_empty() {
@@ -202,7 +204,8 @@ impl PeerService {
         let (answer, answered) = oneshot::channel();
         let to = ReplicaId(frame.to_replica);
         let shard = ShardId(frame.group);
-        let (mut held, mut step) = (None, None);
+        let mut held = None;
+        let mut step = None;
         // A guest may be about to leave its carrier, so a frame for its new group is held too.
         let hosted = self.node.replicas().get(shard).filter(|hosted| hosted.carrier().is_none());
         match (hosted, Kind::from_number(frame.kind)) {
@@ -217,7 +220,8 @@ impl PeerService {
             }
             (None, Some(kind)) => held = Some((self.node.clone(), kind, frame.payload, answer)),
             (_, None) if frame.kind == STEP_FRAME => {
-                let (transactions, payload) = (self.node.router().transactions().clone(), frame.payload);
+                let transactions = self.node.router().transactions().clone();
+                let payload = frame.payload;
                 step = Some(Box::pin(async move { answer.send(Ok(transactions.answer(shard, payload).await)) }));
             }
             (_, None) => {
@@ -227,7 +231,10 @@ impl PeerService {
                 ));
             }
         }
-        let (group, from, kind, correlation) = (frame.group, frame.from_replica, frame.kind, frame.correlation);
+        let group = frame.group;
+        let from = frame.from_replica;
+        let kind = frame.kind;
+        let correlation = frame.correlation;
         async move {
             if let Some(step) = step {
                 let _ = step.await;

@@ -17,7 +17,8 @@ pub fn average(sum: Decimal, values: Decimal) -> Option<Decimal> {
     let (sign, digits) = sum.strip_prefix('-').map_or(("", sum.as_str()), |digits| ("-", digits));
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
     // Long division. One more digit than is shown decides the rounding.
-    let (mut quotient, mut rest) = (sign.to_owned(), 0);
+    let mut quotient = sign.to_owned();
+    let mut rest = 0;
     for digit in whole.bytes().chain(fraction.bytes().chain(repeat(b'0')).take(DIGITS + 1)) {
         rest = rest * 10 + u128::from(digit - b'0');
         quotient.push(char::from(b'0' + (rest / divisor) as u8));

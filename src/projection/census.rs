@@ -102,7 +102,8 @@ impl Surveyor {
         }
         let value = if self.is_joined { without_mark(value).1 } else { value };
         let counter = if self.is_counter { counter_of(value).map(counter_document) } else { None };
-        let (value, list) = (counter.as_ref().map_or(value, |counter| counter.as_bytes()), self.for_each.as_deref());
+        let value = counter.as_ref().map_or(value, |counter| counter.as_bytes());
+        let list = self.for_each.as_deref();
         if !census.lacking.is_empty()
             && let Ok(fields) = Fields::parse(value, list)
         {
@@ -404,7 +405,8 @@ sum = "sum(amount)"
             survey.add(b"a", document.as_bytes());
             survey.census()
         };
-        let (sales, returns) = (census(0, &order("1", "paid", "5")), census(1, r#"{"user":1}"#));
+        let sales = census(0, &order("1", "paid", "5"));
+        let returns = census(1, r#"{"user":1}"#);
         let meant = Some("user".to_owned());
         assert_eq!(definition.lacking(&[&sales, &returns]), Ok(vec![(1, "usr".to_owned(), meant.clone())]));
         // A source without examined documents has no findings.

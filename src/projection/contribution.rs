@@ -302,7 +302,8 @@ impl Contributor {
                 extreme(input, path, elements, matches!(function, Function::Max(_)), self.edition)?
             {
                 // The elements of a document come and go together, so only its own extreme can become the group's.
-                let (members, number) = (key::members_of(place), self.number_in_keys.as_bytes());
+                let members = key::members_of(place);
+                let number = self.number_in_keys.as_bytes();
                 let rest = [&members[..], order.as_bytes(), number, b"/", input.key].concat();
                 part.add_row(input, rest, Bytes::copy_from_slice(raw.as_bytes()))?;
             }
@@ -313,7 +314,8 @@ impl Contributor {
     /// The sum of a field, and the number of elements that have it.
     fn sum<'a>(&self, input: &Input<'a>, path: &'a str, elements: &[Element<'a>]) -> Result<(Decimal, usize)> {
         let not_a_number = || format!("the field {path} is not a number");
-        let (mut sum, mut values) = (Decimal::default(), 0);
+        let mut sum = Decimal::default();
+        let mut values = 0;
         for element in elements {
             let scalar = input.fields.scalar(path, element).map_err(|why| match input.fields.raw(path, element) {
                 Some(raw) if raw.starts_with(['[', '{']) => not_a_number(),
@@ -331,7 +333,8 @@ impl Contributor {
                 }
                 _ => return Err(not_a_number()),
             };
-            (sum, values) = (sum.plus(addend), values + 1);
+            sum = sum.plus(addend);
+            values += 1;
         }
         Ok((sum, values))
     }

@@ -126,9 +126,11 @@ impl fmt::Display for Decimal {
         if parts == 0 {
             return Ok(());
         }
-        let (mut fraction, mut digits) = (parts, DIGITS);
+        let mut fraction = parts;
+        let mut digits = DIGITS;
         while fraction.is_multiple_of(10) {
-            (fraction, digits) = (fraction / 10, digits - 1);
+            fraction /= 10;
+            digits -= 1;
         }
         write!(f, ".{fraction:0digits$}")
     }

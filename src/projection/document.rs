@@ -193,7 +193,8 @@ mod tests {
     #[test]
     fn texts_are_encoded_like_json_values() {
         for character in ('\0'..='\u{100}').chain(['\u{2028}']) {
-            let (text, mut out) = (format!("a{character}"), String::new());
+            let text = format!("a{character}");
+            let mut out = String::new();
             push_text(&mut out, &text);
             assert_eq!(out, serde_json::Value::from(text).to_string());
         }

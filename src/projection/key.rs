@@ -79,7 +79,9 @@ pub fn values_of_tag(tag: &[u8], count: usize) -> Vec<String> {
     if count <= 1 {
         return vec![text.into_owned()];
     }
-    let (mut values, mut value, mut signs) = (Vec::with_capacity(count), String::new(), text.chars());
+    let mut values = Vec::with_capacity(count);
+    let mut value = String::new();
+    let mut signs = text.chars();
     while let Some(sign) = signs.next() {
         match sign {
             ',' => values.push(std::mem::take(&mut value)),

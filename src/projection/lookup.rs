@@ -88,7 +88,8 @@ impl KeyFormat {
         }
         placed.sort_by_key(|(place, _)| *place);
         let mut prefix = format!("{{{}}}", lookup.tag());
-        let (mut range, mut equal) = (None, 0);
+        let mut range = None;
+        let mut equal = 0;
         for tests in placed.chunk_by(|one, other| one.0 == other.0) {
             let (place, test) = tests[0];
             if place != equal {
@@ -153,7 +154,8 @@ impl KeyFormat {
     pub fn decode<'a>(&self, keys: impl ExactSizeIterator<Item = &'a Bytes>) -> Result<Vec<ViewKey>> {
         // All rows of a page share one buffer for their values.
         let mut values = Vec::with_capacity(keys.len() * VALUES_BYTES_USUAL);
-        let (mut decoded, mut ends) = (Vec::with_capacity(keys.len()), Vec::with_capacity(keys.len()));
+        let mut decoded = Vec::with_capacity(keys.len());
+        let mut ends = Vec::with_capacity(keys.len());
         for key in keys {
             decoded.push(self.decode_one(key, &mut values).ok_or_else(|| {
                 let text = "a key of the view does not fit its definition: run `trivet view verify --repair`";
@@ -161,7 +163,8 @@ impl KeyFormat {
             })?);
             ends.push(values.len());
         }
-        let (values, mut start) = (Bytes::from(values), 0);
+        let values = Bytes::from(values);
+        let mut start = 0;
         for (key, end) in decoded.iter_mut().zip(ends) {
             key.order_by = values.slice(start..end);
             start = end;
@@ -202,7 +205,8 @@ impl KeyFormat {
 
 /// The start and the end, after their common prefix, of the keys within the bounds on one field.
 fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Result<(String, String)> {
-    let (mut start, mut end) = (None, None);
+    let mut start = None;
+    let mut end = None;
     // The first hex digit of an encoded value says its type.
     let mut kind: Option<String> = None;
     for (_, test) in tests {

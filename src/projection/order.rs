@@ -174,7 +174,8 @@ pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out
 fn write_magnitude(bytes: impl Iterator<Item = u8>, flip: u8, out: &mut Vec<u8>) -> Option<()> {
     let mut bytes = bytes.map(|byte| byte ^ flip);
     let point = i32::from_be_bytes([bytes.next()?, bytes.next()?, bytes.next()?, bytes.next()?]) ^ i32::MIN;
-    let (first, places) = (out.len(), point.unsigned_abs() as usize);
+    let first = out.len();
+    let places = point.unsigned_abs() as usize;
     let has_leading_zeros = point <= 0 && places <= ZEROS_MAX;
     if has_leading_zeros {
         out.extend_from_slice(b"0.");

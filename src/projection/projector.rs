@@ -148,7 +148,8 @@ impl Projector {
             let change = RowChange::Put { rest: rest.clone(), value: value.clone() };
             effects.push(Effect { tag: tag.clone(), change });
         }
-        let (removed, added) = (except(&was, &is), except(&is, &was));
+        let removed = except(&was, &is);
+        let added = except(&is, &was);
         match self.kind {
             Kind::Rekeyed => {}
             Kind::Aggregate => {

@@ -35,7 +35,8 @@ impl Spelling {
     /// Reads the form in a key, after its [`SPELLING_START`].
     pub fn decode(stored: &[u8]) -> Option<Spelling> {
         let mut parts = std::str::from_utf8(stored).ok()?.splitn(3, ',');
-        let (place, kept) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+        let place = parts.next()?.parse().ok()?;
+        let kept = parts.next()?.parse().ok()?;
         Some(Spelling { place, kept, suffix: percent_decoded(parts.next()?.as_bytes())? })
     }
 

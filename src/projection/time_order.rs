@@ -44,7 +44,8 @@ fn of_duration(text: &str) -> Option<String> {
     let mut reader = TimeReader(text);
     let is_negative = reader.skip("-");
     let hours: u32 = Some(reader.digits()).filter(|digits| matches!(digits.len(), 2 | 3))?.parse().ok()?;
-    let (minutes, seconds) = (reader.number_after(":", 59)?, reader.number_after(":", 59)?);
+    let minutes = reader.number_after(":", 59)?;
+    let seconds = reader.number_after(":", 59)?;
     let fraction = reader.fraction();
     if !reader.0.is_empty() {
         return None;

@@ -54,7 +54,8 @@ impl<'a> TimeText<'a> {
         let mut reader = TimeReader(text);
         let sign = reader.sign();
         let digits = Some(reader.digits()).filter(|digits| (4..=YEAR_DIGITS_MAX).contains(&digits.len()))?;
-        let (month, day) = (reader.number_after("-", 12)?, reader.number_after("-", 31)?);
+        let month = reader.number_after("-", 12)?;
+        let day = reader.number_after("-", 31)?;
         let has_clock = reader.0 != " BC" && ["T", "t", " "].into_iter().any(|separator| reader.skip(separator));
         let clock = if has_clock { Some(reader.clock()?) } else { None };
 
@@ -127,7 +128,8 @@ impl<'a> TimeReader<'a> {
     }
 
     fn clock(&mut self) -> Option<ClockText<'a>> {
-        let (hour, minute) = (self.number_after("", 23)?, self.number_after(":", 59)?);
+        let hour = self.number_after("", 23)?;
+        let minute = self.number_after(":", 59)?;
         let second = self.number_after(":", 60);
         let fraction = if second.is_some() { self.fraction() } else { "" };
         let offset = self.zone()?;

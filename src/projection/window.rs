@@ -164,7 +164,8 @@ impl Window {
             let mut group = match row {
                 Some(Row::Group(group)) => group,
                 _ => {
-                    let (sums, shown) = (vec![Decimal::default(); part.sums.len()], vec![None; offered.len()]);
+                    let sums = vec![Decimal::default(); part.sums.len()];
+                    let shown = vec![None; offered.len()];
                     Box::new(Group { tag: part.tag.clone(), count: 0, sums, shown })
                 }
             };
@@ -242,7 +243,9 @@ mod tests {
                 [(1, 3_000, false), (9, 1, false), (9, 3_000, true), (30, 9_000, false)]
             {
                 let document = |number: u64| {
-                    let (user, n, text) = (number * 7 % users, number * 31 % 17, "x".repeat(number as usize * 13 % 90));
+                    let user = number * 7 % users;
+                    let n = number * 31 % 17;
+                    let text = "x".repeat(number as usize * 13 % 90);
                     let list = [number % 2, number % 4];
                     let document = format!(r#"{{"user":{user},"n":{n},"text":"{text}","list":{list:?}}}"#);
                     (format!("k{}", number * 37 % 61), document)
@@ -255,7 +258,9 @@ mod tests {
                 expected.iter().filter(|(key, _)| !is_of_group(key)).for_each(|(key, row)| expected_sum.add(key, row));
                 expected.retain(|key, _| !only_groups || is_of_group(key));
 
-                let (mut found, mut sum, mut next) = (BTreeMap::new(), RowSum::default(), Some(Bytes::new()));
+                let mut found = BTreeMap::new();
+                let mut sum = RowSum::default();
+                let mut next = Some(Bytes::new());
                 while let Some(start) = next {
                     let is_first = start.is_empty();
                     let mut window = Window::new(projector.clone(), layout.clone(), start, only_groups, bytes_max);

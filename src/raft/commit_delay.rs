@@ -61,7 +61,9 @@ mod tests {
 
     #[test]
     fn only_a_busy_group_without_readers_at_its_followers_delays_its_commit_index_for_long() {
-        let (mut delay, reads, start) = (CommitDelay::default(), FollowerReads::default(), Clock::system().now());
+        let mut delay = CommitDelay::default();
+        let reads = FollowerReads::default();
+        let start = Clock::system().now();
         assert_eq!(delay.next(&reads), None);
         let mut after = |requests, since: Duration| {
             (0..requests).for_each(|_| delay.note_entries(start + since));

@@ -184,7 +184,9 @@ impl Group {
     /// Whether enough voters accept the leader's vote. Has no timeout.
     async fn ask_voters(&self, round: &Round) -> bool {
         let Confirmer { transport, clock, leadership } = &self.inner.confirmer;
-        let (group, from, sent) = (self.shard(), self.replica(), clock.now());
+        let group = self.shard();
+        let from = self.replica();
+        let sent = clock.now();
         let mut responses = FuturesUnordered::new();
         for &(to, node) in &round.asked {
             let request = Outgoing { group, from, to, kind: Kind::Append, payload: round.request.clone() };

@@ -269,7 +269,8 @@ impl Group {
         if committed.is_some_and(|committed| last > committed && last.index <= committed.index) {
             return Err(SnapshotError::Refused("it contradicts an entry that is committed here".to_owned()));
         }
-        let (cutter, summary) = (self.inner.cutter.clone(), header.summary);
+        let cutter = self.inner.cutter.clone();
+        let summary = header.summary;
         let may = runtime::spawn_blocking(move || cutter.may_install(&summary)).await;
         match may {
             Ok(Ok(Ok(()))) => {}
@@ -372,7 +373,8 @@ fn check_log_owner(engine: &dyn Engine, options: &Options) -> Result<(), GroupEr
 pub(super) fn status_of(options: &Options, metrics: &Metrics) -> Status {
     let membership = metrics.membership_config.membership();
     let voter_ids: BTreeSet<u64> = membership.voter_ids().collect();
-    let (mut voters, mut learners) = (BTreeMap::new(), BTreeMap::new());
+    let mut voters = BTreeMap::new();
+    let mut learners = BTreeMap::new();
     for (&replica, &node) in membership.nodes() {
         let members = if voter_ids.contains(&replica) { &mut voters } else { &mut learners };
         members.insert(ReplicaId(replica), node);

@@ -305,7 +305,8 @@ impl LogStore {
         let (from, to) = log_keys::entries_range(self.shared.group, start, end);
         let mut cursor = self.shared.engine.cursor(Family::Log, &from, &to);
         cursor.seek_first();
-        let (mut entries, mut bytes) = (Vec::<LogEntry>::new(), 0);
+        let mut entries = Vec::<LogEntry>::new();
+        let mut bytes = 0;
         while let Some((_, value)) = cursor.entry() {
             if bytes >= bytes_max && !entries.is_empty() {
                 break;

@@ -99,7 +99,8 @@ pub struct Options {
 impl Options {
     /// Options with the default timers and log bounds.
     pub fn new(shard: ShardId, replica: ReplicaId, node: NodeId) -> Options {
-        let (timers, log) = (Timers::default(), LogBounds::default());
+        let timers = Timers::default();
+        let log = LogBounds::default();
         Options { shard, replica, node, timers, log, begins_with_snapshot: false }
     }
 

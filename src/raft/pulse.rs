@@ -52,7 +52,8 @@ impl LeaderActivity {
 
 /// Starts the task. It ends when the replica stops.
 pub fn spawn(inner: &Arc<Inner>, clock: &Clock) -> Task<()> {
-    let (inner, clock) = (inner.clone(), clock.clone());
+    let inner = inner.clone();
+    let clock = clock.clone();
     runtime::spawn(async move {
         let mut status = inner.status.subscribe();
         let beat = inner.options.timers.heartbeat;

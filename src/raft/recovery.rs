@@ -189,7 +189,10 @@ mod tests {
 
     #[test]
     fn a_replica_whose_snapshot_is_ahead_of_its_log_continues_from_the_snapshot() {
-        let (group, old, new_id, node) = (ShardId(7), ReplicaId(3), ReplicaId(70), NodeId(1));
+        let group = ShardId(7);
+        let old = ReplicaId(3);
+        let new_id = ReplicaId(70);
+        let node = NodeId(1);
         let memory = Memory::new().expect("a directory");
         let mut batch = Batch::new();
         for index in 1..=3 {

@@ -375,7 +375,9 @@ impl Config {
         // is more than three heartbeat intervals. So two lost heartbeats and a late third one start no election.
         let election_min_ms = timers.heartbeat_ms.saturating_mul(3).div_ceil(2)..=ELECTION_MIN_MS_MAX;
         if !election_min_ms.contains(&timers.election_min_ms) {
-            let (is, low, high) = (timers.election_min_ms, election_min_ms.start(), election_min_ms.end());
+            let is = timers.election_min_ms;
+            let low = election_min_ms.start();
+            let high = election_min_ms.end();
             let why = format!("is {is}, must be from {low} (one and a half times timers.heartbeat_ms) to {high}");
             problem("timers.election_min_ms", why);
         }
@@ -458,7 +460,8 @@ impl Config {
                 found.push(("join", why));
             }
         }
-        let (mut ids, mut addresses) = (BTreeMap::new(), BTreeSet::new());
+        let mut ids = BTreeMap::new();
+        let mut addresses = BTreeSet::new();
         for entry in &self.found {
             match founder(entry) {
                 Err(why) => found.push(("found", why)),

@@ -77,7 +77,8 @@ impl Note {
 /// The hook that ends the process when the log cannot be written. It writes the note if the cause is a damaged file,
 /// because RocksDB refuses all writes after a compaction has met one.
 pub(super) fn fatal_hook(config: &Config, node: Arc<OnceLock<Weak<Node>>>) -> FatalHook {
-    let (store, abort) = (config.data.join(STORE), storage::abort_on_fatal());
+    let store = config.data.join(STORE);
+    let abort = storage::abort_on_fatal();
     Arc::new(move |error| {
         if matches!(error, storage::Error::Corruption(_))
             && let Some(node) = node.get().and_then(Weak::upgrade).filter(|node| node.member().damage().is_checked())
@@ -91,11 +92,14 @@ pub(super) fn fatal_hook(config: &Config, node: Arc<OnceLock<Weak<Node>>>) -> Fa
 
 /// Returns when the store of a running node is damaged, and the node should stop to replace it.
 pub(super) async fn must_be_replaced(data: &Path, node: &Arc<Node>) {
-    let (store, member) = (data.join(STORE), node.member());
-    let (mut stop_from, mut has_note) = (node.clock().now(), false);
+    let store = data.join(STORE);
+    let member = node.member();
+    let mut stop_from = node.clock().now();
+    let mut has_note = false;
     if let Some(note) = Note::read(&store) {
         member.damage().note_store(note.cause);
-        (stop_from, has_note) = (stop_from + RUN_MIN, true);
+        stop_from += RUN_MIN;
+        has_note = true;
     }
     while member.identity().is_none() {
         sleep(LOOK_EVERY).await;
@@ -109,7 +113,8 @@ pub(super) async fn must_be_replaced(data: &Path, node: &Arc<Node>) {
             continue;
         };
         has_note = true;
-        let (path, own) = (store.clone(), node.clone());
+        let path = store.clone();
+        let own = node.clone();
         let obstacle = match on_disk(move || Note::write(&path, &own, cause)).await {
             Ok(()) => ask(member.peers(), &member.peers().addresses()).await.err(),
             Err(error) => Some(format!("the file {STORE}/{NOTE} cannot be written: {error}")),
@@ -160,7 +165,8 @@ pub(super) async fn replace_if_permitted(config: &Config) -> Result<(), Error> {
         }
     });
     if permitted.await.is_some() {
-        let (data, what) = (config.data.clone(), format!("the damaged store {} cannot be set aside", store.display()));
+        let data = config.data.clone();
+        let what = format!("the damaged store {} cannot be set aside", store.display());
         on_disk(move || set_aside(&data)).await.map_err(|source| Error::System { what, source })?;
         // A new process has no recorder yet.
         Recorder::install();
@@ -178,7 +184,8 @@ fn set_aside(data: &Path) -> io::Result<()> {
     fs::rename(data.join(STORE), &aside)?;
     File::open(data)?.sync_all()?;
     tracing::warn!(path = %aside.display(), "the damaged store was set aside; delete it when the cluster is healthy");
-    let (files, space) = (aside.join("db"), statvfs(data)?);
+    let files = aside.join("db");
+    let space = statvfs(data)?;
     let bytes = fs::read_dir(&files)?.map(|file| Ok(file?.metadata()?.len())).sum::<io::Result<u64>>()?;
     if space.f_bavail.saturating_mul(space.f_frsize) < bytes.saturating_mul(FREE_FACTOR_MIN) {
         tracing::warn!("deleting the files of the damaged store, because the new store needs their disk space");

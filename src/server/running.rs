@@ -124,7 +124,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let recorder = Recorder::install();
     metrics::declare();
     memory_budget::apply(&config);
-    let (live, ready) = (Checks::new(), Readiness::default());
+    let live = Checks::new();
+    let ready = Readiness::default();
     ready.fail("storage", "the storage is being opened");
     // The other checks do not exist until the node does.
     ready.fail("started", "the node is starting");
@@ -181,7 +182,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     http.mount(crate::console::start(&node, &control, move || rendered.render()));
 
     let entry_point = EntryPoint::Node(node.clone(), control);
-    let (checked, timer) = (ready.clone(), clock.clone());
+    let checked = ready.clone();
+    let timer = clock.clone();
     let on_health_check = Arc::new(move || {
         if checked.all.pass() {
             checked.probes.note(timer.now());

@@ -26,7 +26,8 @@ impl Config {
         let console = Some(console_dir.as_path()).filter(|path| !path.as_os_str().is_empty());
         let certificates = Certificates::load_with_console(dir, console, name, clock.clone())
             .map_err(|error| ConfigError { problems: vec![format!("tls: {}", error.message)] })?;
-        let (accepts_plaintext, audit_file) = (*plaintext == Plaintext::Accept, self.data.join(&self.audit.file));
+        let accepts_plaintext = *plaintext == Plaintext::Accept;
+        let audit_file = self.data.join(&self.audit.file);
         Ok(Some(SecurityOptions { certificates, accepts_plaintext, audit_file }))
     }
 

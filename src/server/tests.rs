@@ -81,7 +81,8 @@ async fn create(running: &Running, name: &str) {
 }
 
 fn put(key: &str, value: &str) -> v1::PutRequest {
-    let (key, value) = (key.to_owned().into(), value.to_owned().into());
+    let key = key.to_owned().into();
+    let value = value.to_owned().into();
     v1::PutRequest { table: "t".into(), key, value, ..Default::default() }
 }
 
@@ -131,7 +132,8 @@ async fn a_stopped_node_starts_again_with_its_data() {
 async fn only_the_owner_can_enter_a_new_data_directory_or_a_new_store() {
     use std::os::unix::fs::PermissionsExt;
     let directory = directories(1).remove(0);
-    let (existing, new) = (directory.path(), directory.path().join("above/new"));
+    let existing = directory.path();
+    let new = directory.path().join("above/new");
     std::fs::set_permissions(existing, PermissionsExt::from_mode(0o755)).expect("a mode");
     for data in [existing, &new] {
         refusal(config(1, data)).await.expect("the directory belongs to no cluster");

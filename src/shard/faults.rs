@@ -26,7 +26,8 @@ pub fn evaluate_conditions_early(shard: &Shard, write: &mut Write) -> Result<()>
 
 /// Moves the watermarks to the end position of an update, whatever their current position is.
 pub fn advance_from_anywhere(update: &ViewUpdate, watermarks: &Watermarks, moved: &mut Watermarks) {
-    let (view, source) = (&update.view, &update.source);
+    let view = &update.view;
+    let source = &update.source;
     for section in watermarks.sections(&view.0, &view.1) {
         for Part { start, end, position } in section.within(&source.0, &source.1) {
             let from = position.unwrap_or_default();

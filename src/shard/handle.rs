@@ -499,7 +499,8 @@ impl Shard {
     pub async fn checksum(&self, name: u64, deadline: Instant) -> Result<Checksum> {
         let mark = self.wait_for_mark(name, deadline).await?;
         let sum = {
-            let (mark, group) = (mark.clone(), self.group().shard());
+            let mark = mark.clone();
+            let group = self.group().shard();
             WHOLE_SHARDS
                 .run(move || {
                     checksum::read_log(&*mark.reader, group)?;

@@ -121,7 +121,8 @@ impl Written {
     /// Records a new version.
     pub fn note(&mut self, timestamp: Timestamp) {
         if timestamp.millis() > self.last.millis().saturating_add(SPELL_GAP_MS) {
-            (self.before, self.since) = (self.last, timestamp);
+            self.before = self.last;
+            self.since = timestamp;
         } else if timestamp < self.since {
             // A transaction has finished late.
             self.before = self.before.max(timestamp);

@@ -298,7 +298,8 @@ fn a_rollback_restores_an_older_version() {
 #[test]
 fn a_rollback_finds_a_version_written_and_replaced_in_the_same_batch_of_log_entries() {
     // A replica that lags applies many entries at once. A replica that keeps up applies them one by one.
-    let (mut lagging, mut prompt) = (Replica::new(), Replica::new());
+    let mut lagging = Replica::new();
+    let mut prompt = Replica::new();
     let rollback = |to| Write { operations: vec![operation("k", Action::Rollback { to })], ..Write::default() };
     let writes = |first: Timestamp| [put("k", "one"), put("k", "two"), rollback(first)];
     let first = {
@@ -362,7 +363,8 @@ fn a_value_that_expired_for_one_reader_stays_expired_when_clocks_go_back() {
 fn commands_ignore_versions_that_compaction_may_have_dropped() {
     // One replica has trimmed everything that the horizon allows, the other one nothing. Both must give the same
     // outcomes.
-    let (mut one, mut other) = (Replica::new(), Replica::new());
+    let mut one = Replica::new();
+    let mut other = Replica::new();
     let action = Action::Put { value: "v".into(), ttl_ms: Some(10) };
     let history = [
         Write { operations: vec![operation("k", action)], ..Write::default() },

@@ -86,9 +86,11 @@ pub fn page(
     let mut cursor = reader.cursor(Family::Data, start, before);
     let mut page = Page::default();
     let mut bytes = 0;
-    let (mut steps, mut visited_bytes) = (0, 0);
+    let mut steps = 0;
+    let mut visited_bytes = 0;
     // The last key of which a version was skipped, and the number of its skipped versions.
-    let (mut skipping, mut skipped) = (Vec::new(), 0);
+    let mut skipping = Vec::new();
+    let mut skipped = 0;
     cursor.seek_last();
     while let Some((data_key, stored)) = cursor.entry() {
         let (encoded, timestamp) =
@@ -147,7 +149,8 @@ pub fn page(
         }
     }
     cursor.status()?;
-    let (count, changes_max) = (page.changes.len(), limits.changes_max.max(1));
+    let count = page.changes.len();
+    let changes_max = limits.changes_max.max(1);
     assert!(count <= changes_max, "a page has {count} changes, but its limit is {changes_max}");
     Ok(page)
 }

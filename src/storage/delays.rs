@@ -40,7 +40,8 @@ impl Delays {
     pub(super) fn problem(&self, now: Instant) -> Option<String> {
         let count = self.recent(WINDOW, now).count();
         let longest = self.recent(WINDOW, now).map(|(began, ended)| ended - began).max()?.as_millis();
-        let (window, slow) = (WINDOW.as_secs(), SLOW_BATCH.as_millis());
+        let window = WINDOW.as_secs();
+        let slow = SLOW_BATCH.as_millis();
         (count >= SLOW_BATCHES_MIN).then(|| {
             format!("the disk is slow: {count} writes in the last {window} s took over {slow} ms, up to {longest} ms")
         })
@@ -59,7 +60,8 @@ mod tests {
 
     #[test]
     fn only_recent_slow_batches_count() {
-        let (start, ms) = (Clock::system().now(), Duration::from_millis);
+        let start = Clock::system().now();
+        let ms = Duration::from_millis;
         let at = |time| start + ms(time);
         let mut delays = Delays::default();
         for second in [0, 1_000, 2_000, 3_000, 4_000] {

@@ -73,7 +73,8 @@ pub async fn read(engine: &Arc<dyn Engine>, keys: &[Bytes], at: Timestamp) -> Op
 
 /// Reads keys until their values are too large, or until `is_late`, which is called after each key.
 fn read_batch(engine: &dyn Engine, wanted: &[(Bytes, Timestamp)], mut is_late: impl FnMut() -> bool) -> Vec<Answer> {
-    let (mut answers, mut bytes) = (Vec::with_capacity(wanted.len()), 0);
+    let mut answers = Vec::with_capacity(wanted.len());
+    let mut bytes = 0;
     engine.newest_versions(wanted, &mut |answer| {
         if let Ok(Some(Version { value: Some(value), .. })) = &answer {
             bytes += value.len();
@@ -149,7 +150,8 @@ impl Misses {
 
     /// Adds the time of one key to the estimate. Concurrent calls may lose a sample, which does no harm.
     fn note(&self, took: Duration) {
-        let (old, new) = (self.key_ns.load(Ordering::Relaxed), took.as_nanos() as u64);
+        let old = self.key_ns.load(Ordering::Relaxed);
+        let new = took.as_nanos() as u64;
         self.key_ns.store(old - old / AVERAGED_KEYS + new / AVERAGED_KEYS, Ordering::Relaxed);
     }
 }

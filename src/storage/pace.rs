@@ -107,7 +107,8 @@ mod tests {
 
     #[test]
     fn a_single_writer_is_never_delayed_for_batching() {
-        let (crowd, now) = (Crowd::default(), Clock::system().now());
+        let crowd = Crowd::default();
+        let now = Clock::system().now();
         assert_eq!(Pace::new(now).due(&crowd), None);
         for _ in 0..1_000 {
             crowd.note(1);
@@ -117,7 +118,8 @@ mod tests {
 
     #[test]
     fn the_log_writer_delays_batches_only_under_load_and_up_to_a_limit() {
-        let (crowd, now) = (Crowd::default(), Clock::system().now());
+        let crowd = Crowd::default();
+        let now = Clock::system().now();
         let mut pace = Pace::new(now);
         let mut before = Duration::ZERO;
         for writes in [2, 4, 6] {
@@ -134,7 +136,8 @@ mod tests {
 
     #[test]
     fn a_log_batch_waits_for_the_raft_groups_of_the_last_two_batches() {
-        let (crowd, now) = (Crowd::default(), Clock::system().now());
+        let crowd = Crowd::default();
+        let now = Clock::system().now();
         let mut pace = Pace::new(now);
         assert!(pace.expected(groups(&[1])).is_empty());
         pace.took(groups(&[1, 2]), now, &crowd);

@@ -173,7 +173,8 @@ fn over_tcp(
     endpoint: Endpoint,
 ) -> BoxFuture<'static, Result<tonic::transport::Channel, tonic::transport::Error>> {
     let connector = tower::service_fn(move |_: http::Uri| {
-        let (tls, address) = (tls.clone(), address.clone());
+        let tls = tls.clone();
+        let address = address.clone();
         async move {
             let stream = match tls {
                 Some(tls) => tls.connect(&address).await,

@@ -73,7 +73,9 @@ impl Names {
     }
 
     fn start(&self, name: &str, entry: Arc<Mutex<Name>>) -> watch::Receiver<()> {
-        let ((running, lookup), look_up, name) = (watch::channel(()), self.look_up.clone(), name.to_owned());
+        let (running, lookup) = watch::channel(());
+        let look_up = self.look_up.clone();
+        let name = name.to_owned();
         spawn_blocking(move || {
             let clock = Clock::system();
             let began = clock.now();
@@ -140,7 +142,8 @@ pub(crate) async fn dial(address: &str) -> io::Result<TcpStream> {
 
 /// Tries the addresses in their order. A silent one, such as an IPv6 address without a route, only delays the next.
 async fn first_to_accept(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
-    let (mut untried, mut attempts) = (addresses.into_iter(), FuturesUnordered::new());
+    let mut untried = addresses.into_iter();
+    let mut attempts = FuturesUnordered::new();
     let mut failure = io::Error::from(io::ErrorKind::AddrNotAvailable);
     loop {
         attempts.extend(untried.next().map(TcpStream::connect));

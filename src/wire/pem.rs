@@ -45,7 +45,8 @@ impl Pem {
     ///
     /// Errors: `INVALID_REQUEST` with the name of the file.
     pub fn read(ca: &Path, own: Option<&Path>) -> Result<Pem> {
-        let (authorities, mut roots) = (certificates(ca)?, RootCertStore::empty());
+        let authorities = certificates(ca)?;
+        let mut roots = RootCertStore::empty();
         for authority in &authorities {
             roots.add(authority.clone()).map_err(|error| unusable(ca, error))?;
         }
@@ -67,7 +68,8 @@ impl PartialEq for Pem {
 
 /// Reads the certificate and the key in a directory.
 pub fn certified_key(directory: &Path) -> Result<Arc<CertifiedKey>> {
-    let (chain, path) = (certificates(&directory.join(CERTIFICATE_FILE))?, directory.join(KEY_FILE));
+    let chain = certificates(&directory.join(CERTIFICATE_FILE))?;
+    let path = directory.join(KEY_FILE);
     let key = PrivateKeyDer::from_pem_slice(&read(&path)?)
         .map_err(|_| unusable(&path, "it holds no unencrypted private key in PEM format"))?;
     CertifiedKey::from_der(chain, key, &provider()).map(Arc::new).map_err(|error| match error {

@@ -73,7 +73,8 @@ impl Tls {
     }
 
     fn of(pem: Pem, node_name: &str, files: Option<(PathBuf, Option<PathBuf>)>) -> Result<Tls> {
-        let (name, connector) = (dns_name(node_name)?, connector(&pem));
+        let name = dns_name(node_name)?;
+        let connector = connector(&pem);
         Ok(Tls(Arc::new(Shared {
             name,
             files,

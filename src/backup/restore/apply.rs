@@ -105,7 +105,8 @@ impl Restore<'_> {
             }
         }
         for view in plan.views.iter().filter(|view| view.names.begun.is_none()) {
-            let (Names { name, staging, .. }, request) = (&view.names, plan.new_view(view));
+            let Names { name, staging, .. } = &view.names;
+            let request = plan.new_view(view);
             self.meter.set(format!("creating {name}"));
             let created = match self.create_view(view, request.clone()).await {
                 Err(error) if error.reason == Reason::NotEnoughNodes && request.replication.is_some() => {
@@ -165,7 +166,8 @@ impl Restore<'_> {
 
     async fn wait_for_view(&self, plan: &RestorePlan<'_>, name: &str, current: &str) -> Result<Option<String>> {
         let clock = Clock::system();
-        let (started, mut answered) = (clock.now(), clock.now());
+        let started = clock.now();
+        let mut answered = clock.now();
         while clock.now() < started + VIEW_TIMEOUT {
             match self.client.admin().view(current).await.map_err(BackupError::from) {
                 Ok(view) => {
@@ -173,7 +175,8 @@ impl Restore<'_> {
                     if let Some(bad) = view.lags.iter().flatten().flat_map(|lag| &lag.stopped_at).next() {
                         let staged = plan.names().find(|names| names.staging == bad.table);
                         let table = staged.map_or(&bad.table, |names| &names.name);
-                        let (key, why) = (text::show_within(&bad.key, Some(KEY_SHOWN_MAX)), &bad.why);
+                        let key = text::show_within(&bad.key, Some(KEY_SHOWN_MAX));
+                        let why = &bad.why;
                         return Ok(Some(format!(
                             "the view {name} has stopped at the document {key} of {table} ({why}): correct or delete \
                              the document, and the view continues"

@@ -159,7 +159,8 @@ pub async fn rules_note(job: &Restore<'_>, state: &State<'_>) -> Option<String> 
     let Ok(later) = read(state.next?).await else {
         return Some("the rules are those of the earlier backup; those of the next one cannot be read".to_owned());
     };
-    let (earlier, later) = (read(state.base).await.ok()??, later?);
+    let earlier = read(state.base).await.ok()??;
+    let later = later?;
     let all = earlier.keys().chain(later.keys());
     let names: BTreeSet<&str> = all.filter(|name| earlier.get(*name) != later.get(*name)).map(String::as_str).collect();
     (!names.is_empty()).then(|| changed(&format!("the rules ({})", Vec::from_iter(names).join(", "))))

@@ -45,7 +45,8 @@ impl Restore<'_> {
             rules => rules?,
         };
         let now_ms = Clock::system().wall_ms();
-        let (class, user) = (request.call_class.unwrap_or(Class::Bulk), request.end_user.as_deref());
+        let class = request.call_class.unwrap_or(Class::Bulk);
+        let user = request.end_user.as_deref();
         for (name, rule) in rules.iter().filter(|(_, rule)| rule.refuse && !rule.observe) {
             // Only the nodes know the address from which they receive the writes.
             let anywhere = rule.clone().for_any_address();
@@ -54,7 +55,8 @@ impl Restore<'_> {
                 table.rows > 0 && anywhere.concerns(name, &call, now_ms)
             };
             let Some(PlannedTable { names, .. }) = plan.tables.iter().find(is_refused) else { continue };
-            let (staging, advice) = (&names.staging, format!("`trivet rule off {name}` turns it off"));
+            let staging = &names.staging;
+            let advice = format!("`trivet rule off {name}` turns it off");
             // An interrupted restore may have written all rows, and then restored this rule.
             if anywhere == *rule && names.begun.is_none() {
                 let message = format!("the rule {name} refuses the writes to {staging}: {advice}");
@@ -103,7 +105,8 @@ impl Restore<'_> {
     /// Checks that the table can be created. If the cluster has too few nodes for the replicas that the table had, the
     /// table gets the default number, which grows with the cluster.
     async fn check_settings(&self, table: &mut PlannedTable<'_>) -> Result<Option<String>> {
-        let (admin, name) = (self.client.admin(), &table.names.name);
+        let admin = self.client.admin();
+        let name = &table.names.name;
         let request =
             |settings: &NewTable| NewTable { name: table.names.staging.clone(), dry_run: true, ..settings.clone() };
         let failed = |error: Error| BackupError::from(error).about(name);
@@ -133,7 +136,8 @@ impl Restore<'_> {
                 Err(Error { reason: Reason::InvalidRequest, message, .. })
                     if may_omit && view.names.former.is_none() =>
                 {
-                    let (name, advice) = (&view.names.name, "manifest.json has its definition");
+                    let name = &view.names.name;
+                    let advice = "manifest.json has its definition";
                     plan.failed_views.push(format!("the view {name} is left out ({advice}): {message}"));
                 }
                 Err(error) => return Err(BackupError::from(error).about(format!("the view {}", view.names.original))),
@@ -144,8 +148,11 @@ impl Restore<'_> {
 
     /// Reads all files of a table, and checks its rows against the limits of the cluster.
     async fn check_rows(&self, table: &mut PlannedTable<'_>, limits: Option<&Limits>) -> Result<Option<String>> {
-        let (mut rows, mut count, mut doubt) = (Rows::of(self, table).await?, 0, None);
-        let (name, assumed) = (&table.names.original, limits.copied().unwrap_or_default());
+        let mut rows = Rows::of(self, table).await?;
+        let mut count = 0;
+        let mut doubt = None;
+        let name = &table.names.original;
+        let assumed = limits.copied().unwrap_or_default();
         while let Some(file) = rows.next_file("checking").await? {
             let file = file.into_iter().filter(|row| !rows.has_expired(row));
             for row in file {
@@ -176,7 +183,8 @@ pub fn fewer_replicas(name: &str) -> String {
 
 /// The limit that a row exceeds.
 fn excess(row: &Row, limits: &Limits) -> Option<String> {
-    let (key, value) = (row.key.len(), row.value.as_ref().map_or(0, |value| value.len()));
+    let key = row.key.len();
+    let value = row.value.as_ref().map_or(0, |value| value.len());
     let sizes = [
         ("key_bytes_max", key, limits.key_bytes_max),
         ("value_bytes_max", value, limits.value_bytes_max),

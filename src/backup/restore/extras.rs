@@ -169,7 +169,8 @@ async fn plan_rules(
         return Ok((Rules::new(), Vec::new()));
     };
     let now_ms = Clock::system().wall_ms();
-    let (saved, existing) = (as_decided(saved, now_ms)?, as_decided(extras::rules_of(job.client).await?, now_ms)?);
+    let saved = as_decided(saved, now_ms)?;
+    let existing = as_decided(extras::rules_of(job.client).await?, now_ms)?;
     let stays_on = |(name, rule): &(&String, &Rule)| rule.plan.is_some() && rule.on && !saved.contains_key(*name);
     for (name, _) in existing.iter().filter(stays_on) {
         notes.push(format!("the plan {name} is not in the backup and stays on: `trivet rule off {name}` ends it"));

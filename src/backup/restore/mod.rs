@@ -164,7 +164,8 @@ impl Restore<'_> {
             self.compare(table).await?;
         }
         extras.apply(self.client).await?;
-        let (found, now_ms) = (super::extras::rules_of(self.client).await?, Clock::system().wall_ms());
+        let found = super::extras::rules_of(self.client).await?;
+        let now_ms = Clock::system().wall_ms();
         if rules::as_decided(found, now_ms)? != rules::as_decided(extras.rules, now_ms)? {
             return Err(BackupError::new(Cause::Damaged, "the rules differ after the restore"));
         }

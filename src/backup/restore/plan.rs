@@ -105,7 +105,8 @@ impl Names {
         let digest = Sha256::digest(format!("{name} {content}"));
         let staging = suffixed(name, &format!("{STAGING}{}", text::hex(&digest[..DIGEST_BYTES])));
         let id = |name: &str| existing.get(name).map(|table| table.id);
-        let (begun, former) = (id(&staging), id(name));
+        let begun = id(&staging);
+        let former = id(name);
         // A table that was restored from another cluster can have the name with this id already.
         let mut asides = (u64::from(former.map_or(0, |id| id.0))..).map(|n| suffixed(name, &format!("{REPLACED}{n}")));
         let aside = asides.find(|aside| !existing.contains_key(aside)).expect("few names are taken");
@@ -180,7 +181,8 @@ impl<'a> RestorePlan<'a> {
 
             let chain = backups.chain(source.backup, &source.entry.name)?;
             let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());
-            let (files, settings) = (files.collect::<String>(), new_table(source.settings, request.shards)?);
+            let files = files.collect::<String>();
+            let settings = new_table(source.settings, request.shards)?;
             let content = format!("{files} {} {settings:?}", source.upto);
             let names = Names::new(&source.name, name, &content, &existing);
             let staged_ttl =
@@ -205,7 +207,8 @@ impl<'a> RestorePlan<'a> {
         for view in plan.views_to_move(job).await? {
             let table = view.table.table;
             let definition = serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
-            let (replication, history_ms) = (table.desired_replication.unwrap_or(table.replication), table.history_ms);
+            let replication = table.desired_replication.unwrap_or(table.replication);
+            let history_ms = table.history_ms;
             plan.add_view(
                 View { name: table.name.clone(), definition, replication, history_ms, edition: None },
                 &table.name,
@@ -248,7 +251,8 @@ impl<'a> RestorePlan<'a> {
         if let Some(fields) = definition.as_object_mut() {
             fields.insert("name".to_owned(), planned.names.staging.as_str().into());
         }
-        let (replication, history_ms) = (asked_voters(planned.view.replication), Some(planned.view.history_ms));
+        let replication = asked_voters(planned.view.replication);
+        let history_ms = Some(planned.view.history_ms);
         NewView { replication, history_ms, ..NewView::of(&definition.to_string()) }
     }
 
@@ -468,7 +472,8 @@ fn check_names(backups: &Backups, state: &State<'_>, request: &RestoreRequest) -
     for name in request.without.iter().filter(|name| !state.is_absent(name)) {
         own_name(name)?;
     }
-    let (mut new_by_own, mut own_by_new) = (BTreeMap::new(), BTreeMap::new());
+    let mut new_by_own = BTreeMap::new();
+    let mut own_by_new = BTreeMap::new();
     for (name, new) in &request.tables {
         let own = own_name(name)?;
         if let Some(other) = new_by_own.insert(own.clone(), new).filter(|other| *other != new) {

@@ -130,8 +130,10 @@ impl Restore<'_> {
         let name = table.names.name.as_str();
         let differs =
             |how: String| BackupError::new(Cause::Damaged, format!("{name} differs after the restore: {how}"));
-        let (target, clock) = (self.client.table(name).within(CALL_TIMEOUT), Clock::system());
-        let (mut rows, mut present) = (Rows::of(self, table).await?, 0);
+        let target = self.client.table(name).within(CALL_TIMEOUT);
+        let clock = Clock::system();
+        let mut rows = Rows::of(self, table).await?;
+        let mut present = 0;
         while let Some(file) = rows.next_file("comparing").await? {
             for step in file.chunks(STEP_ROWS) {
                 let keys: Vec<Bytes> = step.iter().map(|row| row.key.clone()).collect();
@@ -175,7 +177,8 @@ mod tests {
         let cluster = Cluster::start().await.expect("a cluster");
         let client = crate::tests::patient_client(&cluster).await;
         client.admin().create_table(NewTable::hash("t", 1)).await.expect("created");
-        let (table, now) = (client.table("t").within(CALL_TIMEOUT), Clock::system().wall_ms());
+        let table = client.table("t").within(CALL_TIMEOUT);
+        let now = Clock::system().wall_ms();
         const HOUR: i64 = 3_600_000;
         for (skew_ms, left_ms) in [(HOUR, 2 * HOUR), (HOUR, HOUR / 2), (-HOUR, 2 * HOUR), (-HOUR, -HOUR / 2)] {
             let clock = Clock::manual(now.saturating_add_signed(skew_ms)).0;

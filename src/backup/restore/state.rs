@@ -140,7 +140,8 @@ impl<'a> State<'a> {
 
     /// The state at a moment between the last of `earlier` and the first of `later`.
     fn between(earlier: &[&'a Backup], later: &[&'a Backup], moment: Timestamp) -> State<'a> {
-        let (before, next) = (earlier[earlier.len() - 1], later[0]);
+        let before = earlier[earlier.len() - 1];
+        let next = later[0];
         let mut tables: Vec<Source<'a>> = Vec::new();
         for table in &before.manifest.tables {
             let found = later.iter().find_map(|&backup| Some((backup, same(before, table, backup)?)));
@@ -156,7 +157,8 @@ impl<'a> State<'a> {
             let later_name = found.map(|(_, entry)| entry.name.clone()).filter(|name| *name != table.name);
             tables.push(Source { later_name, settings: &table.settings, ..source });
         }
-        let (mut absent, time) = (Vec::new(), time_of(next));
+        let mut absent = Vec::new();
+        let time = time_of(next);
         let is_new = |table: &&Table| before.table(&table.name).is_none() && same(next, table, before).is_none();
         for table in next.manifest.tables.iter().filter(is_new) {
             let name = &table.name;

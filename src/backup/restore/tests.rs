@@ -147,7 +147,8 @@ async fn every_version_between_backups_restores_to_the_rows_of_a_model() {
     let setup = Setup::new(Limits::default()).await;
     setup.create("t", &[]).await;
     let first = setup.back_up().await;
-    let (mut model, mut states) = (BTreeMap::new(), vec![(first.version, String::new())]);
+    let mut model = BTreeMap::new();
+    let mut states = vec![(first.version, String::new())];
     let mut random: u64 = 35;
     for step in 1..=45 {
         random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -167,7 +168,8 @@ async fn every_version_between_backups_restores_to_the_rows_of_a_model() {
     let backups = setup.backups().await;
     for (version, expected) in &states {
         let request = RestoreRequest { as_of: Some(*version), ..tables("t=copy") };
-        let (job, mut found) = (setup.job(), Vec::new());
+        let job = setup.job();
+        let mut found = Vec::new();
         let plan = job.prepare(&backups, &request).await.expect("planned");
         let mut rows = super::rows::Rows::of(&job, &plan.tables[0]).await.expect("read");
         while let Some(file) = rows.next_file("reading").await.expect("read") {
@@ -235,7 +237,8 @@ async fn an_interrupted_restore_shows_no_table_and_continues_after_its_last_comp
         setup.put("t", key, "2").await;
     }
     let last = setup.back_up().await;
-    let (backups, request) = (setup.backups().await, tables("t=copy"));
+    let backups = setup.backups().await;
+    let request = tables("t=copy");
     let plan = setup.job().prepare(&backups, &request).await.expect("planned");
     let staging = plan.tables[0].names.staging.clone();
     setup.job().fill(&plan, &mut Restored::default()).await.expect("filled");
@@ -305,7 +308,8 @@ async fn a_stopped_view_is_named_and_an_unfinished_replacement_is_left_out() {
     }
     let mut backup = setup.back_up().await;
     // Older releases back up the replacement of a view, and accept definitions that this one refuses.
-    let (mut next, mut invalid) = (backup.manifest.views[1].clone(), backup.manifest.views[1].clone());
+    let mut next = backup.manifest.views[1].clone();
+    let mut invalid = backup.manifest.views[1].clone();
     next.name = "tolerant.next".to_owned();
     (invalid.name, invalid.definition["kind"]) = ("invalid".to_owned(), "unknown".into());
     backup.manifest.views.extend([next, invalid]);

@@ -60,7 +60,8 @@ async fn serve(state: State) -> Server {
 
 /// Answers one request, and closes the connection.
 async fn answer(stream: TcpStream, state: Arc<Mutex<State>>) -> Option<()> {
-    let (mut stream, mut head) = (BufReader::new(stream), String::new());
+    let mut stream = BufReader::new(stream);
+    let mut head = String::new();
     while !head.ends_with("\r\n\r\n") {
         stream.read_line(&mut head).await.ok().filter(|bytes| *bytes > 0)?;
     }

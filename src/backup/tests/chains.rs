@@ -74,7 +74,8 @@ async fn a_backup_takes_all_rows_if_any_part_of_its_chain_is_damaged() {
 
         let folder = directory.path().join(&first.name);
         assert_eq!(folder.metadata().expect("a folder").permissions().mode() & 0o777, 0o700);
-        let (file, manifest) = (folder.join(&first.table("t").expect("t").files[0].name), folder.join("manifest.json"));
+        let file = folder.join(&first.table("t").expect("t").files[0].name);
+        let manifest = folder.join("manifest.json");
         let flipped = |path| {
             let mut content = std::fs::read(path).expect("a file");
             content[20] ^= 1;
@@ -194,7 +195,8 @@ async fn retention_starts_new_chains_and_replacements_of_views_are_left_out() {
     client.admin().create_view(NewView { replace: true, ..view("buyer") }).await.expect("created");
 
     let keep = |keep| BackupOptions { keep: Some(keep), ..BackupOptions::default() };
-    let (month, nothing) = (keep(Duration::from_secs(30 * 86_400)), keep(Duration::ZERO));
+    let month = keep(Duration::from_secs(30 * 86_400));
+    let nothing = keep(Duration::ZERO);
     let first = take(&client, &place, &month).await.expect("backed up");
     assert_eq!(first.summary()["views"], serde_json::json!(["v"]));
     assert!(!is_full(&take(&client, &place, &month).await.expect("backed up")));

@@ -39,7 +39,8 @@ fn unnumbered(version_ms: u64, number: &str, tables: Vec<Table>) -> Backup {
 fn numbered(place: &Backups, version_ms: u64, now_ms: u64, tables: Vec<Table>) -> Backup {
     let version = Timestamp::from_millis(version_ms);
     let time_ms = place.next_time_ms(version, now_ms);
-    let (sequence, follows) = (place.next_sequence(), place.unnumbered());
+    let sequence = place.next_sequence();
+    let follows = place.unnumbered();
     let manifest = Manifest { time: show_time_ms(time_ms), sequence, follows, tables, ..Manifest::default() };
     Backup { name: folder_name(time_ms), version, manifest }
 }
@@ -161,7 +162,8 @@ fn retention_keeps_every_young_backup_restorable_and_bounds_the_place() {
 #[test]
 fn retention_spares_what_it_cannot_judge() {
     let at = |day: u64, tables| numbered(&Backups::default(), START_MS + day * DAY_MS, 0, tables);
-    let (keep, now_ms) = (Duration::from_millis(DAY_MS), START_MS + 9 * DAY_MS);
+    let keep = Duration::from_millis(DAY_MS);
+    let now_ms = START_MS + 9 * DAY_MS;
     let [other, first, middle] =
         [(0, "other"), (1, "t"), (2, "t")].map(|(day, name)| at(day, vec![table(name, 1, None, true)]));
     let removed = |readable: &[&Backup], broken: &[&Backup], tables: &[String]| {

@@ -46,7 +46,8 @@ fn a_range_is_within_a_prefix_exactly_if_all_its_keys_are() {
             .flatten()
             .collect::<Vec<_>>()
     };
-    let (bounds, keys) = (words(3), words(4));
+    let bounds = words(3);
+    let keys = words(4);
     for prefix in [&[][..], &[1], &[1, 0], &[1, 2]] {
         for (from, to) in
             bounds.iter().flat_map(|from| bounds.iter().map(move |to| (from, to))).filter(|(from, to)| from < to)
@@ -61,7 +62,8 @@ fn a_range_is_within_a_prefix_exactly_if_all_its_keys_are() {
 fn a_revoked_right_is_gone_and_the_others_stay() {
     let revoke = |tables| shop().changed(PolicyChange::Revoke("shop".into(), grant(tables, "eu/", &[Right::Write])), 0);
     assert!(revoke("orders").is_err(), "this would have no effect");
-    let (policy, ana) = (revoke("orders*").expect("valid"), Credential::Certificate("ana".into()));
+    let policy = revoke("orders*").expect("valid");
+    let ana = Credential::Certificate("ana".into());
     let ana = policy.identify(&ana, 0).expect("known");
     assert!(ana.meets(Need::Table(Right::Read, "orders_2", Keys::Under(b"eu/1"))));
     assert!(!ana.meets(Need::Table(Right::Write, "orders_2", Keys::Under(b"eu/1"))));

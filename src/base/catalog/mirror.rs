@@ -70,7 +70,8 @@ impl Directory {
             created: self.created(entry.descriptor.id),
         };
         let tables = (known != Some(fingerprint)).then(|| self.mirrored_tables().map(describe).collect());
-        let (cluster, row) = (self.cluster().unwrap_or_default(), self.mirror().cloned());
+        let cluster = self.cluster().unwrap_or_default();
+        let row = self.mirror().cloned();
         let unmirrored = self.tables().map(|entry| &entry.descriptor).filter(|table| !is_mirrored(&table.name));
         MirrorSchema {
             cluster,

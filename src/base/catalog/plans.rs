@@ -82,7 +82,8 @@ impl Directory {
                 let next = self.named(&format!("{name}.next")).and_then(|id| self.descriptor(id));
                 let next = next.filter(|next| next.view.as_ref().is_some_and(|view| view.replaces == Some(table.id)));
                 let TableDescriptor { history_ms, default_ttl_ms, read_replicas, read_replica_zone, .. } = table;
-                let (id, voters) = (next.unwrap_or(table).id.0, table.desired_replication.unwrap_or(table.replication));
+                let id = next.unwrap_or(table).id.0;
+                let voters = table.desired_replication.unwrap_or(table.replication);
                 let state = (id, voters, history_ms, default_ttl_ms, read_replicas, read_replica_zone);
                 Some(if kind == "table" { serde_json::json!(state).to_string() } else { id.to_string() })
             }

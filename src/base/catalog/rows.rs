@@ -365,7 +365,8 @@ impl RecoveryRow {
             .shards
             .extend(before.shards.iter().filter(|shard| !done(shard) && !self.gone.contains(&shard.shard)).cloned());
         merged.gone.extend(before.gone.iter().filter(|shard| !self.gone.contains(shard)));
-        let (mine, theirs) = (self.next_ids, before.next_ids);
+        let mine = self.next_ids;
+        let theirs = before.next_ids;
         merged.next_ids = NextIds {
             table: mine.table.max(theirs.table),
             shard: mine.shard.max(theirs.shard),

@@ -27,9 +27,11 @@ impl<'a> Number<'a> {
         scan::number_end(json, 0).filter(|&end| end == json.len())?;
         let unsigned = json.strip_prefix(b"-").unwrap_or(json);
         let mut parts = unsigned.split(|byte| byte.eq_ignore_ascii_case(&b'e'));
-        let (mantissa, power) = (parts.next()?, parts.next().unwrap_or_default());
+        let mantissa = parts.next()?;
+        let power = parts.next().unwrap_or_default();
         let mut parts = mantissa.split(|&byte| byte == b'.');
-        let (whole, fraction) = (parts.next()?, parts.next().unwrap_or_default());
+        let whole = parts.next()?;
+        let fraction = parts.next().unwrap_or_default();
         let digits = power.iter().filter(|byte| byte.is_ascii_digit());
         let size = digits.fold(0_i64, |size, &digit| (size * 10 + i64::from(digit - b'0')).min(EXPONENT_CLAMP));
         let exponent = if power.starts_with(b"-") { -size } else { size };
@@ -61,7 +63,8 @@ impl<'a> Number<'a> {
 
     /// The order by value.
     pub fn compare(self, other: Number<'_>) -> Ordering {
-        let (left, right) = (self.normalized(), other.normalized());
+        let left = self.normalized();
+        let right = other.normalized();
         if left.0 < 0 && right.0 < 0 { right.cmp(&left) } else { left.cmp(&right) }
     }
 
@@ -88,7 +91,8 @@ impl<'a> Number<'a> {
         let places = u32::try_from(self.places().max(other.places()).max(0)).ok().filter(|&it| it <= DIGITS_MAX)?;
         let sum = self.units(places)?.checked_add(other.units(places)?).filter(|&sum| fits(sum))?;
         let sign = if sum < 0 { "-" } else { "" };
-        let (size, one) = (sum.unsigned_abs(), 10_u128.pow(places));
+        let size = sum.unsigned_abs();
+        let one = 10_u128.pow(places);
         Some(match places as usize {
             0 => format!("{sign}{size}"),
             width => format!("{sign}{}.{:0width$}", size / one, size % one),

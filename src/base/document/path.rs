@@ -7,7 +7,8 @@ pub fn steps(path: &str) -> Result<Vec<String>, String> {
     if path.len() > PATH_BYTES_MAX {
         return Err(format!("is longer than {PATH_BYTES_MAX} bytes"));
     }
-    let (mut steps, mut step) = (Vec::new(), String::new());
+    let mut steps = Vec::new();
+    let mut step = String::new();
     let mut characters = path.chars();
     while let Some(character) = characters.next() {
         match character {

@@ -131,7 +131,8 @@ pub fn decode_string(string: &[u8]) -> Cow<'_, [u8]> {
     if !text.contains(&b'\\') {
         return Cow::Borrowed(text);
     }
-    let (mut decoded, mut at) = (Vec::with_capacity(text.len()), 0);
+    let mut decoded = Vec::with_capacity(text.len());
+    let mut at = 0;
     while let Some(&byte) = text.get(at) {
         let Some((mut point, end)) = escape(text, at) else {
             decoded.push(byte);
@@ -140,7 +141,8 @@ pub fn decode_string(string: &[u8]) -> Cow<'_, [u8]> {
         };
         at = end;
         if let (0xD800..0xDC00, Some((low @ 0xDC00..0xE000, end))) = (point, escape(text, at)) {
-            (point, at) = (0x1_0000 + (point - 0xD800) * 0x400 + (low - 0xDC00), end);
+            point = 0x1_0000 + (point - 0xD800) * 0x400 + (low - 0xDC00);
+            at = end;
         }
         match char::from_u32(point) {
             Some(character) => decoded.extend(character.encode_utf8(&mut [0; 4]).bytes()),

@@ -111,7 +111,9 @@ impl<'a> Container<'a> {
         let inside = json.get(1..)?;
 
         let mut members: Vec<Member<'a>> = Vec::new();
-        let (mut start, mut index, mut value_end) = (0, 0, 0);
+        let mut start = 0;
+        let mut index = 0;
+        let mut value_end = 0;
         let mut next = scan::blank_end(inside, 0);
         let mut has_more = *inside.get(next)? != close;
         while has_more {
@@ -134,7 +136,8 @@ impl<'a> Container<'a> {
             }
             next = scan::blank_end(inside, value_end);
             has_more = *inside.get(next)? == b',';
-            (start, index) = (next + 1, index + 1);
+            start = next + 1;
+            index += 1;
         }
         members.sort_unstable_by_key(|member| member.span.as_ref().map(|span| span.start));
 

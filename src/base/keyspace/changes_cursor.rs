@@ -41,7 +41,8 @@ impl Part {
     /// search.
     pub fn cut(self, at: &Bytes) -> (Part, Part) {
         assert!(self.start < *at && *at < self.end, "the split key lies inside the part");
-        let (mut left, mut right) = (self.position.clone(), self.position);
+        let mut left = self.position.clone();
+        let mut right = self.position;
         for (position, start, end) in [(&mut left, &self.start, at), (&mut right, at, &self.end)] {
             let Some(Position { after, step }) = position else { continue };
             let Some(Step { upto, before, .. }) = step else { continue };
@@ -195,7 +196,8 @@ fn read_parts(rest: &mut Bytes) -> Option<Vec<Part>> {
                 let step = match kind {
                     1 => None,
                     _ => {
-                        let (upto, before) = (Timestamp(rest.try_get_u64().ok()?), take_bytes(rest)?);
+                        let upto = Timestamp(rest.try_get_u64().ok()?);
+                        let before = take_bytes(rest)?;
                         Some(Step { upto, before, whole: false })
                     }
                 };

@@ -139,7 +139,8 @@ mod tests {
         let layout = hash();
         let key = layout.encode(b"{t}x");
         let slot = super::slot_of(&key).expect("a slot");
-        let (start, end) = (layout.slot_start(Slot(slot)), layout.slot_start(Slot(slot + 1)));
+        let start = layout.slot_start(Slot(slot));
+        let end = layout.slot_start(Slot(slot + 1));
         assert!(layout.cut_near(&start, &end, &key).is_err());
         // If another slot follows, the split point is between the two slots.
         assert_eq!(layout.cut_near(&start, &layout.slot_start(Slot(slot + 2)), &key), Ok(end));

@@ -295,7 +295,8 @@ fn take_bytes(rest: &mut Bytes) -> Option<Bytes> {
 }
 
 fn take_range(rest: &mut Bytes, before: Option<&Bytes>) -> Option<(Bytes, Bytes)> {
-    let (start, end) = (take_bytes(rest)?, take_bytes(rest)?);
+    let start = take_bytes(rest)?;
+    let end = take_bytes(rest)?;
     (start < end && before.is_none_or(|before| *before <= start)).then_some((start, end))
 }
 
@@ -316,7 +317,8 @@ fn take_position(rest: &mut Bytes) -> Option<Position> {
     let step = match rest.try_get_u8().ok()? {
         0 => None,
         kind @ (1 | 2) => {
-            let (upto, before) = (Timestamp(rest.try_get_u64().ok()?), take_bytes(rest)?);
+            let upto = Timestamp(rest.try_get_u64().ok()?);
+            let before = take_bytes(rest)?;
             Some(Step { upto, before, whole: kind == 2 })
         }
         _ => return None,

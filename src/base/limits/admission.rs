@@ -142,7 +142,9 @@ impl Admission {
 impl Control {
     fn forget(&mut self) -> u16 {
         self.demand.fill(0.0);
-        (self.capacity, self.admitted, self.strained) = (0.0, None, false);
+        self.capacity = 0.0;
+        self.admitted = None;
+        self.strained = false;
         0
     }
 

@@ -33,7 +33,8 @@ impl Health {
 
     /// What is wrong with the table, if it is unhealthy.
     fn complaint(self, auto: &AutoOff) -> Option<String> {
-        let (Health { calls, faults, micros }, table) = (self, &auto.table);
+        let Health { calls, faults, micros } = self;
+        let table = &auto.table;
         if calls < u64::from(auto.min_calls.max(1)) {
             return None;
         }
@@ -141,7 +142,9 @@ mod tests {
 
     #[test]
     fn a_switch_whose_own_load_harms_the_table_stays_off_for_longer_each_time() {
-        let (mut breaker, mut rule, mut pauses) = (Breaker::default(), switch(), Vec::new());
+        let mut breaker = Breaker::default();
+        let mut rule = switch();
+        let mut pauses = Vec::new();
         for second in 0..600 {
             let was_on = rule.on;
             observe(&mut breaker, &mut rule, if was_on { FAILING } else { Health::default() }, second);
@@ -159,8 +162,12 @@ mod tests {
     fn a_switch_changes_only_after_a_steady_time_and_never_against_an_operator() {
         for seed in 0..100 {
             let mut random = StdRng::seed_from_u64(seed);
-            let (mut breaker, mut rule) = (Breaker::default(), switch());
-            let (mut seen, mut operator, mut on, mut is_healthy) = (Vec::new(), None, true, true);
+            let mut breaker = Breaker::default();
+            let mut rule = switch();
+            let mut seen = Vec::new();
+            let mut operator = None;
+            let mut on = true;
+            let mut is_healthy = true;
             for second in 0..500 {
                 if random.random_bool(0.01) {
                     on = random.random_bool(0.7);

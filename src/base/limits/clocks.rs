@@ -194,7 +194,8 @@ mod tests {
     #[test]
     #[allow(clippy::disallowed_methods, reason = "any start time will do")]
     fn a_node_adopts_a_clock_change_of_most_machines_only_after_a_minute() {
-        let (began, second) = (Instant::now(), Duration::from_secs(1));
+        let began = Instant::now();
+        let second = Duration::from_secs(1);
         for members in [1, 3] {
             let mut judge = ClockJudge { confirmed: true, disputed_since: None };
             let mut at = |machine: i64, seconds: u32| {

@@ -70,7 +70,8 @@ impl Sliding {
 /// equally. So a node that receives less than its equal part need not know the others.
 pub fn part(allowed: f64, others: &mut [f64]) -> f64 {
     others.sort_by(f64::total_cmp);
-    let (mut left, mut nodes) = (allowed, others.len() + 1);
+    let mut left = allowed;
+    let mut nodes = others.len() + 1;
     for wanted in others {
         let equal = left / nodes as f64;
         if *wanted > equal {

@@ -26,7 +26,8 @@ impl RetryBudget {
     /// and the number added per second. Negative numbers and NaN count as 0.
     pub fn new(ratio: f64, burst: f64, now: impl Into<Instant>) -> RetryBudget {
         // This also turns NaN into 0: `max` returns the other operand if one operand is NaN.
-        let (ratio, burst) = (ratio.max(0.0), burst.max(0.0));
+        let ratio = ratio.max(0.0);
+        let burst = burst.max(0.0);
         RetryBudget { ratio, burst, gain: burst, saved: burst, paid: now.into() }
     }
 

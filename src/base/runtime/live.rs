@@ -58,7 +58,8 @@ mod tests {
 
     #[test]
     fn work_starts_again_only_for_another_value() {
-        let (live, started) = (Live::new(1), &RefCell::new(Vec::new()));
+        let live = Live::new(1);
+        let started = &RefCell::new(Vec::new());
         let mut task = pin!(live.restart_on_change(|value| async move {
             started.borrow_mut().push(value);
             if value == 2 {

@@ -54,7 +54,8 @@ mod tests {
 
     #[test]
     fn a_node_stamps_later_versions_than_it_has_seen_unless_they_are_far_ahead() {
-        let (seen, at) = (Seen::default(), Timestamp::from_millis);
+        let seen = Seen::default();
+        let at = Timestamp::from_millis;
         assert_eq!((seen.next(5_000), seen.next(5_000)), (at(5_000), at(5_000).next()));
         seen.note(at(5_300));
         assert_eq!(seen.next(5_001), at(5_300).next());
@@ -64,7 +65,8 @@ mod tests {
 
     #[test]
     fn only_a_client_keeps_versions_from_the_far_future() {
-        let (node, client) = (Clock::steady(), Clock::system().with_seen_versions());
+        let node = Clock::steady();
+        let client = Clock::system().with_seen_versions();
         for clock in [&node, &client, &node.clone().with_seen_versions()] {
             clock.observe(Timestamp(7));
             clock.observe(Timestamp::MAX);

@@ -122,7 +122,8 @@ impl Stopwatch {
     pub fn begin(&mut self, wait: Wait, now: Instant) {
         let waited = &mut self.waited_us[self.wait as usize];
         *waited = waited.saturating_add(micros(now.saturating_duration_since(self.last)));
-        (self.last, self.wait) = (now, wait);
+        self.last = now;
+        self.wait = wait;
     }
 
     /// The last shard to which the call was routed.
@@ -161,7 +162,8 @@ mod tests {
     use crate::runtime::sleep;
 
     async fn timed(trace: Option<TraceParent>, call: impl Future<Output = ()>) -> Stopwatch {
-        let (clock, mut call) = (Clock::system(), pin!(call));
+        let clock = Clock::system();
+        let mut call = pin!(call);
         let mut watch = Stopwatch::since(clock.now());
         sleep(Duration::from_millis(1)).await;
         poll_fn(|context| watch.lap(&clock, trace, || call.as_mut().poll(context))).await;

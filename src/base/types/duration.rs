@@ -24,7 +24,8 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
 
 /// Formats a duration so that [`parse_duration`] can read it.
 pub fn show_duration_ms(ms: u64) -> String {
-    let (mut rest, mut text) = (ms, String::new());
+    let mut rest = ms;
+    let mut text = String::new();
     for (unit, unit_ms) in UNITS.iter().rev() {
         if rest >= *unit_ms {
             text.push_str(&format!("{}{unit}", rest / unit_ms));

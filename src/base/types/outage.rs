@@ -87,7 +87,8 @@ impl Error {
     /// Spells out the short ids in the message: `n2` becomes `node 2`, `r7` becomes `replica 7`, and `s5` becomes what
     /// `shard` returns for it. The message must contain no text of a user, except for names after `table` or `view`.
     pub fn with_ids_in_words(self, shard: impl Fn(ShardId) -> String) -> Error {
-        let (mut message, mut before) = (String::new(), "");
+        let mut message = String::new();
+        let mut before = "";
         for part in self.message.split_inclusive([' ', '(', ')', ',', ':', ';']) {
             let word = part.trim_end_matches([' ', '(', ')', ',', ':', ';']);
             let id = word.split_at_checked(1).and_then(|(kind, number)| Some((kind, number.parse::<u64>().ok()?)));

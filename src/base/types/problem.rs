@@ -179,7 +179,8 @@ pub struct Problem {
 impl Problem {
     /// A problem that concerns no single node.
     pub fn new(code: ProblemCode, sentence: impl Into<String>) -> Problem {
-        let (severity, remedy) = (code.severity(), code.remedy().to_owned());
+        let severity = code.severity();
+        let remedy = code.remedy().to_owned();
         Problem { code: code.as_str().to_owned(), severity, node: None, sentence: sentence.into(), remedy }
     }
 

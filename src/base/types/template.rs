@@ -99,7 +99,8 @@ impl Template {
     /// Each field but the last takes as few characters as possible. The values build the same key again, so two keys
     /// never have the same values.
     pub fn values<'a>(&self, key: &'a str) -> Option<Vec<&'a str>> {
-        let (mut rest, mut values) = (key, Vec::new());
+        let mut rest = key;
+        let mut values = Vec::new();
         for (index, part) in self.parts.iter().enumerate() {
             let length = match (part, &self.parts[index + 1..]) {
                 (Segment::Text(text), _) => {

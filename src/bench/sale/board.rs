@@ -105,7 +105,9 @@ impl Board {
         figures.rows += 1;
         let Second { buyers, orders, refused: [bulk, normal, critical], age, degraded } =
             std::mem::take(&mut figures.second);
-        let (sold, ordered, age) = (figures.winners.len() as u64, figures.ordered.len() as u64, age.as_millis() as u64);
+        let sold = figures.winners.len() as u64;
+        let ordered = figures.ordered.len() as u64;
+        let age = age.as_millis() as u64;
         let cells =
             COLUMNS.iter().zip([figures.rows, buyers, sold, orders, ordered, critical, normal, bulk, age, degraded]);
         if json {

@@ -89,7 +89,8 @@ async fn sell(shop: &Arc<Shop>, args: &Args) -> Ended<()> {
     arrivals.try_for_each_concurrent(VISITS_MAX, visit).await?;
 
     let Some(queue) = &shop.queue else { return Ok(()) };
-    let (mut open, mut since) = (shop.board.open_orders(), clock.now());
+    let mut open = shop.board.open_orders();
+    let mut since = clock.now();
     while (open > 0 || queue.is_empty().await != Ok(true)) && clock.now() < since + STALLED_MAX {
         sleep(LOOK_EVERY).await;
         if std::mem::replace(&mut open, shop.board.open_orders()) != open {

@@ -29,7 +29,8 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
         (order["items"][0]["product_id"] == *shop.item)
             .then(|| order["user_id"].as_str().unwrap_or_default().to_owned())
     };
-    let (reserved, all_orders) = (ScanBounds::Prefix(shop.reservations().into()), shop.client.table(ORDERS));
+    let reserved = ScanBounds::Prefix(shop.reservations().into());
+    let all_orders = shop.client.table(ORDERS);
     // An unpaid checkout has a row beside its order, which lists the items that it has taken.
     let of_checkout = |value: &[u8]| {
         let taken: Value = serde_json::from_slice(value).ok()?;
@@ -44,7 +45,8 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
 }
 
 async fn buyers(table: &Table, bounds: ScanBounds, of: &dyn Fn(&[u8]) -> Option<String>) -> Result<Vec<String>> {
-    let (mut scan, mut buyers) = (table.scan(bounds), Vec::new());
+    let mut scan = table.scan(bounds);
+    let mut buyers = Vec::new();
     while let Some(page) = scan.next_page().await? {
         buyers.extend(page.body.rows.iter().filter_map(|row| of(row.value.as_ref()?)));
     }
@@ -71,7 +73,8 @@ impl Proof {
     }
 
     pub fn render(&self) -> String {
-        let (items, stock) = (self.items, self.stock.map_or("missing".to_owned(), |stock| stock.to_string()));
+        let items = self.items;
+        let stock = self.stock.map_or("missing".to_owned(), |stock| stock.to_string());
         let [winners, reservations, orders] = [&self.winners, &self.reservations, &self.orders].map(Vec::len);
         let verdict = match self.holds() {
             true => "proven: each item has exactly one order, for the buyer who was promised it",

@@ -65,7 +65,8 @@ impl Shop {
         let checkout = orders.can_check_out();
         set_up(&client, &SetUp { checkout, ..SetUp::default() }).await?;
         crate::table(&client, NAME, 0).await?;
-        let (table, item) = (client.table(NAME), format!("sale-{}", Clock::system().wall_ms()));
+        let table = client.table(NAME);
+        let item = format!("sale-{}", Clock::system().wall_ms());
         try_join_all((0..RECOMMENDED).map(|number| table.put(format!("{{recommended}}{number}"), "a product"))).await?;
         let (stock, queue): ((Table, Bytes), _) = match checkout {
             true => ((client.table(PRODUCT_STOCK), item.clone().into()), None),
@@ -74,7 +75,8 @@ impl Shop {
             }
         };
         let opened = stock.0.put(stock.1.clone(), items.to_string()).await?.body.timestamp;
-        let (checkouts, is_sold_out) = (Semaphore::new(CONCURRENCY), AtomicBool::new(false));
+        let checkouts = Semaphore::new(CONCURRENCY);
+        let is_sold_out = AtomicBool::new(false);
         Ok(Shop { client, table, stock, queue, orders, checkouts, is_sold_out, board: Board::new(), item, opened })
     }
 

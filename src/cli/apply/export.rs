@@ -33,7 +33,8 @@ pub async fn complete_timed_switches(objects: &mut [CatalogObject], admin: &Admi
 pub fn file(objects: &[CatalogObject]) -> String {
     let mut text = String::new();
     for object in objects {
-        let (kind, name) = (object.kind(), &object.name);
+        let kind = object.kind();
+        let name = &object.name;
         let mut fields = fields(kind, &object.definition);
         match kind {
             ObjectKind::Setting => {

@@ -17,7 +17,8 @@ use crate::common::exit::{Ended, Stop};
 
 /// Drops links. This comes early, because an old link can prevent a new link or the time to live of its table.
 pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
-    let (mut dropped, stored) = (plan.pruned(ObjectKind::Link, &plan.file.links), stored(plan)?);
+    let mut dropped = plan.pruned(ObjectKind::Link, &plan.file.links);
+    let stored = stored(plan)?;
     for (place, link) in &plan.file.links {
         let name = place.get_ref();
         let Some((old, paused)) = stored.get(name) else { continue };

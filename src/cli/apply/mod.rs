@@ -111,7 +111,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     plan.warnings.iter().for_each(|warning| eprintln!("warning: {warning}"));
     plan.obstacles.iter().for_each(|obstacle| eprintln!("trivet: {}: {obstacle}", path.display()));
 
-    let (number, is_blocked) = (text::count(plan.steps.len(), "step"), !plan.obstacles.is_empty());
+    let number = text::count(plan.steps.len(), "step");
+    let is_blocked = !plan.obstacles.is_empty();
     if !plan.pending.is_empty() {
         let summary =
             format!("no step is left, but these views do not serve as in the file: {}", plan.pending.join(", "));
@@ -204,7 +205,8 @@ async fn make_plan<'a>(
 
 /// Refuses roles and settings that the caller cannot compare.
 fn check_access(file: &Declared, list: &ListObjectsResponse) -> Ended<()> {
-    let (role, setting) = (file.roles.keys().next(), file.settings.keys().next());
+    let role = file.roles.keys().next();
+    let setting = file.settings.keys().next();
     if let Some(role) = role.filter(|_| !list.tls) {
         return Err(Stop::error(file.at(role, "roles need TLS: start the nodes with --tls DIR, or remove the roles")));
     }

@@ -25,7 +25,8 @@ pub async fn refuse_mirrored(plan: &mut Plan<'_>, client: &Client) {
     if !titles.is_empty()
         && let Some(role) = pair::role(client).await.filter(|&role| role != MirrorRole::Primary)
     {
-        let (role, advice) = (role.in_words(), "apply the file to the primary first, then run `trivet mirror wait`");
+        let role = role.in_words();
+        let advice = "apply the file to the primary first, then run `trivet mirror wait`";
         plan.obstacles.extend(titles.iter().map(|title| format!("cannot {title}: this cluster is {role}; {advice}")));
     }
 }
@@ -34,7 +35,8 @@ pub async fn refuse_mirrored(plan: &mut Plan<'_>, client: &Client) {
 pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
     let mut earlier = EarlierChanges::default();
     // The tables that earlier steps free from the link that feeds them, and those that they prepare for a link.
-    let (mut freed, mut prepared) = (Vec::new(), Vec::new());
+    let mut freed = Vec::new();
+    let mut prepared = Vec::new();
     for step in steps {
         let Some(v1::Step { expected, mut request }) = step.of_catalog().cloned() else { continue };
         match &mut request {

@@ -21,14 +21,16 @@ pub const REFUSAL_ADVICE: &str = "correct the rule or the role, or remove the ro
 
 /// Puts the rows whose values differ. Returns the rows whose read was refused.
 pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ended<Vec<(Row, Error)>> {
-    let (mut by_table, mut limits) = (BTreeMap::<&str, Vec<&Row>>::new(), DryRun::new(global));
+    let mut by_table = BTreeMap::<&str, Vec<&Row>>::new();
+    let mut limits = DryRun::new(global);
     for row in &plan.file.rows {
         let action = types::Action::Put { value: row.text().into(), ttl_ms: None };
         let write = Write { operations: vec![Operation { key: row.key.clone().into(), action }], ..Write::default() };
         limits.check(write).await.map_err(|stop| Stop::error(plan.file.at(&row.table, stop.message)))?;
         by_table.entry(row.table.get_ref()).or_default().push(row);
     }
-    let (links, mut unread) = (links::stored(plan)?, Vec::new());
+    let links = links::stored(plan)?;
+    let mut unread = Vec::new();
     for (table, rows) in by_table {
         plan.need_table(&rows[0].table, table);
         if let Some((name, _)) =

@@ -26,9 +26,11 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     for name in plan.names(ObjectKind::Rule) {
         all.extend(plan.read(ObjectKind::Rule, name)?.map(|rule| (name.clone(), rule)));
     }
-    let (mut expected, mut definitions) = (Vec::new(), Map::new());
+    let mut expected = Vec::new();
+    let mut definitions = Map::new();
     for (place, written) in &plan.file.rules {
-        let (name, old) = (place.get_ref(), all.get(place.get_ref()));
+        let name = place.get_ref();
+        let old = all.get(place.get_ref());
         let mut rule = match old.filter(|old| old.plan.is_none() && written.rule.plan.is_none()) {
             Some(old) => with_switches(plan, place, written, old),
             None => written.rule.clone(),
@@ -121,7 +123,8 @@ async fn switching_drops(omitted: &[String], admin: &Admin, now_ms: u64) -> Ende
 
 /// The rule of the file, with the state that it keeps from the stored one.
 fn with_switches(plan: &mut Plan<'_>, place: &Name, written: &WrittenRule, old: &Rule) -> Rule {
-    let (mut stated, now_ms) = (written.rule.clone(), plan.options.now_ms);
+    let mut stated = written.rule.clone();
+    let now_ms = plan.options.now_ms;
     if written.lasts.is_some() {
         // A duration counts from the run that first set it.
         stated.until_ms = old.until_ms.or(stated.until_ms);

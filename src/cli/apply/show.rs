@@ -37,7 +37,8 @@ fn changes(step: &Step) -> Vec<Change> {
     };
     match &step.action {
         Action::UnreadRow(row) => {
-            let (name, after) = (format!("{} {}", row.table, row.key), field(row.text().as_bytes()));
+            let name = format!("{} {}", row.table, row.key);
+            let after = field(row.text().as_bytes());
             vec![Change { action: "set", kind: "row", name, before: ABSENT, after }]
         }
         Action::Row { table, key, old, value } => {

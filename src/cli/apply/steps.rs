@@ -26,7 +26,8 @@ const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// Runs the steps, until one fails. Counts the finished ones in `done`.
 pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Global) -> Ended<()> {
-    let (mut left, mut client): (VecDeque<&Step>, _) = (steps.iter().collect(), client.clone());
+    let mut left: VecDeque<&Step> = steps.iter().collect();
+    let mut client = client.clone();
     let mut retries = if steps.iter().any(Step::changes_access) { RETRIES_MAX } else { 0 };
     while let Some(step) = left.pop_front() {
         let Err(error) = send(&step.action, &client).await else {
@@ -76,7 +77,8 @@ async fn send(action: &Action, client: &Client) -> Result<()> {
 
 /// Writes a row if it still has the version of `old`.
 async fn put(client: &Client, table: &str, key: &str, old: Option<&Versioned>, value: &Bytes) -> Result<()> {
-    let (table, test) = (client.table(table), old.map_or(Test::Absent, |old| Test::Version(old.timestamp)));
+    let table = client.table(table);
+    let test = old.map_or(Test::Absent, |old| Test::Version(old.timestamp));
     if table.compare_and_swap(key.to_owned(), test, Some(value.clone())).await?.body.applied
         || table.get(key.to_owned()).await?.body.is_some_and(|row| row.value == value)
     {

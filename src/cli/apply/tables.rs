@@ -21,7 +21,8 @@ use crate::view::serving::{ServingView, read_definition, ttl_warnings};
 /// Creates and alters tables.
 pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
     for (place, Table { new, ttl_ms }) in &plan.file.tables {
-        let (name, desired) = (&new.name, table_definition(new, *ttl_ms));
+        let name = &new.name;
+        let desired = table_definition(new, *ttl_ms);
         let voters = new.replication.unwrap_or(REPLICATION_DEFAULT);
         match plan.read::<Value>(ObjectKind::Table, name)? {
             None if plan.object(ObjectKind::View, name).is_some() => {
@@ -88,7 +89,8 @@ pub async fn views(plan: &mut Plan<'_>, client: &Client) -> Ended<()> {
         };
         let with_settings = |old: &Value| view_definition(&old.to_string(), view.replication, view.history_ms);
         let object = plan.object(ObjectKind::View, name).cloned().unwrap_or_default();
-        let (mut is_replaced, mut is_paused) = (!object.replaced.is_empty(), object.paused);
+        let mut is_replaced = !object.replaced.is_empty();
+        let mut is_paused = object.paused;
         if !derives_alike(&old, &view.definition) || old != with_settings(&old) {
             if is_replaced {
                 // A new replacement begins paused only if the view that serves is paused.
@@ -150,8 +152,10 @@ fn alter(
         return Ok(());
     }
     let number = |definition: &Value, field: &str| definition[field].as_u64().unwrap_or(0) as u32;
-    let (old_ms, new_ms) = (history_ms(old["history"].as_str())?, history_ms(new["history"].as_str())?);
-    (request.replication, request.history_ms) = (number(new, "replication"), Some(new_ms));
+    let old_ms = history_ms(old["history"].as_str())?;
+    let new_ms = history_ms(new["history"].as_str())?;
+    request.replication = number(new, "replication");
+    request.history_ms = Some(new_ms);
     let shards = text::count(plan.object(kind, &request.name).map_or(0, |object| object.shards), "shard");
     let step = plan.add(vec![plan.change(kind, &request.name, Some(new))], Request::AlterTable(request));
     if ["replication", "read_replicas"].iter().any(|field| number(new, field) > number(old, field)) {
@@ -177,7 +181,8 @@ fn derives_alike(stored: &Value, definition: &Definition) -> bool {
 }
 
 fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, replace: bool) {
-    let (name, definition) = (place.get_ref(), &view.definition);
+    let name = place.get_ref();
+    let definition = &view.definition;
     if plan.object(ObjectKind::Table, name).is_some() {
         return plan.refuse(place, format!("{name} is a table: choose another name for the view"));
     }

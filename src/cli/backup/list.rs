@@ -30,7 +30,8 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
         let manifest = &backup.manifest;
         let tables: Vec<&str> = manifest.tables.iter().map(|table| table.name.as_str()).collect();
         let content = if backup.continued().next().is_none() { "all rows" } else { "changes" };
-        let (rows, size) = (backup.rows().to_string(), HumanBytes(backup.bytes()).to_string());
+        let rows = backup.rows().to_string();
+        let size = HumanBytes(backup.bytes()).to_string();
         table.row(vec![manifest.time.clone(), content.to_owned(), rows, size, tables.join(", ")]);
     }
     say_text!("{}", table.render());

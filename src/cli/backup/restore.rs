@@ -161,7 +161,8 @@ fn say_result(plan: &RestorePlan<'_>, restored: &Restored, seconds: f64) -> Ende
         0 => String::new(),
         views => format!(" and {}", text::count(views, "view")),
     };
-    let (tables, rows) = (text::count(plan.tables.len(), "table"), text::count(restored.rows, "row"));
+    let tables = text::count(plan.tables.len(), "table");
+    let rows = text::count(restored.rows, "row");
     say!("restored {tables}{views} as of {}: {rows} in {seconds:.1} s", time::show_time_ms(plan.time_ms));
     if restored.expired > 0 {
         say!("left out {} whose time to live has ended", text::count(restored.expired, "row"));

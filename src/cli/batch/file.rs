@@ -122,7 +122,8 @@ impl File {
 
     /// Prints the outcome, and returns the exit code.
     pub fn report(&self, answer: &Answer<Outcome>, global: &Global) -> Ended {
-        let (outcome, conditions) = (&answer.body, self.transaction.conditions.len());
+        let outcome = &answer.body;
+        let conditions = self.transaction.conditions.len();
         let failed = self.transaction.failed(outcome);
         let cause = outcome.observed.as_ref().and_then(|observed| self.cause(observed));
         if global.json() {

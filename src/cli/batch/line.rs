@@ -175,7 +175,8 @@ impl Line {
     }
 
     fn test(&mut self, as_hex: bool) -> Result<Test, String> {
-        let (absent, present) = (self.absent.take(), self.present.take());
+        let absent = self.absent.take();
+        let present = self.present.take();
         if let Some(path) = self.field.take() {
             let (comparison, operand) = match (&self.comparisons()[..], absent, present) {
                 ([one], None, None) => one.clone(),
@@ -229,7 +230,8 @@ impl Line {
 
     /// The changes of a patch: first `remove`, then `set`, then `add`, as in `trivet patch`.
     fn changes(&mut self) -> Result<Vec<FieldChange>, String> {
-        let (set, add) = (self.set.take().unwrap_or_default(), self.add.take().unwrap_or_default());
+        let set = self.set.take().unwrap_or_default();
+        let add = self.add.take().unwrap_or_default();
         let set = set.0.into_iter().map(|(path, json)| (path, FieldEdit::Set(compact(&json))));
         let remove = self.remove.take().unwrap_or_default().into_iter().map(|path| (path, FieldEdit::Remove));
         let add = add.0.into_iter().map(|(path, number)| (path, FieldEdit::Add(number.get().to_owned())));

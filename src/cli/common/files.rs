@@ -20,7 +20,8 @@ const SECRET_BYTES_MAX: usize = 1 << 20;
 
 /// Reads a file, or the standard input for `-`. Refuses more than `bytes_max` bytes without reading the rest.
 pub fn read_bytes(path: &Path, bytes_max: usize) -> Ended<Vec<u8>> {
-    let (mut bytes, limit) = (Vec::new(), (bytes_max as u64).saturating_add(1));
+    let mut bytes = Vec::new();
+    let limit = (bytes_max as u64).saturating_add(1);
     let read = if path.as_os_str() == "-" {
         io::stdin().lock().take(limit).read_to_end(&mut bytes)
     } else {

@@ -133,11 +133,13 @@ impl Global {
 
     /// Connects to the cluster with these options.
     pub async fn connect_with(&self, options: Options) -> Ended<Client> {
-        let (tls, token) = (self.identity.tls()?, self.identity.token()?);
+        let tls = self.identity.tls()?;
+        let token = self.identity.token()?;
         // Admin calls take longer than data calls, so `--deadline` can only raise their default deadline.
         let options = Options { admin_deadline: options.admin_deadline.max(self.deadline), tls, token, ..options };
         let endpoints: Vec<String> = self.endpoints.iter().filter(|endpoint| !endpoint.is_empty()).cloned().collect();
-        let (clock, quiet) = (Clock::system(), self.deadline.min(QUIET_MAX));
+        let clock = Clock::system();
+        let quiet = self.deadline.min(QUIET_MAX);
         let connect = async |timeout| {
             let client = Client::connect_within(&endpoints, options.clone(), clock.clone(), timeout).await?;
             let client = self.class.map_or_else(|| client.clone(), |class| client.class(class));

@@ -134,7 +134,8 @@ pub fn run_if_requested() -> Option<ExitCode> {
 
 /// Runs the command until none of its processes is left. Fails only if it cannot start the command.
 async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
-    let (mut signals, mut child_ended) = (Signals::catch_also(&Signals::OTHERS)?, signal(SignalKind::child())?);
+    let mut signals = Signals::catch_also(&Signals::OTHERS)?;
+    let mut child_ended = signal(SignalKind::child())?;
     let Some(Order::Until(mut until)) = link.receive::<Order>().await else { return Ok(End::Killed) };
     if uptime() >= until {
         return Ok(End::Expired);
@@ -246,7 +247,8 @@ impl Tree {
 
     /// Handles the processes that outlive the first one. Returns true when it begins to stop daemons.
     fn end_orphans(&mut self) -> bool {
-        let (children, session) = (children(), process::getsid(None).ok());
+        let children = children();
+        let session = process::getsid(None).ok();
         let only_daemons = !children.is_empty() && children.iter().all(|child| child.session != session);
         match self.daemons_until {
             None if only_daemons => {
@@ -283,7 +285,9 @@ fn children() -> Vec<Child> {
         // The name of the program is in parentheses. The state, the parent, the group and the session follow.
         let fields = stat.rsplit_once(')')?.1.split_whitespace().skip(1);
         let mut ids = fields.map(|field| field.parse().ok().filter(|id: &i32| *id > 0).and_then(Pid::from_raw));
-        let (parent, group, session) = (ids.next()??, ids.next()??, ids.next()?);
+        let parent = ids.next()??;
+        let group = ids.next()??;
+        let session = ids.next()?;
         (parent == own).then_some(Child { pid, group, session })
     };
     std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(child).collect()

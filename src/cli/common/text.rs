@@ -58,7 +58,8 @@ fn is_formula(text: &str) -> bool {
 
 /// Removes the whitespace between the tokens of a JSON text. Strings and numbers stay as they are.
 pub fn compact_json(json: &str) -> String {
-    let (mut quoted, mut escaped) = (false, false);
+    let mut quoted = false;
+    let mut escaped = false;
     let keep = |c: &char| {
         let kept = quoted || !c.is_ascii_whitespace();
         quoted ^= *c == '"' && !escaped;

@@ -84,7 +84,8 @@ impl<'a> Drill<'a> {
 
     /// Runs the drill, and calls `show` at the end of each phase.
     pub async fn run(&self, signals: &mut Signals, show: impl Fn(&str, &Tally)) -> Outcome {
-        let (mut meter, mut phases) = (Meter::new(self.target.clone()), Vec::new());
+        let mut meter = Meter::new(self.target.clone());
+        let mut phases = Vec::new();
         let mut finish = |phase: &'static str, meter: &mut Meter| {
             let tally = meter.finish();
             show(phase, &tally);
@@ -152,7 +153,8 @@ impl<'a> Drill<'a> {
 
     async fn probe(&self, meter: &mut Meter) -> Ended<()> {
         let began = self.clock.now();
-        let (mut first, mut has_covered_all) = (ShardId::SYSTEM, false);
+        let mut first = ShardId::SYSTEM;
+        let mut has_covered_all = false;
         loop {
             let report = self.admin.probe(first).await?;
             let recent = meter.add(self.clock.now() - began, &report.nodes);
@@ -175,13 +177,16 @@ impl<'a> Drill<'a> {
     async fn hold(&self) -> Ended<Infallible> {
         self.require_alone(&self.admin.zones().await?)?;
         let began = self.clock.now();
-        let (since_ms, mut renewed) = (self.renew().await?, began);
+        let since_ms = self.renew().await?;
+        let mut renewed = began;
         loop {
             let zones = self.admin.zones().await?;
             self.require_alone(&zones)?;
-            let (mut found, now) = (self.evacuated_since(&zones), self.clock.now());
+            let mut found = self.evacuated_since(&zones);
+            let now = self.clock.now();
             if found == since_ms && now - renewed >= self.plan.expiry / RENEWALS {
-                (found, renewed) = (self.renew().await?, now);
+                found = self.renew().await?;
+                renewed = now;
             }
             if found.is_none() || found != since_ms {
                 return Err(unhealthy("an operator has ended the evacuation, or it has expired".to_owned()));

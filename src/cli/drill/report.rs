@@ -22,7 +22,8 @@ pub fn preview(plan: &Plan, target: &[ZoneNode]) -> String {
         text += &format!("  node {} leads {leaders} of its {}\n", id.0, count(*replicas, "shard"));
     }
     text += &format!("  every shard would keep its quorum without {}\n", plan.site);
-    let (errors, latency) = (plan.limits.errors_percent, show_duration_ms(millis(plan.limits.latency)));
+    let errors = plan.limits.errors_percent;
+    let latency = show_duration_ms(millis(plan.limits.latency));
     text + &format!("  the drill stops above {errors}% errors or {latency} latency, or if a node fails\n")
 }
 

@@ -160,7 +160,9 @@ mod tests {
             };
             let calls = Health { calls: 900, faults: 70, micros: 5_000 };
             let mut nodes = [1, 2, 3].map(|id| NodeProbes { node: NodeId(id), probes: Vec::new(), calls });
-            let (mut meter, mut events, mut at_ms) = (Meter::new(vec![NodeId(2)]), Vec::new(), 0);
+            let mut meter = Meter::new(vec![NodeId(2)]);
+            let mut events = Vec::new();
+            let mut at_ms = 0;
             assert_eq!(meter.add(Duration::ZERO, &nodes), Tally::default(), "earlier calls do not count");
             for _ in 0..100 {
                 at_ms += 250 * draw(8);
@@ -170,7 +172,9 @@ mod tests {
                         part.calls = Health::default();
                     }
                     for _ in 0..draw(6) {
-                        let (is_probe, failed, took_us) = (draw(2) == 0, draw(9) == 0, draw(9_000));
+                        let is_probe = draw(2) == 0;
+                        let failed = draw(9) == 0;
+                        let took_us = draw(9_000);
                         events.push(Event { at_ms, node: part.node.0, is_probe, failed, took_us });
                         if is_probe {
                             let failure = failed.then(|| "NO_QUORUM".to_owned());
@@ -184,7 +188,8 @@ mod tests {
                 assert_eq!(recent, naive(&events, at_ms.saturating_sub(4_999)), "seed {seed}");
                 if draw(25) == 0 {
                     assert_eq!(meter.finish(), naive(&events, 0), "seed {seed}");
-                    (events, at_ms) = (Vec::new(), 0);
+                    events = Vec::new();
+                    at_ms = 0;
                 }
             }
         }

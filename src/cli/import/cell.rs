@@ -285,7 +285,8 @@ mod tests {
             assert_eq!(read(text, Decimal::Unknown), unknown, "{text} with nothing known");
         }
         let marks = ["12,50", "12.50", "1.234", "1.234,5", "7", "13.03.2024", "1,234,567"].map(shown_mark);
-        let (point, comma) = (Some(Mark::Point), Some(Mark::Comma));
+        let point = Some(Mark::Point);
+        let comma = Some(Mark::Comma);
         assert_eq!(marks, [comma, point, None, comma, None, None, None]);
     }
 }

@@ -42,7 +42,8 @@ impl Flight {
         if passed >= WAIT {
             let in_time = f64::from(self.acknowledged) * WAIT.div_duration_f64(passed);
             self.automatic = (in_time as usize).clamp(WRITES_MIN, WRITES_MAX);
-            (self.acknowledged, self.since) = (0, now);
+            self.acknowledged = 0;
+            self.since = now;
         }
     }
 }

@@ -83,7 +83,8 @@ impl Header {
     /// Detects the layout from the first part of a text.
     fn of(head: &[u8], shape: &Shape, separator: Option<char>, lines: Lines) -> Result<Header, String> {
         let candidates = separator.map_or(SEPARATORS.to_vec(), |separator| vec![separator]);
-        let (mut layouts, mut failure) = (Vec::new(), None);
+        let mut layouts = Vec::new();
+        let mut failure = None;
         for separator in candidates {
             match records(head, separator, lines) {
                 Ok(records) => layouts.push((separator, records)),
@@ -137,7 +138,8 @@ struct Found {
 /// whole text reports them.
 fn records(head: &[u8], separator: char, lines: Lines) -> Result<Vec<Record>, String> {
     let mut reader = reader(Records::new(Text::of(head.to_vec()), separator as u8, false, lines));
-    let (mut record, mut found) = (csv::StringRecord::new(), Vec::new());
+    let mut record = csv::StringRecord::new();
+    let mut found = Vec::new();
     let cut_off = head.len() >= HEAD_BYTES;
     loop {
         match reader.read_record(&mut record) {

@@ -101,7 +101,9 @@ impl Load<'_> {
         let mut in_flight = FuturesUnordered::new();
         let mut keys: HashSet<Bytes> = HashSet::new();
         let mut done = Done { upto: from.rows, digest: from.digest, beyond: BTreeMap::new() };
-        let (mut number, mut expired, mut digest) = (0, 0, crc32fast::Hasher::new());
+        let mut number = 0;
+        let mut expired = 0;
+        let mut digest = crc32fast::Hasher::new();
         let mut saved: Instant = self.clock.now();
         let mut flight = Flight::new(self.in_flight_max, saved);
         let mut failure: Option<Stop> = None;

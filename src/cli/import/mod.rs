@@ -256,7 +256,9 @@ fn checkpoint_of(args: &Args, beside: bool) -> Option<Checkpoint> {
 async fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
     let about = |error: String| Stop::error(format!("{}: {error}", file.display()));
     let mut rows = Rows::open(file, shape.clone(), Arc::default()).map_err(about)?;
-    let (mut count, mut longest, mut shown) = (0u64, 0, Vec::new());
+    let mut count = 0u64;
+    let mut longest = 0;
+    let mut shown = Vec::new();
     let mut keys = SeenKeys::default();
     let mut limits = DryRun::new(global);
     while let Some(row) = rows.next() {

@@ -87,7 +87,8 @@ impl Records {
         let mut place = FieldState::Begin;
         let mut blanks = 0;
         // The line of the current opening quote, and of the last quoted field that spans several lines.
-        let (mut quote_line, mut spanning) = (0, None);
+        let mut quote_line = 0;
+        let mut spanning = None;
         let unclosed = |line: u64| {
             format!(
                 "line {line}: a quote opens here and is not closed at the end of its field; a quote that belongs to the \

@@ -116,7 +116,8 @@ impl JsonSplitter {
     /// false if the document is too long to be read completely. `depth` brackets are open already.
     fn take(&mut self, mut depth: u64) -> Result<bool, String> {
         self.document.clear();
-        let (mut quoted, mut escaped) = (false, false);
+        let mut quoted = false;
+        let mut escaped = false;
         loop {
             let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
             if bytes.is_empty() {

@@ -121,7 +121,8 @@ impl Table {
 
     /// Converts the current record to a document.
     fn document(&mut self, line: u64, in_key: impl Fn(&str) -> bool) -> Result<Document<'_>, String> {
-        let (mut document, mut keys) = (String::from("{"), Vec::new());
+        let mut document = String::from("{");
+        let mut keys = Vec::new();
         for (tally, field) in self.tallies.iter_mut().zip(&self.record).filter(|(tally, _)| !tally.name.is_empty()) {
             let plain = &*text::unguarded(field);
             let cell = if tally.as_text || plain.len() < field.len() {

@@ -117,8 +117,10 @@ pub async fn check(args: Check, global: &Global) -> Ended {
     let Some(file) = &args.file else {
         return print_schema(&args.schema.unwrap_or_default(), &args.connections, global).await;
     };
-    let (links, connections) = (read::<AmongOthers>(file)?, Connections::read(&args.connections)?);
-    let (mut rows, mut exit) = (Vec::new(), Exit::Ok);
+    let links = read::<AmongOthers>(file)?;
+    let connections = Connections::read(&args.connections)?;
+    let mut rows = Vec::new();
+    let mut exit = Exit::Ok;
     for (name, link) in &links {
         let checked = trivet_link::check(&connections, name, link).await;
         let notes = checked.clone().unwrap_or_default();

@@ -81,7 +81,8 @@ fn lag_ms(link: &LinkReport) -> u64 {
 }
 
 fn cells(link: &LinkReport) -> [String; COLUMNS.len()] {
-    let (lag_ms, [from, to]) = (lag_ms(link), link.row.link.ends());
+    let lag_ms = lag_ms(link);
+    let [from, to] = link.row.link.ends();
     [
         link.name.clone(),
         from,

@@ -63,7 +63,8 @@ impl Watch {
 
     /// Waits until the link has reached `goal`, also through an outage. Prints each lasting obstacle.
     pub async fn until(&self, goal: &str, is_reached: impl Fn(&LinkReport) -> bool) -> Ended<LinkReport> {
-        let (mut explained, mut quiet_since) = (String::new(), self.clock.now());
+        let mut explained = String::new();
+        let mut quiet_since = self.clock.now();
         loop {
             let (stop, obstacle) = match self.read().await {
                 Ok(link) if is_reached(&link) => return Ok(link),
@@ -81,7 +82,8 @@ impl Watch {
                 None => quiet_since = now,
                 Some(why) if why != explained && now >= quiet_since + EXPLAIN_EVERY => {
                     eprintln!("trivet: still waiting for link {}: {why}", self.name);
-                    (explained, quiet_since) = (why, now);
+                    explained = why;
+                    quiet_since = now;
                 }
                 Some(_) => {}
             }
@@ -132,7 +134,8 @@ fn has_obeyed(LinkReport { row, status, .. }: &LinkReport) -> bool {
 
 /// Whether the runner has handled all requests of this kind, or waiting is useless.
 fn is_handled(link: &LinkReport, action: LinkAction) -> bool {
-    let (requested, handled) = (link.row.requests, link.status.handled);
+    let requested = link.row.requests;
+    let handled = link.status.handled;
     match action {
         _ if link.state() == LinkState::NotRunning => true,
         LinkAction::Pause => link.state() == LinkState::Paused,

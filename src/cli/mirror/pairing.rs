@@ -121,7 +121,8 @@ pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended 
         return Err(Stop { message, ..no_mirror().into() });
     }
     let watch = Watch::new(client).await?;
-    let (admin, row) = (watch.client.admin(), &watch.first.row);
+    let admin = watch.client.admin();
+    let row = &watch.first.row;
     if discard {
         watch.require(&[MirrorRole::Mirror, MirrorRole::Promoting, MirrorRole::Fenced], "the mirror")?;
     } else if row.role == MirrorRole::Mirror && row.peer.is_some() {

@@ -100,9 +100,12 @@ pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> En
     for warning in &warnings {
         eprintln!("trivet: {warning}");
     }
-    let (file, mut totals, mut lines) = (save.display().to_string(), json!(saved), String::new());
+    let file = save.display().to_string();
+    let mut totals = json!(saved);
+    let mut lines = String::new();
     if let Some(saved) = saved {
-        let (rows, changes) = (text::count(saved.rows, "lost write"), text::count(saved.schema_changes, "change"));
+        let rows = text::count(saved.rows, "lost write");
+        let changes = text::count(saved.schema_changes, "change");
         lines = format!("saved {rows} and {changes} of tables or views to {file}\n");
         totals["file"] = file.into();
     }

@@ -104,7 +104,8 @@ pub fn verification(found: &MirrorVerification) -> String {
         (None, 0) => "no differences".to_owned(),
         (None, differences) => text::count(differences, "difference"),
     };
-    let (rows, tables) = (text::count(found.rows, "row"), text::count(found.tables, "table"));
+    let rows = text::count(found.rows, "row");
+    let tables = text::count(found.tables, "table");
     format!("compared {rows} of {tables} as of {}: {result}", moment(found.source))
 }
 

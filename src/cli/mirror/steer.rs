@@ -42,7 +42,8 @@ pub struct Resume {
 /// Runs `mirror wait`.
 pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
     let watch = Watch::connect(global).await?;
-    let (row, deadline) = (&watch.first.row, watch.deadline(timeout));
+    let row = &watch.first.row;
+    let deadline = watch.deadline(timeout);
     let report = if row.role == MirrorRole::Mirror {
         watch.while_running("caught up", deadline, later_cut(&watch.first)).await?
     } else if row.role == MirrorRole::Promoting || row.superseded || row.discarding {
@@ -62,7 +63,8 @@ pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
     let drops = drop.iter().map(|_| TableId::SYSTEM).collect();
     watch.require_rights(MirrorChange::Resume { number: 0, drops }).await?;
 
-    let (deadline, drops) = (watch.deadline(wait.timeout), dropped_tables(&watch, &drop).await?);
+    let deadline = watch.deadline(wait.timeout);
+    let drops = dropped_tables(&watch, &drop).await?;
     watch.change(MirrorChange::Resume { number: watch.read().await?.row.resumes + 1, drops }).await?;
     let report = watch.while_running("continued", deadline, later_cut(&watch.read().await?)).await?;
     show::print(&report, "the mirror follows its primary", &[], global)

@@ -158,7 +158,8 @@ async fn cancel_switch(watch: &Watch, global: &Global) -> Ended {
 /// Runs `mirror promote`.
 pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global) -> Ended {
     let watch = Watch::connect(global).await?;
-    let (row, is_preview) = (&watch.first.row, dry_run || !accept_loss);
+    let row = &watch.first.row;
+    let is_preview = dry_run || !accept_loss;
     // A runner may have finished the promotion that this command repeats.
     if is_preview || !(row.is_primary() && row.peer_may_write) {
         watch.require(&[MirrorRole::Mirror, MirrorRole::Promoting], "the mirror")?;

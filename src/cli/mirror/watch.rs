@@ -103,7 +103,9 @@ impl Watch {
         deadline: Instant,
         mut is_reached: impl FnMut(&MirrorReport) -> bool,
     ) -> Ended<MirrorReport> {
-        let (mut explained, mut quiet_since, mut running) = (String::new(), self.clock.now(), self.clock.now());
+        let mut explained = String::new();
+        let mut quiet_since = self.clock.now();
+        let mut running = self.clock.now();
         loop {
             let obstacle = match self.read().await {
                 Ok(MirrorReport { row, .. }) if row.rows_id() != self.first.row.rows_id() => {
@@ -128,7 +130,8 @@ impl Watch {
                 None => quiet_since = now,
                 Some(why) if why != explained && now >= quiet_since + EXPLAIN_EVERY => {
                     eprintln!("trivet: still waiting for the mirror: {why}");
-                    (explained, quiet_since) = (why, now);
+                    explained = why;
+                    quiet_since = now;
                 }
                 Some(_) => {}
             }
@@ -140,10 +143,12 @@ impl Watch {
 /// Recognises a cut that the runner has requested after this report, without comparing clocks. The round of the next cut
 /// may have begun already, so only the one after it counts.
 pub fn later_cut(than: &MirrorReport) -> impl FnMut(&MirrorReport) -> bool + use<> {
-    let (mut last, mut changes) = (than.cut.clone(), 0);
+    let mut last = than.cut.clone();
+    let mut changes = 0;
     move |report| {
         if report.cut != last {
-            (last, changes) = (report.cut.clone(), changes + 1);
+            last = report.cut.clone();
+            changes += 1;
         }
         changes >= 2
     }

@@ -72,7 +72,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         let (queue, body) = text.split_once('=').unwrap_or((text.as_str(), ""));
         CheckoutJob { queue: queue.to_owned(), body: body.to_owned().into(), delay: Duration::ZERO }
     };
-    let (debit, jobs) = (args.debit.unwrap_or_default(), args.jobs.iter().map(job).collect());
+    let debit = args.debit.unwrap_or_default();
+    let jobs = args.jobs.iter().map(job).collect();
     let checkout = Checkout { order, fields, debit, pay_within: args.pay_within, jobs };
     let result = super::connect(global).await?.checkout(&checkout).await;
     let Answer { header, body } = super::with_request(result, &checkout.order.request_id)?;
@@ -83,7 +84,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             json!({"shortage": {"product_id": product_id, "wanted": wanted, "available": available}}),
         ),
         CheckedOut::BalanceTooLow { available } => {
-            let (sign, size) = (if available < 0 { "-" } else { "" }, available.unsigned_abs());
+            let sign = if available < 0 { "-" } else { "" };
+            let size = available.unsigned_abs();
             let balance = format!("{sign}{}.{:02}", size / 100, size % 100);
             (format!("the balance is too low: {debit} wanted, {balance} left"), json!({"low_balance": available}))
         }
@@ -105,7 +107,8 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
         return expire_on_nodes(choice, client, global).await;
     }
 
-    let (orders, mut exit) = (Orders::new(client), Exit::Ok);
+    let orders = Orders::new(client);
+    let mut exit = Exit::Ok;
     loop {
         let handled = match orders.expire(if args.once { Duration::ZERO } else { WAIT }).await {
             Err(error) if !args.once && error.kind() != Kind::Invalid => {

@@ -161,7 +161,8 @@ pub async fn list(args: List, global: &Global) -> Ended {
         level: args.freshness.level,
         ..ListParams::default()
     };
-    let (mut shown, mut unreadable) = (0, 0);
+    let mut shown = 0;
+    let mut unreadable = 0;
     loop {
         params.page_size = u32::try_from(args.limit - shown).unwrap_or(PAGE_SIZE_MAX).min(PAGE_SIZE_MAX);
         let answer = orders.list(&params).await?;
@@ -196,7 +197,8 @@ pub async fn list(args: List, global: &Global) -> Ended {
 
 /// Runs `order stats`.
 pub async fn stats(args: Stats, global: &Global) -> Ended {
-    let (user, level) = (&args.user, args.freshness.level);
+    let user = &args.user;
+    let level = args.freshness.level;
     let answer = if args.with_archived {
         let orders = connect_for_view(global, &args.freshness, &[ORDERS_BY_USER, ARCHIVE_BY_USER]).await?;
         orders.totals_with_archived(user, level).await?

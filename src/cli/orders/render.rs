@@ -86,7 +86,11 @@ pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
     let mut lines = String::new();
     for listed in &answer.body.orders {
         let header = header_json(&answer.header);
-        let (version, (archived, duplicate, step, repeated)) = (listed.version.to_string(), (None, None, None, None));
+        let version = listed.version.to_string();
+        let archived = None;
+        let duplicate = None;
+        let step = None;
+        let repeated = None;
         let order_json = OrderJson { order: &listed.order, version, archived, duplicate, step, repeated, header };
         lines.push_str(&json_text(&order_json)?);
         lines.push('\n');

@@ -52,8 +52,10 @@ pub struct StepsArgs {
 pub async fn run(args: Args, global: &Global) -> Ended {
     let id = super::request_id(args.change.request);
     let mut update = Update::new(&args.order, &id, &args.change.who).setting(args.fields.into_fields()?);
-    (update.to, update.refund) = (args.to, args.refund);
-    (update.note, update.if_version) = (args.change.note, args.change.if_version);
+    update.to = args.to;
+    update.refund = args.refund;
+    update.note = args.change.note;
+    update.if_version = args.change.if_version;
 
     let answer = super::with_request(super::connect(global).await?.update(&update).await, &id)?;
     if global.json() {

@@ -253,7 +253,8 @@ async fn dead(queue: &Queue, limit: usize, global: &Global) -> Ended {
 }
 
 async fn revive_all(queue: &Queue, global: &Global) -> Ended {
-    let (mut revived, mut after) = (0_u64, None);
+    let mut revived = 0_u64;
+    let mut after = None;
     loop {
         let page = queue.dead(after.as_deref(), DEAD_PAGE_MAX).await?;
         for result in futures::future::join_all(page.jobs.iter().map(|job| queue.revive(&job.key))).await {

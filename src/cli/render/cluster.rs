@@ -171,7 +171,8 @@ pub fn table(details: &TableDetails) -> String {
 
 /// A note for a table that has fewer voters than desired, with the remedy; otherwise empty.
 pub(super) fn missing_copies(table: &TableDescriptor) -> String {
-    let (voters, desired) = (table.replication, table.desired_voters());
+    let voters = table.replication;
+    let desired = table.desired_voters();
     if voters >= desired {
         return String::new();
     }
@@ -528,7 +529,8 @@ mod tests {
     /// A cluster with a single node.
     fn of_one() -> ClusterStatus {
         let mut tables = vec![all_tables().remove(2)];
-        (tables[0].table.replication, tables[0].table.desired_replication) = (1, Some(3));
+        tables[0].table.replication = 1;
+        tables[0].table.desired_replication = Some(3);
         let nodes = cluster(true).nodes.into_iter().take(1).collect();
         ClusterStatus { nodes, tables, ..cluster(true) }
     }

@@ -73,7 +73,8 @@ pub fn line(view: &ViewDetails) -> Option<String> {
 /// States how many documents are bad.
 fn count(found: &ViewDocuments) -> String {
     let bad = found.bad_documents();
-    let (all, are) = (text::count(found.documents, "document"), if bad == 1 { "is" } else { "are" });
+    let all = text::count(found.documents, "document");
+    let are = if bad == 1 { "is" } else { "are" };
     let of = if found.complete { all } else { format!("the first {all}") };
     format!("{bad} of {of} {are} bad")
 }

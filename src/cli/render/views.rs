@@ -222,7 +222,8 @@ fn bad_documents(findings: &[Finding]) -> String {
     if bad == 0 {
         return String::new();
     }
-    let (documents, are) = (text::count(bad, "document"), if bad == 1 { "is" } else { "are" });
+    let documents = text::count(bad, "document");
+    let are = if bad == 1 { "is" } else { "are" };
     let mut table = Table::new(&["document", "source", "reason"]);
     let samples: Vec<_> =
         findings.iter().flat_map(|finding| &finding.check.unfit_samples).take(SAMPLES_SHOWN).collect();

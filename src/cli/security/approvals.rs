@@ -58,7 +58,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     match verb {
         Verb::List => {
             let rows = admin.plans().await?.plans.into_iter().map(|plan| {
-                let (expires, first) = (show_time_ms(plan.expires_ms), plan.steps.first().map(|step| &step.title));
+                let expires = show_time_ms(plan.expires_ms);
+                let first = plan.steps.first().map(|step| &step.title);
                 [
                     json!(plan.id),
                     json!(plan.state),

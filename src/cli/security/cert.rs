@@ -148,7 +148,8 @@ fn parameters(common_name: &str, hosts: Vec<String>, lifetime: Duration) -> Ende
     let mut params = CertificateParams::new(hosts)?;
     params.distinguished_name = DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, common_name);
-    (params.not_before, params.not_after) = (now - BACKDATED, now + lifetime);
+    params.not_before = now - BACKDATED;
+    params.not_after = now + lifetime;
     Ok(params)
 }
 
@@ -175,7 +176,8 @@ impl Issue {
         if params.not_after < params.not_before + BACKDATED {
             return Err(Stop::error(format!("{} has expired: create a new authority", ca.display())));
         }
-        (params.is_ca, params.key_usages) = (IsCa::ExplicitNoCa, vec![KeyUsagePurpose::DigitalSignature]);
+        params.is_ca = IsCa::ExplicitNoCa;
+        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.use_authority_key_identifier_extension = true;
         let key = new_key()?;
         let certificate = params.signed_by(&key, &Issuer::from_ca_cert_der(&authority, ca_key)?)?;
@@ -183,7 +185,8 @@ impl Issue {
         files::write(&self.out.join(CA_FILE), &(files::read(&ca)? + "\n"), PUBLIC)?;
         files::write(&self.out.join(KEY_FILE), &key.serialize_pem(), PRIVATE)?;
         files::write(&self.out.join(CERTIFICATE_FILE), &certificate.pem(), PUBLIC)?;
-        let (out, until) = (self.out.display(), shown(params.not_after.unix_timestamp()));
+        let out = self.out.display();
+        let until = shown(params.not_after.unix_timestamp());
         report(global, &format!("wrote {CA_FILE}, {CERTIFICATE_FILE} and {KEY_FILE} to {out}, valid until {until}"))
     }
 }

@@ -46,7 +46,8 @@ pub async fn login(Login { user, password_file, new_password }: Login, global: &
 
 /// Runs `trivet logout`.
 pub async fn logout(global: &Global) -> Ended {
-    let (file, token) = (global.identity.login_file()?, global.identity.last_login()?);
+    let file = global.identity.login_file()?;
+    let token = global.identity.last_login()?;
     if token.is_none() {
         return report(global, "no user is logged in");
     }

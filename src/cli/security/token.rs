@@ -57,7 +57,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
         Verb::List => {
             let rows = all(global).await?.tokens.into_iter().map(|token| {
-                let (created, expires) = (show_time_ms(token.created_ms), token.expires_ms.map(show_time_ms));
+                let created = show_time_ms(token.created_ms);
+                let expires = token.expires_ms.map(show_time_ms);
                 [token.name.into(), token.roles.into(), token.user.into(), created.into(), expires.into()]
             });
             list(global, ["name", "roles", "user", "created", "expires"], rows)

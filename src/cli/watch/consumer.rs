@@ -63,7 +63,8 @@ impl Consumer {
 
 /// Waits until a pipe is empty. Fails if its reader ends first.
 async fn emptied(pipe: &AsyncFd<Stdout>) -> io::Result<()> {
-    let (mut pause, mut is_closed) = (PAUSE_FIRST, false);
+    let mut pause = PAUSE_FIRST;
+    let mut is_closed = false;
     while rustix::io::ioctl_fionread(pipe.get_ref())? > 0 {
         if is_closed {
             return Err(io::ErrorKind::BrokenPipe.into());

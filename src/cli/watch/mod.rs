@@ -144,7 +144,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let consumer = Consumer::new(&args.command, checkpoint.is_some())?;
     warn_of_fetches(&client, &args.table).await;
     let format = Format::of(&args, global);
-    let (mut reported_late, mut is_saved) = (false, stored.is_some());
+    let mut reported_late = false;
+    let mut is_saved = stored.is_some();
     while left > 0 {
         let page = followed.next_page().await?;
         if !std::mem::replace(&mut is_saved, true) {

@@ -59,7 +59,8 @@ impl Position {
         if !self.delivered.is_empty() {
             let (old, new): (Vec<Change>, _) =
                 changes.into_iter().partition(|change| self.delivered.contains(&digest(change)));
-            (repeated, changes) = (old, new);
+            repeated = old;
+            changes = new;
         }
         if changes.len() > limit {
             changes.truncate(limit);
@@ -118,7 +119,8 @@ mod tests {
                 let mut left = 1 + below(3);
                 while left > 0 && cursor != [CHANGES; SHARDS] {
                     let shard = below(SHARDS);
-                    let (from, to) = (cursor[shard], CHANGES.min(cursor[shard] + below(8) as u8));
+                    let from = cursor[shard];
+                    let to = CHANGES.min(cursor[shard] + below(8) as u8);
                     cursor[shard] = to;
                     let change = |version: u8| Change {
                         key: vec![shard as u8].into(),

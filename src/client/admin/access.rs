@@ -13,7 +13,8 @@ use crate::channel::Connection;
 ///
 /// Errors: `UNAUTHENTICATED` for a wrong name or password; `RATE_LIMITED` after several of them.
 pub async fn login(endpoints: &[String], tls: Tls, request: LoginRequest, timeout: Duration) -> Result<IssuedToken> {
-    let (credentials, mut first) = (tls.into(), None);
+    let credentials = tls.into();
+    let mut first = None;
     for address in endpoints {
         match Connection::login(address, &credentials, request.clone(), timeout).await {
             Err(error) if error.is_outage() => first = first.or(Some(error)),

@@ -152,7 +152,8 @@ impl Rollback {
     ///
     /// After an error, some keys may have changed. Plan and apply the same rollback again to complete it.
     pub async fn apply(mut self) -> Result<RollbackReport> {
-        let (mut report, mut steps) = (RollbackReport::default(), Vec::new());
+        let mut report = RollbackReport::default();
+        let mut steps = Vec::new();
         while let Some(Difference { key, now, then, .. }) = self.next_difference().await? {
             let test = now.map_or(Test::Absent, |now| Test::Version(now.timestamp));
             // The key is copied, because it would keep its whole page in memory.
@@ -172,7 +173,8 @@ impl Rollback {
     }
 
     async fn write_each(&self, steps: Vec<Step>, report: &mut RollbackReport) -> Result<()> {
-        let (table, to) = (&self.table, self.to);
+        let table = &self.table;
+        let to = self.to;
         let writes = stream::iter(steps).map(|step: Step| async move {
             let steps = [step];
             write(table, to, &steps).await.map(|conflict| (steps, conflict))

@@ -113,7 +113,8 @@ impl Table {
     /// Reads a hot key together with other callers. `None` if this caller must read for itself.
     pub(crate) async fn read_shared(&self, request: &Request, deadline: Instant) -> Option<Result<Response>> {
         let (key, age_max) = sharable(request)?;
-        let (class, user) = (self.origin.class, self.origin.user.as_deref());
+        let class = self.origin.class;
+        let user = self.origin.user.as_deref();
         if self.core.topologies.rules().restrict(&self.name, request, class, user, self.core.clock.wall_ms()) {
             return None;
         }
@@ -146,7 +147,8 @@ impl Table {
         if previous.is_none() {
             ::metrics::gauge!(metrics::HOT_KEYS).increment(1);
         }
-        let (shared, request) = (RoundRead { table: self.clone(), subject, outcome: outcome.clone() }, request.clone());
+        let shared = RoundRead { table: self.clone(), subject, outcome: outcome.clone() };
+        let request = request.clone();
         // The read has its own task, so that it continues if the first caller gives up.
         runtime::spawn(async move {
             let result = shared.read(previous, &request, deadline).await;
@@ -224,7 +226,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn callers_share_a_read_only_if_they_ask_for_the_same() {
         let (node, client) = start(|seen| ok(1, seen)).await;
-        let (table, key) = (client.table("t"), || "k".to_owned());
+        let table = client.table("t");
+        let key = || "k".to_owned();
         assert_eq!(reads_sent(&node, |_| (table.clone(), key())).await, ALONE + 1);
         assert_eq!(reads_sent(&node, |at| (table.clone(), format!("k{at}"))).await, CALLERS);
         assert_eq!(reads_sent(&node, |at| (table.class(Class::ALL[at % 3]), key())).await, ALONE + 3);

@@ -84,7 +84,8 @@ impl Load {
         let timeout_ms = millis(self.caching.load_timeout);
         // The other client's clock may be ahead, so the wait also has a limit by this client's clock.
         let wait_until = clock.now() + self.caching.load_timeout;
-        let (mut pause, mut refused) = (PAUSE_FIRST, 0);
+        let mut pause = PAUSE_FIRST;
+        let mut refused = 0;
         loop {
             let now_ms = clock.wall_ms();
             if let Some(hit) = stored.entry.hit(now_ms) {

@@ -232,7 +232,8 @@ impl Table {
         if age_max < AGE_MIN {
             return self.get_from_cluster(key, level).await;
         }
-        let (place, begun) = ((table, key.clone()), self.core.clock.now());
+        let place = (table, key.clone());
+        let begun = self.core.clock.now();
         let deadline = begun + self.timeout;
         if let Some(answer) = self.find_near(near, &place, age_max) {
             return Ok(answer);

@@ -121,7 +121,8 @@ async fn get(table: &Table, loaded: Result<Option<&'static str>, &'static str>) 
 
 /// Starts a call, and waits until its loader runs. The sender gives the loader its result.
 async fn slow_call(table: &Table) -> (Task<Got>, oneshot::Sender<Option<Bytes>>) {
-    let ((begin, begun), (finish, finished)) = (oneshot::channel(), oneshot::channel());
+    let (begin, begun) = oneshot::channel();
+    let (finish, finished) = oneshot::channel();
     let loader = async move {
         begin.send(()).expect("the test waits");
         finished.await

@@ -44,7 +44,8 @@ impl ChangesBetween {
     ///
     /// Errors: `CURSOR_TRIMMED`; `DEADLINE_EXCEEDED` if no shard makes progress within the timeout of the handle.
     pub async fn next_page(&mut self) -> Result<Option<Vec<Change>>> {
-        let (table, clock) = (&self.table, &self.table.core.clock);
+        let table = &self.table;
+        let clock = &self.table.core.clock;
         let mut progressed = clock.now();
         while !self.is_complete {
             let request = Request::Changes(self.request.clone());
@@ -59,7 +60,8 @@ impl ChangesBetween {
                 let text = format!("a shard of {} returns no further changes: see `trivet cluster status`", table.name);
                 return Err(Error::new(Reason::DeadlineExceeded, text));
             }
-            (self.request.cursor, self.request.after) = (Some(page.cursor), None);
+            self.request.cursor = Some(page.cursor);
+            self.request.after = None;
             // A node of an older release ignores the bound.
             page.changes.retain(|change| Some(change.timestamp) <= self.request.until);
             if !page.changes.is_empty() {

@@ -116,7 +116,8 @@ impl<A: Ask> Following<A> {
     /// Creates a consumer for `request`, whose `wait` is the interval after which a page is returned even without
     /// changes.
     pub fn new(ask: A, clock: Clock, request: ChangesRequest) -> Following<A> {
-        let (pieces, asked) = (Vec::new(), FuturesUnordered::new());
+        let pieces = Vec::new();
+        let asked = FuturesUnordered::new();
         Following { ask, clock, request, layout: None, pieces, asked, first: None, header: None }
     }
 
@@ -217,11 +218,12 @@ impl<A: Ask> Following<A> {
     /// Builds a page of these changes. Its cursor contains the current positions of all ranges.
     fn page(&self, changes: Vec<trivet_base::types::Change>) -> Result<Answer<ChangesPage>> {
         let unbegun = || Error::internal("a page of changes was built before the first response arrived");
-        let (layout, mut header) =
-            (self.layout.as_ref().ok_or_else(unbegun)?, self.header.clone().ok_or_else(unbegun)?);
+        let layout = self.layout.as_ref().ok_or_else(unbegun)?;
+        let mut header = self.header.clone().ok_or_else(unbegun)?;
         let mut pieces: Vec<&Piece> = self.pieces.iter().flatten().collect();
         // A range without a request would miss changes, and one with two requests would report them twice.
-        let (ranges, requests) = (pieces.len(), self.asked.len());
+        let ranges = pieces.len();
+        let requests = self.asked.len();
         assert!(ranges == requests, "{ranges} ranges are followed with {requests} requests");
         pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
         // The page is as old as its oldest range. If the age of any range is unknown, so is that of the page.

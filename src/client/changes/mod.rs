@@ -120,14 +120,16 @@ impl Changes {
 
     /// Resumes after the page that contained this cursor.
     pub fn resume(mut self, cursor: Bytes) -> Changes {
-        (self.request.cursor, self.request.after) = (Some(cursor), None);
+        self.request.cursor = Some(cursor);
+        self.request.after = None;
         self
     }
 
     /// Starts after this version or timestamp instead of now. If the start is older than the history window, the first
     /// page fails with `CURSOR_TRIMMED`.
     pub fn after(mut self, version: Timestamp) -> Changes {
-        (self.request.cursor, self.request.after) = (None, Some(version));
+        self.request.cursor = None;
+        self.request.after = Some(version);
         self
     }
 
@@ -162,7 +164,8 @@ impl Changes {
     /// is fixed soon after this call, and at the latest when the first page is returned. Otherwise it is fixed only
     /// when the first page is read.
     pub fn follow(self) -> Followed {
-        let (core, table) = (self.table.core.clone(), self.table.name.clone());
+        let core = self.table.core.clone();
+        let table = self.table.name.clone();
         let begins_now = self.request.cursor.is_none() && self.request.after.is_none();
         let mut following = Following::new(Questions { table: self.table }, core.clock.clone(), self.request);
         if begins_now && tokio::runtime::Handle::try_current().is_ok() {
@@ -233,9 +236,11 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_write_waits_briefly_until_new_change_consumers_know_their_start_positions() {
-        let (beginnings, table) = (Arc::new(Beginnings::default()), Arc::from("t"));
+        let beginnings = Arc::new(Beginnings::default());
+        let table = Arc::from("t");
         assert!(beginnings.settled("t").now_or_never().is_some(), "nothing to wait for");
-        let (one, other) = (beginnings.begin(&table), beginnings.begin(&table));
+        let one = beginnings.begin(&table);
+        let other = beginnings.begin(&table);
         assert!(beginnings.settled("other").now_or_never().is_some(), "another table");
         let mut write = Box::pin(beginnings.settled("t"));
         assert!(futures::poll!(&mut write).is_pending());

@@ -312,14 +312,16 @@ impl Kv for SharedState {
         stream: Message<Streaming<v1::PipelineRequest>>,
     ) -> Result<Reply<Self::PipelineStream>, Status> {
         let (answers, outgoing) = mpsc::unbounded_channel();
-        let (state, mut stream) = (self.clone(), stream.into_inner());
+        let state = self.clone();
+        let mut stream = stream.into_inner();
         trivet_base::runtime::spawn(async move {
             while let Some(Ok(message)) = stream.next().await {
                 state.messages.lock().push(message.calls.len());
                 let mut ready = Vec::new();
                 for call in message.calls {
                     let call = wire::call(call, &Limits::default());
-                    let (id, single) = (call.id, call.single);
+                    let id = call.id;
+                    let single = call.single;
                     let act = match call.question {
                         Ok((table, request)) => state.act(Seen {
                             table,

@@ -234,7 +234,8 @@ impl Flight {
         state.begin_stream(self.clock.now());
         let lingering = state.taker.take();
         let lost = state.remove(|waiter, _| waiter.sent.is_some());
-        let (left, queued) = (state.waiters.len(), state.queued);
+        let left = state.waiters.len();
+        let queued = state.queued;
         assert!(left == queued, "{left} calls are left after a stream broke, but {queued} count as queued");
         drop(state);
         if let Some(lingering) = lingering {
@@ -342,7 +343,10 @@ impl State {
 
     /// Asserts that the counters agree with the calls. Wrong counters would refuse calls with `OVERLOADED` forever.
     fn assert_counts(&self) {
-        let (queued, waiters, entries, bytes) = (self.queued, self.waiters.len(), self.queue.len(), self.queue.bytes());
+        let queued = self.queued;
+        let waiters = self.waiters.len();
+        let entries = self.queue.len();
+        let bytes = self.queue.bytes();
         assert!(
             queued <= waiters.min(entries),
             "{queued} calls count as queued, but there are {waiters} callers and {entries} queue entries"
@@ -456,7 +460,9 @@ impl Stream for Calls {
         let waiters = &state.waiters;
         state.queue.drop_abandoned(|id| waiters.contains_key(key(id)));
         let mut calls = Vec::with_capacity(state.queue.len().min(FLUSH_CALLS_MAX));
-        let (mut bytes, mut refused, mut expired) = (0, Vec::new(), Vec::new());
+        let mut bytes = 0;
+        let mut refused = Vec::new();
+        let mut expired = Vec::new();
         while calls.len() < FLUSH_CALLS_MAX
             && let Some(weight) = state.queue.next_weight(state.working, now)
             && (calls.is_empty() || bytes + weight <= FLUSH_BYTES_MAX)
@@ -690,7 +696,8 @@ mod tests {
             let deadline = clock.now() + Duration::from_millis(millis);
             flight.submit(v1::Call::default(), 10, false, deadline, Rank::new(Class::Normal, 0)).expect("accepted")
         };
-        let (abandoned, kept) = ([one(1_000), one(1_000)], [one(60_000), one(60_000)]);
+        let abandoned = [one(1_000), one(1_000)];
+        let kept = [one(60_000), one(60_000)];
         let sent = take(&mut calls).expect("a message");
         assert_eq!(sent.len(), 2);
         flight.sweep(clock.now() + Duration::from_secs(2));

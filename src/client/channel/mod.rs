@@ -132,7 +132,9 @@ impl Connection {
         clock: Clock,
     ) -> Connection {
         let link = Arc::new(Link::new(address.into(), clock, meant, credentials, rules));
-        let (started, latency_us, drawn) = (AtomicBool::new(false), AtomicU64::new(0), AtomicU64::new(0));
+        let started = AtomicBool::new(false);
+        let latency_us = AtomicU64::new(0);
+        let drawn = AtomicU64::new(0);
         Connection { handle: Arc::new(Handle { link, started, latency_us, drawn }) }
     }
 

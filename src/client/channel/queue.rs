@@ -81,7 +81,8 @@ impl Queue {
 
     /// Begins a new stream.
     pub(super) fn reset(&mut self, now: Instant) {
-        (self.window, self.opened) = (Window::FIRST, now);
+        self.window = Window::FIRST;
+        self.opened = now;
     }
 
     /// Removes the oldest calls while `waits` says that their callers have left.

@@ -75,7 +75,8 @@ async fn concurrent_calls_share_messages() {
     let (connection, clock) = connect(&node);
     connection.call("t", &get("warm"), within(&clock, 5_000), false).await.expect("answered");
     let calls = (0..200).map(|_| {
-        let (connection, deadline) = (connection.clone(), within(&clock, 5_000));
+        let connection = connection.clone();
+        let deadline = within(&clock, 5_000);
         trivet_base::runtime::spawn(async move {
             for _ in 0..10 {
                 connection.call("t", &put("k"), deadline, false).await.expect("answered");
@@ -114,7 +115,8 @@ async fn an_unanswered_call_fails_by_its_deadline_and_the_node_becomes_unhealthy
     let node = FakeNode::start(|_| Act::Hang);
     let (connection, clock) = connect(&node);
     let begun = clock.now();
-    let (read, write) = (get("k"), put("k"));
+    let read = get("k");
+    let write = put("k");
     let (read, write) = tokio::join!(
         connection.call("t", &read, within(&clock, 200), false),
         connection.call("t", &write, within(&clock, 200), false),
@@ -153,7 +155,8 @@ async fn a_broken_stream_makes_writes_undetermined_and_is_reopened() {
         _ => Act::Answer(Ok(plain_answer(header(1, 1), &seen.request))),
     });
     let (connection, clock) = connect(&node);
-    let (read, write) = (get("k"), put("k"));
+    let read = get("k");
+    let write = put("k");
     let (read, write) = tokio::join!(
         connection.call("t", &read, within(&clock, 5_000), false),
         connection.call("t", &write, within(&clock, 5_000), false),
@@ -225,7 +228,8 @@ async fn a_quick_answer_overtakes_a_slow_one() {
     let (connection, clock) = connect(&node);
     let begun = clock.now();
     let took = |key| {
-        let (connection, clock) = (connection.clone(), clock.clone());
+        let connection = connection.clone();
+        let clock = clock.clone();
         async move {
             connection.call("t", &get(key), within(&clock, 5_000), false).await.expect("answered");
             clock.now() - begun

@@ -79,7 +79,8 @@ mod tests {
 
     #[test]
     fn one_read_per_second_tries_a_failed_shard() {
-        let (outages, now) = (Outages::default(), Clock::system().now());
+        let outages = Outages::default();
+        let now = Clock::system().now();
         let may_try = |after| outages.may_try(Need::Leader, now + after);
         let note = |reason| {
             let result = Err::<(), _>(Error::new(reason, "for a test"));

@@ -88,7 +88,8 @@ pub enum CheckedOut {
 impl Checkout {
     /// A checkout without own fields, debit or jobs.
     pub fn of(order: NewOrder) -> Checkout {
-        let (fields, debit) = (OwnFields::default(), Amount::default());
+        let fields = OwnFields::default();
+        let debit = Amount::default();
         Checkout { order, fields, debit, pay_within: PAY_WITHIN_DEFAULT, jobs: Vec::new() }
     }
 
@@ -138,7 +139,8 @@ impl Orders {
     }
 
     async fn check_out(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {
-        let (new, taken) = (&checkout.order, Taken::of(&checkout.order.submission, checkout.debit));
+        let new = &checkout.order;
+        let taken = Taken::of(&checkout.order.submission, checkout.debit);
         // A commit creates missing queues. So fail before it if the cluster is not set up for checkouts.
         if self.client.locate(PRODUCT_STOCK, b"").is_none() {
             self.table(PRODUCT_STOCK).get(new.submission.items[0].product_id.clone()).await?;

@@ -250,7 +250,10 @@ impl From<Change> for v1::OrderChange {
 
 impl From<Order> for v1::Order {
     fn from(mut order: Order) -> v1::Order {
-        let (credit, refunded, step, changes) = (order.credit(), order.refunded(), order.step(), order.changes());
+        let credit = order.credit();
+        let refunded = order.refunded();
+        let step = order.step();
+        let changes = order.changes();
         order.fields.remove(CHANGES_FIELD);
 
         let items = order.items.into_iter().enumerate().map(|(index, item)| v1::Item {
@@ -297,7 +300,9 @@ impl Responds<v1::CheckoutResponse> for CheckedOut {
             CheckedOut::Ordered(created) => {
                 let Created { found: Found { order, version, archived }, duplicate } = *created;
                 response.order = Some(order.into());
-                (response.version, response.duplicate, response.archived) = (version.0, duplicate, archived);
+                response.version = version.0;
+                response.duplicate = duplicate;
+                response.archived = archived;
             }
             CheckedOut::Short { product_id, wanted, available } => {
                 response.shortage = Some(v1::Shortage { product_id, wanted, available });

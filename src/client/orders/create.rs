@@ -190,7 +190,8 @@ impl Orders {
         self.check_submission(new, fields).await?;
         self.require_order_changes("credit notes").await?;
 
-        let (mut new, mut fields) = (new.clone(), fields.clone());
+        let mut new = new.clone();
+        let mut fields = fields.clone();
         fields.set(CREDIT_FIELD, &std::mem::take(&mut new.submission.amount))?;
         self.submit(&new, &fields).await
     }
@@ -358,7 +359,9 @@ fn checked(answer: Answer<Found>, reservation: &Reservation) -> Result<Answer<Fo
 
 /// Whether a rule restricts this caller's writes to a table, but not its reads.
 fn only_writes_are_limited(table: &Table, key: &Bytes) -> bool {
-    let (class, user, now_ms) = (table.origin.class, table.origin.user.as_deref(), table.core.clock.wall_ms());
+    let class = table.origin.class;
+    let user = table.origin.user.as_deref();
+    let now_ms = table.core.clock.wall_ms();
     let restricts =
         |request: Request| table.core.topologies.rules().restrict(&table.name, &request, class, user, now_ms);
     let read = || Read { keys: vec![key.clone()], level: ReadLevel::Linearizable, any_replica: false };

@@ -10,7 +10,8 @@ use super::own_fields::{CREDIT_FIELD, FIXED};
 /// The first difference that matters between a view and the `needed` definition, in words. `definition` is the view's
 /// canonical JSON, and `sources` are the current names of its sources, which may have been renamed.
 pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> Option<String> {
-    let (needed, found) = (parse(needed), serde_json::from_str::<Value>(definition).unwrap_or_default());
+    let needed = parse(needed);
+    let found = serde_json::from_str::<Value>(definition).unwrap_or_default();
     let other = |field: &str| Some(format!("has another definition than orders need (`{field}` differs)"));
     if needed["kind"] != found["kind"] {
         return other("kind");

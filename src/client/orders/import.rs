@@ -94,7 +94,8 @@ impl Orders {
     pub async fn import(&self, documents: &[Bytes]) -> Result<Vec<Imported>> {
         check_count(documents.len())?;
         let now_ms = self.clock.wall_ms();
-        let (mut valid, mut rejected) = (Vec::new(), Vec::new());
+        let mut valid = Vec::new();
+        let mut rejected = Vec::new();
         for (index, document) in documents.iter().enumerate() {
             match CheckedImport::new(document.clone(), now_ms) {
                 Ok(checked) => valid.push(checked),
@@ -115,7 +116,8 @@ impl Orders {
     pub async fn import_checked(&self, orders: &[CheckedImport]) -> Result<Vec<ImportOutcome>> {
         check_count(orders.len())?;
         // The request ids contain the time before step 1, so shards reject a write that could outlive a fence.
-        let (client, issued_ms) = (random_u64(), self.clock.wall_ms());
+        let client = random_u64();
+        let issued_ms = self.clock.wall_ms();
         let ids: Vec<Bytes> = orders.iter().map(|checked| keys::order(&checked.order.order_id)).collect();
         let copies = self.table(ORDERS_ARCHIVE).batch_get(&ids).await.map_err(hint)?;
 
@@ -149,8 +151,10 @@ impl Orders {
         request: RequestId,
     ) -> Result<ImportOutcome> {
         let CheckedImport { document, order, reservation } = checked;
-        let (id, business_key) = (&order.order_id, &order.business_key);
-        let (key, value) = (keys::reservation(business_key), reservation.clone());
+        let id = &order.order_id;
+        let business_key = &order.business_key;
+        let key = keys::reservation(business_key);
+        let value = reservation.clone();
         if let Some(current) = self.put_key(key.clone(), value.clone(), None).await? {
             let taken: Reservation = document::decode(ORDER_KEYS, &current.value)?;
             if taken.order_id != *id {

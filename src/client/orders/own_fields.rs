@@ -49,7 +49,8 @@ impl OwnFields {
     /// Errors: `INVALID_REQUEST`.
     pub fn parse(object: &str) -> Result<OwnFields> {
         serde_json::from_str(object).map_err(|error| {
-            let (line, column) = (error.line(), error.column());
+            let line = error.line();
+            let column = error.column();
             Error::invalid(format!(
                 r#"the own fields are not a JSON object (line {line}, column {column}): write {{"currency": "EUR"}}"#
             ))
@@ -207,7 +208,8 @@ fn check_bytes(what: &str, bytes: usize, bytes_max: usize) -> Result<()> {
 
 /// Removes the white space outside of strings. So the layout does not make a repeated submission differ.
 fn without_blanks(json: &str) -> String {
-    let (mut in_string, mut escaped) = (false, false);
+    let mut in_string = false;
+    let mut escaped = false;
     let is_kept = |character: &char| {
         in_string ^= *character == '"' && !escaped;
         escaped = *character == '\\' && !escaped;
@@ -223,7 +225,9 @@ fn with_sorted_fields(json: &str) -> String {
     }
     // For each open object or list: the text up to its opening bracket, and its complete members.
     let mut open: Vec<(String, Vec<String>)> = Vec::new();
-    let (mut text, mut in_string, mut escaped) = (String::new(), false, false);
+    let mut text = String::new();
+    let mut in_string = false;
+    let mut escaped = false;
     for character in json.chars() {
         in_string ^= character == '"' && !escaped;
         escaped = character == '\\' && !escaped;

@@ -151,7 +151,8 @@ impl Orders {
         let Some(row) = self.taken(order_id).await.map_err(checkout_hint)? else { return Ok(Expired::Unchanged) };
         let mut status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
         if status == Status::AwaitingPayment {
-            let (note, request_id) = ("not paid in time".to_owned(), format!("{WHO}-{:016x}", random_u64()));
+            let note = "not paid in time".to_owned();
+            let request_id = format!("{WHO}-{:016x}", random_u64());
             let step = Move { to: Status::Cancelled, who: WHO.to_owned(), note, request_id };
             let params = TransitionParams { order_id: order_id.to_owned(), step, if_version: None };
             let Err(error) = self.transition(&params).await else { return Ok(Expired::Cancelled) };

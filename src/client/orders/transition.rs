@@ -238,7 +238,9 @@ impl Orders {
         value: Bytes,
         step: Option<&Step>,
     ) -> Result<Answer<Outcome>> {
-        let (key, test, action) = (keys::order(id), Test::Version(version), Action::Put { value, ttl_ms: None });
+        let key = keys::order(id);
+        let test = Test::Version(version);
+        let action = Action::Put { value, ttl_ms: None };
         if step.is_some_and(|step| step.to == Status::Cancelled)
             && let Some(taken) = self.taken(id).await?
         {

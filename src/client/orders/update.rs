@@ -116,7 +116,8 @@ impl Update {
         next.fields.merge(&self.fields)?;
 
         let Update { request_id, who, note, to, refund, fields, .. } = self.clone();
-        let (at_ms, request_owner) = (at_ms.max(next.updated_ms), owner.map(str::to_owned));
+        let at_ms = at_ms.max(next.updated_ms);
+        let request_owner = owner.map(str::to_owned);
         next.record(&Change { at_ms, who, note, request_id, to, refund, fields, request_owner })?;
         Ok(next)
     }

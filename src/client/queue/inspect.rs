@@ -112,7 +112,8 @@ impl Queue {
     }
 
     async fn count_lane(&self, lane: Lane, limit: u64) -> Result<Counts> {
-        let (head, now_ms) = (self.start(lane).await?.head, self.now_ms());
+        let head = self.start(lane).await?.head;
+        let now_ms = self.now_ms();
         let [first, later, end] = [head.from, Position::at(now_ms + 1), Position::at(NEVER_MS)].map(|at| lane.due(&at));
         let ranges = [(first, later.clone()), (later, end), dead_range(lane, None)];
         let mut counts = Counts::default();
@@ -142,7 +143,9 @@ impl Queue {
         if !(1..=DEAD_PAGE_MAX).contains(&limit) {
             return Err(Error::invalid(format!("list 1 to {DEAD_PAGE_MAX} dead letters at a time")));
         }
-        let (mut keys, mut bytes, mut next) = (Vec::<String>::new(), 0, None);
+        let mut keys = Vec::<String>::new();
+        let mut bytes = 0;
+        let mut next = None;
         let first = after.map_or(Lane(0), Lane::of);
         'lanes: for lane in (first.0..LANES).map(Lane) {
             let (from, to) = dead_range(lane, after.filter(|_| lane == first));

@@ -81,7 +81,9 @@ impl NewJob {
             return Err(Error::invalid("a job needs at least one attempt"));
         }
         check_priority(priority)?;
-        let (state, due_ms, error) = (State::Waiting, now_ms + delay_ms(delay)?, String::new());
+        let state = State::Waiting;
+        let due_ms = now_ms + delay_ms(delay)?;
+        let error = String::new();
         Ok(Job { key, body, state, due_ms, attempts: 0, attempts_max, error, token: 0, priority, row: None })
     }
 }

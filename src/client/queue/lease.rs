@@ -84,7 +84,8 @@ impl Leases {
     /// Acquires a lease for the time `lasts`. If another caller holds it, waits up to `wait`, at most a day. After an
     /// unknown outcome, the lease may be busy until that time has passed.
     pub async fn acquire(&self, name: &str, holder: &str, lasts: Duration, wait: Duration) -> Result<Acquired> {
-        let (key, ttl_ms) = (key_of(name)?, lease_ms(lasts)?);
+        let key = key_of(name)?;
+        let ttl_ms = lease_ms(lasts)?;
         check_name("the name of a holder", holder)?;
         let until = self.rows.clock().now() + wait.min(LEASE_MAX);
         let value = rows::to_json(&Stored { holder: holder.to_owned(), token: None });
@@ -92,7 +93,8 @@ impl Leases {
         loop {
             let outcome = self.rows.creating(|| self.rows.write(write.clone())).await?;
             if outcome.applied {
-                let (token, expires_ms) = (outcome.timestamp.0, outcome.timestamp.millis() + ttl_ms);
+                let token = outcome.timestamp.0;
+                let expires_ms = outcome.timestamp.millis() + ttl_ms;
                 return Ok(Acquired::Granted(Lease { name: name.into(), holder: holder.into(), token, expires_ms }));
             }
             let mut held = outcome.observed.and_then(|observed| observed.current);
@@ -159,7 +161,8 @@ impl Leases {
                 .await;
                 match renewed {
                     Some(Ok(until)) => {
-                        (safe_until, pause) = (until, lasts / RENEWALS);
+                        safe_until = until;
+                        pause = lasts / RENEWALS;
                         renewals.send_replace(until);
                     }
                     Some(Err(error)) if !is_temporary(&error) => return error,
@@ -213,8 +216,8 @@ fn key_of(name: &str) -> Result<Bytes> {
 
 /// A write that applies only if the key still has the row `old`.
 fn replace(key: &Bytes, old: Option<&Versioned>, action: Action) -> Write {
-    let (conditions, operations) =
-        (vec![rows::unchanged(key.clone(), old)], vec![Operation { key: key.clone(), action }]);
+    let conditions = vec![rows::unchanged(key.clone(), old)];
+    let operations = vec![Operation { key: key.clone(), action }];
     Write { request: None, conditions, operations }
 }
 

@@ -104,7 +104,8 @@ impl Receiver {
 
     /// Like [`Receiver::next`], but leases nothing while `is_paused` returns true. It is asked right before each lease.
     pub async fn next_unless(&mut self, wait: Duration, is_paused: impl Fn() -> bool) -> Result<Option<Vec<Job>>> {
-        let (queue, Credit { unused, closed }) = (&self.queue, &self.credit);
+        let queue = &self.queue;
+        let Credit { unused, closed } = &self.credit;
         let until = queue.rows.clock().now() + wait.min(LEASE_MAX);
         while !closed.is_cancelled() && queue.rows.clock().now() < until {
             // Only a receiver with credit may claim a lane, because the other workers of the handle then skip it.

@@ -172,7 +172,9 @@ pub(super) fn decode(key: &str, row: Versioned) -> Result<Job> {
 /// job's row.
 pub(super) fn step(write: &mut Write, old: Option<&Job>, new: &Job) -> Bytes {
     let Job { state, due_ms, attempts, attempts_max, priority, .. } = *new;
-    let (bytes, token, error) = (new.body.len() as u32, Some(new.token).filter(|token| *token != 0), new.error.clone());
+    let bytes = new.body.len() as u32;
+    let token = Some(new.token).filter(|token| *token != 0);
+    let error = new.error.clone();
     let summary = to_json(&Summary { state, due_ms, attempts, attempts_max, bytes, token, error, priority });
     let value = Bytes::from([&summary[..], b"\n", &new.body].concat());
     let ttl_ms = state.is_final().then_some(DONE_KEPT.as_millis() as u64);
@@ -242,7 +244,8 @@ mod tests {
         let mut write = Write::default();
         let value = step(&mut write, None, &waiting);
         let keys: Vec<&Bytes> = write.operations.iter().map(|operation| &operation.key).collect();
-        let (copy, due) = ("priority/{6}7/001700000000000/123456789", "due/{6}001700000000000/123456789");
+        let copy = "priority/{6}7/001700000000000/123456789";
+        let due = "due/{6}001700000000000/123456789";
         assert_eq!(keys, ["job/{6}123456789", copy, "stamp/{6}", due]);
         assert!(value.ends_with(b"\"bytes\":0,\"priority\":7}\n"), "{value:?}");
     }

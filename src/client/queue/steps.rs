@@ -139,7 +139,8 @@ impl Queue {
         let decide = |job: &Job, _: u64| {
             let remedy = match job.state {
                 State::Waiting => {
-                    let (due_ms, priority) = (due_ms.unwrap_or(job.due_ms), change.priority.unwrap_or(job.priority));
+                    let due_ms = due_ms.unwrap_or(job.due_ms);
+                    let priority = change.priority.unwrap_or(job.priority);
                     return Ok(Some(Job { due_ms, priority, ..job.clone() }).filter(|new| new != job));
                 }
                 State::Leased => "wait for the end of its attempt",

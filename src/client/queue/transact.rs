@@ -227,7 +227,8 @@ impl<'a> Plan<'a> {
     fn settle(&mut self, transaction: &Transaction, outcome: &mut Outcome) -> Result<bool> {
         outcome.integers.truncate(transaction.operations.len());
         let Some(observed) = &mut outcome.observed else { return Ok(true) };
-        let (jobs, lanes) = (self.jobs.len(), self.lanes.len());
+        let jobs = self.jobs.len();
+        let lanes = self.lanes.len();
         match (observed.condition as usize).checked_sub(transaction.conditions.len()) {
             None => {}
             Some(job) if job < jobs => observed.condition += transaction.operations.len() as u32,

@@ -66,7 +66,8 @@ impl Queue {
         schedule: Schedule,
         mut start: Option<Start>,
     ) -> Result<Option<u64>> {
-        let (mut conflicts, mut rows_max) = (0, taking.left.jobs);
+        let mut conflicts = 0;
+        let mut rows_max = taking.left.jobs;
         for _ in 0..VISITS_MAX {
             match self.visit(schedule, start.take(), taking, rows_max).boxed().await? {
                 Visit::Made { jobs, next_ms } => {
@@ -103,7 +104,8 @@ impl Queue {
 
     /// Examines up to `rows_max` due rows of a schedule, and leases those of their jobs that fit into the take.
     async fn visit(&self, schedule: Schedule, start: Option<Start>, taking: &Taking, rows_max: usize) -> Result<Visit> {
-        let (Schedule { lane, priority }, portion) = (schedule, taking.left);
+        let Schedule { lane, priority } = schedule;
+        let portion = taking.left;
         let Start { head, floor, .. } = match start {
             Some(start) => start,
             None => self.start(lane).await?,
@@ -114,7 +116,9 @@ impl Queue {
 
         let now_ms = self.now_ms();
         let leased_from_ms = now_ms.max(floor.0);
-        let (mut write, mut leased, mut taken) = (Write::default(), Vec::new(), 0);
+        let mut write = Write::default();
+        let mut leased = Vec::new();
+        let mut taken = 0;
         for (position, row) in due.into_iter().zip(found) {
             if leased.len() == portion.jobs {
                 rest = position;
@@ -140,7 +144,8 @@ impl Queue {
                 }
             }
         }
-        let (next_ms, leased_until_ms) = (rest.due_ms, leased_from_ms + portion.lease_ms);
+        let next_ms = rest.due_ms;
+        let leased_until_ms = leased_from_ms + portion.lease_ms;
         let (moved, raised) = head.after(floor, Scanned { priority, rest, taken, leased_until_ms, now_ms, shard_ms });
         write.operations.extend((moved != head).then(|| moved.put(lane)));
         write.operations.extend((raised != floor).then(|| raised.put(lane)));
@@ -166,7 +171,8 @@ impl Queue {
         let end = Position::at(now_ms + RECHECK_MS).max(from.clone());
         let bounds = ScanBounds::Range(Some(schedule.key(&from)), Some(schedule.key(&end)));
         let mut request = ScanRequest { bounds, rows_max: portion.jobs + 1, ..ScanRequest::default() };
-        let (mut due, mut bytes) = (Vec::new(), 0);
+        let mut due = Vec::new();
+        let mut bytes = 0;
         loop {
             let page = self.rows.page(request.clone()).await?;
             let shard_ms = page.header.as_of.millis();

@@ -91,7 +91,8 @@ impl Timetable {
         let Some(lane) = Lane::all_from(notes.turn).find(|lane| !waits.contains(&notes.due_ms[lane.0])) else {
             return Err(Duration::from_millis(notes.due_ms.iter().min().map_or(0, |first| first - now_ms)));
         };
-        (notes.due_ms[lane.0], notes.turn) = (now_ms + RECHECK_MS, lane.0 + 1);
+        notes.due_ms[lane.0] = now_ms + RECHECK_MS;
+        notes.turn = lane.0 + 1;
         Ok(lane)
     }
 

@@ -109,7 +109,8 @@ impl Queue {
 
     /// Runs one fetch loop: it fetches one batch at a time, and handles up to `places` jobs concurrently.
     async fn run(&self, work: &Work, places: usize, handler: Handler<'_, '_>) -> Result<()> {
-        let (mut running, mut result) = (FuturesUnordered::new(), Ok(()));
+        let mut running = FuturesUnordered::new();
+        let mut result = Ok(());
         while !work.stop.is_cancelled() {
             if running.len() == places {
                 running.next().await;
@@ -134,7 +135,9 @@ impl Queue {
     }
 
     async fn handle(&self, job: Job, work: &Work, handler: Handler<'_, '_>) {
-        let (delivery, mut receipt, due_ms) = ((job.key.clone(), job.token), job.receipt(), job.due_ms);
+        let delivery = (job.key.clone(), job.token);
+        let mut receipt = job.receipt();
+        let due_ms = job.due_ms;
         self.held.lock().insert(delivery.clone());
         let (renewals, receiver) = watch::channel(self.limit(due_ms, work.lease));
         let handled = tokio::select! {
@@ -152,7 +155,8 @@ impl Queue {
     /// Reports a result, and repeats that during an outage.
     async fn report(&self, receipt: &Receipt, handled: &Handled, work: &Work) {
         let clock = self.rows.clock();
-        let (until, mut left) = (clock.now() + REPORT_TIMEOUT, REPORTS_WHILE_STOPPING_MAX);
+        let until = clock.now() + REPORT_TIMEOUT;
+        let mut left = REPORTS_WHILE_STOPPING_MAX;
         loop {
             let reported = match handled {
                 Handled::Done => self.ack(receipt).await,
@@ -180,7 +184,8 @@ impl Queue {
             sleep(self.left(due_ms, lease).saturating_sub(lease - lease / RENEWALS)).await;
             match self.renew(receipt, lease).await {
                 Ok(job) => {
-                    (*receipt, due_ms) = (job.receipt(), job.due_ms);
+                    *receipt = job.receipt();
+                    due_ms = job.due_ms;
                     renewals.send_replace(self.limit(due_ms, lease));
                 }
                 Err(error) if is_temporary(&error) => sleep(RETRY_AFTER.min(lease / RENEWALS)).await,

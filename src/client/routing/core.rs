@@ -88,14 +88,19 @@ impl Drop for Core {
 
 impl Core {
     pub(crate) fn new(topologies: Arc<Topologies>, options: Options, clock: Clock) -> Core {
-        let (ratio, now) = (RETRY_PERCENT / 100.0, clock.now());
+        let ratio = RETRY_PERCENT / 100.0;
+        let now = clock.now();
         let budget = Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now));
         let refused = Class::ALL
             .map(|_| Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now).with_gain(REFUSED_RETRIES_PER_SECOND)));
-        let (client, sequence, drawn) = (random_u64(), AtomicU64::new(1), AtomicU64::new(0));
+        let client = random_u64();
+        let sequence = AtomicU64::new(1);
+        let drawn = AtomicU64::new(0);
         let near =
             Some(options.near_cache_bytes).filter(|bytes| *bytes > 0).map(|bytes| Near::new(bytes, clock.clone()));
-        let (beginnings, hot, flights) = (Arc::default(), Hot::new(), Flights::default());
+        let beginnings = Arc::default();
+        let hot = Hot::new();
+        let flights = Flights::default();
         let window = UnaryWindow::new();
         Core {
             topologies,
@@ -333,7 +338,8 @@ impl Core {
         let map = self.topologies.current();
         let connection = map.as_ref().and_then(|map| map.nodes.get(&node));
         if let Some(connection) = connection.filter(|connection| connection.is_healthy()) {
-            (target.node, target.connection) = (node, connection.clone());
+            target.node = node;
+            target.connection = connection.clone();
         }
     }
 

@@ -101,7 +101,8 @@ impl KnownRules {
         if known.applied.is_empty() {
             return manner;
         }
-        let (call, now_ms) = (facts(table, request, class, user), now_ms());
+        let call = facts(table, request, class, user);
+        let now_ms = now_ms();
         for (_, rule) in known.applied.iter().filter(|(name, rule)| rule.concerns(name, &call, now_ms)) {
             manner.class = manner.class.max(rule.class);
             manner.fallback |= rule.fallback;

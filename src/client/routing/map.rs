@@ -100,7 +100,8 @@ impl Pool {
             return connection.clone();
         }
         let address: Arc<str> = address.into();
-        let (meant, rules) = (self.meant.clone(), self.rules.clone());
+        let meant = self.meant.clone();
+        let rules = self.rules.clone();
         let connection =
             Connection::meant_for(meant, self.credentials.clone(), rules, address.clone(), self.clock.clone());
         connections.insert(address, connection.clone());

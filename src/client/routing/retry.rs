@@ -384,7 +384,8 @@ mod tests {
         assert!(matches!(late, Next::Fail(reported) if reported.reason == Reason::NotReady));
         let too_late_after_the_pause = judge(&mut case, Reason::NoQuorum, 4_895);
         assert!(matches!(too_late_after_the_pause, Next::Fail(reported) if reported.reason == Reason::NoQuorum));
-        let (now, short) = (case.now, Duration::from_millis(50));
+        let now = case.now;
+        let short = Duration::from_millis(50);
         assert!(!Trouble::new(true, now, now + short).is_late(now + Duration::from_millis(44)));
         assert!(Trouble::new(true, now, now + short).is_late(now + Duration::from_millis(46)));
     }

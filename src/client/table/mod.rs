@@ -51,7 +51,8 @@ impl Table {
     pub(super) fn new(core: Arc<Core>, name: Arc<str>, session: Option<Arc<Seen>>, origin: Origin) -> Table {
         let timeout = origin.timeout.unwrap_or(core.options.deadline);
         let read_from = core.options.read_from;
-        let (level, fallback) = (ReadLevel::default(), Fallback::default());
+        let level = ReadLevel::default();
+        let fallback = Fallback::default();
         Table {
             core,
             name,
@@ -211,7 +212,8 @@ impl Table {
             while values.len() < group.len() {
                 let wanted: Vec<Bytes> = group[values.len()..].iter().map(|&at| keys[at].clone()).collect();
                 let anchor = wanted[0].clone();
-                let (level, any_replica) = (self.level_for(&anchor), self.any_replica());
+                let level = self.level_for(&anchor);
+                let any_replica = self.any_replica();
                 let request = Request::Read(Read { keys: wanted, level, any_replica });
                 match self.values(&request, &anchor).await {
                     Ok(found) => values.extend(found),

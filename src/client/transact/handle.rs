@@ -107,7 +107,8 @@ impl Tx {
             Bound::Excluded(limit) => Some(limit.saturating_add(inwards)),
             Bound::Unbounded => None,
         };
-        let (min, max) = (limit(bounds.start_bound(), 1), limit(bounds.end_bound(), -1));
+        let min = limit(bounds.start_bound(), 1);
+        let max = limit(bounds.end_bound(), -1);
         self.increment_with(table, key, delta, Counter { min, max, ttl: None });
     }
 

@@ -172,7 +172,8 @@ impl FollowedTransactions {
         let changes_wait = self.merger.newest().is_some_and(|newest| newest > self.advanced);
         let every = if changes_wait { REPORT_EVERY } else { IDLE_SNAPSHOT_EVERY };
         if self.advancing.is_none() && self.client.clock().now() >= self.advanced_at + every {
-            let (client, tables) = (self.client.clone(), self.merger.tables().to_vec());
+            let client = self.client.clone();
+            let tables = self.merger.tables().to_vec();
             let snapshot = async move {
                 let names: Vec<&str> = tables.iter().map(Arc::as_ref).collect();
                 client.snapshot(&names).await

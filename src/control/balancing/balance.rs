@@ -120,7 +120,8 @@ impl Balancer {
 
     /// Plans and begins the next steps. Returns true if nothing is left to do.
     async fn look(&self, planner: &mut Planner) -> Result<bool> {
-        let (writer, node) = (&*self.writer, self.writer.node());
+        let writer = &*self.writer;
+        let node = self.writer.node();
         let directory = node.directory();
         if directory.cluster().is_none() {
             return Ok(true);

@@ -96,7 +96,9 @@ fn groups(
     };
     let shards = picture.shards.iter().filter_map(|entry| {
         let row = directory.shard(entry.shard)?;
-        let (carrier, epoch, has_left) = (row.carrier, row.epoch, row.generation > 0);
+        let carrier = row.carrier;
+        let epoch = row.epoch;
+        let has_left = row.generation > 0;
         Some(Shard { group: group(row), carrier, epoch, has_left, bytes: entry.bytes, load: entry.load })
     });
     let carriers = directory.carriers().map(|row| {

@@ -86,7 +86,8 @@ impl Measurements {
 
     /// Requests per second to a shard's leader, smoothed. Stores the leader's counter for the next call.
     pub fn rate(&mut self, shard: &ShardDescriptor, leader: NodeId, report: &ShardReport, now: Instant) -> f64 {
-        let (requests, end) = (report.requests, &shard.end);
+        let requests = report.requests;
+        let end = &shard.end;
         let fresh = || Rate { leader, requests, at: now, per_second: 0.0, measured: 0.0, end: end.clone() };
         let rate = self.rates.entry(shard.id).or_insert_with(fresh);
         let passed = now.saturating_duration_since(rate.at).as_secs_f64();
@@ -95,13 +96,18 @@ impl Measurements {
         } else if rate.leader != leader || requests < rate.requests {
             // Another replica leads, with a counter of its own, or the leader restarted. The known rate of the shard
             // stays valid for now.
-            (rate.leader, rate.requests, rate.at) = (leader, requests, now);
+            rate.leader = leader;
+            rate.requests = requests;
+            rate.at = now;
         } else if passed >= RATE_AFTER {
             let seen = (requests - rate.requests) as f64 / passed;
             let kept = RATE_KEPT.powf(passed);
-            let (old, new) = (kept * rate.measured, 1.0 - kept);
+            let old = kept * rate.measured;
+            let new = 1.0 - kept;
             rate.per_second = (old * rate.per_second + new * seen) / (old + new);
-            (rate.requests, rate.at, rate.measured) = (requests, now, old + new);
+            rate.requests = requests;
+            rate.at = now;
+            rate.measured = old + new;
         }
         rate.per_second
     }

@@ -76,7 +76,8 @@ impl Growth {
         if slopes[1] <= 0.0 {
             return None;
         }
-        let (growth, last) = (slopes[slopes.len() / 2], self.spans.back()?);
+        let growth = slopes[slopes.len() / 2];
+        let last = self.spans.back()?;
         let times = part(PARTS - 1).map(|span| span.least as f64 / growth - seconds(span, last));
         Some(times.fold(f64::MAX, f64::min).max(1.0) as u64)
     }

@@ -36,7 +36,8 @@ impl Loss {
     /// Predicts the loss of the nodes that are true in `lost`.
     pub fn of(inventory: &Inventory, prices: &[f64], lost: &[bool]) -> Loss {
         let runs = |replica: &Replica| replica.works && !lost[replica.host];
-        let (mut cores, mut stopped) = (used(inventory), Vec::new());
+        let mut cores = used(inventory);
+        let mut stopped = Vec::new();
         for (at, group) in inventory.groups.iter().enumerate() {
             if group.replicas.iter().filter(|replica| replica.voter && runs(replica)).count() < group.majority() {
                 stopped.push(at);

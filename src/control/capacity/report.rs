@@ -17,7 +17,8 @@ use super::{size, work};
 /// The report, without the steadied recommendation.
 pub fn assess(inventory: &Inventory) -> CapacityResponse {
     let hosts = &inventory.hosts;
-    let (prices, now) = (work::prices(inventory), loss::shares(inventory, &loss::used(inventory)));
+    let prices = work::prices(inventory);
+    let now = loss::shares(inventory, &loss::used(inventory));
     let without = |is_lost: &dyn Fn(&Host) -> bool| {
         judge(inventory, &prices, &now, &hosts.iter().map(is_lost).collect::<Vec<_>>())
     };
@@ -31,8 +32,10 @@ pub fn assess(inventory: &Inventory) -> CapacityResponse {
     }
 
     let shares = losses.iter().map(|loss| loss.peak_share).chain(now.iter().copied());
-    let (peak, lacks_disk) = (shares.flatten().fold(0.0, f64::max), losses.iter().any(|loss| loss.disk == Some(false)));
-    let (needed, serving) = (size::needed(inventory, peak, lacks_disk), size::serving(inventory).count());
+    let peak = shares.flatten().fold(0.0, f64::max);
+    let lacks_disk = losses.iter().any(|loss| loss.disk == Some(false));
+    let needed = size::needed(inventory, peak, lacks_disk);
+    let serving = size::serving(inventory).count();
     let mut notes = notes(inventory, &now);
     let lacks_time = peak > SHARE_MAX && !hosts.iter().zip(&now).any(|(host, share)| is_crowded(host, *share));
     if (lacks_time || lacks_disk) && needed.is_some_and(|(nodes, _)| nodes <= serving) {
@@ -56,10 +59,12 @@ fn all(verdicts: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
 }
 
 fn judge(inventory: &Inventory, prices: &[f64], now: &[Option<f64>], lost: &[bool]) -> CapacityLoss {
-    let (hosts, loss) = (&inventory.hosts, Loss::of(inventory, prices, lost));
+    let hosts = &inventory.hosts;
+    let loss = Loss::of(inventory, prices, lost);
     let is_measured = !hosts.iter().any(Host::is_unmeasured);
     let survivors = || (0..hosts.len()).filter(|&host| !lost[host]);
-    let (after, rebuilt) = (loss::shares(inventory, &loss.cores), loss::shares(inventory, &loss.rebuilt_cores));
+    let after = loss::shares(inventory, &loss.cores);
+    let rebuilt = loss::shares(inventory, &loss.rebuilt_cores);
     let phases = [now, &after, &rebuilt];
     let shares = survivors().flat_map(|host| phases.map(|shares| Some((host, shares[host]?))));
     let peak = shares.flatten().max_by(|one, two| one.1.total_cmp(&two.1));
@@ -133,7 +138,8 @@ fn notes(inventory: &Inventory, now: &[Option<f64>]) -> Vec<String> {
     note(hosts().filter(|host| !host.alive).collect(), "down; each loss comes on top of that");
     let unmeasured = hosts().filter(|host| host.is_unmeasured()).collect();
     note(unmeasured, "no measurement; wait some seconds after a start, or upgrade an older build");
-    let (mut machines, mut crowded) = (BTreeMap::<u64, Vec<&Host>>::new(), Vec::new());
+    let mut machines = BTreeMap::<u64, Vec<&Host>>::new();
+    let mut crowded = Vec::new();
     for (host, share) in hosts().zip(now) {
         let Some(processor) = host.processor else { continue };
         machines.entry(processor.machine).or_default().push(host);

@@ -44,7 +44,8 @@ pub fn needed(inventory: &Inventory, peak: f64, lacks_disk: bool) -> Option<(usi
     // What an average node offers. Nodes that share a machine or a disk have equal parts of it.
     let tables = || groups.iter().filter(|group| !group.is_catalog);
     let data: f64 = tables().map(|group| group.bytes as f64 * group.replicas.len() as f64).sum();
-    let (mut cores, mut space) = (0.0, data / present as f64);
+    let mut cores = 0.0;
+    let mut space = data / present as f64;
     for (processor, disk) in &running {
         let neighbours = || running.iter().filter(|(other, _)| other.machine == processor.machine);
         let machine = processor.idle + neighbours().map(|(other, _)| other.used).sum::<f64>();
@@ -101,7 +102,9 @@ mod tests {
 
     #[test]
     fn the_recommendation_follows_only_lasting_needs() {
-        let (mut needs, mut now, mut current) = (Needs::default(), Duration::ZERO, 5);
+        let mut needs = Needs::default();
+        let mut now = Duration::ZERO;
+        let mut current = 5;
         let mut after = |seconds: u64, needed: Option<u32>| {
             for _ in 0..seconds / 10 {
                 now += Duration::from_secs(10);

@@ -83,7 +83,8 @@ impl Capacity {
     /// Records readings of the system, together with the counters of the replicas. Call it every few seconds.
     pub fn record(&self, processor: Option<ProcessorReading>, disk: Option<DiskReading>) {
         let shards = self.node.replicas().all().into_iter().map(|shard| {
-            let (group, load) = (shard.carrier().unwrap_or(shard.id()), shard.load());
+            let group = shard.carrier().unwrap_or(shard.id());
+            let load = shard.load();
             let mut counters = Counters { group, calls: load.requests(), keys: load.written(), ..Counters::default() };
             if group == shard.id() {
                 counters.leads = shard.is_leader();
@@ -111,7 +112,8 @@ impl Capacity {
             }
             let recommended = *self.recommended.lock();
             let mut report = self.survey(UsageAsk { recommended }, ASK_TIMEOUT).await.ok()?;
-            let (serving, needed) = (report.nodes_serving, report.nodes_needed);
+            let serving = report.nodes_serving;
+            let needed = report.nodes_needed;
             // An older number must not undo a change of size that agrees with the present need.
             let target = needed.or(recommended).unwrap_or(serving);
             let current = recommended.unwrap_or(serving).max(serving.min(target));
@@ -133,7 +135,8 @@ impl Capacity {
         let meter = self.meter.lock();
         let rates = meter.rates();
         let groups = self.node.replicas().groups().into_iter().filter_map(|shard| {
-            let (id, status) = (shard.id(), shard.group().status());
+            let id = shard.id();
+            let status = shard.group().status();
             let members = status.voters.iter().chain(&status.learners);
             let lead = status.is_leader().then(|| Lead {
                 term: status.term,
@@ -155,7 +158,8 @@ impl Capacity {
     }
 
     async fn survey(&self, ask: UsageAsk, timeout: Duration) -> Result<CapacityResponse> {
-        let (member, directory) = (self.node.member(), self.node.directory());
+        let member = self.node.member();
+        let directory = self.node.directory();
         if directory.nodes().next().is_none() {
             return Err(Error::new(
                 Reason::NotReady,

@@ -124,7 +124,9 @@ fn a_node_without_measurements_leaves_only_the_quorum_known() {
 #[test]
 fn the_size_follows_the_load_but_not_one_hot_node_or_an_outage() {
     assert_eq!([0.01, 0.22, 0.5, 0.9].map(|used| summary(&ring(9, used)).1), [3, 6, 9, 12].map(Some));
-    let (mut hot, mut degraded, mut zoned) = (ring(9, 0.01), ring(9, 0.01), ring(9, 0.85));
+    let mut hot = ring(9, 0.01);
+    let mut degraded = ring(9, 0.01);
+    let mut zoned = ring(9, 0.85);
     hot.hosts[0] = host(0, 1.0);
     kill(&mut degraded, 0);
     zoned.hosts.iter_mut().for_each(|host| host.zone = (host.id.0 % 3).to_string());
@@ -138,7 +140,9 @@ fn seeded(seed: u64) -> Inventory {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (state >> 33) as usize % bound
     };
-    let (nodes, zones, rate) = (3 + below(6), [1, 1, 3, 8][below(4)], 10 + below(1_500));
+    let nodes = 3 + below(6);
+    let zones = [1, 1, 3, 8][below(4)];
+    let rate = 10 + below(1_500);
     let mut cluster = Inventory::default();
     for at in 0..nodes {
         let (state, priority) = match below(12) {
@@ -180,7 +184,10 @@ fn naive_quorum(group: &Group, lost: &[bool]) -> bool {
 
 /// Runs one second of the cluster without the lost nodes, with costs in microseconds.
 fn naive_cores(cluster: &Inventory, lost: &[bool]) -> Vec<f64> {
-    let (call, key, message, entry) = (15.0, 46.0 / 3.0, 26.5, 584.0 / 3.0);
+    let call = 15.0;
+    let key = 46.0 / 3.0;
+    let message = 26.5;
+    let entry = 584.0 / 3.0;
     let mut time = vec![0.0; cluster.hosts.len()];
     for group in &cluster.groups {
         let running: Vec<&Replica> = group.replicas.iter().filter(|one| one.works && !lost[one.host]).collect();
@@ -225,7 +232,8 @@ fn naive_copies(cluster: &Inventory, lost: &[bool]) -> u64 {
 
 #[test]
 fn seeded_losses_agree_with_the_naive_model() {
-    let (mut compared, mut stopped) = (0, 0);
+    let mut compared = 0;
+    let mut stopped = 0;
     for (seed, cluster) in (0..SEEDS).map(|seed| (seed, seeded(seed))) {
         for reported in assess(&cluster).losses {
             let is_lost = |host: &Host| reported.node == Some(host.id.0) || reported.zone.as_ref() == Some(&host.zone);
@@ -235,7 +243,8 @@ fn seeded_losses_agree_with_the_naive_model() {
                 stopped += 1;
                 continue;
             }
-            let (loss, naive) = (Loss::of(&cluster, &prices(&cluster), &lost), naive_cores(&cluster, &lost));
+            let loss = Loss::of(&cluster, &prices(&cluster), &lost);
+            let naive = naive_cores(&cluster, &lost);
             let agree = loss.cores.iter().zip(&naive).all(|(one, two)| (one - two).abs() < 1e-9);
             assert!(agree, "seed {seed}: {loss:?} instead of {naive:?}");
             assert_eq!(reported.copy_bytes, Some(naive_copies(&cluster, &lost)), "seed {seed}");

@@ -108,9 +108,11 @@ impl Meter {
 
     /// The processor use; `None` before the second sample.
     pub fn processor(&self) -> Option<Processor> {
-        let (first, last) = (self.samples.front()?, self.samples.back()?);
+        let first = self.samples.front()?;
+        let last = self.samples.back()?;
         let seconds = seconds_between(first, last)?;
-        let (first, last) = (first.processor?, last.processor?);
+        let first = first.processor?;
+        let last = last.processor?;
         let cores = |from: u64, to: u64| to.saturating_sub(from) as f64 / 1_000.0 / seconds;
         let used = cores(first.used_ms, last.used_ms).max(CORES_MIN);
         // Other processes of the cgroup use its quota too. They show only in the throttled time.
@@ -154,7 +156,8 @@ mod tests {
     fn sample(second: u64, used_ms: u64, throttled_ms: u64, leads: bool) -> Sample {
         let carrier = Counters { group: ShardId(9), leads, ..Counters::default() };
         let guest = Counters { calls: used_ms, ..carrier };
-        let (quota, idle_ms) = (Some(0.5), second * 3_000);
+        let quota = Some(0.5);
+        let idle_ms = second * 3_000;
         Sample {
             at: Duration::from_secs(second),
             processor: Some(ProcessorReading { machine: 1, cores: 4.0, quota, used_ms, idle_ms, throttled_ms }),

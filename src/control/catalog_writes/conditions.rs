@@ -87,7 +87,8 @@ impl Conditions {
 
 /// Builds a change if the conditions of this task hold, so that it takes effect only while they hold.
 pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Option<Write>>) -> Result<Option<Write>> {
-    let (mut rows, conditions) = (Vec::new(), Conditions::current());
+    let mut rows = Vec::new();
+    let conditions = Conditions::current();
     let mirror = conditions.as_ref().and_then(|all| all.mirror);
     mirror.map_or(Ok(()), |link| mirrored::require_role(directory, link))?;
     for Seen { kind, name, id, definition } in conditions.into_iter().flat_map(|all| all.objects) {
@@ -143,7 +144,9 @@ mod tests {
     fn a_write_depends_on_the_rows_of_the_expected_objects() {
         let directory = Directory::empty().apply([("rule/a".into(), Timestamp(7), Some("{}".into()))]).expect("valid");
         let built = |name: &str, before: &str| {
-            let (kind, name, before) = (ObjectKind::Rule.into(), name.into(), before.into());
+            let kind = ObjectKind::Rule.into();
+            let name = name.into();
+            let before = before.into();
             let conditions =
                 Conditions::of(&[ExpectedObject { kind, name, before, ..Default::default() }]).expect("valid");
             let write = conditions.guard(async { build(&directory, |_| Ok(Some(Write::default()))) });

@@ -59,16 +59,21 @@ pub async fn release_history(writer: &CatalogWriter) -> Result<()> {
 
 async fn keep_deleting(writer: &CatalogWriter) {
     let node = writer.node();
-    let (mut known, mut cursor, mut due) = (None, None, node.clock().now());
+    let mut known = None;
+    let mut cursor = None;
+    let mut due = node.clock().now();
     loop {
         sleep(PAGE_WAIT).await;
-        let (directory, now) = (node.directory(), node.clock().now());
+        let directory = node.directory();
+        let now = node.clock().now();
         let Some(entry) = directory.table_by_name(LINKS_TABLE) else { continue };
         // Every new link changes this version, also one that was dropped again since the last check.
         let version = directory.version(&RowKey::Table(entry.descriptor.id));
         let links = Some((ids(&directory), version));
         if links != known {
-            (known, cursor, due) = (links, None, now + DROP_WAIT);
+            known = links;
+            cursor = None;
+            due = now + DROP_WAIT;
         }
         if now < due || !node.member().leads_system() {
             continue;

@@ -71,7 +71,8 @@ async fn wait_for<T>(node: &Node, check: impl Fn(&[RunnerOffer]) -> Result<T>) -
 
 /// The readable offers. Those of runners that have ended expire.
 async fn offers(node: &Node) -> Result<Vec<RunnerOffer>> {
-    let (mut offers, mut cursor) = (Vec::new(), None);
+    let mut offers = Vec::new();
+    let mut cursor = None;
     if !node.directory().name_is_taken(LINKS_TABLE) {
         return Ok(offers);
     }

@@ -29,7 +29,8 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
     let error = error.map(|error| format!("; its last error: {error}")).unwrap_or_default();
     let progress = match report.state() {
         LinkState::NotRunning => {
-            let (age, connection) = (seconds(status_age_ms / 1_000), row.link.connections().join(" and "));
+            let age = seconds(status_age_ms / 1_000);
+            let connection = row.link.connections().join(" and ");
             Some((ProblemCode::LinkNotRunning, format!("has had no runner with the connection {connection} for {age}")))
         }
         LinkState::Stopped => Some((ProblemCode::LinkStopped, "has stopped".to_owned())),
@@ -38,7 +39,8 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
         }
         _ if report.lag() > row.link.max_lag() => {
             let paused = if row.paused { "paused, and " } else { "" };
-            let (lag, [source, _]) = (seconds(report.lag().as_secs()), row.link.ends());
+            let lag = seconds(report.lag().as_secs());
+            let [source, _] = row.link.ends();
             Some((ProblemCode::LinkLags, format!("is {paused}{lag} behind {source}")))
         }
         _ => None,
@@ -51,7 +53,8 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
     let progress = progress.map(|(code, text)| Problem::new(code, format!("the link {name} {text}{error}")));
     let letters = letters.map(|text| Problem::new(ProblemCode::LinkBadRows, format!("the link {name} has {text}")));
     let log = status.retained.filter(|log| log.is_high()).map(|log| {
-        let (kept, limit) = (log.bytes >> 20, log.bytes_max >> 20);
+        let kept = log.bytes >> 20;
+        let limit = log.bytes_max >> 20;
         let text = format!("the link {name} makes its database keep {kept} MiB of log, of at most {limit} MiB");
         Problem::new(ProblemCode::LinkRetainsLog, text)
     });
@@ -73,7 +76,8 @@ mod tests {
         let row = json!({
             "id": 1, "link": link, "table": 1, "created_ms": 0, "paused": paused, "requests": {}, "keep_from": 0,
         });
-        let (timestamp, value) = (Timestamp::from_millis(written_ms), status.to_string().into());
+        let timestamp = Timestamp::from_millis(written_ms);
+        let value = status.to_string().into();
         let stored = Versioned { timestamp, value, expires_ms: None };
         of_link(&report("out", &serde_json::from_value(row).expect("a row"), Some(stored), NOW_MS))
     }

@@ -97,7 +97,8 @@ pub async fn keep_releasing(writer: Arc<CatalogWriter>) {
 
 async fn release_history(writer: &CatalogWriter) -> Result<()> {
     let Some(report) = report(writer.node()).await? else { return Ok(()) };
-    let (link, needed) = (report.row.link, report.needed_from());
+    let link = report.row.link;
+    let needed = report.needed_from();
     if advance_mirror(&writer.node().directory(), link, needed)?.is_some() {
         writer.write_if_due(|directory| advance_mirror(directory, link, needed)).await?;
     }

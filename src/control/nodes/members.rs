@@ -40,7 +40,8 @@ pub async fn join(writer: &CatalogWriter, question: JoinAsk) -> Result<JoinAnswe
     if question.cluster.is_some_and(|cluster| cluster != identity.cluster) {
         return Err(wrong_cluster(identity.cluster));
     }
-    let (row, level) = (question.row, question.level);
+    let row = question.row;
+    let level = question.level;
     // A wrong refusal would end the joining process. So this node, which may be a new leader, first applies all
     // acknowledged writes to the catalog.
     let directory = writer.fresh_directory(node.clock().now() + STEP_TIMEOUT).await?;

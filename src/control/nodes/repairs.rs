@@ -133,7 +133,8 @@ mod tests {
 
     /// Whether node 1 may give up its replica. Node 2 leads, and replica `n` is on node `n`.
     fn permits(voters: u64, change: impl FnOnce(&mut Health)) -> bool {
-        let (incarnation, role) = (Incarnation(1), ReplicaRole::Voter);
+        let incarnation = Incarnation(1);
+        let role = ReplicaRole::Voter;
         let replica = |id| ReplicaDescriptor { id: ReplicaId(id), node: NodeId(id), incarnation, role };
         let row = ShardDescriptor::new(ShardId(7), TableId(1), (vec![1], vec![2]), (1..=voters).map(replica).collect());
         let mut health = Health { damaged: NodeId(1), reports: BTreeMap::new(), damage: BTreeMap::new() };

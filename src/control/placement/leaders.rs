@@ -23,7 +23,8 @@ pub fn first(nodes: &[Candidate], mut lists: Vec<Vec<usize>>) -> Vec<Vec<usize>>
     };
     for list in &mut lists {
         let least = |&a: &usize, &b: &usize| {
-            let (a, b) = (list[a], list[b]);
+            let a = list[a];
+            let b = list[b];
             let load = |at: usize, other: usize| (leads[at] + weight) * u64::from(nodes[other].capacity);
             load(a, b).cmp(&load(b, a))
         };

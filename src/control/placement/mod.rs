@@ -318,7 +318,8 @@ mod tests {
                 writeln!(out, "{shard}: {}", list.join(" "))?;
             }
             for node in &nodes {
-                let (held, led) = (held(&placed, node.node), led(&placed, node.node));
+                let held = held(&placed, node.node);
+                let led = led(&placed, node.node);
                 writeln!(out, "{} in {} takes {held}, leads {led}", node.node, node.zone)?;
             }
             Ok(out)

@@ -43,7 +43,8 @@ mod tests {
     #[test]
     fn removing_a_node_from_the_hash_ring_keeps_the_order_of_the_others() {
         let shards: Vec<ShardId> = (1..50).map(ShardId).collect();
-        let (all, fewer) = (nodes(&[1, 2, 3, 4, 5], 1), nodes(&[1, 2, 4, 5], 1));
+        let all = nodes(&[1, 2, 3, 4, 5], 1);
+        let fewer = nodes(&[1, 2, 4, 5], 1);
         for (with, without) in orders(&all, &shards).into_iter().zip(orders(&fewer, &shards)) {
             let names = |order: &[usize], nodes: &[Candidate]| -> Vec<u64> {
                 order.iter().map(|&at| nodes[at].node.0).filter(|&id| id != 3).collect()

@@ -107,7 +107,8 @@ impl Bounds {
 
     /// Compares two nodes by their number of replicas per unit of capacity.
     pub fn compare_fullness(&self, one: usize, two: usize) -> Ordering {
-        let (one, two) = (&self.nodes[one], &self.nodes[two]);
+        let one = &self.nodes[one];
+        let two = &self.nodes[two];
         (one.held * two.capacity).cmp(&(two.held * one.capacity))
     }
 }

@@ -50,7 +50,8 @@ pub async fn access(node: &Node) -> Result<AccessList> {
 /// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
 pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -> Result<IssuedToken> {
     let grants = |grants: Vec<GrantInfo>| grants.into_iter().map(Grant::try_from).collect::<Result<Vec<_>>>();
-    let (passwords, mut issued) = (caller.keeper().passwords(), IssuedToken::default());
+    let passwords = caller.keeper().passwords();
+    let mut issued = IssuedToken::default();
     let change = match change {
         AccessChange::CreateRole(role) => PolicyChange::CreateRole(role.name, grants(role.grants)?),
         AccessChange::Grant(role) => PolicyChange::Grant(role.name, grants(role.grants)?),
@@ -118,10 +119,12 @@ pub async fn login(node: &Node, caller: &Permit, request: LoginRequest) -> Resul
     let known = node.directory().policy().users.get(&user).cloned();
     // An unknown name is not recorded, because it may be a password that was typed into the wrong field.
     let details = json!({ "user": known.as_ref().map(|_| &user) });
-    let (passwords, stored) = (caller.keeper().passwords(), known.and_then(|user| user.password_hash));
+    let passwords = caller.keeper().passwords();
+    let stored = known.and_then(|user| user.password_hash);
     let checked = passwords.verify(&user, password, stored, caller.peer().address, node.clock().now()).await;
     let checked = checked.inspect_err(|error| caller.deny(error, details))?;
-    let (name, new_password_hash) = (login_name(&user), passwords.hash(new_password).await?);
+    let name = login_name(&user);
+    let new_password_hash = passwords.hash(new_password).await?;
     caller.record("login", json!({ "user": user, "token": name, "new_password": new_password_hash.is_some() })).await?;
     let (issued, token) = issue(node, &name, Some(LOGIN_LASTS.as_millis() as u64));
     let token = Token { user: Some(user), ..token };
@@ -142,7 +145,8 @@ pub async fn logout(node: &Node, caller: &Permit) -> Result<()> {
 
 /// The callers without an identity of all nodes, the most recent first.
 pub async fn callers(node: &Node) -> CallersResponse {
-    let (directory, peers) = (node.directory(), node.member().peers());
+    let directory = node.directory();
+    let peers = node.member().peers();
     let answers = join_all(directory.nodes().map(|row| peers.ask(row.id, &CallersAsk))).await;
     let mut all = CallersResponse::default();
     for (node, answer) in directory.nodes().map(|row| row.id.0).zip(answers) {
@@ -192,7 +196,8 @@ async fn check_all_have_tls(node: &Node) -> Result<()> {
 
 /// Creates a token without roles: the text for the caller, and the row for the catalog.
 fn issue(node: &Node, name: &str, lasts_ms: Option<u64>) -> (IssuedToken, Token) {
-    let (NewSecret { text, hash }, created_ms) = (NewSecret::named(name), node.clock().wall_ms());
+    let NewSecret { text, hash } = NewSecret::named(name);
+    let created_ms = node.clock().wall_ms();
     let expires_ms = lasts_ms.map(|lasts_ms| created_ms.saturating_add(lasts_ms));
     (IssuedToken { token: text, expires_ms }, Token { hash, roles: Vec::new(), user: None, created_ms, expires_ms })
 }

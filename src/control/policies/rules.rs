@@ -49,7 +49,8 @@ pub async fn apply_rules(node: &Node, change: RulesChange) -> Result<RulesReport
 
 /// Changes nothing, but finds out what a change would do.
 pub async fn preview_rules(node: &Node, change: RulesChange) -> Result<RulesPreview> {
-    let (question, directory) = (parsed(node, change)?, node.directory());
+    let question = parsed(node, change)?;
+    let directory = node.directory();
     let (after, _) = changed(&directory, &question, node.clock().wall_ms())?;
     let after = Some(RuleSet { revision: directory.revision().0, rules: after });
     let forecasts = forecast(node, question.put).await?;
@@ -119,7 +120,8 @@ async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<
     }
     let sum = |name: &String| {
         let seen = || answers.iter().flatten().filter(|forecast| forecast.name == *name);
-        let (calls, refused) = (seen().map(|one| one.calls).sum(), seen().map(|one| one.refused).sum());
+        let calls = seen().map(|one| one.calls).sum();
+        let refused = seen().map(|one| one.refused).sum();
         RuleForecast { name: name.clone(), calls, refused }
     };
     Ok(trial.rules.keys().map(sum).collect())

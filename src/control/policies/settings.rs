@@ -82,7 +82,8 @@ pub async fn change_settings(node: &Node, change: SettingsChange) -> Result<Sett
 }
 
 fn checked(node: &Node, change: &SettingsChange) -> Result<Values> {
-    let (configuration, directory) = (node.tuning().configuration()?, node.directory());
+    let configuration = node.tuning().configuration()?;
+    let directory = node.directory();
     let mut values = Values::new();
     for key in &change.reset {
         // A newer release may have stored a key that this one does not know.

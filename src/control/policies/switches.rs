@@ -20,7 +20,8 @@ const LOOK_WAIT: Duration = Duration::from_secs(1);
 
 /// Does the work until the node begins to stop.
 pub async fn run(writer: Arc<CatalogWriter>) {
-    let (node, mut breakers) = (writer.node(), BTreeMap::new());
+    let node = writer.node();
+    let mut breakers = BTreeMap::new();
     let started = node.clock().now();
     let rounds = async {
         loop {
@@ -43,7 +44,8 @@ pub async fn run(writer: Arc<CatalogWriter>) {
 }
 
 async fn look(writer: &CatalogWriter) -> Result<()> {
-    let (directory, now_ms) = (writer.node().directory(), writer.node().clock().wall_ms());
+    let directory = writer.node().directory();
+    let now_ms = writer.node().clock().wall_ms();
     if directory.rules().any(|(_, rule)| rule.is_due_to_return(now_ms)) {
         change_rules_here(writer, RulesAsk::default()).await?;
     }
@@ -58,7 +60,8 @@ async fn turn_switches(
     breakers: &mut BTreeMap<String, Breaker>,
     started: Instant,
 ) -> Result<()> {
-    let (node, directory) = (writer.node(), writer.node().directory());
+    let node = writer.node();
+    let directory = writer.node().directory();
     let table_of = |rule: &Rule| Some(directory.table_by_name(&rule.auto_off.as_ref()?.table)?.descriptor.id);
     let watched: BTreeMap<&str, &Rule> = directory.rules().filter(|(_, rule)| rule.auto_off.is_some()).collect();
     breakers.retain(|name, _| watched.contains_key(name.as_str()));
@@ -70,7 +73,8 @@ async fn turn_switches(
     for (name, rule) in watched {
         let mut health = Health::default();
         answers.iter().filter_map(|answer| answer.get(&table_of(rule)?)).for_each(|part| health.add(*part));
-        let (now, wall_ms) = (node.clock().now() - started, node.clock().wall_ms());
+        let now = node.clock().now() - started;
+        let wall_ms = node.clock().wall_ms();
         if let Some(turned) = breakers.entry(name.to_owned()).or_default().observe(rule, health, now, wall_ms) {
             turn(writer, name, rule, turned).await?;
         }

@@ -20,7 +20,8 @@ pub async fn documents_of(
     time: Duration,
     sample: Option<ViewSample>,
 ) -> HashMap<TableId, ViewDocuments> {
-    let (found, views) = (node.views().censuses.of_views(views, time).await, views.to_vec());
+    let found = node.views().censuses.of_views(views, time).await;
+    let views = views.to_vec();
     let reported = on_view_thread(move || {
         let of_view = |view: &Arc<TableEntry>| {
             let id = view.descriptor.id;

@@ -46,7 +46,8 @@ async fn look(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
     let mut changed = Vec::new();
     for entry in directory.tables() {
         let Some(view) = entry.descriptor.view.as_ref().filter(|view| view.ready && !view.paused) else { continue };
-        let (id, now) = (entry.descriptor.id, view.edition.min(directory.edition()));
+        let id = entry.descriptor.id;
+        let now = view.edition.min(directory.edition());
         let known = rows_of.entry(id).or_insert(Some(view.edition));
         if *known != Some(now) {
             *known = None;

@@ -473,7 +473,8 @@ async fn is_being_filled(node: &Node, entry: &TableEntry) -> Result<bool> {
 /// The watermarks of each shard of a view.
 async fn sections_of(node: &Node, entry: &TableEntry) -> Result<Vec<(WatermarksAnswer, Vec<Watermark>)>> {
     let asked = entry.shards.iter().map(|shard| async move {
-        let (start, end) = (Bytes::copy_from_slice(&shard.start), Bytes::copy_from_slice(&shard.end));
+        let start = Bytes::copy_from_slice(&shard.start);
+        let end = Bytes::copy_from_slice(&shard.end);
         let answer = node.views().shards.watermarks(entry, &start).await?;
         let sections = answer.sections(&start, &end)?;
         Ok((answer, sections))

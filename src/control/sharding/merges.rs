@@ -31,7 +31,8 @@ pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: b
     let request = MergeAsk { left, right };
     // The shards may have been split or merged since this node's catalog cache was updated.
     wait_for_newest(node).await?;
-    let (one, other) = (descriptor_of(node, left)?, descriptor_of(node, right)?);
+    let one = descriptor_of(node, left)?;
+    let other = descriptor_of(node, right)?;
     // Refuses shards without a leader: a group that never had one must first be bootstrapped by its initial members.
     leader_of(node, &one).await?;
     leader_of(node, &other).await?;
@@ -85,7 +86,8 @@ fn wanted(directory: &Directory, request: MergeAsk) -> Result<Option<Write>> {
     let known = |shard: ShardId| {
         directory.shard(shard).ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {shard}")))
     };
-    let (left, right) = (known(request.left)?, known(request.right)?);
+    let left = known(request.left)?;
+    let right = known(request.right)?;
     if left.table != right.table || left.end != right.start {
         return Err(Error::invalid(format!(
             "{} does not begin where {} ends: only adjacent shards can be merged, the left one named first; `trivet \

@@ -87,7 +87,8 @@ pub async fn checksum(node: &Node, shard: ShardId) -> Result<ChecksumReport> {
 async fn checksum_of(node: &Node, descriptor: &ShardDescriptor) -> Result<ChecksumReport> {
     let shard = descriptor.id;
     let leader = leader_of(node, descriptor).await?;
-    let (peers, name) = (node.member().peers(), random_u64());
+    let peers = node.member().peers();
+    let name = random_u64();
     peers.ask(leader, &NoteChecksumAsk { shard, name }).await?;
     let sums = descriptor.replicas.iter().map(|replica| async {
         let answer = peers.ask_for(replica.node, &ChecksumAsk { shard, name }, 3 * ASK_TIMEOUT).await;

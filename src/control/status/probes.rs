@@ -28,7 +28,8 @@ pub async fn probe(node: &Node, first: ShardId) -> ProbeReport {
     for (index, &id) in nodes.iter().enumerate() {
         let share =
             ProbeAsk(groups.iter().copied().skip((index + offset) % nodes.len()).step_by(nodes.len()).collect());
-        let (peers, timeout) = (node.member().peers(), CANARY_TIMEOUT + RESPONSE_MARGIN);
+        let peers = node.member().peers();
+        let timeout = CANARY_TIMEOUT + RESPONSE_MARGIN;
         asked.push(async move {
             if id == node.id() { peers.ask(id, &share).await } else { peers.ask_often(id, &share, timeout).await }
         });

@@ -36,7 +36,9 @@ pub async fn run(node: Arc<Node>) {
 
 /// The problems that this node sees without asking another one.
 pub fn problems_seen_here(node: &Node) -> Vec<Problem> {
-    let (member, directory, report) = (node.member(), node.directory(), node.report());
+    let member = node.member();
+    let directory = node.directory();
+    let report = node.report();
     let mut problems = problems_in_catalog(node, &directory);
     problems.extend(of_node(&report));
     // Two followers may have no reason to exchange messages. Only the leader of the catalog expects some from every

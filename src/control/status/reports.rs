@@ -33,7 +33,9 @@ pub async fn collect(node: &Node) -> (Arc<Directory>, Reports) {
         };
         let Some((newer_directory, mut newer)) = timeout_at(deadline, next).await else { break };
         keep_leaders(&reports, &mut newer);
-        (directory, reports, pause) = (newer_directory, newer, pause * 2);
+        directory = newer_directory;
+        reports = newer;
+        pause *= 2;
     }
     (directory, reports)
 }

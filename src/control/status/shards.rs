@@ -81,7 +81,8 @@ impl ShardProblems {
     pub fn into_problems(self, directory: &Directory) -> Vec<Problem> {
         let mut problems = self.failed;
         if !self.without_majority.is_empty() {
-            let (shards, down) = (name_shards(directory, &self.without_majority), Vec::from_iter(self.down));
+            let shards = name_shards(directory, &self.without_majority);
+            let down = Vec::from_iter(self.down);
             let sentence = format!("no majority is left for {shards}: {}", nodes_are_down(&down));
             problems
                 .push(Problem { remedy: LOST_MAJORITY.to_owned(), ..Problem::new(ProblemCode::NoLeader, sentence) });

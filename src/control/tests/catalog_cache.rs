@@ -17,7 +17,8 @@ use crate::catalog_writes::writer::CatalogWriter;
 fn checked_cache(house: &House, id: u64) -> Arc<Directory> {
     let member = house.node(id).member();
     house.ask(id, async |_| member.catch_up_with_catalog(member.clock().now() + TIMEOUT).await).expect("a leader");
-    let (cache, layout) = (member.directory(), Layout::system());
+    let cache = member.directory();
+    let layout = Layout::system();
     let (start, end) = layout.table_range();
     let limits = mvcc::ScanLimits { rows_max: usize::MAX, bytes_max: usize::MAX, count_only: false };
     let page = mvcc::scan_ascending(&**member.engine(), &start, &end, cache.revision(), 0, limits).expect("rows");

@@ -166,7 +166,8 @@ fn a_change_cursor_older_than_the_history_is_refused() {
             other => panic!("a write is answered with {other:?}"),
         }
     };
-    let (first, second) = (put("1"), put("2"));
+    let first = put("1");
+    let second = put("2");
     let shard = house.node(leader).replicas().get(house.shard_of("k").id).expect("it leads");
     let state = shard.state();
     let beyond = Position { after: first, step: None };
@@ -234,7 +235,8 @@ fn version_0_names_the_empty_table_also_after_history_is_trimmed() {
     }
     write("k", Action::Delete);
     let shard = house.node(leader).replicas().get(house.shard_of("k").id).expect("it leads");
-    let (state, process) = (shard.state(), &house.life(leader).expect("it runs").process);
+    let state = shard.state();
+    let process = &house.life(leader).expect("it runs").process;
     let deadline = house.node(leader).clock().now() + TIMEOUT;
     while shard.state().horizon < state.last_timestamp {
         assert!(now() < deadline, "the history is not trimmed");
@@ -258,7 +260,8 @@ fn version_0_names_the_empty_table_also_after_history_is_trimmed() {
     };
     let mut within_deleted = None;
     for _ in ["before compaction", "after it"] {
-        let (mut rows, mut cursor) = (std::collections::BTreeMap::new(), None);
+        let mut rows = std::collections::BTreeMap::new();
+        let mut cursor = None;
         for _ in 0..3 * KEYS.len() {
             let page = page(cursor).expect("version 0 is never trimmed");
             cursor = Some(page.cursor);

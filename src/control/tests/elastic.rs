@@ -139,7 +139,8 @@ fn an_invalid_replica_move_is_refused_and_changes_nothing() {
         assert_eq!(refused(shard, 9, 9, dry_run), Reason::InvalidRequest, "it has none there");
         assert_eq!(refused(ShardId::SYSTEM, 1, 2, dry_run), Reason::InvalidRequest);
     }
-    let (from, to) = (NodeId(on[0]), NodeId(off));
+    let from = NodeId(on[0]);
+    let to = NodeId(off);
     let shown = house.ask(2, async |control| control.move_shard(shard, from, to, true).await).expect("possible");
     assert!(shown.replicas.iter().any(|replica| replica.node == to));
     // A dry run also finds out that the target node does not respond.

@@ -36,7 +36,8 @@ fn cluster(nodes: u64) -> Cluster {
         let moved = |node: NodeId| shuffled[node.0 as usize - 1];
         for model in &first {
             let replicas = model.replicas.iter().map(|one| cluster.replica(moved(one.node), true)).collect();
-            let (shard, table) = (ShardId(copy * SHARDS_PER_TABLE + model.shard.0), TableId(copy as u32 + 1));
+            let shard = ShardId(copy * SHARDS_PER_TABLE + model.shard.0);
+            let table = TableId(copy as u32 + 1);
             let leader = model.leader.map(moved);
             cluster.picture.shards.push(ShardEntry { shard, table, replicas, leader, ..model.clone() });
         }
@@ -55,7 +56,8 @@ fn timed<T>(what: &str, work: impl FnOnce() -> T) -> T {
 fn measure_catalog(picture: &Inventory) {
     let (start, end) = Layout::system().table_range();
     let row = |entry: &ShardEntry| {
-        let (incarnation, role) = (Incarnation(u64::MAX), ReplicaRole::Voter);
+        let incarnation = Incarnation(u64::MAX);
+        let role = ReplicaRole::Voter;
         let replica = |one: &ReplicaEntry| ReplicaDescriptor { id: one.replica, node: one.node, incarnation, role };
         let replicas = entry.replicas.iter().map(replica).collect();
         let mut row = ShardDescriptor::new(entry.shard, entry.table, (start.to_vec(), end.to_vec()), replicas);

@@ -60,7 +60,8 @@ fn a_link_needs_a_runner_and_protects_its_tables_until_it_is_dropped_with_its_ro
         }
 
         let reports = control.links().await.expect("links");
-        let (out, stays) = (reports[0].row.id, reports[1].row.id);
+        let out = reports[0].row.id;
+        let stays = reports[1].row.id;
         put(control, (0..501).map(|number| out.key(&format!("bad/{number}"))), "{}").await;
         let foreign = Bytes::from(format!("{{0{out}}}/status"));
         for key in [stays.status_key(), foreign.clone()] {

@@ -97,7 +97,8 @@ fn a_merge_completes_after_a_crash_at_any_step() {
         let right = split(&mut house, 1, 1 + round as u64 % 3, left).right.id;
         house.settle(1);
         house.serves(&KEYS);
-        let (leads, follows) = (house.leader_of(left), house.leader_of(right) % 3 + 1);
+        let leads = house.leader_of(left);
+        let follows = house.leader_of(right) % 3 + 1;
         let victim = [leads, follows, house.leader_of(right)][round % 3];
         house.limit(victim, writes);
         want_merge(&mut house, victim, victim % 3 + 1, left, right);
@@ -116,7 +117,8 @@ fn a_merge_waits_for_a_member_that_is_down() {
     house.create(1, "t", 2);
     house.settle(1);
     let shards = house.shards();
-    let (left, right) = (shards[0].id, shards[1].id);
+    let left = shards[0].id;
+    let right = shards[1].id;
     house.serves(&KEYS);
     let victim = if house.leader_of(left) == 1 { 2 } else { 1 };
     // All members must respond before anything is sealed. So the merge waits for a node that is down.
@@ -146,7 +148,8 @@ fn before_a_merge_the_right_shard_moves_to_the_nodes_of_the_left_one() {
     house.settle(1);
     house.serves(&KEYS);
     let shards = house.shards();
-    let (left, right) = (&shards[0], &shards[1]);
+    let left = &shards[0];
+    let right = &shards[1];
     // Node `off` has no replica of the left shard. The test makes sure that the node has a replica of the right shard.
     // During the merge, the test moves a replica of the left shard to this node.
     let off = (1..=4).find(|&id| left.replica_on(NodeId(id)).is_none()).expect("one of four");

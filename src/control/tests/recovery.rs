@@ -35,7 +35,8 @@ fn merging() -> (House, ShardId, ShardId) {
     house.settle(1);
     house.serves(&KEYS);
     house.assert_equal();
-    let (left, right) = (house.shards()[0].id, house.shards()[1].id);
+    let left = house.shards()[0].id;
+    let right = house.shards()[1].id;
     // With a member down, the merge is requested but does not begin.
     house.crash(1);
     let deadline = now() + TIMEOUT;
@@ -87,7 +88,8 @@ fn recover(house: &House, left: ShardId, right: ShardId, found: Found) {
             Record { tombstone: true, ..survivor.record.clone() }.put(&mut batch);
             continue;
         }
-        let (node, incarnation) = (identity.node, identity.incarnation);
+        let node = identity.node;
+        let incarnation = identity.incarnation;
         let recovered_replica = RecoveredReplica { id: ReplicaId(id), node, incarnation };
         survivor.take_over(recovered_replica.id, node, Timestamp::from_millis(1), false, &mut batch);
         row.shards.push(RecoveredShard {
@@ -120,7 +122,8 @@ fn no_node_joins_until_the_catalog_names_its_surviving_replica() {
     recover(&house, left, right, Found::Open);
     // The record names a lost node as the place of the survivors, so the recovery waits at its second step.
     let memory = house.machines[&NodeId(LEFT_OVER)].memory.clone();
-    let (mut row, mut batch) = (recovery::load(&*memory).expect("reads").expect("a record"), Batch::new());
+    let mut row = recovery::load(&*memory).expect("reads").expect("a record");
+    let mut batch = Batch::new();
     row.shards.iter_mut().for_each(|recovered| recovered.heir.node = NodeId(1));
     recovery::put(&row, &mut batch);
     memory.write(batch).expect("written");

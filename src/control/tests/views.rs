@@ -32,7 +32,8 @@ fn view_shard(house: &House) -> Option<(u64, Arc<Shard>)> {
 /// The number of rows in a shard.
 fn rows(house: &House, leader: u64, shard: &Shard) -> Result<usize> {
     let state = shard.state();
-    let (start, end) = (state.start.clone(), state.end.clone());
+    let start = state.start.clone();
+    let end = state.end.clone();
     let page = PageRequest {
         start,
         end,

@@ -89,7 +89,8 @@ pub async fn run(writer: Arc<CatalogWriter>) {
 /// Tries once to transfer each leadership that has a better voter. Returns whether all have moved.
 async fn round(writer: &CatalogWriter) -> bool {
     let node = writer.node();
-    let (directory, now_ms) = (node.directory(), node.clock().wall_ms());
+    let directory = node.directory();
+    let now_ms = node.clock().wall_ms();
     let own = directory.leader_priority(node.id(), now_ms);
     let is_better = |other: &NodeId| directory.leader_priority(*other, now_ms) > own;
     if !directory.nodes().any(|row| is_better(&row.id)) {

@@ -46,7 +46,8 @@ pub async fn change_zones(node: &Node, change: ZoneChange, dry_run: bool) -> Res
     wait_for_newest(node).await?;
     let began = node.clock().now();
     let reports = report::collect(node).await;
-    let (directory, now_ms) = (node.directory(), node.clock().wall_ms());
+    let directory = node.directory();
+    let now_ms = node.clock().wall_ms();
     let alive = reports.keys().copied().collect();
     // The leader checks again. A leader of an older release could not explain a refusal.
     let row = change::plan_zones(&directory, &change, now_ms, &alive)?;

@@ -44,7 +44,8 @@ impl Cluster {
             let wrong = || format!("`endpoints` must list up to {ENDPOINTS_MAX} addresses, such as [\"east2:7401\"]");
             endpoints.extend(addresses(list).ok_or_else(wrong)?);
         }
-        let (files, uses_tls) = (fields.secret_files()?, fields.uses_tls()?);
+        let files = fields.secret_files()?;
+        let uses_tls = fields.uses_tls()?;
         if uses_tls && files.ca.is_none() {
             return Err("`ca_file` is missing: name the ca.crt of the other cluster, or add `tls = false`".into());
         }
@@ -60,7 +61,8 @@ impl Cluster {
     pub async fn connect(&self, clock: &Clock) -> Result<Client> {
         let secrets = self.files.load().await.map_err(Error::invalid)?;
         let token = secrets.token.map(|token| AccessToken::new(&String::from_utf8_lossy(&token))).transpose()?;
-        let (ca, node_name) = (self.files.ca.clone(), self.node_name.clone());
+        let ca = self.files.ca.clone();
+        let node_name = self.node_name.clone();
         let tls = spawn_blocking(move || ca.map(|ca| Tls::new(&ca, None, &node_name)).transpose().ok()).await;
         let invalid = || Error::invalid("`ca_file` has no valid certificate: use a file in PEM format");
         let tls = tls.ok().flatten().ok_or_else(invalid)?;
@@ -78,7 +80,8 @@ fn addresses(list: &Value) -> Option<Vec<String>> {
 }
 
 fn address(url: &Url) -> Option<String> {
-    let (host, port) = (url.host_str()?, url.port().filter(|port| *port != 0)?);
+    let host = url.host_str()?;
+    let port = url.port().filter(|port| *port != 0)?;
     let is_bare = matches!(url.path(), "" | "/") && url.query().is_none() && url.fragment().is_none();
     (is_bare && !host.contains(',')).then(|| format!("{host}:{port}"))
 }

@@ -32,17 +32,20 @@ impl Database {
             || format!("write `url` like {}://USER@HOST:{port_default}/DATABASE, without options", url.scheme());
         let decoded = |text| percent_decode_str(text).decode_utf8().map(String::from).map_err(|_| wrong());
         let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']).to_owned();
-        let (user, name) = (decoded(url.username())?, decoded(url.path().trim_start_matches('/'))?);
+        let user = decoded(url.username())?;
+        let name = decoded(url.path().trim_start_matches('/'))?;
         if host.is_empty() || user.is_empty() || url.query().is_some() || url.fragment().is_some() {
             return Err(wrong());
         }
-        let (uses_tls, files) = (fields.uses_tls()?, fields.secret_files()?);
+        let uses_tls = fields.uses_tls()?;
+        let files = fields.secret_files()?;
         let verifies_name = fields.flag("verify_name")?;
         if verifies_name.is_some() && files.ca.is_none() {
             return Err("`verify_name` is only for a private authority: set `ca_file`, or remove it".into());
         }
 
-        let (port, name) = (url.port().unwrap_or(port_default), Some(name).filter(|name| !name.is_empty()));
+        let port = url.port().unwrap_or(port_default);
+        let name = Some(name).filter(|name| !name.is_empty());
         Ok(Database { host, port, user, name, uses_tls, verifies_name, files })
     }
 }

@@ -40,7 +40,8 @@ impl Kafka {
         }
         let user = percent_decode_str(url.username()).decode_utf8().map_err(|_| wrong)?;
         let user = Some(user.into_owned()).filter(|user| !user.is_empty());
-        let (files, sasl) = (fields.secret_files()?, fields.text("sasl")?);
+        let files = fields.secret_files()?;
+        let sasl = fields.text("sasl")?;
         if user.is_some() != files.password.is_some() || (sasl.is_some() && user.is_none()) {
             return Err("a login needs both a user in `url` and `password_file`: add the missing part".into());
         }

@@ -141,13 +141,15 @@ fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
             return Err("a field belongs to no connection: begin each connection with a line such as [search]".into());
         };
         Link::check_connection_name(&name).map_err(|error| error.message)?;
-        let (fields, failed) = (Fields { table, folder }, |why| format!("connection '{name}': {why}"));
+        let fields = Fields { table, folder };
+        let failed = |why| format!("connection '{name}': {why}");
         if let Some(url) = fields.url("url").map_err(failed)?.filter(|url| url.scheme() == "trivet") {
             let cluster = Cluster::parse(&url, &fields).map_err(failed)?;
             connections.clusters.insert(name, cluster);
             continue;
         }
-        let (target, tables) = (Target::parse(&fields).map_err(failed)?, fields.tables().map_err(failed)?);
+        let target = Target::parse(&fields).map_err(failed)?;
+        let tables = fields.tables().map_err(failed)?;
         connections.systems.insert(name, Connection { target, tables });
     }
     Ok(connections)

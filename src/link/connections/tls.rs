@@ -171,7 +171,8 @@ mod tests {
 
     #[test]
     fn without_the_name_the_authority_is_still_verified() {
-        let (trusted, other) = (authority("one", &[], 2040), authority("other", &[], 2040));
+        let trusted = authority("one", &[], 2040);
+        let other = authority("other", &[], 2040);
         let [signed, foreign] = [&trusted, &other]
             .map(|issuer| CertificateParams::default().signed_by(&KeyPair::generate().unwrap(), issuer).unwrap());
 

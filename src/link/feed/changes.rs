@@ -17,9 +17,11 @@ impl Writer<'_> {
     pub async fn apply(&mut self, mut events: Vec<(usize, Event)>) -> Result<(), Failure> {
         let mut rest = &mut events[..];
         while !rest.is_empty() {
-            let (length, mut keys) = (rest.len().min(self.slice_rows()), Vec::new());
+            let length = rest.len().min(self.slice_rows());
+            let mut keys = Vec::new();
             rest[..length].iter_mut().for_each(|(_, event)| self.prepare(event, &mut keys));
-            let (mut stored, mut done) = (self.read(keys).await?, 0);
+            let mut stored = self.read(keys).await?;
+            let mut done = 0;
             self.search_deleted_rows(&rest[..length], &mut stored).await?;
             while done < length && !self.is_full() {
                 let (server, event) = &mut rest[done];
@@ -135,7 +137,8 @@ impl Writer<'_> {
         }
         self.recent.note(table, key.as_bytes());
         let Some(key) = key.valid() else { return Ok(()) };
-        let (value, document) = (self.value(stored, key), document.unwrap_or_default());
+        let value = self.value(stored, key);
+        let document = document.unwrap_or_default();
         self.check_same_row(key, value, document)?;
 
         let edit = self.origins.edit(value, table, document, true);
@@ -205,7 +208,8 @@ mod tests {
 
     #[test]
     fn kept_fields_get_their_stored_values_with_all_digits() {
-        let (document, kept) = (br#"{"z":"?", "m":1.10,"a":null}"#, ["a", "z"].map(String::from));
+        let document = br#"{"z":"?", "m":1.10,"a":null}"#;
+        let kept = ["a", "z"].map(String::from);
         let filled = with_kept(document, &kept, br#"{"a":[0.10],"m":2,"z":123456789012345678901234567890}"#);
         assert_eq!(filled.unwrap(), r#"{"z":123456789012345678901234567890, "m":1.10,"a":[0.10]}"#);
         assert!(with_kept(document, &kept, br#"{"a":1}"#).unwrap_err().contains("'z'"));

@@ -56,10 +56,13 @@ impl Writer<'_> {
     /// version. With several tables, the sweep must read these again: the version may come from another table.
     pub async fn repair(&mut self, findings: Vec<Finding>, seen: Timestamp) -> Result<(u64, Vec<Probe>), Failure> {
         let (mut corrected, others) = self.insert_new(findings).await?;
-        let (mut findings, mut probes) = (&others[..], Vec::new());
+        let mut findings = &others[..];
+        let mut probes = Vec::new();
         while !findings.is_empty() {
             let slice = &findings[..findings.len().min(self.slice_rows())];
-            let (mut stored, mut done, mut is_whole) = (self.read_for(slice).await?, 0, true);
+            let mut stored = self.read_for(slice).await?;
+            let mut done = 0;
+            let mut is_whole = true;
             while done < slice.len() && !self.is_full() {
                 is_whole &= self.add_repair(&slice[done], &stored, seen)?;
                 done += 1;
@@ -82,7 +85,8 @@ impl Writer<'_> {
 
     /// Writes the rows whose keys are known to have no version. Returns their number, and the other findings.
     async fn insert_new(&mut self, findings: Vec<Finding>) -> Result<(u64, Vec<Finding>), Failure> {
-        let (mut inserted, mut others) = (0, Vec::new());
+        let mut inserted = 0;
+        let mut others = Vec::new();
         for finding in findings {
             let is_new = self.written.as_ref().is_some_and(|written| written.lacks(finding.key.as_bytes()));
             match finding {
@@ -153,7 +157,8 @@ impl Writer<'_> {
         result: &mut Verification,
     ) -> Result<(), Failure> {
         for slice in findings.chunks(self.slice_rows()) {
-            let (stored, mut absent) = (self.read_for(slice).await?, Vec::new());
+            let stored = self.read_for(slice).await?;
+            let mut absent = Vec::new();
             for finding in slice {
                 let key = finding.key.as_bytes();
                 let is_reported = finding.value.is_err() && self.has_letter(key);

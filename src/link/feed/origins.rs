@@ -123,7 +123,8 @@ mod tests {
     fn in_every_order_of_changes_a_key_has_the_current_row_of_a_table_and_names_all_others() {
         let origins = Origins::new(["t0", "t1", "t2"].map(String::from).into(), 1_000);
         for sequence in 0..6_usize.pow(5) {
-            let (mut tables, mut stored) = ([const { None::<Bytes> }; 3], None);
+            let mut tables = [const { None::<Bytes> }; 3];
+            let mut stored = None;
             for step in 0..5 {
                 let choice = sequence / 6_usize.pow(step) % 6;
                 let table = choice % 3;

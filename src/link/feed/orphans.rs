@@ -47,14 +47,16 @@ impl Writer<'_> {
             return;
         }
         let Some(value) = self.origins.edit(before, table, document, false).value else { return };
-        let (plan, bytes) = (&mut self.position.plan, self.batch.bytes + value.len() - before.map_or(0, Bytes::len));
+        let plan = &mut self.position.plan;
+        let bytes = self.batch.bytes + value.len() - before.map_or(0, Bytes::len);
         if bytes > FEED_BYTES_MAX {
             // The rows are much larger than those that they replace. A copy brings them.
             plan.make_stale(table, CopyCause::Other);
             self.batch.removes_marks = true;
             return;
         }
-        (plan.largest, self.batch.bytes) = (plan.largest.max(value.len()), bytes);
+        plan.largest = plan.largest.max(value.len());
+        self.batch.bytes = bytes;
         self.batch.rows.insert(key, Some(value));
     }
 }

@@ -119,7 +119,8 @@ impl Ranges {
             self.marks.clear();
         }
         self.batches += u64::from(!batch.rows.is_empty());
-        let (mut pauses, mut attempts) = (Backoff::new(PAUSE_FIRST, PAUSE_LONGEST), 1);
+        let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
+        let mut attempts = 1;
         loop {
             match self.attempt(batch, to).await {
                 Ok(skipped) => return Ok(skipped == 0 && attempts == 1),
@@ -133,7 +134,8 @@ impl Ranges {
             if starts.any(|start| order(&claimed, start) < order(self, start)) {
                 return Err(Failure::restart(format!("a shard of {} has lost writes", self.table.name())));
             }
-            (self.ranges, self.versions) = (claimed.ranges, Versions::new());
+            self.ranges = claimed.ranges;
+            self.versions = Versions::new();
         }
     }
 
@@ -143,7 +145,8 @@ impl Ranges {
         for (key, value) in &batch.rows {
             parts[self.index_of(&self.layout.encode(key))].push((key.clone(), value.clone()));
         }
-        let (table, mut calls) = (&self.table, Vec::new());
+        let table = &self.table;
+        let mut calls = Vec::new();
         for (index, mut rows) in parts.into_iter().enumerate() {
             if self.ranges[index].1.plan.order() >= to.plan.order() {
                 // The range has its part. After a lost answer, only another feed brings a version.
@@ -166,7 +169,8 @@ impl Ranges {
             match answer {
                 Ok(fed) if fed.applied => {
                     let (range, known) = &mut self.ranges[index];
-                    (range.position, *known) = (stored, position);
+                    range.position = stored;
+                    *known = position;
                     self.versions.insert((range.start.clone(), range.end.clone()), fed.version);
                     self.newest = self.newest.max(fed.version);
                     result = result.map(|skipped| skipped + fed.skipped);
@@ -181,12 +185,15 @@ impl Ranges {
     /// The feed that moves a range to `to`, and its position afterwards. A range that is ahead stays ahead.
     fn empty_feed(&self, index: usize, to: &Position) -> Result<(Feed, Position), Failure> {
         let (FedRange { start, end, position: from }, known) = self.ranges[index].clone();
-        let (mut position, mut mark) = (to.clone(), Some(Timestamp::ZERO));
+        let mut position = to.clone();
+        let mut mark = Some(Timestamp::ZERO);
         if known.plan.generation == to.plan.generation {
             position.cursors = to.cursors.iter().zip(&known.cursors).map(|(to, known)| to.union(known)).collect();
             mark = self.marks.get(&(start.clone(), end.clone())).copied();
         }
-        let (link, token, to) = (self.context.id, self.context.token, to_json(&position));
+        let link = self.context.id;
+        let token = self.context.token;
+        let to = to_json(&position);
         if to.len() > FEED_POSITION_BYTES_MAX {
             return Err(Failure::stop(format!(
                 "the position of the link exceeds {} KiB: link fewer servers or partitions to one table",

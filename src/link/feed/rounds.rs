@@ -126,7 +126,9 @@ impl<'a, 'link> Round<'a, 'link> {
     /// Reads one chunk, or several small tables.
     async fn read_rows(&mut self, tables: &TableSet, first: usize, after: Option<String>) -> Result<Step, Failure> {
         let schemas = self.feeder.writer.lock().await.schemas.clone();
-        let (mut rows, mut bytes, mut next) = (Vec::new(), 0, Step::Keys(Vec::new()));
+        let mut rows = Vec::new();
+        let mut bytes = 0;
+        let mut next = Step::Keys(Vec::new());
         for table in tables.iter().filter(|table| *table >= first && schemas[*table].is_some()).collect::<Vec<_>>() {
             if rows.len() >= CHUNK_ROWS_MAX || bytes >= CHUNK_BYTES_MAX {
                 next = Step::Rows(table, None);

@@ -128,18 +128,21 @@ impl<'a> Writer<'a> {
 
     /// Replaces a key that the cluster would refuse by its description, and returns the reason.
     pub fn screen_key(&self, key: &mut SourceKey) -> Option<String> {
-        let (length, most) = (key.as_bytes().len(), self.ranges.key_bytes_max);
+        let length = key.as_bytes().len();
+        let most = self.ranges.key_bytes_max;
         if matches!(key, SourceKey::Missing(_)) || (1..=most).contains(&length) {
             return None;
         }
-        let (text, checksum) = (String::from_utf8_lossy(key.as_bytes()), crc32fast::hash(key.as_bytes()));
+        let text = String::from_utf8_lossy(key.as_bytes());
+        let checksum = crc32fast::hash(key.as_bytes());
         *key = SourceKey::Missing(format!("{text:.KEY_CHARS_SHOWN$}… ({checksum:08x})"));
         Some(format!("the key has {length} bytes; 1 to {most} are allowed"))
     }
 
     /// Turns a row that the cluster would refuse into a bad one.
     pub fn screen(&self, row: &mut SourceRow) {
-        let (length, most) = (row.value.as_ref().map_or(0, Bytes::len), self.ranges.value_bytes_max);
+        let length = row.value.as_ref().map_or(0, Bytes::len);
+        let most = self.ranges.value_bytes_max;
         if let Some(why) = self.screen_key(&mut row.key) {
             row.value = Err(why);
         } else if length > most {
@@ -197,7 +200,8 @@ impl<'a> Writer<'a> {
 
     /// Adds the new state of a key to the open batch.
     pub fn push(&mut self, key: Bytes, edit: Edit) {
-        let (plan, length) = (&mut self.position.plan, edit.value.as_ref().map_or(0, Bytes::len));
+        let plan = &mut self.position.plan;
+        let length = edit.value.as_ref().map_or(0, Bytes::len);
         plan.largest = plan.largest.max(length);
         plan.counts.collisions += u64::from(edit.is_collision);
         for (table, document) in edit.orphans {

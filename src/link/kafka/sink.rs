@@ -122,7 +122,8 @@ impl TopicSink {
             Ok(())
         };
         topic.run(produce).await?;
-        let (mut failed, mut answered_at) = (BTreeMap::new(), self.context.clock.now());
+        let mut failed = BTreeMap::new();
+        let mut answered_at = self.context.clock.now();
         while pending > 0 {
             let reports = topic.run(Client::reports).await?;
             self.watch(&mut answered_at, !reports.is_empty(), || topic.explain(Code::MessageTimedOut))?;
@@ -183,7 +184,8 @@ impl TopicSink {
     /// Makes one pass of a search. Also returns the ends of the partitions before it.
     async fn read_topic(&self, mut search: Search) -> Result<(Search, Vec<u64>), Failure> {
         let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Searcher).await?;
-        let (oldest, mut unread) = (topic.offsets(ends.len(), Edge::Oldest).await?, BTreeMap::new());
+        let oldest = topic.offsets(ends.len(), Edge::Oldest).await?;
+        let mut unread = BTreeMap::new();
         for (partition, (oldest, &end)) in oldest.into_iter().zip(&ends).enumerate() {
             if oldest < end {
                 topic.run(move |client| client.start(partition, oldest)).await?;

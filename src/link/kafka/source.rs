@@ -74,7 +74,8 @@ impl Source for TopicSource {
 
     fn follow<'a>(&'a self, from: &'a Cursor, applied: &'a Cursor) -> Call<'a, Box<dyn Log>> {
         Box::pin(async move {
-            let (inspector, link) = (self.inspector.clone(), &self.inspector.context.name);
+            let inspector = self.inspector.clone();
+            let link = &self.inspector.context.name;
             check_identity(link, applied, inspector.id)?;
 
             let progress = Progress::new(link, self.decoder.clone(), from.clone(), applied.clone());
@@ -133,7 +134,8 @@ impl TopicLog {
 impl Log for TopicLog {
     fn next(&mut self) -> Call<'_, Vec<Event>> {
         Box::pin(async move {
-            let (mut events, mut check_at) = (Vec::new(), self.now() + SILENCE_MAX);
+            let mut events = Vec::new();
+            let mut check_at = self.now() + SILENCE_MAX;
             while events.is_empty() {
                 self.failure.clone().map_or(Ok(()), Err)?;
                 if self.partitions < self.inspector.partitions.load(Relaxed) || check_at <= self.now() {
@@ -150,7 +152,9 @@ impl Log for TopicLog {
 
 /// The events that have arrived, and the failure after them.
 fn read(client: &Client, progress: &mut Progress) -> Result<(Vec<Event>, Option<Failure>), Code> {
-    let (mut events, mut bytes, mut failure) = (Vec::new(), 0, None);
+    let mut events = Vec::new();
+    let mut bytes = 0;
+    let mut failure = None;
     client.fetch(&mut |fetched| {
         let first = events.len();
         failure = progress.read(fetched, &mut events).err();

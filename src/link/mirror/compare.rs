@@ -34,7 +34,8 @@ pub struct Compared {
 
 /// Compares all keys. A row that has expired at the later version counts as absent.
 pub fn compare(wanted: &Side, found: &Side) -> BoxStream<'static, Result<Compared>> {
-    let (wanted, found) = (wanted.clone(), found.clone());
+    let wanted = wanted.clone();
+    let found = found.clone();
     async move { Ok(compare_spans(&wanted, &found, &spans(&wanted).await?)) }.try_flatten_stream().boxed()
 }
 

@@ -59,7 +59,8 @@ impl Duty<'_> {
         let Duty { local, clock, lease, .. } = *self;
         let store = Store::claim(local, row, lease).await?;
         let Some(report) = local.admin().mirror().await?.filter(|it| it.row.link == row.link) else { return Ok(()) };
-        let (reporter, (ours, theirs)) = (&Reporter::new(&report, self.runner, store, clock), Default::default());
+        let reporter = &Reporter::new(&report, self.runner, store, clock);
+        let (ours, theirs) = Default::default();
         let follower = Follower { local, clock, reporter, lease, row: row.clone(), ours, theirs, session: None };
         let own_tables = &Mutex::new(OwnTables::new(local, row.link, lease));
         tokio::select! {
@@ -118,7 +119,8 @@ impl Duty<'_> {
     }
 
     async fn keep_reviewing(&self, row: &MirrorRow, reporter: &Reporter, own_tables: &Mutex<OwnTables>) -> Infallible {
-        let (mut theirs, mut ours) = (Schema::default(), Schema::default());
+        let mut theirs = Schema::default();
+        let mut ours = Schema::default();
         loop {
             sleep(REVIEW_PAUSE).await;
             let Some(primary) = reporter.primary.lock().clone() else { continue };
@@ -152,7 +154,8 @@ impl Duty<'_> {
             if let Some(why) = error.as_ref().filter(|_| error != status.error) {
                 tracing::warn!("the runner could not follow the other cluster: {why}");
             }
-            (status.cause, status.error) = (cause, error);
+            status.cause = cause;
+            status.error = error;
             let critical = self.local.class(Class::Critical);
             if let Err(error) = put_row(&critical, row.standby_key(), to_json(&status), None).await {
                 tracing::debug!(%error, "could not report the status of the runner");

@@ -40,7 +40,8 @@ mod tests {
     fn many_tables_rotate_their_names_in_small_batches_without_a_conflict() {
         for shift in [1, 50, 150, 299] {
             let renaming = |id: u32| {
-                let (name, new_name) = (id.to_string(), ((id + shift) % 300).to_string());
+                let name = id.to_string();
+                let new_name = ((id + shift) % 300).to_string();
                 Renaming { name, id: TableId(id), new_name, restart_history: false }
             };
             let mut rest: Vec<_> = (0..300).map(renaming).collect();

@@ -122,7 +122,8 @@ impl Follower<'_> {
             None => self.open(primary).await?,
         };
         self.require_role().await?;
-        let (requested, requested_ms) = (self.clock.now(), self.ours.now_ms);
+        let requested = self.clock.now();
+        let requested_ms = self.ours.now_ms;
         let plan = self.prepare(&mut session).await?;
         let source = self.theirs.snapshot(primary).await?;
         // Only shards remember a snapshot. Without tables, a node with a slower clock may choose an earlier one.
@@ -294,7 +295,10 @@ impl Follower<'_> {
         primary: &Client,
         at: Timestamp,
     ) -> Result<BTreeMap<TableId, TableId>, MirrorFailure> {
-        let (local, link, token, mut claims) = (self.local, self.row.link, store.token(), Vec::new());
+        let local = self.local;
+        let link = self.row.link;
+        let token = store.token();
+        let mut claims = Vec::new();
         for (source, table) in plan.pairs {
             let source = Side::new(primary, source, at);
             let table = match table {
@@ -311,8 +315,10 @@ impl Follower<'_> {
             });
         }
         let mut targets: Vec<Target> = stream::iter(claims).buffer_unordered(TABLES_MAX).try_collect().await?;
-        let (cut, clock) = (cut.as_ref().filter(|_| !progress.is_sweeping), self.clock);
-        let (known, began) = (progress.witness, clock.now());
+        let cut = cut.as_ref().filter(|_| !progress.is_sweeping);
+        let clock = self.clock;
+        let known = progress.witness;
+        let began = clock.now();
         let progress = Mutex::new((progress, began));
         let transfer = Transfer { local, clock, reporter: self.reporter, store, cut, progress };
         let raise = async {

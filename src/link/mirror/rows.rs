@@ -53,7 +53,8 @@ impl Side {
     /// Encoded keys at which shards begin. They divide the table into at most `parts_max` parts.
     pub(super) async fn split_points(&self, parts_max: usize) -> Result<Vec<Bytes>> {
         let shards = self.client.admin().table(&self.table.name).await?.shards;
-        let (step, (start, end)) = (shards.len().div_ceil(parts_max).max(1), Layout::of(&self.table).table_range());
+        let step = shards.len().div_ceil(parts_max).max(1);
+        let (start, end) = Layout::of(&self.table).table_range();
         let starts = shards.iter().step_by(step).map(|shard| Bytes::copy_from_slice(&shard.start));
         Ok(starts.filter(|key| start < *key && *key < end).collect())
     }

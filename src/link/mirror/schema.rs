@@ -32,12 +32,16 @@ impl Schema {
     /// Reads the catalog linearizably.
     pub async fn refresh(&mut self, client: &Client) -> Result<()> {
         let read = client.admin().mirror_schema(self.fingerprint).await?;
-        (self.row, self.now_ms, self.recovered_ms) = (read.row, read.now_ms, read.recovered_ms);
+        self.row = read.row;
+        self.now_ms = read.now_ms;
+        self.recovered_ms = read.recovered_ms;
         self.history_from = read.history_from;
         self.keeps_promises = read.level >= Level::MIRROR_PROMISES;
-        (self.unmirrored, self.access) = (read.unmirrored, read.access);
+        self.unmirrored = read.unmirrored;
+        self.access = read.access;
         if let Some(all) = read.tables {
-            (self.all, self.fingerprint) = (all, Some(read.fingerprint));
+            self.all = all;
+            self.fingerprint = Some(read.fingerprint);
         }
         Ok(())
     }

@@ -137,5 +137,7 @@ impl Reporter {
 
 /// Enters a state without an error.
 fn enter(status: &mut MirrorStatus, state: MirrorState) {
-    (status.state, status.error, status.cause) = (state, None, None);
+    status.state = state;
+    status.error = None;
+    status.cause = None;
 }

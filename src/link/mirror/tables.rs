@@ -24,7 +24,8 @@ pub async fn create(client: &Client, link: LinkId, ours: &Schema, source: &Side)
     let TableDescriptor { id, name, partitioning, history_ms, default_ttl_ms, .. } = source.table.clone();
     let name = if ours.named(&name).is_some() { incoming(id) } else { name };
     let single = NewTable { partitioning, history_ms, ..NewTable::hash(name, 1) };
-    let (points, layout) = (source.split_points(SHARDS_MAX as usize).await?, Layout::of(&source.table));
+    let points = source.split_points(SHARDS_MAX as usize).await?;
+    let layout = Layout::of(&source.table);
     let mut table = NewTable { shards: u32::try_from(points.len() + 1).unwrap_or(SHARDS_MAX), ..single.clone() };
     if table.partitioning != Partitioning::Hash {
         table.split_points = points.iter().filter_map(|point| layout.decode(point).ok()).collect();
@@ -54,7 +55,8 @@ pub fn describe(theirs: &Schema, ours: &Schema, sources: &BTreeMap<TableId, Tabl
 
 /// Gives the local tables their wanted names and settings, and sets the others aside. Then aligns the views.
 pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &CutSchema) -> Result<()> {
-    let (change, mut renamings) = (client.admin().mirrored(link), Vec::new());
+    let change = client.admin().mirrored(link);
+    let mut renamings = Vec::new();
     ours.refresh(client).await?;
     for table in ours.tables() {
         let new_name = wanted.names.get(&table.id).cloned().unwrap_or_else(|| format!("{OUTGOING}{}", table.id.0));

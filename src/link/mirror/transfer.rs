@@ -66,7 +66,8 @@ impl Transfer<'_> {
 
     async fn feed_all(&self, targets: &mut [Target]) -> Result<()> {
         let replays: Vec<_> = targets.iter_mut().map(|target| self.catch_up(target)).collect();
-        let (mut replays, mut results) = (stream::iter(replays).buffer_unordered(TABLES_MAX), Vec::new());
+        let mut replays = stream::iter(replays).buffer_unordered(TABLES_MAX);
+        let mut results = Vec::new();
         while let Some(result) = replays.next().await {
             match result {
                 Err(error) if !is_table_replaced(&error) => {
@@ -90,7 +91,8 @@ impl Transfer<'_> {
 
     /// Feeds the changes that a table lacks. Returns the keys that must be compared.
     async fn catch_up<'t>(&self, target: &'t mut Target) -> Result<(&'t mut Target, Vec<Span>)> {
-        let (local, source) = (target.table.id, target.source.table.id);
+        let local = target.table.id;
+        let source = target.source.table.id;
         let begun = self.progress.lock().0.copies.get(&local).cloned();
         let at_cut =
             || Some(TableCopy { source: *self.cut?.tables.get(&local)?, at: self.cut?.source, pending: vec![] });
@@ -130,7 +132,8 @@ impl Transfer<'_> {
         let mut steps = compare_spans(source, &Side::new(self.local, table, now), &pending).ready_chunks(SPANS_MAX);
         let mut copy = TableCopy { source: source.table.id, at: source.at, pending };
         while let Some(results) = steps.next().await {
-            let (mut repairs, mut count) = (Vec::new(), 0);
+            let mut repairs = Vec::new();
+            let mut count = 0;
             for result in results {
                 let Compared { rows, mismatches, rest } = result?;
                 repairs.extend(mismatches.into_iter().map(Mismatch::repair));

@@ -94,7 +94,8 @@ async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<Mi
         }
     };
     let compare_tables = async {
-        let (primary, local) = (primary.class(Class::Bulk), local.class(Class::Bulk));
+        let primary = primary.class(Class::Bulk);
+        let local = local.class(Class::Bulk);
         for source in theirs.tables() {
             let Some(table) = ours.named(&source.name) else { continue };
             if table.view.is_none() && table.partitioning == source.partitioning {
@@ -150,7 +151,9 @@ async fn hold(client: &Client, schema: &Schema, from: Timestamp, lasts: Duration
 }
 
 fn compare_definitions(theirs: &Schema, ours: &Schema) -> Verification {
-    let (wanted, present, mut found) = (definitions(theirs), definitions(ours), Verification::default());
+    let wanted = definitions(theirs);
+    let present = definitions(ours);
+    let mut found = Verification::default();
     let gaps: Vec<_> = views::gaps(&theirs.all, &ours.all).iter().map(|(name, _)| format!("view {name}")).collect();
     for name in BTreeSet::from_iter(wanted.keys().chain(present.keys())) {
         if wanted.get(name) != present.get(name) || gaps.contains(name) {
@@ -176,7 +179,8 @@ fn definitions(schema: &Schema) -> BTreeMap<String, String> {
 
 /// Compares a table of the primary with its copy. After an outage, it continues where it was.
 async fn compare_rows(sides: &[Side; 2], found: &mut Verification) -> Result<()> {
-    let (mut rest, mut retries) = (spans(&sides[0]).await?, 0);
+    let mut rest = spans(&sides[0]).await?;
+    let mut retries = 0;
     loop {
         let before = rest.clone();
         let Err(error) = advance(sides, &mut rest, found).await else { return Ok(()) };
@@ -190,7 +194,8 @@ async fn compare_rows(sides: &[Side; 2], found: &mut Verification) -> Result<()>
 
 /// Compares these spans, and removes the compared keys from them.
 async fn advance([source, copy]: &[Side; 2], rest: &mut [Span], result: &mut Verification) -> Result<()> {
-    let (mut pages, place) = (compare_spans(source, copy, rest), format!("table {}, key ", source.table.name));
+    let mut pages = compare_spans(source, copy, rest);
+    let place = format!("table {}, key ", source.table.name);
     while let Some(page) = pages.try_next().await? {
         result.rows += page.rows;
         for Mismatch { key, wanted, found } in page.mismatches {
@@ -221,7 +226,8 @@ mod tests {
     /// A schema whose tables differ in these fields from a plain one.
     fn schema(tables: &[Value]) -> Schema {
         let table = |fields: &Value| {
-            let (partitioning, state) = (Partitioning::Hash, TableState::Ready);
+            let partitioning = Partitioning::Hash;
+            let state = TableState::Ready;
             let mut all =
                 json!({"id": 1, "partitioning": partitioning, "replication": 3, "history_ms": 1, "state": state});
             all.as_object_mut().expect("an object").extend(fields.as_object().expect("an object").clone());

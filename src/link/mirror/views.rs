@@ -68,7 +68,8 @@ pub fn gaps(theirs: &[MirroredTable], ours: &[MirroredTable]) -> Vec<(String, Vi
 pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<()> {
     let wanted = &schema.views;
     let edition = |name: &str| schema.editions.get(name).copied();
-    let (change, mut missing) = (client.admin().mirrored(link), wanted.clone());
+    let change = client.admin().mirrored(link);
+    let mut missing = wanted.clone();
     let all = client.admin().mirror_schema(None).await?.tables.unwrap_or_default();
     let mut views: Vec<TableDescriptor> = all.into_iter().map(|it| it.table).filter(|it| it.view.is_some()).collect();
     // A replacement that is right also settles the view that it replaces, so replacements come first.
@@ -98,7 +99,8 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
     }
     rename(&change, renamings).await?;
     for (name, definition) in missing {
-        let (definition, replace) = (named(&definition, &name), replaced.iter().any(|view| view.name == name));
+        let definition = named(&definition, &name);
+        let replace = replaced.iter().any(|view| view.name == name);
         let view = NewView { definition, replication: None, history_ms: None, dry_run: false, replace };
         let with_name = |error: Error| Error::new(error.reason, format!("view {name}: {}", error.message));
         change.copy_view(view, edition(&name)).await.map_err(with_name)?;

@@ -47,7 +47,8 @@ pub async fn lacks_own_writes(local: &Client, primary: &Client, row: &MirrorRow)
 }
 
 async fn read_or_default<T: DeserializeOwned + Default>(client: &Client, row: &MirrorRow, name: &str) -> Result<T> {
-    let (table, key) = (client.class(Class::Critical).table(LINKS_TABLE), row.rows_id().key(name));
+    let table = client.class(Class::Critical).table(LINKS_TABLE);
+    let key = row.rows_id().key(name);
     match read(&table, key.clone()).await {
         Err(error) if error.reason == Reason::UnknownTable => {}
         found => return Ok(found?.unwrap_or_default().0),

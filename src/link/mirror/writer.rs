@@ -60,7 +60,8 @@ impl Writer {
         let mut rows: BTreeMap<_, _> =
             rows.into_iter().map(|row| (self.claimed.layout.encode(&row.key), row)).collect();
         self.check(&rows)?;
-        let (mut pauses, mut failures) = (Backoff::new(PAUSE_FIRST, PAUSE_LONGEST), 0);
+        let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
+        let mut failures = 0;
         while !rows.is_empty() {
             match self.feed(&mut rows).await {
                 Ok(()) => continue,
@@ -99,9 +100,14 @@ impl Writer {
     /// Sends one feed to each range that has rows, and removes the acknowledged rows.
     async fn feed(&mut self, rows: &mut BTreeMap<Bytes, Row>) -> Result<()> {
         let to = Bytes::copy_from_slice(&random_u64().to_be_bytes());
-        let (table, link, token, mut calls) = (&self.table, self.link, self.token, Vec::new());
+        let table = &self.table;
+        let link = self.link;
+        let token = self.token;
+        let mut calls = Vec::new();
         for (index, FedRange { start, end, position }) in self.claimed.ranges.iter().cloned().enumerate() {
-            let (within, mut keys, mut bytes) = (rows.range(start.clone()..end.clone()), Vec::new(), 0);
+            let within = rows.range(start.clone()..end.clone());
+            let mut keys = Vec::new();
+            let mut bytes = 0;
             let mut feed = Feed { link, token, start, end, from: position, to: to.clone(), ..Feed::default() };
             for (encoded, row) in within.take(FEED_ROWS_MAX) {
                 bytes += row.key.len() + row.value.as_ref().map_or(0, Bytes::len);
@@ -116,7 +122,8 @@ impl Writer {
             }
         }
         assert!(!calls.is_empty(), "the ranges of a claim cover the table");
-        let (mut answers, mut result) = (stream::iter(calls).buffer_unordered(FEEDS_MAX), Ok(()));
+        let mut answers = stream::iter(calls).buffer_unordered(FEEDS_MAX);
+        let mut result = Ok(());
         while let Some((index, keys, answer)) = answers.next().await {
             match answer {
                 Ok(fed) if fed.applied => {

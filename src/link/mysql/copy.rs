@@ -48,7 +48,9 @@ impl Copier {
             parameters.push(limit.into());
             vec![(format!("{condition} ORDER BY {} LIMIT ?", keys::order(table)), parameters)]
         };
-        let (mut rows, mut bytes, mut next) = (Vec::new(), 0, None);
+        let mut rows = Vec::new();
+        let mut bytes = 0;
+        let mut next = None;
         self.select(index, condition, |table, shape, values| {
             if next.is_none() {
                 let row = convert(table, shape, values);

@@ -112,7 +112,8 @@ pub fn mysql_set(cursor: &Cursor) -> Option<Vec<u8>> {
     for (stream, start, end) in transactions(cursor).filter(|it| it.1.0 < it.2.0) {
         streams.entry(stream.split_once(':').unwrap_or((stream, ""))).or_default().push([start.0, end.0]);
     }
-    let (has_tags, count) = (streams.keys().any(|(_, tag)| !tag.is_empty()), streams.len() as u64);
+    let has_tags = streams.keys().any(|(_, tag)| !tag.is_empty());
+    let count = streams.len() as u64;
     let mut out = Vec::new();
     out.put_u64_le(if has_tags { (1 << 56) | (count << 8) | 1 } else { count });
     for ((uuid, tag), intervals) in streams {

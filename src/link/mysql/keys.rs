@@ -57,12 +57,16 @@ pub fn after(table: &Table, position: &str) -> Option<Condition> {
         return None;
     }
     // `(a, b) > (?, ?)` would read the index from its start.
-    let (mut cases, mut parameters, mut equal) = (Vec::new(), Vec::new(), Condition::default());
+    let mut cases = Vec::new();
+    let mut parameters = Vec::new();
+    let mut equal = Condition::default();
     for (&(index, descends), operand) in table.primary.iter().zip(&operands) {
         let column = &table.columns[index];
-        let (name, sign) = (quoted(&column.name), if descends { '<' } else { '>' });
+        let name = quoted(&column.name);
+        let sign = if descends { '<' } else { '>' };
         let kind = if has_labels(column) { Kind::Bit } else { column.kind };
-        let (place, value) = (placeholder(kind, &column.collation), parameter(kind, operand)?);
+        let place = placeholder(kind, &column.collation);
+        let value = parameter(kind, operand)?;
         let name = if matches!(column.kind, Kind::Set(_)) { format!("CAST({name} AS UNSIGNED)") } else { name };
         parameters.extend(equal.1.iter().cloned());
         if let Kind::Enum(_, labels) = column.kind {

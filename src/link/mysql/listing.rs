@@ -73,7 +73,8 @@ fn cascading_keys(definition: &str) -> Vec<Vec<String>> {
     let all: Vec<Token> = tokens(definition, 0).collect();
     let words: Vec<&str> = all.iter().map(Token::word).collect();
 
-    let (mut cascading, mut last_key) = (Vec::new(), Vec::new());
+    let mut cascading = Vec::new();
+    let mut last_key = Vec::new();
     for (index, phrase) in words.windows(3).enumerate() {
         match phrase {
             ["foreign", "key", _] => {

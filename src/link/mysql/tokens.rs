@@ -41,9 +41,11 @@ pub fn tokens(mut rest: &str, mode: u64) -> impl Iterator<Item = Token> {
             rest = rest.trim_start_matches(|c| c <= ' ');
             let first = rest.chars().next()?;
             if let Some(code) = rest.strip_prefix("/*!").or(rest.strip_prefix("/*M!")) {
-                (rest, is_in_code_comment) = (code.trim_start_matches(|c: char| c.is_ascii_digit()), true);
+                rest = code.trim_start_matches(|c: char| c.is_ascii_digit());
+                is_in_code_comment = true;
             } else if let Some(after) = rest.strip_prefix("*/").filter(|_| is_in_code_comment) {
-                (rest, is_in_code_comment) = (after, false);
+                rest = after;
+                is_in_code_comment = false;
             } else if let Some(comment) = rest.strip_prefix("/*") {
                 rest = comment.split_once("*/")?.1;
             } else if first == '#' || rest.strip_prefix("--").is_some_and(|after| after.starts_with(|c| c <= ' ')) {

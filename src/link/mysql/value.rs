@@ -108,7 +108,8 @@ impl Kind {
                 write_time(whole, micros, decimals, zone, out)?;
             }
             (Kind::Time(decimals), &Value::Time(is_negative, days, h, m, s, micros)) => {
-                let (sign, hours) = (if is_negative { "-" } else { "" }, u64::from(days) * 24 + u64::from(h));
+                let sign = if is_negative { "-" } else { "" };
+                let hours = u64::from(days) * 24 + u64::from(h);
                 write_time(format_args!("{sign}{hours:02}:{m:02}:{s:02}"), micros, decimals, "", out)?;
             }
             _ => return None,
@@ -170,13 +171,15 @@ pub fn write_decimal(text: &str, out: &mut Vec<u8>) -> Option<()> {
 }
 
 fn write_time(whole: Arguments<'_>, micros: u32, decimals: u8, zone: &str, out: &mut Vec<u8>) -> Option<()> {
-    let (fraction, width) = (micros / 10u32.pow(6u32.checked_sub(decimals.into())?), usize::from(decimals));
+    let fraction = micros / 10u32.pow(6u32.checked_sub(decimals.into())?);
+    let width = usize::from(decimals);
     if width == 0 { write!(out, "\"{whole}{zone}\"") } else { write!(out, "\"{whole}.{fraction:0width$}{zone}\"") }.ok()
 }
 
 /// Appends JSON without its white space. Numbers keep their digits.
 fn write_compact(json: &str, out: &mut Vec<u8>) {
-    let (mut is_in_text, mut is_escaped) = (false, false);
+    let mut is_in_text = false;
+    let mut is_escaped = false;
     for byte in json.bytes() {
         match byte {
             ..=b' ' if !is_in_text => {}

@@ -141,7 +141,8 @@ impl Check<'_> {
     }
 
     fn grant_rights(&mut self, linked: &LinkedTable) {
-        let (table, user) = (&linked.table, &self.catalog.user);
+        let table = &linked.table;
+        let user = &self.catalog.user;
         let cause = "the user may not read the tables";
         if let Some(schema) = &table.denied_schema {
             self.problems.correct(cause, format!("GRANT USAGE ON SCHEMA {schema} TO {user}"));

@@ -23,7 +23,8 @@ pub fn schema(linked: &LinkedTable, types: &Types) -> Schema {
     let mut facts = vec![table.version.clone()];
     facts.extend(table.entries.iter().map(|entry| entry.version.clone()));
     for Column { name, number, type_oid, .. } in linked.used_columns() {
-        let (format, kind) = (types.format(*type_oid), types.kind(*type_oid));
+        let format = types.format(*type_oid);
+        let kind = types.kind(*type_oid);
         facts.push(format!("{name} {number} {format} {kind:?} {}", types.definition(*type_oid)));
     }
     let mut hash = Sha256::new_with_prefix(facts.join("\0"));

@@ -89,7 +89,8 @@ impl Message<'_> {
             b'R' => Message::Relation(input.relation(charset)?),
             tag @ (b'I' | b'U' | b'D') => Message::Change(input.change(tag)?),
             b'T' => {
-                let (count, _options) = (input.u32()?, input.u8()?);
+                let count = input.u32()?;
+                let _options = input.u8()?;
                 Message::Truncate((0..count).map(|_| input.u32()).collect::<Result<_, _>>()?)
             }
             b'O' | b'Y' | b'M' => Message::Other,
@@ -182,7 +183,9 @@ impl<'a> Input<'a> {
     }
 
     fn change(&mut self, tag: u8) -> Result<Change<'a>, Error> {
-        let (oid, image, first) = (self.u32()?, self.u8()?, Some(self.list(Self::datum)?));
+        let oid = self.u32()?;
+        let image = self.u8()?;
+        let first = Some(self.list(Self::datum)?);
         let (old, new) = match (tag, image) {
             (b'I' | b'U', b'N') => (None, first),
             (b'U', b'O' | b'K') => (first, Some(self.skip(1)?.list(Self::datum)?)),

@@ -65,7 +65,8 @@ impl Reader {
         let condition = if after.is_empty() { String::new() } else { self.condition(">", "$") };
         let order = self.list(|_, column| format!("t.{}", column.name));
         let sql = format!("{} {condition} ORDER BY {order} LIMIT {CHUNK_ROWS_MAX}", self.select);
-        let (mut chunk, mut bytes) = (Chunk::default(), 0);
+        let mut chunk = Chunk::default();
+        let mut bytes = 0;
         let mut visit = |texts: &[Option<&[u8]>]| {
             let row = self.row(texts);
             bytes += row.as_ref().map_or(0, SourceRow::bytes);
@@ -84,14 +85,16 @@ impl Reader {
     /// Reads the rows with these keys. If the server refuses a value, the reader halves the list until it finds the key.
     pub async fn look_up(&self, session: &mut Session, keys: &[Vec<String>]) -> Result<Found, Error> {
         let arrays = self.list(|number, _| format!("pg_catalog.unnest(${number}::pg_catalog.text[])"));
-        let (names, condition) = (self.list(|number, _| format!("c{number}")), self.condition("=", "k.c"));
+        let names = self.list(|number, _| format!("c{number}"));
+        let condition = self.condition("=", "k.c");
         // LIMIT makes the server search the index once for each key.
         let sql =
             format!("SELECT r.* FROM ROWS FROM ({arrays}) k({names}), LATERAL ({} {condition} LIMIT 1) r", self.select);
         let numbered = |(index, key): (usize, &Vec<String>)| Some((index, self.elements(key)?));
         let keys: Vec<(usize, Vec<String>)> = keys.iter().enumerate().filter_map(numbered).collect();
 
-        let (mut found, mut lists) = (Found::default(), Vec::from_iter(keys.chunks(CHUNK_ROWS_MAX)));
+        let mut found = Found::default();
+        let mut lists = Vec::from_iter(keys.chunks(CHUNK_ROWS_MAX));
         self.find_operators(session).await?;
         while let Some(list) = lists.pop() {
             let elements = |at: usize| Vec::from_iter(list.iter().map(|(_, key)| key[at].as_str())).join(",");

@@ -184,7 +184,9 @@ impl Session {
     pub async fn fetch(&mut self, sql: &str, parameters: &[Vec<u8>], visit: Visitor<'_>) -> Result<(), Error> {
         self.prepare("", sql)?;
         self.bind("", parameters)?;
-        let (mut page_rows, mut wants_more, mut result) = (PAGE_ROWS_FIRST, true, Ok(()));
+        let mut page_rows = PAGE_ROWS_FIRST;
+        let mut wants_more = true;
+        let mut result = Ok(());
         'pages: while wants_more {
             frontend::execute("", page_rows as i32, &mut self.unsent)?;
             frontend::flush(&mut self.unsent);

@@ -126,7 +126,8 @@ pub async fn acquire(
     from: u64,
 ) -> Result<(), Failure> {
     evict(control, scope, scope.context.token).await?;
-    let (slot, publication) = (name(scope), quoted(publication(scope)).replace('\'', "''"));
+    let slot = name(scope);
+    let publication = quoted(publication(scope)).replace('\'', "''");
 
     // Release 0.4.0 has created its slots without this option. After a refusal, the start below finds the cause.
     if state(control, scope).await?.is_some_and(|state| state.lacks_failover)

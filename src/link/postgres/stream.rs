@@ -101,7 +101,8 @@ impl Stream {
         let Some(PartitionChange { table, partition, xid }) = self.decoder.partition(change) else { return Ok(()) };
         let sql = "SELECT xmin::text::int8 FROM pg_inherits
             WHERE inhrelid = $1::oid AND $2::oid IN (SELECT pg_partition_ancestors($1::oid)::oid)";
-        let (child, root) = (partition.to_string(), change.oid.to_string());
+        let child = partition.to_string();
+        let root = change.oid.to_string();
         let creator: Option<u32> = self.shared.control.lock().await.query(sql, &[&child, &root]).await?;
 
         let is_older = creator.is_some_and(|creator| creator.wrapping_sub(xid) >= SUBTRANSACTION_DISTANCE_MAX);
@@ -128,7 +129,8 @@ impl Stream {
 impl Log for Stream {
     fn next(&mut self) -> Call<'_, Vec<Event>> {
         Box::pin(async move {
-            let (mut events, mut bytes) = (Vec::<Event>::new(), 0);
+            let mut events = Vec::<Event>::new();
+            let mut bytes = 0;
             if std::mem::take(&mut self.must_skip) {
                 self.skip_to_end(&mut events).await?;
             }

@@ -108,7 +108,9 @@ fn log() -> Vec<Vec<u8>> {
 
 fn scope() -> Scope {
     let link = toml::from_str("from = { connections = ['db'], tables = 'shop.t' }\nto = { table = 't', key = '{id}' }");
-    let (link, clock, error) = (link.unwrap(), Clock::system(), Default::default());
+    let link = link.unwrap();
+    let clock = Clock::system();
+    let error = Default::default();
     Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error, notes: Default::default() })
         .remove(0)
 }
@@ -135,7 +137,8 @@ fn description(partitions: &[(u32, bool)]) -> Description {
         "parts": Vec::from_iter([(1, false)].iter().chain(partitions).map(part)),
         "entries": [{ "is_listed": true, "is_filtered": false, "version": "1 7", "released_version": "1 7" }],
     });
-    let (table, types): (Table, _) = (serde_json::from_value(table).unwrap(), Types::default());
+    let table: Table = serde_json::from_value(table).unwrap();
+    let types = Types::default();
     Description::new(&LinkedTable::new(&scope(), 0, table, &types).unwrap(), &types)
 }
 
@@ -151,7 +154,8 @@ fn a_table_continues_the_released_fingerprint_and_those_without_its_newest_empty
 }
 
 fn decode(scope: &Scope, log: &[Vec<u8>], from: Point) -> Result<Vec<Event>, Error> {
-    let (mut decoder, mut events) = (Decoder::new(scope.clone(), promoted(), Arc::default(), from), Vec::new());
+    let mut decoder = Decoder::new(scope.clone(), promoted(), Arc::default(), from);
+    let mut events = Vec::new();
     let described = [Some(description(&[]))];
     for data in log {
         match Message::parse(data, &Default::default())? {
@@ -204,7 +208,9 @@ fn a_reading_from_any_point_gives_the_remaining_events() {
 
 #[test]
 fn a_damaged_log_gives_an_error_or_ordered_events() {
-    let (scope, whole, mut errors) = (scope(), log(), 0);
+    let scope = scope();
+    let whole = log();
+    let mut errors = 0;
     for (index, data) in whole.iter().enumerate() {
         let mut log = whole.clone();
         for damaged in mutations(data) {

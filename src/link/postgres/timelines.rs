@@ -32,10 +32,12 @@ impl Timelines {
     /// Each line of `history` has the number of a former timeline and its end.
     pub fn parse(system: &str, timeline: u32, history: &str) -> Option<Timelines> {
         let name = |timeline: u32, start: u64| Arc::from(format!("{system}/{timeline}/{start:X}"));
-        let (mut former, mut start) = (Vec::new(), 0);
+        let mut former = Vec::new();
+        let mut start = 0;
         for line in history.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')) {
             let mut words = line.split_whitespace();
-            let (stream, (high, low)) = (name(words.next()?.parse().ok()?, start), words.next()?.split_once('/')?);
+            let stream = name(words.next()?.parse().ok()?, start);
+            let (high, low) = words.next()?.split_once('/')?;
             start = u64::from_str_radix(&format!("{high}{low:0>8}"), 16).ok()?;
             former.push(Span::until(&stream, Point(start, 0)));
         }

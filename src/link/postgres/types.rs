@@ -97,7 +97,9 @@ impl Types {
 
     /// A text that changes with the labels and the attributes of all types inside a type.
     pub fn definition(&self, oid: u32) -> String {
-        let (mut open, mut seen, mut text) = (vec![oid], BTreeSet::new(), String::new());
+        let mut open = vec![oid];
+        let mut seen = BTreeSet::new();
+        let mut text = String::new();
         while let Some(oid) = open.pop() {
             let Some(found) = self.by_oid.get(&oid).filter(|_| seen.insert(oid)) else { continue };
             if found.input == "enum_in" || !found.members.is_empty() {

@@ -44,7 +44,8 @@ pub fn write(kind: &Kind, value: Option<&[u8]>, out: &mut Vec<u8>) -> Result<(),
         return Err("the value is too large: shorten it, or add the column to `to.exclude`".into());
     }
 
-    let (text, start) = (String::from_utf8_lossy(bytes), out.len());
+    let text = String::from_utf8_lossy(bytes);
+    let start = out.len();
     if kind.write(&text, out).is_none() {
         out.truncate(start);
         write_text(&text, out);
@@ -79,7 +80,9 @@ impl Kind {
 
     /// Converts the list of such elements at the start of `text`, and returns the rest.
     fn write_list<'a>(&self, text: &'a str, dimensions: usize, out: &mut Vec<u8>) -> Option<&'a str> {
-        let (mut rest, inner, start) = (text.strip_prefix('{')?, dimensions.checked_sub(1)?, out.len());
+        let mut rest = text.strip_prefix('{')?;
+        let inner = dimensions.checked_sub(1)?;
+        let start = out.len();
         out.push(b'[');
         while !rest.starts_with('}') {
             if out.len() > start + 1 {
@@ -129,7 +132,8 @@ fn is_json(text: &str) -> bool {
 }
 
 fn write_compact(json: &str, out: &mut Vec<u8>) {
-    let (mut in_string, mut is_escaped) = (false, false);
+    let mut in_string = false;
+    let mut is_escaped = false;
     for byte in json.bytes() {
         if in_string || !byte.is_ascii_whitespace() {
             out.push(byte);
@@ -142,7 +146,8 @@ fn write_compact(json: &str, out: &mut Vec<u8>) {
 /// The sign and the digits of an amount, with the point before the last `scale` digits.
 fn with_scale(amount: &str, scale: u8) -> Option<String> {
     let units: u64 = amount.replace(['-', '$', ',', '.'], "").parse().ok()?;
-    let (sign, scale) = (if amount.starts_with('-') { "-" } else { "" }, usize::from(scale));
+    let sign = if amount.starts_with('-') { "-" } else { "" };
+    let scale = usize::from(scale);
     let mut text = format!("{sign}{units:0width$}", width = scale + 1);
     if scale > 0 {
         text.insert(text.len() - scale, '.');

@@ -94,8 +94,9 @@ impl Progress {
 
         // A retry or a verification counts as handled when it has ended.
         let LinkRequests { retries, verifies, .. } = if self.stopped.is_some() { requests } else { self.handled };
-        (self.handled, self.requested, self.paused) =
-            (LinkRequests { retries, verifies, ..requests }, requests, paused);
+        self.handled = LinkRequests { retries, verifies, ..requests };
+        self.requested = requests;
+        self.paused = paused;
         !paused && self.stopped.is_none()
     }
 
@@ -117,12 +118,14 @@ impl Progress {
 
     /// Notes the position at which the target continues.
     pub fn resume(&mut self, position: Position) {
-        (self.position, self.is_new) = (position, false);
+        self.position = position;
+        self.is_new = false;
     }
 
     /// Stops the link until a request follows these.
     pub fn stop(&mut self, failure: Failure, requests: LinkRequests) {
-        (self.stopped, self.handled) = (Some(failure), requests);
+        self.stopped = Some(failure);
+        self.handled = requests;
     }
 
     /// Notes that the target has a chunk, except for the refused rows. Fails if these rows stop the link.
@@ -132,7 +135,8 @@ impl Progress {
         assert!(chunk.after.records >= self.position.records, "the position of a link never goes back");
         self.position = chunk.after;
         if let Some(complete_at) = chunk.complete_at {
-            (self.lag, self.lag_at) = (Duration::ZERO, complete_at);
+            self.lag = Duration::ZERO;
+            self.lag_at = complete_at;
         }
         Progress::obey_on_bad_row(has_bad_rows, context)
     }

@@ -19,7 +19,8 @@ pub struct Saver {
 impl Saver {
     /// Continues with the progress that the claim has loaded.
     pub fn new(claim: Claim, progress: Progress, runner: &str, context: &Context) -> Saver {
-        let (progress, claim) = (Mutex::new(progress), tokio::sync::Mutex::new(Ok(claim)));
+        let progress = Mutex::new(progress);
+        let claim = tokio::sync::Mutex::new(Ok(claim));
         Saver { progress, claim, runner: runner.to_owned(), context: context.clone() }
     }
 

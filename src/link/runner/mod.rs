@@ -81,9 +81,12 @@ impl Runner {
     }
 
     async fn serve(&self, connections: Connections, sources: Replaced, end: impl Future) -> Result<()> {
-        let (connections, mut workers) = (watch::Sender::new(connections), Workers::new());
+        let connections = watch::Sender::new(connections);
+        let mut workers = Workers::new();
         let peers = watch::Sender::new(Peers::new());
-        let (client, runner, clock) = (self.client.clone(), self.name.clone(), self.clock.clone());
+        let client = self.client.clone();
+        let runner = self.name.clone();
+        let clock = self.clock.clone();
         let pair = spawn(PairWorker { client, runner, clock, peers: peers.subscribe() }.run());
         let result = tokio::select! {
             never = peers::keep_probing(connections.subscribe(), &peers, &self.clock) => match never {},
@@ -139,7 +142,9 @@ impl Runner {
         sources: &Replaced,
         workers: &mut Workers,
     ) -> Error {
-        let (mut links, mut offers, mut warnings) = (Vec::new(), Vec::new(), Warnings::default());
+        let mut links = Vec::new();
+        let mut offers = Vec::new();
+        let mut warnings = Warnings::default();
         loop {
             let error = self.client.admin().within(POLL_MAX).links().await.map(|listed| links = listed).err();
             match error {
@@ -162,7 +167,9 @@ impl Runner {
             let key = (row.id, row.requests.alterations);
             let (sender, task) = former.remove(&key).unwrap_or_else(|| {
                 let (sender, desired) = watch::channel(desired.clone());
-                let (name, link, clock) = (name.clone(), row.link.clone(), self.clock.clone());
+                let name = name.clone();
+                let link = row.link.clone();
+                let clock = self.clock.clone();
                 let context = Context {
                     name,
                     id: row.id,
@@ -172,7 +179,9 @@ impl Runner {
                     error: LastError::default(),
                     notes: Notes::default(),
                 };
-                let (client, runner, sources) = (self.client.clone(), self.name.clone(), sources.clone());
+                let client = self.client.clone();
+                let runner = self.name.clone();
+                let sources = sources.clone();
                 (sender, spawn(Worker { client, runner, context, desired, sources }.run()))
             });
             update(&sender, desired);

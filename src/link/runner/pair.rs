@@ -35,7 +35,9 @@ pub struct PairWorker {
 impl PairWorker {
     /// Serves the pair whenever no other runner does.
     pub async fn run(self) {
-        let (mut peers, mut schema, mut warnings) = (self.peers.clone(), Schema::default(), Warnings::default());
+        let mut peers = self.peers.clone();
+        let mut schema = Schema::default();
+        let mut warnings = Warnings::default();
         while peers.has_changed().is_ok() {
             let error = self.run_if_free(&mut schema).await.err();
             warnings.note(error.map(|error| format!("the runner cannot serve the mirror: {}", error.message)));

@@ -112,7 +112,8 @@ impl Pump<'_> {
         let rows_max = self.transaction_rows_max().unwrap_or(usize::MAX);
         let (Some(target), link) = (self.sink.as_table(), &self.context.link) else { return Ok(false) };
         let table = self.client.table(&*link.from.table).at(ReadLevel::AsOf(version));
-        let (mut extras, mut has_kept_rows) = (Extras::new(table, self.context), false);
+        let mut extras = Extras::new(table, self.context);
+        let mut has_kept_rows = false;
         while let Some(keys) = extras.next(target).await? {
             let mut kept = Vec::new();
             for part in keys.chunks(rows_max) {

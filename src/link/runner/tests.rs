@@ -55,7 +55,8 @@ async fn a_replaced_runner_can_neither_save_nor_claim() {
     link.to.connection = "c".into();
     client.admin().create_link("out", &link).await.unwrap();
     let id = client.admin().links().await.unwrap()[0].row.id;
-    let (at, status) = (|records| Position { records, ..Position::default() }, LinkStatus::default());
+    let at = |records| Position { records, ..Position::default() };
+    let status = LinkStatus::default();
 
     let old = Claim::new(&client, id, 5).await.unwrap();
     old.save(&[], &at(1), &status).await.unwrap();
@@ -72,9 +73,11 @@ async fn a_new_reader_at_every_position_returns_each_row_and_each_later_change_o
     let cluster = Cluster::start_with_limits(Limits { page_rows_max: 3, ..Limits::default() }).await.unwrap();
     let client = patient_client(&cluster).await;
     client.admin().create_table(NewTable::hash("rows", 3)).await.unwrap();
-    let (table, mut expected) = (client.table("rows"), BTreeMap::<_, Vec<_>>::new());
+    let table = client.table("rows");
+    let mut expected = BTreeMap::<_, Vec<_>>::new();
     let mut write = async |number: u32| {
-        let (key, value) = (bytes::Bytes::from(format!("k{}", number % 20)), bytes::Bytes::from(number.to_string()));
+        let key = bytes::Bytes::from(format!("k{}", number % 20));
+        let value = bytes::Bytes::from(number.to_string());
         expected.entry(key.clone()).or_default().push(Some(value.clone()));
         table.put(key, value).await.unwrap();
     };
@@ -82,7 +85,9 @@ async fn a_new_reader_at_every_position_returns_each_row_and_each_later_change_o
         write(number).await;
     }
 
-    let (mut position, mut records, mut later) = (Position::default(), Vec::new(), 20..50);
+    let mut position = Position::default();
+    let mut records = Vec::new();
+    let mut later = 20..50;
     let mut end = None;
     let read = async {
         while end.is_none_or(|end| position.phase != Phase::Changes || position.version < end) {
@@ -146,7 +151,8 @@ fn the_status_names_the_cause_of_an_error_of_the_cluster() {
 #[test]
 fn the_position_does_not_pass_a_refused_row_without_a_dead_letter() {
     let row = |key: usize| {
-        let (key, timestamp) = (key.to_string().into(), Default::default());
+        let key = key.to_string().into();
+        let timestamp = Default::default();
         Record::Row(trivet_base::types::Row { key, timestamp, value: None, expires_ms: None })
     };
     let after = Position { records: 1, ..Position::default() };

@@ -54,7 +54,8 @@ impl Extras {
 
     /// Whether the table has each key. Omits the keys that are too large for it.
     async fn present<'a>(&self, keys: &'a [Bytes]) -> Result<BTreeMap<&'a Bytes, bool>> {
-        let (mut parts, mut present) = (Vec::from_iter(keys.chunks(LOOKUP_KEYS_MAX)), BTreeMap::new());
+        let mut parts = Vec::from_iter(keys.chunks(LOOKUP_KEYS_MAX));
+        let mut present = BTreeMap::new();
         while let Some(part) = parts.pop() {
             match self.table.batch_get(part).await {
                 Ok(rows) => present.extend(part.iter().zip(rows).map(|(key, row)| (key, row.body.is_some()))),
@@ -87,7 +88,8 @@ pub struct Verifier {
 impl Verifier {
     /// Begins a verification of this link.
     pub fn new(client: &Client, context: &Context) -> Verifier {
-        let (found, extras) = (Verification::default(), Extras::new(client.table(&*context.link.from.table), context));
+        let found = Verification::default();
+        let extras = Extras::new(client.table(&*context.link.from.table), context);
         Verifier { found, client: client.clone(), pass: Pass::Rows(None), extras, suspects: BTreeMap::new() }
     }
 

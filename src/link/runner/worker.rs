@@ -70,7 +70,8 @@ pub struct Worker {
 impl Worker {
     /// Runs the link whenever no other runner does.
     pub async fn run(self) {
-        let (mut desired, mut warnings) = (self.desired.clone(), Warnings::of_link(&self.context.name));
+        let mut desired = self.desired.clone();
+        let mut warnings = Warnings::of_link(&self.context.name);
         let mut stall = StallTimer::default();
         loop {
             let standby = self.run_if_free(&mut stall).await;
@@ -101,7 +102,8 @@ impl Worker {
     async fn run_if_free(&self, stall: &mut StallTimer) -> Result<Standby> {
         // An overloaded cluster must not make runners take turns and repeat their work.
         let critical = self.client.class(Class::Critical);
-        let (leases, name) = (critical.leases_in(LINKS_TABLE), format!("lease.{}", self.context.id));
+        let leases = critical.leases_in(LINKS_TABLE);
+        let name = format!("lease.{}", self.context.id);
         if leases.get(&name).await?.is_some() {
             return Ok(Standby::Waiting);
         }
@@ -205,7 +207,8 @@ impl Worker {
     async fn work(&self, desired: &Desired, saver: &Saver, changed: &Notify) -> Result<Infallible, Failure> {
         // Only the runner with the claim can save. So the version of a save fences all earlier starts, also its own.
         let (version, _) = saver.store().await?;
-        let (client, context) = (&self.client, &Context { token: version.0, ..self.context.clone() });
+        let client = &self.client;
+        let context = &Context { token: version.0, ..self.context.clone() };
         if context.link.is_source() {
             return Box::pin(feed::run(client, self.sources(desired), context, saver, desired.requests)).await;
         }

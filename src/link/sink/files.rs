@@ -62,10 +62,12 @@ impl<S: Store> FileSink<S> {
     }
 
     async fn append(&mut self, records: &[Record]) {
-        let (Context { link, clock, .. }, mut chunk) = (&self.context, Vec::new());
+        let Context { link, clock, .. } = &self.context;
+        let mut chunk = Vec::new();
         for (index, record) in records.iter().enumerate() {
             let file = self.open.get_or_insert_with(|| {
-                let (checksum, closes) = (digest::Context::new(&digest::SHA256), clock.now() + link.interval());
+                let checksum = digest::Context::new(&digest::SHA256);
+                let closes = clock.now() + link.interval();
                 OpenFile { chunks: Vec::new(), records: 0, bytes: 0, checksum, closes }
             });
             record.write_json(&link.from.table, &mut chunk);
@@ -100,7 +102,8 @@ impl<S: Store> FileSink<S> {
 
     /// Writes a file, and then its manifest.
     async fn publish(&mut self, file: OpenFile, after: &Position) -> Result<(), Failure> {
-        let (first, next) = (self.first, after.records);
+        let first = self.first;
+        let next = after.records;
         if next.checked_sub(first) != Some(file.records) {
             return Err(Failure::restart(format!("{} records do not lead from {first} to {next}", file.records)));
         }
@@ -127,7 +130,8 @@ impl<S: Store> FileSink<S> {
             self.position_of(stored)?;
             return Err(Failure::restart(format!("another runner has written {}", Manifest::name(first))));
         }
-        (self.first, self.last) = (next, Some(first));
+        self.first = next;
+        self.last = Some(first);
         Ok(())
     }
 
@@ -198,7 +202,8 @@ impl<S: Store> Sink for FileSink<S> {
                 self.check_last().await?;
             }
             self.append(records).await;
-            let (ends_sweep, now) = (matches!(records.last(), Some(Record::SweepEnd(_))), self.context.clock.now());
+            let ends_sweep = matches!(records.last(), Some(Record::SweepEnd(_)));
+            let now = self.context.clock.now();
             if let Some(file) = self.open.take_if(|it| ends_sweep || it.bytes >= self.bytes_max || now >= it.closes) {
                 self.publish(file, after).await?;
             }

@@ -60,7 +60,8 @@ impl Receiver {
 
     /// A body with as many of the first records as fit, and their number. The first record always fits.
     pub fn body<'a>(&self, table: &str, records: impl Iterator<Item = &'a Record>, bytes_max: usize) -> (Bytes, usize) {
-        let (mut body, mut count) = (self.body_start.clone().into_bytes(), 0);
+        let mut body = self.body_start.clone().into_bytes();
+        let mut count = 0;
         for record in records {
             let before = body.len();
             body.extend((count > 0).then_some(b','));

@@ -66,7 +66,8 @@ impl Folder {
     /// This folder, or the nearest one above it that exists. A write to it creates no folder.
     pub async fn nearest_existing(self) -> Result<Folder, String> {
         let Medium::Directory(directory) = &self.medium else { return Ok(self) };
-        let (mut reached, path) = (directory.clone(), self.path.clone());
+        let mut reached = directory.clone();
+        let path = self.path.clone();
         let existing = blocking(move || {
             let parts = path.parts().take_while(|part| {
                 reached.push(part.as_ref());
@@ -159,7 +160,8 @@ impl Store for Folder {
             // Some providers ignore the offset.
             let number = Manifest::number(&format!("{MANIFESTS}/{name}"));
             if number >= Some(from) {
-                (newest, limit) = (newest.max(number), limit - 1);
+                newest = newest.max(number);
+                limit -= 1;
             }
         }
         Ok(newest)

@@ -22,7 +22,8 @@ pub async fn run(folder: Folder, name: &str, link: &Link) -> Result<(), String> 
             return Err("the folder has the manifests of another link: choose another `to.path`".into());
         }
     }
-    let (folder, file) = (quickly(folder.nearest_existing()).await?, format!(".trivet-check-{:016x}", random_u64()));
+    let folder = quickly(folder.nearest_existing()).await?;
+    let file = format!(".trivet-check-{:016x}", random_u64());
     let create = || quickly(folder.put(&file, "trivet link check\n".into(), PutMode::Create));
     let is_enforced = async { Ok::<_, String>(create().await? && !create().await?) }.await;
     let removed = quickly(folder.remove(&file)).await;

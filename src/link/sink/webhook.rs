@@ -73,7 +73,8 @@ impl WebhookSink {
 
     /// Sends the records with these indexes, in order.
     async fn send_lane(&self, records: &[Record], lane: Vec<usize>) -> Result<Vec<Refused>, Failure> {
-        let (mut stack, mut refused) = (vec![lane.as_slice()], Vec::new());
+        let mut stack = vec![lane.as_slice()];
+        let mut refused = Vec::new();
         while let Some(part) = stack.pop() {
             let Some(&index) = part.first() else { continue };
             let (count, delivered) = self.deliver(records, part).await;
@@ -99,7 +100,9 @@ impl WebhookSink {
     /// Posts a batch from the start of `part` until the receiver accepts or refuses it. Returns the number of its records,
     /// and the reason of a refusal.
     async fn deliver(&self, records: &[Record], part: &[usize]) -> (usize, Result<(), String>) {
-        let (mut pauses, mut step, mut probing) = (transport::pauses(), Step::First, None);
+        let mut pauses = transport::pauses();
+        let mut step = Step::First;
+        let mut probing = None;
         let mut last_count = 0;
         let is_down = || self.failures.load(Relaxed) >= FAILURES_MAX;
         loop {

@@ -69,7 +69,8 @@ impl Shape {
             fields.push((index, label(column)));
         }
 
-        let (origin, mut tail) = (scope.origin(table), label(FROM_FIELD));
+        let origin = scope.origin(table);
+        let mut tail = label(FROM_FIELD);
         write_text(&origin, &mut tail);
         tail.push(b'}');
         Ok(Shape { origin, template, columns, key_columns, binary_columns: Vec::new(), fields, tail })
@@ -171,7 +172,8 @@ impl Shape {
 
     /// The text of a column in a key, and whether its JSON is a string.
     fn key_text(&self, column: usize, values: Values<'_>) -> Result<(String, bool), String> {
-        let (name, mut json) = (&self.columns[column], Vec::new());
+        let name = &self.columns[column];
+        let mut json = Vec::new();
         values(column, &mut json).map_err(|why| format!("column '{name}': {why}"))?;
         let text = match json.first() {
             Some(b'"') => serde_json::from_slice(&json).ok().map(|text| (text, true)),

@@ -29,7 +29,9 @@ impl Target {
             twin.is_some_and(|(_, row)| row.value.is_some()) && self.mapping.parse_uniform(key).is_none()
         };
 
-        let (mut puts, mut deletions, mut refused) = (Vec::new(), Vec::new(), Vec::new());
+        let mut puts = Vec::new();
+        let mut deletions = Vec::new();
+        let mut refused = Vec::new();
         for &(index, row) in newest.values() {
             match row.value.as_ref().map(|_| self.mapping.values(row)) {
                 Some(_) if yields_to_twin(&row.key) => refused.push(Refused::bad_row(index, SECOND_SPELLING.into())),

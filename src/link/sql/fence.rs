@@ -34,8 +34,10 @@ pub struct Fence {
 
 impl Fence {
     async fn read(Target { session, mapping, .. }: &mut Target) -> Result<Option<Fence>, Fault> {
-        let (dialect, target) = (session.dialect(), mapping.table.clone());
-        let (table, name) = (dialect.table(&table_for(&target)), dialect.placeholders()());
+        let dialect = session.dialect();
+        let target = mapping.table.clone();
+        let table = dialect.table(&table_for(&target));
+        let name = dialect.placeholders()();
         let query = format!("SELECT link, link_id, token, progress FROM {table} WHERE target = {name}");
         let row = session.texts(&query, &[&target.name]).await?.pop();
         Ok(row.map(|[link, link_id, token, progress]| Fence { target, link, link_id, token, progress }))
@@ -70,7 +72,9 @@ impl Fence {
         saved: Position,
         will_sweep: bool,
     ) -> Result<(Fence, Position), Failure> {
-        let (found, link_id, link) = (Fence::read(target).await?, context.id.to_string(), context.name.clone());
+        let found = Fence::read(target).await?;
+        let link_id = context.id.to_string();
+        let link = context.name.clone();
         let own = found.as_ref().filter(|found| found.link_id == link_id);
         if own.is_some_and(|own| own.token.parse().is_ok_and(|token: u64| token > context.token)) {
             return Err(Failure::restart("another runner has taken the link".into()));
@@ -92,7 +96,8 @@ impl Fence {
                 )));
             }
         };
-        let (session, target) = (&mut target.session, target.mapping.table.clone());
+        let session = &mut target.session;
+        let target = target.mapping.table.clone();
         let fence = Fence { target, link, link_id, token: context.token.to_string(), progress: json(&position) };
         // The claim is a single statement, so only the session with the stored token can hold locks for long.
         match found {
@@ -133,7 +138,8 @@ impl Fence {
     }
 
     async fn find(&self, session: &mut Session, lock: &str) -> Result<(), Failure> {
-        let (dialect, table) = (session.dialect(), table_for(&self.target));
+        let dialect = session.dialect();
+        let table = table_for(&self.target);
         let condition = equations(dialect.placeholders()).join(" AND ");
         let query = format!("SELECT link FROM {} WHERE {condition} {lock}", dialect.table(&table));
         if session.texts::<1>(&query, &self.values()).await?.is_empty() {
@@ -143,7 +149,8 @@ impl Fence {
     }
 
     async fn insert(&self, session: &mut Session) -> Result<(), Fault> {
-        let (table, mut next) = (session.dialect().table(&table_for(&self.target)), session.dialect().placeholders());
+        let table = session.dialect().table(&table_for(&self.target));
+        let mut next = session.dialect().placeholders();
         let insert =
             format!("INSERT INTO {table} ({}) VALUES ({})", COLUMNS.join(","), COLUMNS.map(|_| next()).join(","));
         session.texts::<0>(&insert, &self.values()).await.map(drop)
@@ -151,8 +158,10 @@ impl Fence {
 
     /// Has no effect if the row has changed.
     async fn replace(&self, session: &mut Session, new: &Fence) -> Result<(), Fault> {
-        let (table, mut next) = (session.dialect().table(&table_for(&self.target)), session.dialect().placeholders());
-        let (set, condition) = (equations(&mut next).join(", "), equations(next).join(" AND "));
+        let table = session.dialect().table(&table_for(&self.target));
+        let mut next = session.dialect().placeholders();
+        let set = equations(&mut next).join(", ");
+        let condition = equations(next).join(" AND ");
         let update = format!("UPDATE {table} SET {set} WHERE {condition}");
         session.texts::<0>(&update, &[new.values(), self.values()].concat()).await.map(drop)
     }

@@ -146,7 +146,8 @@ impl Kind {
             Kind::Json => same_json(stored, sent),
             Kind::Local | Kind::Instant => stored_time(stored) == sent,
             Kind::Array(element) => {
-                let ((outline, stored), (sent_outline, sent)) = (split_array(stored), split_array(sent));
+                let (outline, stored) = split_array(stored);
+                let (sent_outline, sent) = split_array(sent);
                 outline == sent_outline && stored.iter().zip(&sent).all(|(stored, sent)| element.same(stored, sent))
             }
             Kind::Integer | Kind::Boolean | Kind::Text | Kind::Uuid | Kind::Bytes => false,
@@ -200,7 +201,9 @@ fn stored_time(text: &str) -> String {
 
 /// Splits the literal of an array into an outline, which has `?` for each element except NULL, and these elements.
 fn split_array(literal: &str) -> (String, Vec<String>) {
-    let (mut outline, mut elements, mut chars) = (String::new(), Vec::new(), literal.chars().peekable());
+    let mut outline = String::new();
+    let mut elements = Vec::new();
+    let mut chars = literal.chars().peekable();
     while let Some(first) = chars.next() {
         let mut text = String::new();
         if first == '"' {

@@ -31,7 +31,9 @@ impl Mapping {
     /// Fits a definition to a table, or returns all problems.
     pub fn new(link: &Link, table: &SourceTable, schema: &Schema) -> Result<Mapping, Vec<String>> {
         let template = Template::parse(link.to.key.as_deref().unwrap_or_default()).map_err(|why| vec![why])?;
-        let (mut problems, mut columns, mut generated) = (Vec::new(), Vec::new(), Vec::new());
+        let mut problems = Vec::new();
+        let mut columns = Vec::new();
+        let mut generated = Vec::new();
         let place = |name: &str| schema.key.iter().position(|key| key == name);
         if schema.columns.is_empty() {
             problems
@@ -45,7 +47,8 @@ impl Mapping {
             problems.push(format!("`to.key` must name exactly the primary key of {table}, as in \"{{{example}}}\""));
         }
         for column in &schema.columns {
-            let (name, is_key) = (&column.name, place(&column.name).is_some());
+            let name = &column.name;
+            let is_key = place(&column.name).is_some();
             if column.is_generated && is_key {
                 problems.push(format!("the key column '{name}' of {table} is generated: make it a plain column"));
             } else if column.is_generated {

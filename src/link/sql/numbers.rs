@@ -36,7 +36,8 @@ impl Number {
     /// Parses a number such as `-1.50e3`.
     pub fn parse(text: &str) -> Option<Number> {
         let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
-        let (unsigned, exponent) = (mantissa.strip_prefix('-').unwrap_or(mantissa), exponent.parse::<i32>().ok()?);
+        let unsigned = mantissa.strip_prefix('-').unwrap_or(mantissa);
+        let exponent = exponent.parse::<i32>().ok()?;
         let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
         let all = [whole, fraction].concat();
         if whole.is_empty() || !all.bytes().all(|byte| byte.is_ascii_digit()) {

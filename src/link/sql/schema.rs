@@ -127,7 +127,8 @@ pub struct Schema {
 
 /// Describes a table.
 pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Schema, Fault> {
-    let (dialect, mut schema) = (session.dialect(), Schema::default());
+    let dialect = session.dialect();
+    let mut schema = Schema::default();
     for [name, mut of_type, detail, flags, declared] in ask(session, table, MYSQL_COLUMNS, POSTGRES_COLUMNS).await? {
         let rounding = rounding(dialect, &of_type, &detail);
         if dialect == Dialect::Mysql && of_type == "longtext" && has_json_check(session, table, &name).await? {
@@ -213,7 +214,9 @@ pub async fn rights(
     user: &str,
 ) -> Result<Option<String>, Fault> {
     let dialect = session.dialect();
-    let (name, column, mut missing) = (dialect.table(table), dialect.quoted(column), Vec::new());
+    let name = dialect.table(table);
+    let column = dialect.quoted(column);
+    let mut missing = Vec::new();
     let user = dialect.quoted(user);
     // Row security fails each of the statements below, whatever the rights.
     let secured = format!("{POSTGRES_TABLE} SELECT '' FROM target WHERE row_security_active(oid)");

@@ -89,9 +89,11 @@ impl Target {
 
     /// Lists the primary keys that follow this one, or the first ones if it is empty.
     pub async fn keys(&mut self, after: &[Value]) -> Result<Vec<Cells>, Fault> {
-        let (dialect, columns) = (self.session.dialect(), self.mapping.key_columns());
+        let dialect = self.session.dialect();
+        let columns = self.mapping.key_columns();
         let name = |column: &Column| format!("t.{}", dialect.quoted(&column.name));
-        let (order, mut next) = (joined(columns, ", ", name), parameters(dialect));
+        let order = joined(columns, ", ", name);
+        let mut next = parameters(dialect);
         let (condition, values) = match dialect {
             _ if after.is_empty() => ("true".to_owned(), Vec::new()),
             Dialect::Postgres => (format!("({order}) > ({})", joined(columns, ", ", next)), after.iter().collect()),

@@ -52,7 +52,8 @@ async fn connect(
     table: &SourceTable,
     context: &Context,
 ) -> Result<Target, Failure> {
-    let (mut session, user) = (Session::open(dialect, database).await?, &database.user);
+    let mut session = Session::open(dialect, database).await?;
+    let user = &database.user;
     let schema = schema::describe(&mut session, table).await?;
     let mapping = Mapping::new(&context.link, table, &schema);
     let mut problems = schema.problems.clone();
@@ -66,7 +67,8 @@ async fn connect(
             missing => problems.extend(missing?),
         }
     }
-    let (links, rights) = (fence::table_for(table), &RIGHTS[..3]);
+    let links = fence::table_for(table);
+    let rights = &RIGHTS[..3];
     let found = schema::describe(&mut session, &links).await?;
     if found.key == fence::COLUMNS[..1] && found.columns.iter().map(|column| &column.name).eq(fence::COLUMNS) {
         problems.extend(found.storage_problem);

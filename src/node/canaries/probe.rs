@@ -88,7 +88,9 @@ impl Canaries {
         let clock = self.member.clock();
         let began = clock.now();
         let context = Context::new(began + CANARY_TIMEOUT, Rank::TOP);
-        let (mut hint, mut failed, mut wait) = (None, None, RETRY_WAIT_FIRST);
+        let mut hint = None;
+        let mut failed = None;
+        let mut wait = RETRY_WAIT_FIRST;
         let failure = loop {
             // The shard may have joined a carrier since the last attempt.
             let current = group_of(&self.member.directory(), group)?.clone();
@@ -104,7 +106,8 @@ impl Canaries {
             if clock.now() + wait >= context.deadline {
                 break Some(error.reason.as_str().to_owned());
             }
-            (hint, failed) = (error.leader.filter(|&node| node != self.member.id()), leader);
+            hint = error.leader.filter(|&node| node != self.member.id());
+            failed = leader;
             sleep(wait).await;
             wait = RETRY_WAIT_MAX.min(2 * wait);
         };

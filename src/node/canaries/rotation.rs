@@ -39,7 +39,8 @@ impl Canaries {
         if interval.is_zero() {
             return;
         }
-        let (mut last, mut intervals) = (None, WARM_UP_INTERVALS);
+        let mut last = None;
+        let mut intervals = WARM_UP_INTERVALS;
         loop {
             sleep(interval.max(INTERVAL_MIN).mul_f64(intervals)).await;
             let Some(group) = self.group_after(last) else { continue };

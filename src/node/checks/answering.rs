@@ -93,7 +93,8 @@ impl Checks {
 
     /// Answers a [`DiffersAsk`]: records the damage. The replica stops serving at once.
     pub(crate) fn note_difference(&self, ask: DiffersAsk) -> Result<()> {
-        let (shard, damage) = (self.member.hosted(ask.shard)?, self.member.damage());
+        let shard = self.member.hosted(ask.shard)?;
+        let damage = self.member.damage();
         let state = shard.state();
         if (shard.replica(), state.epoch) != (ask.replica, ask.epoch) {
             return Err(Error::new(Reason::WrongEpoch, "the replica has changed; compare it again"));
@@ -109,7 +110,8 @@ impl Checks {
 
     /// Answers an [`AgreedAsk`].
     pub(crate) fn answer_agreed(&self, AgreedAsk(id): AgreedAsk) -> Result<bool> {
-        let (shard, now) = (self.member.hosted(id)?, self.member.clock().now());
+        let shard = self.member.hosted(id)?;
+        let now = self.member.clock().now();
         if !shard.is_leader() {
             return Err(shard.not_leader());
         }

@@ -37,7 +37,8 @@ pub(super) async fn run(checks: &Checks) {
 
 /// The shard whose turn it is, if one is due.
 fn choose(checks: &Checks) -> Option<Arc<Shard>> {
-    let (member, CheckOptions { percent, every }) = (&checks.member, checks.options());
+    let member = &checks.member;
+    let CheckOptions { percent, every } = checks.options();
     let directory = member.directory();
     let is_on = percent > 0 && directory.level().level >= Level::CHECKS;
     let has_disk = checks.fitness.check_disk().is_ok();
@@ -53,7 +54,10 @@ fn choose(checks: &Checks) -> Option<Arc<Shard>> {
 
 /// Compares the next piece of a shard, and notifies the replicas that differ.
 async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
-    let (id, epoch, status, clock) = (shard.id(), shard.epoch(), shard.group().status(), checks.member.clock());
+    let id = shard.id();
+    let epoch = shard.epoch();
+    let status = shard.group().status();
+    let clock = checks.member.clock();
     let from = checks.schedule.lock().of(id, clock.now()).from.clone();
     let mut ask = PieceAsk { shard: id, name: 0, from, until: None };
     let mut suspected = None;
@@ -106,7 +110,8 @@ async fn gather(checks: &Checks, shard: &Shard, status: &Status, ask: &mut Piece
     shard.note_checksum(ask.name, deadline).await?;
     let mut own = checks.read_piece(ask.clone(), PIECE_WEIGHT_MAX, deadline).await?;
     ask.until = own.stopped_at.take().or(ask.until.take());
-    let (ask, index) = (&*ask, own.index);
+    let ask = &*ask;
+    let index = own.index;
     let mut requests = Vec::new();
     for (&replica, &node) in status.voters.iter().chain(&status.learners) {
         if node != member.id() && member.is_alive(node) {

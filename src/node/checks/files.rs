@@ -15,7 +15,8 @@ const END: [u8; 32] = [0xFF; 32];
 
 /// Reads the store again and again.
 pub(super) async fn run(checks: &Checks) {
-    let (clock, damage) = (checks.member.clock(), checks.member.damage());
+    let clock = checks.member.clock();
+    let damage = checks.member.damage();
     let mut waits_since = clock.now();
     loop {
         checks.pause(IDLE_WAIT).await;
@@ -45,7 +46,8 @@ async fn pass(checks: &Checks) -> storage::Result<()> {
             if checks.options().percent == 0 {
                 return Err(storage::Error::Stopped);
             }
-            let (engine, clock) = (checks.member.engine().clone(), checks.member.clock().clone());
+            let engine = checks.member.engine().clone();
+            let clock = checks.member.clock().clone();
             let reading = spawn_blocking(move || {
                 let began = clock.now();
                 // An error that does not repeat is no damage in a file.

@@ -40,9 +40,12 @@ mod tests {
     #[test]
     fn any_number_of_leaders_together_use_the_share_of_a_node() {
         for (leaders, reading_ms, percent) in [(1, 0, 1), (9, 0, 1), (3, 20, 1), (30, 5, 10)] {
-            let (mut pace, start) = (Pace::default(), Clock::system().now());
-            let (reading, end) = (Duration::from_millis(reading_ms), start + Duration::from_secs(1_000));
-            let (mut due, mut used) = (vec![start; leaders], Duration::ZERO);
+            let mut pace = Pace::default();
+            let start = Clock::system().now();
+            let reading = Duration::from_millis(reading_ms);
+            let end = start + Duration::from_secs(1_000);
+            let mut due = vec![start; leaders];
+            let mut used = Duration::ZERO;
             while let Some(next) = due.iter_mut().min().filter(|next| **next < end) {
                 *next += pace.charge(reading, percent, *next);
                 used += reading + PIECE_OVERHEAD;

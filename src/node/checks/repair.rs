@@ -52,7 +52,8 @@ pub(super) async fn run(checks: &Checks) {
 
 /// Keeps the damaged replicas from serving and from leading.
 async fn isolate(checks: &Checks) {
-    let (member, damage) = (&checks.member, checks.member.damage());
+    let member = &checks.member;
+    let damage = checks.member.damage();
     loop {
         // A merge or a snapshot may have changed the range of a replica.
         member.replicas().all().iter().for_each(|shard| damage.flag(shard));
@@ -98,7 +99,9 @@ async fn replace(checks: &Checks) {
 }
 
 async fn request(checks: &Checks, shard: &Shard) -> Result<()> {
-    let (member, id, replica) = (&checks.member, shard.id(), shard.replica());
+    let member = &checks.member;
+    let id = shard.id();
+    let replica = shard.replica();
     let directory = member.directory();
     // The reconciler removes a replica that the catalog does not list.
     let Some(row) = directory.serving(id).filter(|row| row.replicas.iter().any(|listed| listed.id == replica)) else {

@@ -39,9 +39,11 @@ impl Progress {
         self.agreed.take_if(|_| !agrees);
         self.is_disputed |= *verdict == Verdict::Disputed;
         if next.is_none() {
-            (self.waits_since, self.is_urgent) = (now, false);
+            self.waits_since = now;
+            self.is_urgent = false;
             if agrees {
-                (self.agreed, self.is_disputed) = (Some((epoch, now)), false);
+                self.agreed = Some((epoch, now));
+                self.is_disputed = false;
                 ::metrics::counter!(super::metrics::SHARD_PASSES).increment(1);
             }
         }
@@ -113,8 +115,11 @@ mod tests {
 
     #[test]
     fn a_shard_waits_between_passes_unless_a_repair_needs_one() {
-        let (mut schedule, start, every) = (Schedule::default(), Clock::system().now(), Duration::from_secs(600));
-        let (led, now) = (ShardId(2), start + every);
+        let mut schedule = Schedule::default();
+        let start = Clock::system().now();
+        let every = Duration::from_secs(600);
+        let led = ShardId(2);
+        let now = start + every;
         let hosted = BTreeMap::from([(ShardId(1), false), (led, true)]);
         assert_eq!(schedule.next(&hosted, every, start), None);
         for next in [Some(vec![5]), None] {

@@ -181,7 +181,8 @@ impl MemberClocks {
         let asked = addresses.iter().map(|(address, &node)| self.clocks_at(address, node));
         let answers: BTreeMap<NodeId, Clocks> = join_all(asked).await.into_iter().flatten().collect();
         let others: Vec<Clocks> = answers.values().copied().collect();
-        let (machine, before) = (lead_of(self.member.clock().machine_ms()), keeper.lead());
+        let machine = lead_of(self.member.clock().machine_ms());
+        let before = keeper.lead();
         let judgement =
             self.judge.lock().judge((machine, before), &others, addresses.len() + 1, self.member.clock().now());
         keeper.set_lead(judgement.kept);

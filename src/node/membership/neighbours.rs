@@ -217,11 +217,13 @@ impl Member {
 /// node stops.
 pub async fn run(member: Arc<Member>, reach: Arc<Reach>) {
     let looking = async {
-        let (mut looks, mut logged) = (0, None);
+        let mut looks = 0;
+        let mut logged = None;
         loop {
             sleep(LOOK_EVERY).await;
             let Some(since) = reach.catalog_unled_since() else {
-                (looks, logged) = (0, None);
+                looks = 0;
+                logged = None;
                 reach.set_missing(None);
                 continue;
             };

@@ -166,7 +166,8 @@ struct NodeState {
 pub async fn run(reach: Arc<Reach>) {
     let member = &reach.member;
     let watch = async {
-        let (mut logged, mut led) = (NodeState::default(), NodeState::default());
+        let mut logged = NodeState::default();
+        let mut led = NodeState::default();
         loop {
             let now = reach.look();
             // Log only when two checks in a row give the same counts. Otherwise a restart would produce many lines.

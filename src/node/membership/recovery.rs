@@ -63,7 +63,8 @@ mod tests {
 
     #[test]
     fn a_recovered_shard_adds_no_replicas_until_the_catalog_lists_its_surviving_replica() {
-        let (shard, survivor) = (ShardId(7), ReplicaId(70));
+        let shard = ShardId(7);
+        let survivor = ReplicaId(70);
         let replica = RecoveredReplica { id: survivor, node: NodeId(1), incarnation: Incarnation(1) };
         let recovered = RecoveredShard { shard, heir: replica, others: Vec::new(), released: false };
         let row = |made_ms: u64, shards: &[RecoveredShard]| RecoveryRow {

@@ -58,7 +58,8 @@ impl Busiest {
     }
 
     fn choose(&mut self, exists: impl Fn(&str) -> bool) {
-        let (recent, named) = (std::mem::take(&mut self.recent), std::mem::take(&mut self.named));
+        let recent = std::mem::take(&mut self.recent);
+        let named = std::mem::take(&mut self.named);
         let new = recent.keys().filter(|name| !named.contains_key(*name));
         let mut ranked: Vec<&String> = named.keys().chain(new).filter(|name| exists(name)).collect();
         // The sort is stable, so a table loses its series only to a busier one.

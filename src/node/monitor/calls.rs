@@ -85,7 +85,8 @@ impl Monitor {
     /// Applies the settings and starts the background tasks, which end when the node stops. Call it once.
     pub fn start(&self, options: MonitorOptions) {
         self.set_slow_ms(options.slow_ms);
-        let (member, tables) = (self.member.clone(), self.tables.clone());
+        let member = self.member.clone();
+        let tables = self.tables.clone();
         spawn(async move { member.life().run_until_stopping(tables.run(&member)).await });
         if let Some(collector) = options.collector {
             let (tracer, spans) = Tracer::new(options.sample_one_in);
@@ -155,7 +156,8 @@ impl Monitor {
     }
 
     fn finish(&self, call: &mut Call<'_>, failure: Option<&'static str>) {
-        let (took_us, counts) = (call.watch.took_us(), call.usage != Usage::Poll);
+        let took_us = call.watch.took_us();
+        let counts = call.usage != Usage::Poll;
         // The node that has forwarded a call counts it.
         let table = call.watch.place().map(|(table, _)| table).or_else(|| self.shed_table(call, failure?));
         if let Some(table) = table.filter(|_| counts && !call.forwarded) {
@@ -180,7 +182,8 @@ impl Monitor {
 
     #[cold]
     fn keep(&self, call: &mut Call<'_>, failure: Option<&'static str>, slow: bool) {
-        let (now, tracer) = (self.member.clock().now(), self.tracer.get());
+        let now = self.member.clock().now();
+        let tracer = self.tracer.get();
         let logged = slow && self.slow.admits(now);
         if logged && tracer.is_some() && call.trace.is_none() {
             call.trace = Some(Box::new(Traced::new(Trace::root())));
@@ -202,7 +205,8 @@ impl Monitor {
     }
 
     fn describe(&self, call: &mut Call<'_>, table: &str, failure: Option<&'static str>, now: Instant) -> SlowCall {
-        let (watch, directory) = (&mut call.watch, self.member.directory());
+        let watch = &mut call.watch;
+        let directory = self.member.directory();
         let took_us = watch.took_us();
         // A write waits for the disk and for the followers at the same time. The disk is charged while it is slow.
         let delayed = self.writer.slow_within(Duration::from_micros(watch.waited_us(Wait::Replication)), now);

@@ -51,7 +51,9 @@ impl Collector {
 /// Exports the queued spans.
 pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut queue: mpsc::Receiver<Ended>) {
     let mut client = TraceServiceClient::new(endpoint.connect_lazy());
-    let (mut batch, mut dropped, mut complained) = (Vec::new(), 0, None::<Instant>);
+    let mut batch = Vec::new();
+    let mut dropped = 0;
+    let mut complained = None::<Instant>;
     while queue.recv_many(&mut batch, BATCH_SPANS_MAX).await > 0 {
         let count = batch.len() as u64;
         let request = request(member, batch.drain(..).map(span).collect());
@@ -72,7 +74,8 @@ pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut que
         if lost > 0 && complained.is_none_or(|at| now - at >= COMPLAIN_EVERY) {
             let collector = endpoint.uri();
             tracing::warn!(%collector, dropped, why, "the trace collector accepts no spans: start it, or correct trace.endpoint");
-            (dropped, complained) = (0, Some(now));
+            dropped = 0;
+            complained = Some(now);
         }
         ::metrics::counter!(metrics::SPANS_SENT).increment(count - lost);
         ::metrics::counter!(metrics::SPANS_DROPPED).increment(lost);

@@ -59,7 +59,8 @@ impl Rows {
     /// The sizes of the shards that this node leads.
     pub(super) async fn sizes(self: &Arc<Self>, member: &Arc<Member>) -> BTreeMap<ShardId, ShardSize> {
         if let Ok(turn) = self.counting.clone().try_lock_owned() {
-            let (rows, member) = (self.clone(), member.clone());
+            let rows = self.clone();
+            let member = member.clone();
             let (done, counted) = tokio::sync::oneshot::channel::<()>();
             spawn(async move {
                 let began = member.clock().now();
@@ -71,7 +72,8 @@ impl Rows {
             timeout(WAIT_MAX, counted).await;
         }
         let size = |shard: &Shard| {
-            let (count, in_files) = (self.of(shard), shard.load().bytes());
+            let count = self.of(shard);
+            let in_files = shard.load().bytes();
             let bytes =
                 count.filter(|_| in_files == 0).map_or(in_files, |count| count.rows.saturating_mul(count.row_bytes));
             ShardSize { bytes, rows: count.map(|count| count.rows) }
@@ -87,8 +89,10 @@ impl Rows {
     async fn update(&self, member: &Member) {
         self.counts.lock().retain(|shard, _| member.replicas().get(*shard).is_some());
         for shard in led(member) {
-            let (state, at) = (shard.state(), member.clock().now());
-            let (epoch, version) = (state.epoch, state.last_timestamp);
+            let state = shard.state();
+            let at = member.clock().now();
+            let epoch = state.epoch;
+            let version = state.last_timestamp;
             if self.of(&shard).is_none_or(|count| count.version != version || at - count.at >= COUNT_KEPT)
                 && let Some(rows) = estimate(&shard, member).await
             {
@@ -105,7 +109,8 @@ fn led(member: &Member) -> impl Iterator<Item = Arc<Shard>> + use<> {
 
 /// The mean length of the first rows. `None` if there are none, or if the shard cannot be read.
 async fn row_bytes(shard: &Shard, now_ms: u64) -> Option<u64> {
-    let (engine, state) = (shard.engine().clone(), shard.state());
+    let engine = shard.engine().clone();
+    let state = shard.state();
     let limits = ScanLimits { rows_max: WEIGHED_MAX, bytes_max: SAMPLE_BYTES as usize, count_only: false };
     let scan = move || mvcc::scan_ascending(&*engine, &state.start, &state.end, state.last_timestamp, now_ms, limits);
     let rows = spawn_blocking(scan).await.ok()?.ok()?.rows;
@@ -116,14 +121,17 @@ async fn row_bytes(shard: &Shard, now_ms: u64) -> Option<u64> {
 
 /// `None` if the shard cannot be read, or if [`PAGES_MAX`] pages allow no estimate.
 async fn estimate(shard: &Shard, member: &Member) -> Option<u64> {
-    let (state, now_ms) = (shard.state(), member.clock().wall_ms());
+    let state = shard.state();
+    let now_ms = member.clock().wall_ms();
     let table = member.directory().table(state.table)?.clone();
     // A view also stores rows for its own use, which only their keys reveal.
     let count_only = table.descriptor.view.is_none();
     let is_shown = |key: &[u8]| table.layout.decode(key).is_ok_and(|key| !projection::hides(&key));
-    let (mut rows, mut from) = (0, state.start.clone());
+    let mut rows = 0;
+    let mut from = state.start.clone();
     for _ in 0..PAGES_MAX {
-        let (engine, state) = (shard.engine().clone(), state.clone());
+        let engine = shard.engine().clone();
+        let state = state.clone();
         let step = move || {
             let limits = ScanLimits { rows_max: usize::MAX, bytes_max: SAMPLE_BYTES as usize, count_only };
             let page = mvcc::scan_ascending(&*engine, &from, &state.end, state.last_timestamp, now_ms, limits).ok()?;

@@ -104,7 +104,8 @@ mod tests {
 
     #[test]
     fn only_aligned_samples_of_the_last_hour_are_kept() {
-        let (samples, now_ms) = (Samples::default(), 2 * SAMPLES_KEPT_MS);
+        let samples = Samples::default();
+        let now_ms = 2 * SAMPLES_KEPT_MS;
         let every_second = (0..3 * SAMPLES_KEPT_MS).step_by(1_000).map(|at_ms| Sample { at_ms, ..Sample::default() });
         samples.add(NodeId(1), every_second, now_ms);
         let after = |after_ms| samples.of(SamplesAsk { node: NodeId(1), after_ms }).len();

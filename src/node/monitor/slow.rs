@@ -91,7 +91,8 @@ mod tests {
 
     #[test]
     fn the_slow_log_keeps_ten_calls_a_second_and_the_latest_thousand() {
-        let (log, start) = (SlowLog::default(), Clock::system().now());
+        let log = SlowLog::default();
+        let start = Clock::system().now();
         let at = |ms| start + Duration::from_millis(ms);
         for time_ms in (0..200_000).step_by(20).filter(|ms| log.admits(at(*ms))) {
             log.add(SlowEntry::new(SlowCall { time_ms, ..SlowCall::default() }, Default::default()), at(time_ms));

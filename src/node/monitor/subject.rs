@@ -56,7 +56,8 @@ fn shown(bytes: &[u8]) -> String {
             (text[..end].to_owned(), end)
         }
         Err(_) => {
-            let (mut hex, end) = ("0x".to_owned(), bytes.len().min(SHOWN_BYTES_MAX / 2));
+            let mut hex = "0x".to_owned();
+            let end = bytes.len().min(SHOWN_BYTES_MAX / 2);
             for byte in &bytes[..end] {
                 let _ = write!(hex, "{byte:02x}");
             }

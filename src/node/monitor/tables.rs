@@ -206,7 +206,8 @@ mod tests {
 
     #[test]
     fn rates_cover_the_last_five_ticks_and_dropped_tables_are_forgotten() {
-        let (tables, table) = (Tables::default(), TableId(7));
+        let tables = Tables::default();
+        let table = TableId(7);
         (0..10).for_each(|_| tables.count(table, Usage::Write, false, 1));
         (0..20).for_each(|_| tables.count(table, Usage::Read, false, 1));
         (0..RATE_TICKS).for_each(|_| tables.tick(&Directory::empty(), TICK));

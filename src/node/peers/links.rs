@@ -317,7 +317,8 @@ impl Transport for PeerTransport {
         cut: Box<dyn Cut>,
     ) -> BoxFuture<'static, Result<Vote, TransportError>> {
         header.cluster = self.0.cluster.load(Ordering::Relaxed);
-        let (address, credentials) = (self.0.address(to), self.0.credentials.clone());
+        let address = self.0.address(to);
+        let credentials = self.0.credentials.clone();
         let rate = self.0.snapshot_rate.clone();
         Box::pin(async move {
             let address = address.ok_or_else(|| TransportError::Unreachable(format!("{to} has no known address")))?;

@@ -78,7 +78,9 @@ pub fn further(host: &Arc<Host>, carrier: &Arc<Shard>, directory: &Arc<Directory
         return;
     }
     let Some(begun) = host.busy.begin(Step::Exchange, carrier.id()) else { return };
-    let (host, carrier, directory) = (host.clone(), carrier.clone(), directory.clone());
+    let host = host.clone();
+    let carrier = carrier.clone();
+    let directory = directory.clone();
     spawn(async move {
         let _begun = begun;
         if let Err(error) = carry_out(&host, &carrier, &directory).await {

@@ -60,7 +60,8 @@ impl Verdict {
     /// Records whether the fault is present at `now`. Returns whether it is present or was until recently.
     fn judge(&mut self, there: bool, now: Instant) -> bool {
         if there {
-            (self.lately, self.well_since) = (true, None);
+            self.lately = true;
+            self.well_since = None;
         } else if self.lately {
             let well_since = *self.well_since.get_or_insert(now);
             self.lately = now.saturating_duration_since(well_since) < WELL_AFTER;
@@ -166,7 +167,8 @@ impl Fitness {
 pub async fn run(fitness: Arc<Fitness>) {
     let member = &fitness.member;
     let watch = async {
-        let (mut disk, mut clock) = (Verdict::default(), Verdict::default());
+        let mut disk = Verdict::default();
+        let mut clock = Verdict::default();
         let mut handing_over: Option<Task<()>> = None;
         loop {
             sleep(LOOK_EVERY).await;
@@ -180,7 +182,8 @@ pub async fn run(fitness: Arc<Fitness>) {
             }
             // Transfer the leaderships in a task of its own, because a transfer may have to wait for the stalled disk.
             if (stalled || clock_wrong_lately) && handing_over.as_ref().is_none_or(Task::is_finished) {
-                let (handover, space) = (fitness.handover.clone(), fitness.space.clone());
+                let handover = fitness.handover.clone();
+                let space = fitness.space.clone();
                 handing_over = Some(spawn(async move {
                     handover.pass_on(|_, to| space.can_lead(to)).await;
                 }));
@@ -217,7 +220,9 @@ mod tests {
             let stalled = is_stalled(since.map(at), at(now));
             (stalled, verdict.judge(stalled, at(now)))
         };
-        let (well, recovering, still) = ((false, false), (false, true), (true, true));
+        let well = (false, false);
+        let recovering = (false, true);
+        let still = (true, true);
         assert_eq!(judge(None, 0), well);
         assert_eq!(judge(Some(10), 1_009), well);
         assert_eq!(judge(Some(10), 1_010), still);

@@ -264,7 +264,8 @@ impl Handover {
     /// such a voter, and whether its transfer succeeded.
     pub async fn pass_on(&self, may: impl Fn(ShardId, NodeId) -> bool) -> Vec<(ShardId, bool)> {
         let mut transfers = Vec::new();
-        let (directory, now_ms) = (self.member.directory(), self.member.clock().wall_ms());
+        let directory = self.member.directory();
+        let now_ms = self.member.clock().wall_ms();
         let now = self.member.clock().now();
         for shard in self.member.replicas().groups() {
             let status = shard.group().status();

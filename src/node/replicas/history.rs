@@ -15,7 +15,8 @@ use super::Host;
 
 /// Runs the regular maintenance of a shard.
 pub(super) async fn maintain(host: &Host, directory: &Directory, shard: &Shard, deadline: Instant) {
-    let (table, wall_ms) = (shard.state().table, host.member.clock().wall_ms());
+    let table = shard.state().table;
+    let wall_ms = host.member.clock().wall_ms();
     let has_space = || host.fitness.space().is_enough_on(shard.group().status().voters.into_values());
     let held = directory.held_from(table, wall_ms).filter(|_| has_space());
     let horizon_max = match directory.mirror().filter(|_| directory.has_mirrored_rows(table)) {

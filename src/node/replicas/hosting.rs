@@ -138,7 +138,8 @@ impl Host {
 
     /// The local replica that a snapshot was sent to.
     pub fn receiver_of(&self, header: &SnapshotHeader) -> Result<Arc<Shard>, SnapshotError> {
-        let (shard, replica) = (ShardId(header.group), ReplicaId(header.to_replica));
+        let shard = ShardId(header.group);
+        let replica = ReplicaId(header.to_replica);
         let hosted = self.replicas().get(shard).filter(|hosted| hosted.replica() == replica);
         hosted.ok_or_else(|| SnapshotError::Refused(format!("this node does not host {replica} of {shard}")))
     }

@@ -80,7 +80,8 @@ pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescrip
         return;
     }
     let Some(begun) = host.busy.begin(Step::Align, shard.id()) else { return };
-    let (host, shard) = (host.clone(), shard.clone());
+    let host = host.clone();
+    let shard = shard.clone();
     spawn(async move {
         tracing::info!(shard = %shard.id(), step = ?next, "changing members");
         let deadline = host.member.clock().now() + STEP_TIMEOUT;
@@ -191,7 +192,9 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
 /// replica. Returns at once.
 pub fn retire(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
     let Some(begun) = host.busy.begin(Step::Retire, shard.id()) else { return };
-    let (host, shard, descriptor) = (host.clone(), shard.clone(), descriptor.clone());
+    let host = host.clone();
+    let shard = shard.clone();
+    let descriptor = descriptor.clone();
     spawn(async move {
         let _begun = begun;
         if let Err(error) = leave(&host, &shard, &descriptor).await {

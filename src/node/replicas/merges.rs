@@ -126,7 +126,9 @@ impl Question for ReleaseAsk {
 pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
     let Some(intent) = descriptor.merge else { return };
     let Some(begun) = host.busy.begin(Step::Merge, shard.id()) else { return };
-    let (host, shard, descriptor) = (host.clone(), shard.clone(), descriptor.clone());
+    let host = host.clone();
+    let shard = shard.clone();
+    let descriptor = descriptor.clone();
     spawn(async move {
         let _begun = begun;
         if let Err(error) = carry_out(&host, &shard, &descriptor, intent).await {

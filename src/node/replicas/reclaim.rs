@@ -57,7 +57,8 @@ async fn is_done(host: &Arc<Host>) -> bool {
 }
 
 async fn reclaim(host: &Arc<Host>) -> Result<bool> {
-    let (engine, urgent) = (host.member.engine().clone(), host.fitness.space().level() != FreeSpace::Enough);
+    let engine = host.member.engine().clone();
+    let urgent = host.fitness.space().level() != FreeSpace::Enough;
     let work = move || engine.reclaim(&unowned(&*engine)?, urgent);
     Ok(spawn_blocking(work).await.map_err(|_| Error::internal("reclaiming disk space was cancelled"))??)
 }

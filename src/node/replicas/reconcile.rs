@@ -147,7 +147,8 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
                 shard.set_history_ms(table.descriptor.history_ms);
             }
             found(host, shard, descriptor, &status, memory).await;
-            let (mine, noted) = (host.member.recovery(), directory.recovery());
+            let mine = host.member.recovery();
+            let noted = directory.recovery();
             // If the group was recovered from a lost quorum, its row in the catalog lists members of the former group
             // until the catalog has adopted the surviving replica.
             let adopted = !recovery::awaits_adoption(mine, noted, shard.id(), shard.replica());
@@ -272,7 +273,8 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
             }
             // The registry may not show a new guest or a departure yet.
             let has_guests = host.replicas().groups().iter().any(|shard| shard.is_carrier());
-            let (start, end) = (&descriptor.start, &descriptor.end);
+            let start = &descriptor.start;
+            let end = &descriptor.end;
             if (has_guests || !Departure::load_all(&**host.member.engine())?.is_empty())
                 && other_owner(&**host.member.engine(), descriptor.id, start, end)?.is_some()
             {
@@ -372,7 +374,9 @@ async fn found_after_vote(host: &Host, shard: &Arc<Shard>, descriptor: &ShardDes
     shard.stop().await;
     host.drain_log_of(shard.id()).await?;
     if shard.group().applied() == 0 {
-        let (engine, id, replica) = (host.member.engine().clone(), shard.id(), shard.replica());
+        let engine = host.member.engine().clone();
+        let id = shard.id();
+        let replica = shard.replica();
         spawn_blocking(move || write_first_entry(&*engine, id, replica, &members))
             .await
             .map_err(|_| Error::internal("writing the first log entry was cancelled"))??;

@@ -81,7 +81,8 @@ async fn erase(host: &Arc<Host>, shard: &Arc<Shard>, record: &Record) -> Result<
     host.drain_log_of(shard.id()).await?;
     assert!(host.replicas().get(shard.id()).is_none(), "a replica of {} runs while its data is removed", shard.id());
     host.member.engine().horizons().clear(&state.start, &state.end);
-    let (engine, record) = (host.member.engine().clone(), record.clone());
+    let engine = host.member.engine().clone();
+    let record = record.clone();
     spawn_blocking(move || record.destroy(&*engine, &state.start, &state.end))
         .await
         .map_err(|_| Error::internal("removing a replica's data was cancelled"))??;

@@ -37,7 +37,8 @@ impl Question for RemovableAsk {
 impl Host {
     /// Answers a [`RemovableAsk`].
     pub fn removable(&self, RemovableAsk { carrier, applied, guests }: RemovableAsk) -> Result<Vec<ShardId>> {
-        let (carrier, directory) = (self.member.hosted(carrier)?, self.member.directory());
+        let carrier = self.member.hosted(carrier)?;
+        let directory = self.member.directory();
         if !carrier.is_leader() || carrier.group().applied() < applied {
             return Err(carrier.not_leader());
         }

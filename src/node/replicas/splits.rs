@@ -108,7 +108,9 @@ pub fn forget(host: &Arc<Host>, shard: &Arc<Shard>) {
 pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
     let Some(intent) = descriptor.split.clone() else { return };
     let Some(begun) = host.busy.begin(Step::Split, shard.id()) else { return };
-    let (host, shard, descriptor) = (host.clone(), shard.clone(), descriptor.clone());
+    let host = host.clone();
+    let shard = shard.clone();
+    let descriptor = descriptor.clone();
     spawn(async move {
         let _begun = begun;
         if let Err(error) = carry_out(&host, &shard, &descriptor, &intent).await {
@@ -148,7 +150,9 @@ fn proposal(descriptor: &ShardDescriptor, intent: &SplitIntent, status: &Status)
     let child = |parent: &trivet_base::types::ReplicaDescriptor| {
         let beside = intent.replicas.iter().find(|replica| replica.node == parent.node)?;
         let voter = parent.role == ReplicaRole::Voter;
-        let (replica, node, incarnation) = (beside.id, beside.node, beside.incarnation);
+        let replica = beside.id;
+        let node = beside.node;
+        let incarnation = beside.incarnation;
         Some(ChildReplica { replica, node, incarnation, voter })
     };
     let replicas: Option<Vec<ChildReplica>> = descriptor.replicas.iter().map(child).collect();

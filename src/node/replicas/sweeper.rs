@@ -79,10 +79,12 @@ fn is_due(shard: &Shard, seen: Option<Timestamp>) -> bool {
 
 async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Result<()> {
     let state = shard.state();
-    let (mut bytes, mut garbage) = (0, 0);
+    let mut bytes = 0;
+    let mut garbage = 0;
     let mut from = Some(state.start.clone());
     while let Some(start) = from {
-        let (engine, end) = (host.member.engine().clone(), state.end.clone());
+        let engine = host.member.engine().clone();
+        let end = state.end.clone();
         let step = move || Survey::of(&*engine, &start, &end, horizon, STEP_VERSIONS);
         let part = spawn_blocking(step).await.map_err(|_| Error::internal("looking for garbage was cancelled"))??;
         bytes += part.bytes;
@@ -96,7 +98,9 @@ async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Re
     }
     tracing::info!(shard = %shard.id(), bytes, garbage, "compacting");
     let began = host.member.clock().now();
-    let (engine, start, end) = (host.member.engine().clone(), state.start.clone(), state.end.clone());
+    let engine = host.member.engine().clone();
+    let start = state.start.clone();
+    let end = state.end.clone();
     spawn_blocking(move || engine.compact(&start, &end))
         .await
         .map_err(|_| Error::internal("a compaction was cancelled"))??;

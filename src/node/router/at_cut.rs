@@ -134,7 +134,8 @@ impl Router {
         request: Request,
         context: Context,
     ) -> Result<Response> {
-        let (level, began) = (request.level(), self.member.clock().now());
+        let level = request.level();
+        let began = self.member.clock().now();
         let mut response = self.read_stored(entry, request, context).await?;
         for_each_header(&mut response, |header| {
             let tables = tables_of(entry);
@@ -161,7 +162,8 @@ impl Router {
     ) -> Result<Answer<ChangesPage>> {
         let clock = self.member.clock();
         let latest = context.deadline.checked_sub(2 * HEADROOM).unwrap_or(context.deadline);
-        let (wait_end, last) = (latest.min(clock.now() + request.wait), request.until.unwrap_or(Timestamp::MAX));
+        let wait_end = latest.min(clock.now() + request.wait);
+        let last = request.until.unwrap_or(Timestamp::MAX);
         loop {
             let until = cut_with(&known, entry)?.local.min(last);
             request.until = Some(until);
@@ -177,7 +179,8 @@ impl Router {
                     known = newer;
                     if has_changed {
                         request.wait = wait_end.saturating_duration_since(clock.now());
-                        (request.cursor, request.after) = (Some(page.body.cursor), None);
+                        request.cursor = Some(page.body.cursor);
+                        request.after = None;
                         continue;
                     }
                 }
@@ -203,7 +206,8 @@ impl Router {
 
 /// The cut, if it contains this table, or the sources of this view.
 fn cut_with<'a>(known: &'a KnownCut, entry: &TableEntry) -> Result<&'a MirrorCut> {
-    let (cut, table) = (known.cut.as_deref().ok_or_else(no_cut)?, &entry.descriptor);
+    let cut = known.cut.as_deref().ok_or_else(no_cut)?;
+    let table = &entry.descriptor;
     if tables_of(entry).iter().all(|id| cut.tables.contains_key(id)) {
         return Ok(cut);
     }

@@ -57,7 +57,8 @@ impl Share<'_> {
     pub fn hold(&self, bytes: usize) -> Result<()> {
         let more = bytes.wrapping_sub(self.own.swap(bytes, Ordering::Relaxed));
         let add = |sum: &AtomicUsize| sum.fetch_add(more, Ordering::Relaxed).wrapping_add(more);
-        let (of_read, of_node) = (add(&self.budget.own), add(self.budget.node));
+        let of_read = add(&self.budget.own);
+        let of_node = add(self.budget.node);
         if of_read > ANSWER_BYTES_MAX {
             return Err(Error::invalid(format!(
                 "the response would have more than {ANSWER_BYTES_MAX} bytes: request fewer keys at once, or set \
@@ -75,7 +76,8 @@ impl Share<'_> {
 /// How many of the first groups of keys may be read at once, given the number of keys in each. Another node sends the
 /// values of a group in one message, so they can be counted only when they are in memory.
 pub(super) fn groups_at_once(mut keys: impl ExactSizeIterator<Item = usize>, value_bytes_max: usize) -> usize {
-    let (groups, mut bytes) = (keys.len(), 0);
+    let groups = keys.len();
+    let mut bytes = 0;
     let too_many = keys.position(|keys| {
         bytes += keys.saturating_mul(value_bytes_max).min(ANSWER_BYTES_MAX);
         bytes > node_bytes_max()
@@ -92,7 +94,8 @@ mod tests {
         let node = AtomicUsize::new(0);
         let reason = |held: Result<()>| held.err().map(|error| error.reason);
         let reads: Vec<Budget<'_>> = (0..5).map(|_| Budget::new(&node)).collect();
-        let (one, other) = (reads[0].share(), reads[0].share());
+        let one = reads[0].share();
+        let other = reads[0].share();
         assert_eq!(reason(one.hold(ANSWER_BYTES_MAX - 1).and(other.hold(1))), None);
         assert_eq!(reason(other.hold(2)), Some(Reason::InvalidRequest));
         assert_eq!(reason(other.hold(0)), None, "a read that starts again does not count twice");

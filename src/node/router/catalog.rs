@@ -35,7 +35,8 @@ impl Confirmations {
 
     /// Makes the request, unless that of another caller is recent enough.
     async fn share(&self, clock: &Clock, age: Duration, request: impl Future<Output = Result<()>>) -> Result<()> {
-        let (began, mut newest) = (clock.now(), self.newest.subscribe());
+        let began = clock.now();
+        let mut newest = self.newest.subscribe();
         let is_recent = |asked: &Option<Instant>| asked.is_some_and(|asked| began < asked + age);
         let _asking = tokio::select! {
             biased;
@@ -62,7 +63,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn calls_share_the_next_request_but_not_one_that_has_begun_before_them() {
-        let (confirmations, clock, requests) = (Confirmations::default(), Clock::system(), Cell::new(0));
+        let confirmations = Confirmations::default();
+        let clock = Clock::system();
+        let requests = Cell::new(0);
         let call = |age| {
             confirmations.share(&clock, age, async {
                 requests.set(requests.get() + 1);
@@ -81,7 +84,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_failed_request_confirms_nothing_for_the_calls_that_wait() {
-        let (confirmations, clock) = (Confirmations::default(), Clock::system());
+        let confirmations = Confirmations::default();
+        let clock = Clock::system();
         let call = || {
             confirmations.share(&clock, Duration::from_secs(3_600), async {
                 sleep(STEP).await;

@@ -132,7 +132,9 @@ impl Page<'_> {
         for part in cursor.parts {
             self.ask(&entry, part, None, &mut pieces, &mut asked);
         }
-        let (mut changes, mut bytes, mut header) = (Vec::new(), 0, None);
+        let mut changes = Vec::new();
+        let mut bytes = 0;
+        let mut header = None;
         let is_bounded = self.request.until.is_some();
         loop {
             let unbegun = pieces.iter().flatten().any(|piece| piece.part.position.is_none());
@@ -207,7 +209,9 @@ impl Page<'_> {
         for part in cut(entry, part) {
             let shards = entry.shards.overlapping(&part.start, &part.end).len();
             assert!(shards <= 1, "a piece of a page of changes lies in {shards} shards of {}", entry.descriptor.name);
-            let (entry, number, this) = (entry.clone(), pieces.len(), part.clone());
+            let entry = entry.clone();
+            let number = pieces.len();
+            let this = part.clone();
             pieces.push(Some(Piece { part, proven }));
             if this.position.as_ref().zip(self.request.until).is_none_or(|(position, last)| !position.covers(last)) {
                 asked.push(async move { (number, self.piece(&entry, this).await) }.boxed());
@@ -237,7 +241,8 @@ impl Page<'_> {
     /// The current entry of the table, if the table is still in service.
     fn still_there(&self, entry: &TableEntry) -> Result<Arc<TableEntry>> {
         let TableEntry { descriptor, .. } = entry;
-        let (directory, name) = (self.router.member.directory(), &descriptor.name);
+        let directory = self.router.member.directory();
+        let name = &descriptor.name;
         let now = directory.table(descriptor.id).cloned();
         now.filter(|now| now.descriptor.state == TableState::Ready).ok_or_else(|| {
             if directory.table_by_name(name).is_none_or(|other| other.descriptor.id == descriptor.id) {
@@ -253,7 +258,10 @@ impl Page<'_> {
 
     /// Requests one piece from the shard that owns it.
     async fn piece(&self, entry: &Arc<TableEntry>, part: Part) -> Result<PieceResponse> {
-        let (router, request, context, until) = (self.router, self.request, self.context, self.until);
+        let router = self.router;
+        let request = self.request;
+        let context = self.context;
+        let until = self.until;
         let layout = &entry.layout;
         let sent = router.member.clock().now();
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
@@ -380,7 +388,8 @@ fn size(change: &Change) -> usize {
 fn shown(key: Bytes, change: storage::changes::ChangedVersion) -> Change {
     let storage::changes::ChangedVersion { version, replaced, .. } = change;
     let previous = replaced.and_then(|replaced| {
-        let (timestamp, expires_ms): (Timestamp, _) = (replaced.timestamp, replaced.expires_ms);
+        let timestamp: Timestamp = replaced.timestamp;
+        let expires_ms = replaced.expires_ms;
         replaced.value.map(|value| Versioned { timestamp, value, expires_ms })
     });
     Change { key, timestamp: version.timestamp, value: version.value, expires_ms: version.expires_ms, previous }

@@ -41,7 +41,8 @@ impl Router {
 
     /// One round of the background task. Returns false if the cluster does not answer at a cut.
     pub(crate) async fn renew_cut(&self) -> bool {
-        let (directory, clock) = (self.member.directory(), self.member.clock());
+        let directory = self.member.directory();
+        let clock = self.member.clock();
         let Some(row) = directory.mirror().filter(|row| row.role.reads_at_cut()) else {
             self.cuts.learn(KnownCut::default(), clock.now());
             return false;

@@ -319,7 +319,8 @@ impl Router {
                 _ if serves_sealed(entry, &shard, level) => Box::pin(shard.read_sealed(keys, hold)).await,
                 None => shard.read_within(descriptor.epoch, keys, level, context.deadline, hold).await,
                 Some(view) => {
-                    let (shard, descriptor) = (&shard, &descriptor);
+                    let shard = &shard;
+                    let descriptor = &descriptor;
                     Box::pin(async move {
                         let reach = self.freshness.reach_view(entry, view, shard, level, context.deadline);
                         let reached = waiting(Wait::View, pin!(reach)).await?;
@@ -345,7 +346,8 @@ impl Router {
         match self.routing.route_with(entry, &keys[0], policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 // The caller matches values to keys by position.
-                let (values, keys) = (served.body.len(), keys.len());
+                let values = served.body.len();
+                let keys = keys.len();
                 assert!(values == keys, "{} returned {values} values for {keys} keys", descriptor.id);
                 if let Some(learning) = learn_source_age(&self.member, &served, descriptor.id, context.deadline) {
                     learning.await;
@@ -370,7 +372,8 @@ impl Router {
     ) -> Result<Answer<Page>> {
         let encoded = entry.layout.encode(&key);
         let limits = &self.limits;
-        let (rows_max, bytes_max) = (rows_max.clamp(1, limits.page_rows_max), limits.page_bytes_max);
+        let rows_max = rows_max.clamp(1, limits.page_rows_max);
+        let bytes_max = limits.page_bytes_max;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let encoded = encoded.clone();
             let before = before.unwrap_or(Timestamp::MAX);

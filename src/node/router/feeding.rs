@@ -43,7 +43,8 @@ impl Router {
         };
         let remote = || Request::Claim(claim.clone());
         let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true, at_fence: AtFence::Pass };
-        let (key_bytes_max, value_bytes_max) = (self.limits.key_bytes_max, self.limits.value_bytes_max);
+        let key_bytes_max = self.limits.key_bytes_max;
+        let value_bytes_max = self.limits.value_bytes_max;
         match self.routing.route_with(entry, &claim.start, policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 let header = self.header(&served, &descriptor);

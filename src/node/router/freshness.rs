@@ -345,7 +345,8 @@ impl Freshness {
         drop(measured);
 
         if let Some(entry) = self.member.directory().table(entry.descriptor.id).cloned() {
-            let (freshness, known) = (self.clone(), known.clone());
+            let freshness = self.clone();
+            let known = known.clone();
             spawn(timeout_at(now + ASK_TIMEOUT, async move {
                 if let Ok(proof) = freshness.sources_since(&entry, &known, now, Purpose::Measurement).await {
                     freshness.measure_spans(&entry, &known.spans, &proof).await;

@@ -40,7 +40,8 @@ impl Router {
     }
 
     fn key_format(&self, entry: &TableEntry) -> Result<Arc<KeyFormat>> {
-        let (id, name) = (entry.descriptor.id, &entry.descriptor.name);
+        let id = entry.descriptor.id;
+        let name = &entry.descriptor.name;
         let Some(view) = &entry.descriptor.view else {
             return Err(Error::invalid(format!("{name} is a table, not a view: scan it, or create a view of it")));
         };

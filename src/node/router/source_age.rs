@@ -32,7 +32,8 @@ impl SourceAge {
         let Some(mark) = state.feeds.mark().filter(|_| has_its_link(member, shard, state)) else {
             return SourceAge::Unmarked;
         };
-        let (epoch, began) = (state.epoch, member.clock().now());
+        let epoch = state.epoch;
+        let began = member.clock().now();
         Box::pin(member.learn_time_of_mark(shard, epoch, mark, began + ASK_TIMEOUT)).await;
         let time = member.time_of_mark(shard, epoch, mark);
         time.map_or(SourceAge::Forgotten, |time| SourceAge::Known(began.saturating_duration_since(time)))

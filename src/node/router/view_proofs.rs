@@ -212,7 +212,8 @@ mod tests {
 
     #[test]
     fn a_proven_source_age_survives_a_new_leader_but_not_a_removed_mark() {
-        let (known, began) = (KeptProofs::default(), Clock::system().now());
+        let known = KeptProofs::default();
+        let began = Clock::system().now();
         let at = |seconds| began + Duration::from_secs(seconds);
         let keep = |asked, source_age| known.keep(Arc::new(Proof::new(at(asked), Vec::new(), source_age)));
         let second = SourceAge::Known(Duration::from_secs(1));
@@ -229,7 +230,8 @@ mod tests {
     fn each_kept_freshness_proof_is_at_most_twice_as_old_as_the_next_newer_one() {
         const EVERY: Duration = Duration::from_millis(100);
         const ROUNDS: u32 = 20_000;
-        let (known, began) = (KeptProofs::default(), Clock::system().now());
+        let known = KeptProofs::default();
+        let began = Clock::system().now();
         for round in 0..=ROUNDS {
             known.keep(Arc::new(Proof::new(began + EVERY * round, Vec::new(), SourceAge::Unmarked)));
         }

@@ -83,7 +83,8 @@ impl Router {
             return Err(Error::invalid("the call of a transaction must name the table of its first key"));
         }
         // A client creates a missing queue after `UNKNOWN_TABLE`, so that error comes last.
-        let (mut tables, mut unknown) = (vec![entry.clone()], None);
+        let mut tables = vec![entry.clone()];
+        let mut unknown = None;
         for (name, _) in transaction.keys() {
             if tables.iter().all(|known| known.descriptor.name != name) {
                 match self.table(name, context.deadline).await {
@@ -109,7 +110,8 @@ impl Router {
             command.write.operations.push(Operation { key: table(name).layout.encode(key), action: action.clone() });
         }
         command.settings.limits_work = self.limits_work(&command.write);
-        let (command, tables) = (&command, &tables);
+        let command = &command;
+        let tables = &tables;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             let unfed_at = self.require_unfed(tables, command.write.request.as_ref(), context.deadline).await?;
             let mut command = command.clone();

@@ -56,7 +56,8 @@ impl Active {
     fn with_seed(name: &str, rule: Rule, seed: u64) -> Active {
         // While the rule is active, its times do not matter.
         let rule = Rule { on: true, off_until_ms: None, until_ms: None, ..rule };
-        let (calls, refused) = (AtomicU64::new(0), AtomicU64::new(0));
+        let calls = AtomicU64::new(0);
+        let refused = AtomicU64::new(0);
         Active { name: name.to_owned(), rule, seed, calls, refused, hits: None }
     }
 
@@ -141,7 +142,9 @@ impl Active {
             Sharing::Key => [call.facts.table.as_bytes(), b"/", key].concat(),
             Sharing::All => Vec::new(),
         };
-        let (cost, dry_run, observes) = (call.cost, call.dry_run, self.rule.observe);
+        let cost = call.cost;
+        let dry_run = call.dry_run;
+        let observes = self.rule.observe;
         DailyClaim { rule: &self.name, subject, allowed: limit.calls, cost, dry_run, observes }
     }
 
@@ -159,7 +162,8 @@ impl Active {
         if limit.per != Sharing::Key {
             return self.count_once(limit, call, &[], counters).await;
         }
-        let (keys, mut all) = (call.distinct_keys(), Counted::FREE);
+        let keys = call.distinct_keys();
+        let mut all = Counted::FREE;
         for keys in keys.chunks(KEYS_AT_ONCE) {
             let counting: Vec<_> = keys.iter().map(|key| self.count_once(limit, call, key, counters)).collect();
             for counted in join_all(counting).await {

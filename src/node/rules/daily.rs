@@ -102,11 +102,13 @@ impl DailyLimits {
         if self.is_used_up(claim) {
             return Ok(Counted { decision: Err(tomorrow), remaining: 0 });
         }
-        let (key, rank) = (claim.row(wall_ms), Rank::new(class, random_u64()));
+        let key = claim.row(wall_ms);
+        let rank = Rank::new(class, random_u64());
         let (fits, used) = self.ask(claim, key.clone(), rank, deadline).await.map_err(|error| {
             // The call itself has not begun, so its error must not say that it may have had an effect.
             let reason = if error.kind() == Kind::BackOff { Reason::Overloaded } else { Reason::NoQuorum };
-            let (rule, cause) = (claim.rule, error.message);
+            let rule = claim.rule;
+            let cause = error.message;
             let text =
                 format!("the rule '{rule}' cannot count this call in {QUOTAS_TABLE} ({cause}): retry, or turn it off");
             Error::new(reason, text)
@@ -122,7 +124,8 @@ impl DailyLimits {
     async fn ask(&self, claim: &DailyClaim<'_>, key: Bytes, rank: Rank, deadline: Instant) -> Result<(bool, i64)> {
         let not_ready = || Error::new(Reason::NotReady, "this node is starting or stopping");
         let rows = self.rows.get().and_then(Weak::upgrade).ok_or_else(not_ready)?;
-        let (delta, max) = (i64::from(claim.cost), i64::from(claim.allowed));
+        let delta = i64::from(claim.cost);
+        let max = i64::from(claim.allowed);
         let request = if claim.dry_run {
             Request::Read(Read { keys: vec![key], level: ReadLevel::Linearizable, any_replica: false })
         } else {

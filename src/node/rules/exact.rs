@@ -124,7 +124,8 @@ impl ExactLimits {
     }
 
     async fn ask_counters(self: Arc<Self>, claim: Claim) -> Counted {
-        let (mut admitted, mut all) = (Vec::new(), Counted::FREE);
+        let mut admitted = Vec::new();
+        let mut all = Counted::FREE;
         let nodes = ranked(claim.key, self.member.directory().nodes().map(|row| row.id));
         for node in nodes {
             match self.ask(node, CountAsk::Take(claim)).await {
@@ -198,7 +199,8 @@ mod tests {
     fn limits_are_spread_over_the_nodes_and_a_new_node_replaces_at_most_one_counter() {
         let mut first = [0; 3];
         for key in 0..3_000 {
-            let (three, four) = (ranked(key, (0..3).map(NodeId)), ranked(key, (0..4).rev().map(NodeId)));
+            let three = ranked(key, (0..3).map(NodeId));
+            let four = ranked(key, (0..4).rev().map(NodeId));
             first[three[0].0 as usize] += 1;
             assert!(four[..COUNTERS].contains(&three[0]), "{three:?} and {four:?}");
         }

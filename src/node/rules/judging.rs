@@ -101,7 +101,8 @@ impl ActiveRules {
     /// Like [`ActiveRules::judge`], but counts as exactly as each limit allows. A call has one part, and a transaction
     /// one for each table. A rule counts it once, however many of the parts it concerns.
     pub async fn judge_parts(&self, parts: &[Call<'_>], counters: &Counters) -> Result<Verdict> {
-        let (mut verdict, mut concerned) = (Verdict::default(), self.concerned(parts));
+        let mut verdict = Verdict::default();
+        let mut concerned = self.concerned(parts);
         concerned.sort_by_cached_key(|(active, call)| !active.comes_first(call, &counters.daily));
         for (active, call) in concerned {
             active.judge(active.count(call, counters).await?.decision, &mut verdict)?;

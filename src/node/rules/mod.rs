@@ -190,7 +190,8 @@ impl Rules {
     pub async fn check(&self, check: &Check, user: Option<&str>, class: Class, deadline: Instant) -> Result<Allowance> {
         let address = check.address.map(|address| address.to_canonical());
         let facts = Facts { table: &check.action, verb: Verb::Check, user, class, address };
-        let (keys, cost) = (Keys::One(check.key.as_bytes()), check.cost.max(1));
+        let keys = Keys::One(check.key.as_bytes());
+        let cost = check.cost.max(1);
         let call = Call { keys, cost, dry_run: check.dry_run, ..self.call(&facts, deadline) };
         self.active.load_full().check(&call, &self.counters).await
     }

@@ -160,7 +160,8 @@ impl Usage {
         if self.quota.period != quota.period {
             *self = Usage::new(quota, now);
         } else if self.quota != quota {
-            (self.quota, self.due) = (quota, now);
+            self.quota = quota;
+            self.due = now;
         }
     }
 
@@ -217,7 +218,8 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     fn wanted(allowed: f64, wait_ms: Option<u64>) -> Wanted {
-        let (quota, wait_max) = (Quota { key: 7, allowed, period: SECOND }, wait_ms.map(Duration::from_millis));
+        let quota = Quota { key: 7, allowed, period: SECOND };
+        let wait_max = wait_ms.map(Duration::from_millis);
         Wanted { quota, wait_max, cost: 1, dry_run: false }
     }
 
@@ -229,7 +231,8 @@ mod tests {
 
     #[test]
     fn a_call_with_a_cost_needs_space_for_all_of_it_and_a_dry_run_counts_nothing() {
-        let (quotas, now) = (Quotas::default(), Clock::system().now());
+        let quotas = Quotas::default();
+        let now = Clock::system().now();
         let answers = [(4, true), (4, false), (4, false), (4, false), (2, false), (1, true)].map(|(cost, dry_run)| {
             let counted = quotas.count(&Wanted { cost, dry_run, ..wanted(10.0, None) }, now);
             (counted.decision.is_ok(), counted.remaining)
@@ -258,7 +261,9 @@ mod tests {
     /// Lets nodes receive these numbers of calls per second, evenly distributed, for ten seconds. Returns how many
     /// calls they have executed.
     fn run(allowed: f64, rates: &[u64], compares: bool) -> u64 {
-        let (mut now, nodes, mut executed) = (Clock::system().now(), nodes(rates.len()), 0);
+        let mut now = Clock::system().now();
+        let nodes = nodes(rates.len());
+        let mut executed = 0;
         for step in 0..10_000_u64 {
             now += Duration::from_millis(1);
             for (node, rate) in nodes.iter().zip(rates) {
@@ -284,7 +289,8 @@ mod tests {
 
     #[test]
     fn a_user_gains_nothing_by_moving_to_another_node() {
-        let (mut now, nodes) = (Clock::system().now(), nodes(3));
+        let mut now = Clock::system().now();
+        let nodes = nodes(3);
         let hour =
             |allowed| Wanted { quota: Quota { key: 7, allowed, period: 3_600 * SECOND }, ..wanted(allowed, None) };
         let mut executed = 0;
@@ -300,7 +306,8 @@ mod tests {
 
     #[test]
     fn a_node_that_reaches_few_others_uses_its_equal_part() {
-        let (quotas, now) = (Quotas::default(), Clock::system().now());
+        let quotas = Quotas::default();
+        let now = Clock::system().now();
         quotas.set_nodes(3);
         quotas.set_isolated(true);
         assert_eq!((0..90).filter(|_| quotas.take(&wanted(30.0, None), now).is_ok()).count(), 10);
@@ -308,7 +315,8 @@ mod tests {
 
     #[test]
     fn delayed_calls_are_executed_at_equal_intervals() {
-        let (quotas, now) = (Quotas::default(), Clock::system().now());
+        let quotas = Quotas::default();
+        let now = Clock::system().now();
         let waits: Vec<_> = (0..5).map(|_| quotas.take(&wanted(20.0, Some(100)), now)).collect();
         let ms = Duration::from_millis;
         assert_eq!(waits, [Ok(ms(0)), Ok(ms(50)), Ok(ms(100)), Err(ms(50)), Err(ms(50))]);
@@ -317,7 +325,8 @@ mod tests {
 
     #[test]
     fn the_number_of_counted_users_is_limited() {
-        let (quotas, now) = (Quotas::default(), Clock::system().now());
+        let quotas = Quotas::default();
+        let now = Clock::system().now();
         for key in 0..2 * KEYS_MAX as u64 {
             let quota = Quota { key, ..wanted(1.0, None).quota };
             assert_eq!(quotas.take(&Wanted { quota, ..wanted(1.0, None) }, now), Ok(Duration::ZERO));

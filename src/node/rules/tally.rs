@@ -145,14 +145,16 @@ mod tests {
     #[test]
     fn a_call_is_admitted_exactly_if_the_last_period_has_fewer_calls_than_the_limit() {
         for seed in 0..20_u64 {
-            let (tally, mut now) = (Tally::default(), Clock::system().now());
+            let tally = Tally::default();
+            let mut now = Clock::system().now();
             let mut admitted: Vec<Instant> = Vec::new();
             for call in 0..200 {
                 let drawn = hash_of(&(seed, call));
                 let allowed = 1 + (drawn >> 32) as u32 % 7;
                 now += Duration::from_secs(drawn % 20);
                 let within = |then: Instant| admitted.iter().filter(|at| **at + MINUTE > then).count();
-                let (cost, dry_run) = (1 + (drawn >> 16) as u32 % allowed.min(3), (drawn >> 8) % 4 == 0);
+                let cost = 1 + (drawn >> 16) as u32 % allowed.min(3);
+                let dry_run = (drawn >> 8) % 4 == 0;
                 let is_free = |then: Instant| within(then) + cost as usize <= allowed as usize;
                 let counted = tally.count(&Claim { cost, dry_run, ..claim(call, allowed) }, now);
                 let taken = match counted.decision {
@@ -174,7 +176,8 @@ mod tests {
 
     #[test]
     fn a_released_call_does_not_count() {
-        let (tally, now) = (Tally::default(), Clock::system().now());
+        let tally = Tally::default();
+        let now = Clock::system().now();
         assert!(tally.take(&claim(1, 1), now).is_ok());
         tally.release(&claim(2, 1));
         assert_eq!(tally.take(&claim(3, 1), now), Err(MINUTE));
@@ -184,7 +187,9 @@ mod tests {
 
     #[test]
     fn delayed_calls_keep_the_interval_of_the_current_limit() {
-        let (tally, now, ms) = (Tally::default(), Clock::system().now(), Duration::from_millis);
+        let tally = Tally::default();
+        let now = Clock::system().now();
+        let ms = Duration::from_millis;
         let take = |allowed, at| tally.take(&Claim { wait_max: Some(ms(500)), ..claim(0, allowed) }, now + ms(at));
         assert_eq!([take(1, 0), take(1, 700)], [Ok(ms(0)), Err(ms(58_800))]);
         assert_eq!([take(60, 700), take(60, 700)], [Ok(ms(300)), Err(ms(800))]);
@@ -192,7 +197,8 @@ mod tests {
 
     #[test]
     fn the_number_of_remembered_calls_is_limited() {
-        let (tally, now) = (Tally::default(), Clock::system().now());
+        let tally = Tally::default();
+        let now = Clock::system().now();
         for key in 0..CALLS_MAX / LIMIT_WEIGHT {
             assert!(tally.take(&Claim { key, ..claim(0, 1) }, now).is_ok());
         }

@@ -54,7 +54,8 @@ fn tables(text: &str) -> Result<BTreeMap<String, Value>> {
 /// The error for a mistake at the byte `at`, with its line, its column, and the text around it.
 fn syntax_error(text: &str, at: usize, why: &str) -> Error {
     let (before, after) = (0..=at).rev().find_map(|at| text.split_at_checked(at)).unwrap_or(("", text));
-    let (line, head) = (before.matches('\n').count() + 1, before.rsplit('\n').next().unwrap_or_default());
+    let line = before.matches('\n').count() + 1;
+    let head = before.rsplit('\n').next().unwrap_or_default();
     let column = head.chars().count() + 1;
     let head = head.chars().skip((column - 1).saturating_sub(EXCERPT_CHARS));
     let excerpt: String = head.chain(after.lines().next().unwrap_or_default().chars().take(EXCERPT_CHARS)).collect();
@@ -175,7 +176,8 @@ mod tests {
 
     #[test]
     fn errors_stay_short_however_long_the_input_is() {
-        let (users, long) = ("\"käufer\", ".repeat(5_000), "ü".repeat(50_000));
+        let users = "\"käufer\", ".repeat(5_000);
+        let long = "ü".repeat(50_000);
         for (text, why) in [
             (format!("[a]\nmatch = {{ user = [{users}\"last] }}\n"), "line 2, column 500"),
             (format!(r#"{{"a": {{"match": {{"user": [{users}last]}}}}}}"#), "line 1, column 500"),

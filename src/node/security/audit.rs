@@ -100,7 +100,8 @@ async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<Record>, failu
     let _ = spawn_blocking(move || cut_partial_line(&file)).await;
     let mut batch = Vec::new();
     while waiting.recv_many(&mut batch, WAITING_MAX).await > 0 {
-        let (file, lines) = (path.clone(), batch.iter().map(|(line, _)| line.as_str()).collect::<String>());
+        let file = path.clone();
+        let lines = batch.iter().map(|(line, _)| line.as_str()).collect::<String>();
         let written = spawn_blocking(move || append(&file, &lines, FILE_BYTES_MAX)).await;
         let written = written.unwrap_or_else(|error| Err(io::Error::other(error))).map_err(|error| error.to_string());
         let why =
@@ -126,7 +127,8 @@ fn cut_partial_line(path: &Path) -> io::Result<bool> {
     }
     let file = fs::File::open(path)?;
     let length = file.metadata()?.len();
-    let (mut end, mut block) = (length, [0; 4_096]);
+    let mut end = length;
+    let mut block = [0; 4_096];
     while end > 0 {
         let start = end.saturating_sub(block.len() as u64);
         let block = &mut block[..(end - start) as usize];

@@ -154,7 +154,8 @@ impl Certificates {
             Ok(())
         });
         let rejected = renewed.err().map(|error| {
-            let (read, until) = (minute(old.read_ms), minute(old.expires_ms));
+            let read = minute(old.read_ms);
+            let until = minute(old.expires_ms);
             format!("{}; the certificate read at {read} stays in use until {until}", error.message)
         });
         let known = std::mem::replace(&mut *self.rejected.lock(), rejected.clone());
@@ -175,7 +176,8 @@ impl Loaded {
     /// Verifies the node's certificate as other nodes will: as that of a server, and as that of a client.
     fn check(files: Files, directory: &Path, name: &str, now_ms: u64) -> Result<Loaded> {
         let refused = |flaw: String| Error::invalid(format!("{} {flaw}", directory.join(CERTIFICATE_FILE).display()));
-        let (pem, server_name) = (&files.pem, dns_name(name)?);
+        let pem = &files.pem;
+        let server_name = dns_name(name)?;
         let (own, intermediates) = pem.chain().split_first().expect("a directory has a certificate");
         let verify = |roots: Arc<RootCertStore>| {
             WebPkiServerVerifier::builder_with_provider(roots, pem::provider())
@@ -195,7 +197,8 @@ impl Loaded {
         });
         let authority_ms = signers.map(expiry_ms).max().unwrap_or(u64::MAX);
         let chain_ms = pem.chain().iter().map(expiry_ms).min().unwrap_or_default();
-        let (expires_ms, authority_expires_first) = (chain_ms.min(authority_ms), authority_ms <= chain_ms);
+        let expires_ms = chain_ms.min(authority_ms);
+        let authority_expires_first = authority_ms <= chain_ms;
         let console_expires_ms = files.console.as_ref().and_then(|console| console.cert.iter().map(expiry_ms).min());
         Ok(Loaded { files, acceptors, read_ms: now_ms, expires_ms, authority_expires_first, console_expires_ms })
     }

@@ -173,13 +173,15 @@ impl Gatekeeper {
 
     /// Applies the setting to the node's own connections, and stores it for the next start.
     async fn follow(&self) {
-        let (mut changes, mut stored) = (self.member.directory_changes(), self.enforced_at.is_some());
+        let mut changes = self.member.directory_changes();
+        let mut stored = self.enforced_at.is_some();
         loop {
             self.certificates().outgoing().fall_back(self.admits_plaintext());
             let directory = self.member.directory();
             let enforced = self.setting(&directory) == Some(true);
             if enforced != stored {
-                let (mut batch, engine) = (Batch::new(), self.member.engine().clone());
+                let mut batch = Batch::new();
+                let engine = self.member.engine().clone();
                 records::put(&mut batch, ENFORCED_AT, &enforced.then(|| directory.revision()));
                 match spawn_blocking(move || engine.write(batch).and_then(|()| engine.sync())).await {
                     Ok(Ok(())) => stored = enforced,

@@ -102,7 +102,8 @@ impl Acceptors {
                 .with_cert_resolver(Arc::new(own));
             config.alpn_protocols = vec![protocol.to_vec()];
             // Connections last long, so resuming sessions would save little.
-            (config.session_storage, config.send_tls13_tickets) = (Arc::new(NoServerSessionStorage {}), 0);
+            config.session_storage = Arc::new(NoServerSessionStorage {});
+            config.send_tls13_tickets = 0;
             TlsAcceptor::from(Arc::new(config))
         };
         Acceptors {
@@ -182,7 +183,8 @@ struct ByName {
 impl ResolvesServerCert for ByName {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let console = || {
-            let (console, name) = (self.console.as_ref()?, ServerName::try_from(hello.server_name()?).ok()?);
+            let console = self.console.as_ref()?;
+            let name = ServerName::try_from(hello.server_name()?).ok()?;
             verify_server_name(&ParsedCertificate::try_from(console.cert.first()?).ok()?, &name).ok()?;
             Some(console)
         };

@@ -130,7 +130,8 @@ mod tests {
 
     #[test]
     fn one_user_does_not_block_the_others_at_the_same_address_but_many_do() {
-        let (passwords, now) = (Passwords::new(), Clock::system().now());
+        let passwords = Passwords::new();
+        let now = Clock::system().now();
         let allowed =
             |user| (0..20).filter(|_| passwords.count_guess(user, [127, 0, 0, 1].into(), now).is_ok()).count();
         assert_eq!([1, 2, 3, 4, 5, 6].map(allowed), [10, 10, 10, 10, 10, 0]);
@@ -138,7 +139,8 @@ mod tests {
 
     #[tokio::test]
     async fn failed_logins_block_only_their_address_and_only_for_a_period() {
-        let (passwords, now) = (Passwords::new(), Clock::system().now());
+        let passwords = Passwords::new();
+        let now = Clock::system().now();
         let stored = passwords.hash(Some("right horse".into())).await.expect("hashed");
         let login = async |password: &str, host: u8, at| {
             let verified = passwords.verify("ana", password.into(), stored.clone(), [127, 0, 0, host].into(), at).await;

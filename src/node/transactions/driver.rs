@@ -110,7 +110,8 @@ impl Transactions {
                 guest.load().count(&keys[0]);
                 guest.await_unlocked(&whole.write, None, deadline).await?;
             }
-            let (others, now) = (guests.iter().map(|guest| guest.id()).collect(), self.member.clock().stamp());
+            let others = guests.iter().map(|guest| guest.id()).collect();
+            let now = self.member.clock().stamp();
             let step = Some(Box::new(TransactionStep::Joint { others, now }));
             return shard.transact(Command { step, ..whole.clone() }, deadline).await.inspect(|_| count("carrier"));
         }
@@ -136,7 +137,9 @@ impl Transactions {
         // A node keeps the replica of a dropped table only for the attempts that it knows. So look again.
         plan::locate(&self.member.directory(), &coordinating.attempt.anchor)?;
         let (answer, answered) = oneshot::channel();
-        let (this, shard, whole) = (self.clone(), shard.clone(), whole.clone());
+        let this = self.clone();
+        let shard = shard.clone();
+        let whole = whole.clone();
         spawn(async move {
             let parts = shards.into_iter().map(|(shard, _)| plan::part(shard, &whole.write)).collect();
             let mut locked = Vec::new();
@@ -186,7 +189,9 @@ impl Transactions {
             |part: &Part| command(part.write.clone(), TransactionStep::Prepare { attempt: attempt.clone(), since });
         let answers = join_all(parts.iter().map(|part| self.send(&part.shard, prepare(part), until))).await;
 
-        let (mut ballot, mut missing, mut oldest) = (Ballot::empty(), None, shard.state().last_timestamp);
+        let mut ballot = Ballot::empty();
+        let mut missing = None;
+        let mut oldest = shard.state().last_timestamp;
         for (part, answer) in parts.iter().zip(answers) {
             if answer.as_ref().map_or_else(|error| error.kind().leaves_open(), |outcome| outcome.applied) {
                 locked.extend(part.write.keys().cloned());

@@ -44,8 +44,10 @@ pub(super) fn by_shard<'a>(
 /// The part of a transaction that lies in one shard.
 pub(super) fn part(shard: Arc<ShardDescriptor>, whole: &Write) -> Part {
     let owns = |key: &Bytes| shard.start[..] <= key[..] && key[..] < shard.end[..];
-    let (conditions, operations) = (whole.conditions.len() as u32, whole.operations.len() as u32);
-    let (mut write, mut indexes) = (Write::default(), Vec::new());
+    let conditions = whole.conditions.len() as u32;
+    let operations = whole.operations.len() as u32;
+    let mut write = Write::default();
+    let mut indexes = Vec::new();
     for (condition, index) in whole.conditions.iter().zip(0..).filter(|(condition, _)| owns(&condition.key)) {
         write.conditions.push(condition.clone());
         indexes.push(index);

@@ -38,7 +38,8 @@ impl Transactions {
     pub(super) async fn send(&self, shard: &ShardDescriptor, command: Command, deadline: Instant) -> Result<Outcome> {
         let mut next = self.member.current_replica(shard).and_then(|replica| replica.leader()).map(|(_, node)| node);
         let mut others = shard.replicas.iter().map(|replica| replica.node).filter(|&node| self.member.is_alive(node));
-        let (mut asked, mut last) = (Vec::new(), None);
+        let mut asked = Vec::new();
+        let mut last = None;
         // The loop ends, because each node is asked at most once.
         while let Some(node) = next.take().or_else(|| others.next()) {
             if asked.contains(&node) {

@@ -97,7 +97,9 @@ impl Transactions {
     }
 
     fn round<'a>(&'a self, sweeper: &mut Sweeper<'a>) {
-        let (now, before, mut stuck) = (self.member.clock().now(), std::mem::take(&mut sweeper.first_seen), None);
+        let now = self.member.clock().now();
+        let before = std::mem::take(&mut sweeper.first_seen);
+        let mut stuck = None;
         let age = |sweeper: &mut Sweeper<'_>, subject: Subject| {
             let since = *sweeper.first_seen.entry(subject).or_insert(before.get(&subject).copied().unwrap_or(now));
             now.saturating_duration_since(since)
@@ -107,13 +109,15 @@ impl Transactions {
             if state.pending.is_empty() {
                 continue;
             }
-            let (leads, is_dropped) = (shard.is_leader(), self.member.directory().is_dropped(state.table));
+            let leads = shard.is_leader();
+            let is_dropped = self.member.directory().is_dropped(state.table);
             let mut locks: BTreeMap<&Attempt, Vec<Bytes>> = BTreeMap::new();
             for (key, lock) in state.pending.locks().filter(|_| !is_dropped) {
                 locks.entry(&lock.attempt).or_default().push(key.clone());
             }
             for (attempt, keys) in locks {
-                let (subject, attempt) = ((shard.id(), Some(attempt.nonce)), attempt.clone());
+                let subject = (shard.id(), Some(attempt.nonce));
+                let attempt = attempt.clone();
                 let held = age(sweeper, subject);
                 if leads && held >= STUCK_AFTER && stuck.as_ref().is_none_or(|(longest, _)| held > *longest) {
                     stuck = Some((held, self.describe(&shard, &attempt, held)));
@@ -128,7 +132,8 @@ impl Transactions {
                 let subject = (shard.id(), Some(decision.attempt.nonce));
                 let is_due = (age(sweeper, subject) >= LEFT_AFTER && leads) || is_dropped;
                 if is_due && !shard.coordinates(&decision.attempt) {
-                    let (shard, left) = (shard.clone(), decision.clone());
+                    let shard = shard.clone();
+                    let left = decision.clone();
                     sweeper.start(subject, async move {
                         self.deliver(&shard, left.attempt, left.version, &left.locked).await
                     });
@@ -189,7 +194,8 @@ impl Transactions {
 
     /// Answers a [`HostsKeyAsk`].
     pub fn hosts_key(&self, HostsKeyAsk { key }: HostsKeyAsk) -> Result<bool> {
-        let (start, end) = (Bytes::from(key.clone()), Bytes::from([&key[..], &[0]].concat()));
+        let start = Bytes::from(key.clone());
+        let end = Bytes::from([&key[..], &[0]].concat());
         Ok(other_owner(&**self.member.engine(), ShardId::SYSTEM, &start, &end)?.is_some())
     }
 }

@@ -137,9 +137,11 @@ mod tests {
 
     #[test]
     fn a_bad_document_that_stops_a_view_is_logged_once_and_forgotten_after_a_while() {
-        let (stops, began) = (Stopped::default(), Clock::system().now());
+        let stops = Stopped::default();
+        let began = Clock::system().now();
         let bad = |key: &str| BadDocument { source: TableId(3), key: key.into(), why: "no field".to_owned() };
-        let (view, shard) = (TableId(7), ShardId(40));
+        let view = TableId(7);
+        let shard = ShardId(40);
         assert_eq!(stops.of(view, shard, began), None);
         assert!(stops.note(view, shard, began, bad("a")));
         assert!(!stops.note(view, shard, began + STOPPED_WAIT, bad("a")), "the same document again");

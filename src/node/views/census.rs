@@ -193,7 +193,8 @@ impl Censuses {
             let request = PageRequest { level: ReadLevel::Any, ..request };
             let page = shard.scan(state.epoch, request, until + ASK_TIMEOUT).await?.body;
             from = page.next;
-            let (layout, clock) = (source.layout.clone(), self.member.clock().clone());
+            let layout = source.layout.clone();
+            let clock = self.member.clock().clone();
             let step = move |(surveyor, rows): &mut (Surveyor, std::vec::IntoIter<(Bytes, Version)>)| {
                 let Some((key, version)) = rows.next() else { return Ok(false) };
                 if let Some(value) = document(Some(&version), expiring_after) {

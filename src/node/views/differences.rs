@@ -94,7 +94,8 @@ mod tests {
             let mut model = Recompute::compile(&definition, Edition::NEWEST).unwrap();
             let mut parts = Vec::new();
             for n in 0..documents {
-                let (key, value) = (format!("k{n}"), format!(r#"{{"user":{},"n":{n}}}"#, n % 3));
+                let key = format!("k{n}");
+                let value = format!(r#"{{"user":{},"n":{n}}}"#, n % 3);
                 model.add(0, key.as_bytes(), value.as_bytes()).unwrap();
                 parts.extend(projector.contributions(0, key.as_bytes(), value.as_bytes()).unwrap());
             }

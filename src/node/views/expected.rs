@@ -141,7 +141,8 @@ impl Comparison {
         rows: Vec<SourceRow>,
         expected: E,
     ) -> Result<E> {
-        let (projector, layout) = (compiled.projector.clone(), entry.layout.clone());
+        let projector = compiled.projector.clone();
+        let layout = entry.layout.clone();
         let expiring_after = expiring_in_scan(compiled.edition);
         let declared = entry.descriptor.view.as_ref().and_then(|view| view.sources.get(reading.source));
         let source = declared.copied().unwrap_or(reading.table);

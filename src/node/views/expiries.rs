@@ -82,7 +82,8 @@ mod tests {
     fn every_expiry_is_found_on_time_although_few_fit_into_memory() {
         let mut expiries = Expiries::new(5 * (ENTRY_BYTES + 1));
         let mut stored: BTreeMap<u8, Option<u64>> = BTreeMap::new();
-        let (mut scans, mut deleted) = (0, 0);
+        let mut scans = 0;
+        let mut deleted = 0;
         for now_ms in 0..2_000_u64 {
             let key = (now_ms * now_ms % 53) as u8;
             let expires_ms = (now_ms % 7 != 0).then_some(now_ms + 1 + now_ms * 31 % 40);

@@ -93,7 +93,8 @@ impl Lags {
             let (lag, stopped) = lags.entry(view).or_insert((Duration::ZERO, false));
             *stopped |= stops.has_stopped(view, shard.id());
             // Read `reached` first, so that it cannot be later than `newest`.
-            let (reached, newest) = (progress.0.load(Ordering::Relaxed), shard.state().last_timestamp.0);
+            let reached = progress.0.load(Ordering::Relaxed);
+            let newest = shard.state().last_timestamp.0;
             let key = (view, shard.id());
             let mut looks = self.behind.remove(&key).unwrap_or_default();
             *lag = looks.look(now, reached, newest).max(*lag);

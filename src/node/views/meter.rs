@@ -66,7 +66,8 @@ impl Meter {
                 requests: rate(asked.requests, self.asked.requests),
                 written: rate(asked.written, self.asked.written),
             };
-            (self.at, self.asked) = (now, asked);
+            self.at = now;
+            self.asked = asked;
         }
         self.rates
     }

@@ -143,8 +143,10 @@ impl Worker {
             (is_newest || planted::is(Bug::StopAtReplaced)).then_some(bad)
         });
         let Some(bad) = still else { return Ok(()) };
-        let (view, shard) = (&self.entry.descriptor, self.shard.id());
-        let (name, why) = (&view.name, bad.why.clone());
+        let view = &self.entry.descriptor;
+        let shard = self.shard.id();
+        let name = &view.name;
+        let why = bad.why.clone();
         let text = format!("{name} has stopped at a bad document; `trivet view describe {name}` shows which one");
         if self.maintenance.stops.note(view.id, shard, bad) {
             // Logs must not contain keys.
@@ -159,12 +161,19 @@ impl Worker {
         if changes.is_empty() {
             return Ok(page);
         }
-        let (projector, layout, view, source) =
-            (self.compiled.projector.clone(), self.layout.clone(), self.entry.layout.clone(), self.source);
-        let (name, stops, table) = (self.entry.descriptor.name.clone(), self.stops, self.table);
+        let projector = self.compiled.projector.clone();
+        let layout = self.layout.clone();
+        let view = self.entry.layout.clone();
+        let source = self.source;
+        let name = self.entry.descriptor.name.clone();
+        let stops = self.stops;
+        let table = self.table;
         let expiring_after = self.expiring_after;
-        let (mut changes, mut all) = (changes.into_iter(), Vec::new());
-        let (mut done, mut bytes, mut skipped) = (0, 0, 0);
+        let mut changes = changes.into_iter();
+        let mut all = Vec::new();
+        let mut done = 0;
+        let mut bytes = 0;
+        let mut skipped = 0;
         let step = move |page: &mut Page| {
             let Some(change) = changes.next() else {
                 if skipped > 0 {

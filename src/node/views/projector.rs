@@ -62,7 +62,8 @@ impl Compiled {
         if let Some(known) = IN_USE.lock().get(&key).and_then(Weak::upgrade) {
             return Ok(known);
         }
-        let (definition, edition) = (Definition::parse_without_expressions(&key.0)?, key.1);
+        let definition = Definition::parse_without_expressions(&key.0)?;
+        let edition = key.1;
         let plan =
             definition.whole_transactions.then(|| ViewPlan::compile(&definition, edition).map(Arc::new)).transpose()?;
         let main = plan.as_ref().map(|plan| &plan.steps[plan.main]);
@@ -101,7 +102,8 @@ impl Compiled {
             let permit = if simulation::active() { None } else { self.threads.clone().acquire_owned().await.ok() };
             let clock = clock.clone();
             let slice = on_view_thread(move || {
-                let (_permit, until) = (permit, clock.now() + SLICE);
+                let _permit = permit;
+                let until = clock.now() + SLICE;
                 let mut has_more = step(&mut state)?;
                 while has_more && clock.now() < until {
                     has_more = step(&mut state)?;
@@ -133,7 +135,8 @@ mod tests {
     /// The test has one thread, as a small node has for its calls.
     #[tokio::test]
     async fn a_view_whose_work_hangs_blocks_neither_the_caller_nor_other_views() {
-        let (clock, slow) = (Clock::system(), compiled("slow"));
+        let clock = Clock::system();
+        let slow = compiled("slow");
         assert!(Arc::ptr_eq(&slow, &compiled("slow")));
         let mut releases = Vec::new();
         for _ in 0..2 * THREADS_MAX {

@@ -127,7 +127,8 @@ impl Comparison {
         moment: &Moment,
         wrong: Vec<(Bytes, Option<Bytes>)>,
     ) -> Result<u64> {
-        let (mut repaired, mut left) = (0, &wrong[..]);
+        let mut repaired = 0;
+        let mut left = &wrong[..];
         while !left.is_empty() {
             let mut bytes = 0;
             let full = left.iter().take(REPAIR_ROWS).position(|(_, value)| {

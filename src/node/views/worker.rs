@@ -141,7 +141,9 @@ pub(super) async fn run(
             continue;
         };
         let stops = compiled.definition.on_bad_document == BadDocuments::Stop;
-        let (maintenance, shard, progress) = (maintenance.clone(), shard.clone(), progress.clone());
+        let maintenance = maintenance.clone();
+        let shard = shard.clone();
+        let progress = progress.clone();
         let pace = Throttle::new(member.clock().now(), Asked::of(&shard));
         let state = shard.state();
         let worker = Worker {
@@ -241,7 +243,8 @@ impl Worker {
             // Several steps may need no wait at all, so let other tasks run.
             yield_now().await;
             // A feed that waits for a step which does not run would never continue.
-            let (feeds, futures) = (under_way.len(), running.len());
+            let feeds = under_way.len();
+            let futures = running.len();
             assert!(feeds <= futures, "{feeds} feeds count as running, but only {futures} steps and requests run");
             let Some(event) = running.next().await else {
                 return Err(Error::internal("a view worker has no running steps; it is restarted"));

@@ -79,7 +79,8 @@ pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Res
             _ => 1..=1,
         };
         if !arguments.contains(&call.args.len()) {
-            let (given, taken) = (call.args.len(), arguments.end());
+            let given = call.args.len();
+            let taken = arguments.end();
             return Err(Error::invalid(format!("calls {name} with {given} arguments, but it takes {taken}")));
         }
         let is_fixed = |zone: &IdedExpr| literal_text(zone).is_some_and(|zone| zone == "UTC" || zone.contains(':'));

@@ -185,7 +185,8 @@ fn round<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 
 /// The operator `in`. It compares the value with each item of a list, but looks it up only once in an object.
 fn is_in<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    let (value, within) = (values[0].as_ref(), values[1].as_ref());
+    let value = values[0].as_ref();
+    let within = values[1].as_ref();
     Evaluation::of(&values).spend(|| match within.downcast_ref::<CelList>() {
         Some(list) => weight(value) + weight(within) + list.inner().len() as u64 * (weight(value) - 1),
         None => weight(value),

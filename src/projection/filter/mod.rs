@@ -181,7 +181,8 @@ impl Filter {
         let (mut expression, uses) = usage.parse(written)?;
         let shortcut = Shortcut::of(&expression);
         let mut fields = HashSet::new();
-        let (mut selected, mut reads) = (Vec::new(), 0);
+        let mut selected = Vec::new();
+        let mut reads = 0;
         let is_document = |part: &Expr| matches!(part, Expr::Ident(name) if name == "doc");
         parts(&mut expression, &mut |part| {
             reads += usize::from(is_document(part));
@@ -196,7 +197,8 @@ impl Filter {
         if edition >= Edition::Third {
             cost::count_steps(&mut expression)?;
         }
-        let (mut patterns, mut has_state) = (Patterns::new(edition), false);
+        let mut patterns = Patterns::new(edition);
+        let mut has_state = false;
         parts(&mut expression, &mut |part| {
             has_state |= matches!(part, Expr::Ident(name) if name == EVALUATION);
             usage.adapt(part, written).map_err(|error| usage.locate(error))?;
@@ -243,7 +245,8 @@ impl Filter {
     /// The fields of the document that an expression needs, except those that it tests with `has`. With the `list` of
     /// `for_each`, these include the fields of `item`.
     pub fn fields(expression: &str, list: Option<&str>) -> Result<BTreeSet<String>> {
-        let (mut needed, mut asked_for) = (BTreeSet::new(), BTreeSet::new());
+        let mut needed = BTreeSet::new();
+        let mut asked_for = BTreeSet::new();
         parts(&mut parse(expression)?, &mut |part| {
             if let Some((path, is_asked_for)) = path_of(part, list) {
                 (if is_asked_for { &mut asked_for } else { &mut needed }).insert(path);

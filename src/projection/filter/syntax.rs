@@ -71,7 +71,8 @@ pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, Uses)> {
 fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
     const INVALID: &str = "is not a valid CEL expression";
     let Some(error) = errors.errors.iter().min_by_key(|error| error.pos) else { return Error::invalid(INVALID) };
-    let (line, column) = (error.pos.0.max(1).unsigned_abs(), error.pos.1.max(1).unsigned_abs());
+    let line = error.pos.0.max(1).unsigned_abs();
+    let column = error.pos.1.max(1).unsigned_abs();
     let rest: String = expression.lines().nth(line - 1).unwrap_or_default().chars().skip(column - 1).collect();
     let word = rest.split(|sign: char| !sign.is_ascii_alphabetic()).next().unwrap_or_default().to_ascii_lowercase();
     let is_unreadable = error.msg.contains("token recognition error");
@@ -98,7 +99,8 @@ fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
 /// count too. An estimate that is too high only refuses an unusual expression; one that is too low could overflow the
 /// stack.
 fn shape(expression: &str) -> (usize, usize) {
-    let (mut nesting, mut links) = (0, 0);
+    let mut nesting = 0;
+    let mut links = 0;
     // The length of the current chain: first outside of all brackets, then in each open bracket.
     let mut open = vec![0_usize];
     for byte in expression.bytes() {

@@ -11,7 +11,8 @@ use crate::{Definition, Projector, Recompute, hides};
 /// The effects of two changes of one source row: it is created, then moves to another tag.
 fn effects(text: &str, edition: Edition) -> Vec<String> {
     let projector = Projector::compile(&Definition::parse(text).expect("it is one"), edition).expect("it is one");
-    let (one, other) = (order("7", 5, "1.5", "paid"), order("\"a/b\"", 6, "-2", "sent"));
+    let one = order("7", 5, "1.5", "paid");
+    let other = order("\"a/b\"", 6, "-2", "sent");
     let came = projector.effects(0, b"o/1", None, Some(one.as_bytes()));
     let moved = projector.effects(0, b"o/1", Some(one.as_bytes()), Some(other.as_bytes()));
     let all = came.effects.iter().chain(&moved.effects);

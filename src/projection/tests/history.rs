@@ -102,7 +102,8 @@ fn groups(base: &Base) -> Vec<(String, String)> {
         let state = orders.iter().filter_map(|(.., order)| order.state).max();
         let state = state.map_or("null".to_owned(), |state| format!("\"{state}\""));
         let plain = tag.replace("%2F", "/").replace("%7B", "{").replace("%7D", "}");
-        let (largest, least) = (shown(numbers().max()), shown(numbers().min()));
+        let largest = shown(numbers().max());
+        let least = shown(numbers().min());
         let expected = format!(r#""largest":{largest},"total":{total},"least":{least},"state":{state}"#);
         (format!("{{{tag}}}"), format!(r#"{{"user":"{plain}",{expected}}}"#))
     };

@@ -90,7 +90,8 @@ fn naive_rekeyed(orders: &Orders, distinct: bool) -> Rows {
 
 fn naive_mean(numbers: &[i64]) -> String {
     const ONE: i128 = 1_000_000_000_000_000_000;
-    let (sum, count) = (i128::from(numbers.iter().sum::<i64>()), numbers.len() as i128);
+    let sum = i128::from(numbers.iter().sum::<i64>());
+    let count = numbers.len() as i128;
     if count == 0 {
         return "null".to_owned();
     }
@@ -105,14 +106,17 @@ fn naive_totals(orders: &Orders, distinct: bool) -> Rows {
         for (shop, items) in order.by_shop() {
             let (rows, fees, numbers) = groups.entry((shop, order.day + 1)).or_default();
             let times = if distinct { 1 } else { items.len() as i64 };
-            (*rows, *fees) = (*rows + times, *fees + times * order.fee);
+            *rows += times;
+            *fees += times * order.fee;
             numbers.extend(items.iter().filter_map(|(_, n)| *n));
         }
     }
     let mut all = Rows::new();
     for ((shop, day), (rows, fees, numbers)) in groups {
-        let (pieces, mean) = (numbers.iter().sum::<i64>(), naive_mean(&numbers));
-        let (least, most) = (json!(numbers.iter().min()), json!(numbers.iter().max()));
+        let pieces = numbers.iter().sum::<i64>();
+        let mean = naive_mean(&numbers);
+        let least = json!(numbers.iter().min());
+        let most = json!(numbers.iter().max());
         let labels = format!(r#""shop":"{shop}","day":"1970-01-0{day}""#);
         let sums = format!(r#""rows":{rows},"pieces":{pieces},"mean":{mean}"#);
         all.insert(
@@ -155,14 +159,17 @@ fn change() -> impl Strategy<Value = Change> {
 /// Follows the changes in batches. Returns the visible rows, and checks that all rows equal a recomputation.
 fn follow(definition: &Definition, history: &[(Change, bool)]) -> Rows {
     let projector = Projector::compile(definition, Edition::NEWEST).expect("compiled");
-    let (mut stored, mut view, mut gathered) = (BTreeMap::new(), Stored::default(), Vec::new());
+    let mut stored = BTreeMap::new();
+    let mut view = Stored::default();
+    let mut gathered = Vec::new();
     for (change, ends_batch) in history {
         let (source, key, after) = match change {
             Change::Order(key, order) => (0, format!("o{key}"), order.as_ref().map(Order::json)),
             Change::Counter(shop, counter) => (1, format!("stock/{shop}"), counter.map(|counter| counter.to_string())),
         };
         let before = stored.insert((source, key.clone()), after.clone()).flatten();
-        let (before, after) = (before.as_deref().map(str::as_bytes), after.as_deref().map(str::as_bytes));
+        let before = before.as_deref().map(str::as_bytes);
+        let after = after.as_deref().map(str::as_bytes);
         gathered.extend(projector.effects(source, key.as_bytes(), before, after).effects);
         if *ends_batch {
             view.take_in(&coalesce(std::mem::take(&mut gathered)));

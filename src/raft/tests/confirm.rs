@@ -61,7 +61,8 @@ async fn former_voters_do_not_confirm_a_leader() {
     let _simulation = simulate();
     let cluster = Cluster::new(On::Memory, 3, 2, LogBounds::default()).await;
     cluster.write("first").await;
-    let (leader, new) = (&cluster.hosts[cluster.leader().await], &cluster.hosts[3..]);
+    let leader = &cluster.hosts[cluster.leader().await];
+    let new = &cluster.hosts[3..];
     for host in new {
         leader.group.add_learner(host.replica, host.node).await.expect("it leads");
     }
@@ -79,7 +80,8 @@ async fn the_read_index_includes_an_entry_that_only_followers_have_applied() {
     let cluster = Cluster::three().await;
     let first = cluster.write("first").await;
     let at = cluster.leader().await;
-    let (leader, follower) = (&cluster.hosts[at], &cluster.hosts[cluster.others(at)[0]]);
+    let leader = &cluster.hosts[at];
+    let follower = &cluster.hosts[cluster.others(at)[0]];
     leader.stall.set(|disk| disk.log_writes_stall = true);
     let group = leader.group.clone();
     runtime::spawn(async move { group.propose("second".into()).await });

@@ -24,7 +24,8 @@ struct Seen {
 /// Proposes distinct payloads until `end` is set. After each failure it tries the next replica.
 async fn client(number: usize, groups: Vec<Group>, end: Arc<AtomicBool>) -> Seen {
     let mut seen = Seen::default();
-    let (mut at, mut count) = (number, 0);
+    let mut at = number;
+    let mut count = 0;
     while !end.load(Ordering::Relaxed) {
         let payload = Bytes::from(format!("client {number}, proposal {count}"));
         count += 1;
@@ -58,7 +59,8 @@ async fn leader_changes_under_load_lose_and_duplicate_nothing(on: On, disturbanc
     let end = Arc::new(AtomicBool::new(false));
     let groups: Vec<Group> = cluster.hosts.iter().map(|host| host.group.clone()).collect();
     let clients: Vec<_> = (0..8).map(|number| runtime::spawn(client(number, groups.clone(), end.clone()))).collect();
-    let (mut cut_off, mut handed_over) = (0, 0);
+    let mut cut_off = 0;
+    let mut handed_over = 0;
     for round in 0..disturbances {
         runtime::sleep(Duration::from_millis(150)).await;
         let leader = cluster.leader().await;

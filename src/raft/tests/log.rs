@@ -148,7 +148,8 @@ async fn large_logs_are_read_in_parts(on: On) {
         let all = log.try_get_log_entries(..).await.expect("readable");
         assert_eq!(ids(&all), expected);
         assert!(all.iter().all(|entry| entry.payload == Payload::Normal(Command(vec![1; 20_000].into()))));
-        let (mut next, mut parts) = (0, 0);
+        let mut next = 0;
+        let mut parts = 0;
         while next < COUNT {
             let part = log.limited_get_log_entries(next, COUNT).await.expect("readable");
             let bytes: usize = part.iter().map(|entry| entry.encoded.as_ref().map_or(0, |bytes| bytes.len())).sum();

@@ -122,7 +122,8 @@ async fn leadership_is_transferred_only_to_a_voter_that_keeps_up() {
         let followers: Vec<usize> = (0..3).filter(|&at| at != leader).collect();
         followers[at]
     });
-    let (lagging, other_id) = (&cluster.hosts[lagging], cluster.hosts[other].replica);
+    let lagging = &cluster.hosts[lagging];
+    let other_id = cluster.hosts[other].replica;
     assert_eq!(group.transfer_leader(ReplicaId(40)).await, Err(TransferError::NotAVoter));
     group.add_learner(ReplicaId(40), NodeId(4)).await.expect("added");
     assert_eq!(group.transfer_leader(ReplicaId(40)).await, Err(TransferError::NotAVoter));

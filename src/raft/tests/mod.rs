@@ -419,7 +419,8 @@ struct Link {
 impl Transport for Link {
     fn send(&self, to: NodeId, frame: Outgoing) -> oneshot::Receiver<Result<Bytes, TransportError>> {
         let (sender, receiver) = oneshot::channel();
-        let (net, me) = (self.net.clone(), self.me);
+        let net = self.net.clone();
+        let me = self.me;
         let unreachable = || Err(TransportError::Unreachable("the link is cut".to_owned()));
         {
             let mut faults = net.faults.lock();
@@ -468,7 +469,8 @@ impl Transport for Link {
         header: SnapshotHeader,
         mut cut: Box<dyn Cut>,
     ) -> BoxFuture<'static, Result<Vote, TransportError>> {
-        let (net, me) = (self.net.clone(), self.me);
+        let net = self.net.clone();
+        let me = self.me;
         Box::pin(async move {
             let target = net.groups.lock().get(&to).cloned();
             let unreachable = || TransportError::Unreachable("the link is cut".to_owned());
@@ -633,10 +635,13 @@ impl Cluster {
 
     /// Restarts a replica on its stored data.
     async fn restart(&mut self, at: usize) {
-        let (node, replica) = (self.hosts[at].node, self.hosts[at].replica);
+        let node = self.hosts[at].node;
+        let replica = self.hosts[at].replica;
         let (stall, writer, group) = self.start(node, replica, &self.hosts[at].base).await;
         let host = &mut self.hosts[at];
-        (host.stall, host.writer, host.group) = (stall, writer, group);
+        host.stall = stall;
+        host.writer = writer;
+        host.group = group;
     }
 
     /// Index in `hosts` of the leader. Waits until there is one that can confirm its leadership.

@@ -33,8 +33,10 @@ async fn recovered(on: On) {
         cluster.crash(at, false).await;
     }
 
-    let (left, lost) = (behind, cluster.others(behind));
-    let (last, newest) = (remains(&cluster, left), remains(&cluster, lost[0]));
+    let left = behind;
+    let lost = cluster.others(behind);
+    let last = remains(&cluster, left);
+    let newest = remains(&cluster, lost[0]);
     assert!(last.last < newest.last, "the replica that crashed first lags: {last:?} {newest:?}");
     let all: BTreeSet<ReplicaId> = [10, 20, 30].map(ReplicaId).into();
     assert_eq!(last.quorums, std::slice::from_ref(&all), "it knows the members");

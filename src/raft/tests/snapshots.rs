@@ -41,8 +41,10 @@ async fn apply(applier: &mut Applier, indexes: impl IntoIterator<Item = u64>) {
 }
 
 async fn the_position_of_a_snapshot_matches_its_content(on: On) {
-    let (from, to) = (Base::new(on), Base::new(on));
-    let (mut source, mut target) = (applier(&from), applier(&to));
+    let from = Base::new(on);
+    let to = Base::new(on);
+    let mut source = applier(&from);
+    let mut target = applier(&to);
     assert!(source.get_current_snapshot().await.expect("readable").is_none(), "nothing was applied");
     apply(&mut source, 0..100).await;
     apply(&mut target, 0..3).await;
@@ -80,8 +82,10 @@ async fn the_log_position_of_a_snapshot_matches_its_content_on_rocksdb() {
 #[tokio::test(start_paused = true)]
 async fn installing_a_snapshot_with_a_wrong_log_position_fails() {
     let _simulation = simulate();
-    let (from, to) = (Base::new(On::Memory), Base::new(On::Memory));
-    let (mut source, mut target) = (applier(&from), applier(&to));
+    let from = Base::new(On::Memory);
+    let to = Base::new(On::Memory);
+    let mut source = applier(&from);
+    let mut target = applier(&to);
     apply(&mut source, 0..10).await;
     let snapshot = source.get_current_snapshot().await.expect("readable").expect("something was applied");
     let mut meta = snapshot.meta.clone();

@@ -34,7 +34,8 @@ pub(super) struct Age {
 
 /// The ages of the views whose shards and sources respond in time.
 pub(super) async fn of_views(node: &Node) -> Vec<Age> {
-    let (directory, deadline) = (node.directory(), node.clock().now() + MEASURE_TIMEOUT);
+    let directory = node.directory();
+    let deadline = node.clock().now() + MEASURE_TIMEOUT;
     let views = directory.tables().filter(|entry| entry.descriptor.view.is_some());
     let measurements: Vec<_> = views.map(|view| timeout_at(deadline, measure(node, view))).collect();
     let ages: Vec<_> = futures::stream::iter(measurements).buffer_unordered(CONCURRENT_MAX).collect().await;

@@ -127,7 +127,8 @@ pub(super) fn quantile<'a>(share: f64, buckets: impl IntoIterator<Item = &'a Buc
     let count = |buckets: &[Bucket]| buckets.iter().map(|bucket| f64::from(bucket.2)).sum::<f64>();
     let mut rank = share * count(&buckets);
     for equal in buckets.chunk_by(|a, b| a.0.total_cmp(&b.0).is_eq()) {
-        let ((lower, upper, _), count) = (equal[0], count(equal));
+        let (lower, upper, _) = equal[0];
+        let count = count(equal);
         if count > rank {
             return Some(lower + (upper - lower) * (rank / count) as f32);
         }

@@ -154,13 +154,17 @@ impl Buckets {
 
     /// The buckets with the samples that `last` lacks.
     fn since(&self, last: &Buckets) -> Vec<Bucket> {
-        let (mut buckets, mut lower, mut below) = (Vec::new(), 0.0, 0.0);
+        let mut buckets = Vec::new();
+        let mut lower = 0.0;
+        let mut below = 0.0;
         for ((bound, now), (_, then)) in self.0.iter().zip(&last.0) {
-            let (upper, samples) = (if bound.is_finite() { (1_000.0 * bound) as f32 } else { lower }, now - then);
+            let upper = if bound.is_finite() { (1_000.0 * bound) as f32 } else { lower };
+            let samples = now - then;
             if samples > below {
                 buckets.push((lower, upper, (samples - below) as u32));
             }
-            (lower, below) = (upper, samples);
+            lower = upper;
+            below = samples;
         }
         buckets
     }
@@ -174,7 +178,8 @@ mod tests {
 
     /// The points for readings at these wall times.
     fn history_of(readings: impl IntoIterator<Item = (u64, String)>) -> Vec<Point> {
-        let (mut sampler, start) = (Sampler::default(), Clock::system().now());
+        let mut sampler = Sampler::default();
+        let start = Clock::system().now();
         let take = |(ms, text): (u64, String)| {
             sampler.take(start + Duration::from_millis(ms), ms, Reading::parse(&text), Rates::default())
         };

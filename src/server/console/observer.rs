@@ -121,7 +121,8 @@ impl Observer {
         F: Future<Output = T>,
     {
         let mut newest = shared.lock().await;
-        let (node, control) = (self.running()?, self.control.upgrade()?);
+        let node = self.running()?;
+        let control = self.control.upgrade()?;
         if newest.1.is_none_or(|until| until <= self.clock.now()) {
             tokio::select! {
                 () = node.member().life().stopping() => return None,
@@ -176,8 +177,8 @@ impl Observer {
     pub async fn charts(&self, span_ms: u64, only: Option<NodeId>) -> Option<Charts> {
         let until_ms = self.copy().await?.asked_ms.saturating_sub(SAMPLE_DELAY_MS);
         let node = self.running()?;
-        let (known, members) =
-            (node.monitor().samples(), node.directory().nodes().map(|row| row.id).collect::<Vec<_>>());
+        let known = node.monitor().samples();
+        let members = node.directory().nodes().map(|row| row.id).collect::<Vec<_>>();
         let samples =
             known.nodes().into_iter().map(|node| (node, known.of(SamplesAsk { node, after_ms: 0 }))).collect();
         Some(Charts::of(&samples, &members, Window { until_ms, span_ms, node: only }))
@@ -209,7 +210,8 @@ impl Observer {
             if let Ok(reading) = spawn_blocking(move || Reading::parse(&metrics())).await
                 && let Some(node) = self.running()
             {
-                let (monitor, wall_ms) = (node.monitor(), self.clock.wall_ms());
+                let monitor = node.monitor();
+                let wall_ms = self.clock.wall_ms();
                 let sample = sampler.take(self.clock.now(), wall_ms, reading, monitor.rates());
                 monitor.samples().add(node.id(), sample, wall_ms);
             }

@@ -192,7 +192,8 @@ impl Shard {
         let nodes = |voter: bool| -> Vec<u64> {
             details.replicas.iter().filter(|replica| replica.voter == voter).map(|replica| replica.node.0).collect()
         };
-        let (voters, read_replicas) = (nodes(true), nodes(false));
+        let voters = nodes(true);
+        let read_replicas = nodes(false);
         let responding: Vec<u64> =
             alive.iter().copied().filter(|node| voters.contains(node) || read_replicas.contains(node)).collect();
         let state = if 2 * voters.iter().filter(|node| alive.contains(node)).count() <= voters.len() {
@@ -230,9 +231,11 @@ impl Shard {
         self.bytes = self.bytes.or(was.bytes);
         self.last_leader = self.leader.or(was.last_leader);
         if self.last_leader != was.last_leader {
-            (self.former_leader, self.led_since_ms) = (was.last_leader, now_ms);
+            self.former_leader = was.last_leader;
+            self.led_since_ms = now_ms;
         } else if now_ms.saturating_sub(was.led_since_ms) < NEW_LEADER_MS {
-            (self.former_leader, self.led_since_ms) = (was.former_leader, was.led_since_ms);
+            self.former_leader = was.former_leader;
+            self.led_since_ms = was.led_since_ms;
         }
         let span_ms = now_ms.saturating_sub(then_ms);
         // The sum jumps when a replica leaves or returns.

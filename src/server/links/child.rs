@@ -49,7 +49,8 @@ pub(super) fn command(config: &Config, endpoint: &str) -> Command {
 pub(super) async fn run(command: &mut Command, stop: impl Future<Output = ()>) -> io::Result<Option<ExitStatus>> {
     let mut child = command.spawn()?;
     // The runner ends when this input closes. The kernel closes it too if the node is killed.
-    let (input, errors) = (child.stdin.take(), child.stderr.take());
+    let input = child.stdin.take();
+    let errors = child.stderr.take();
     if let Some(pid) = child.id() {
         if let Err(error) = tokio::fs::write(format!("/proc/{pid}/oom_score_adj"), OOM_SCORE).await {
             tracing::warn!(%error, "the link runner keeps the node's OOM score, so a lack of memory may end either");

@@ -42,7 +42,8 @@ impl Supervisor {
 async fn supervise(mut command: Command, links: Links, clock: Clock, stopping: CancellationToken) {
     let mut pauses = Backoff::new(PAUSE_MIN, PAUSE_MAX);
     while !stopping.is_cancelled() {
-        let (begun, token) = (clock.now(), token_time(&links).await);
+        let begun = clock.now();
+        let token = token_time(&links).await;
         let interrupted = || async {
             stopping.run_until_cancelled(token_changes(&links, token)).await;
         };

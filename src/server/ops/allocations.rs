@@ -72,7 +72,9 @@ mod tests {
 
     #[test]
     fn allocations_of_all_threads_are_counted() {
-        let (allocator, small, large) = (CountingAllocator(System), Layout::new::<u8>(), Layout::new::<[u8; 64]>());
+        let allocator = CountingAllocator(System);
+        let small = Layout::new::<u8>();
+        let large = Layout::new::<[u8; 64]>();
         // SAFETY: each block is freed once, with its current layout.
         let three = |_| unsafe {
             allocator.dealloc(allocator.realloc(allocator.alloc(small), small, large.size()), large);

@@ -72,7 +72,8 @@ pub(super) struct Busy {
 
 impl Connections {
     pub(super) fn new(max: usize, clock: Clock) -> Arc<Connections> {
-        let (opened, sockets) = (clock.now(), Mutex::default());
+        let opened = clock.now();
+        let sockets = Mutex::default();
         Arc::new(Connections { max, clock, opened, next_id: 0.into(), busy: 0.into(), sockets })
     }
 
@@ -95,7 +96,8 @@ impl Connections {
         {
             close(&socket);
         }
-        let (id, activity) = (self.next_id.fetch_add(1, Relaxed), self.new_activity());
+        let id = self.next_id.fetch_add(1, Relaxed);
+        let activity = self.new_activity();
         sockets.insert(id, (activity.clone(), socket));
         Ok(Place { id, activity })
     }
@@ -210,7 +212,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn idle_connections_and_stalled_streams_are_closed_but_calls_are_not() {
-        let (all, listener) = (Connections::new(9, Clock::system()), TcpListener::bind("127.0.0.1:0").expect("a port"));
+        let all = Connections::new(9, Clock::system());
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let [idle, calling, stalled] = [(); 3].map(|()| connect(&all, &listener));
         let _call = calling.0.activity.begin();
         let endless = Body::from_stream(futures::stream::pending::<Result<String, Infallible>>());
@@ -223,7 +226,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_new_connection_replaces_an_idle_one_and_data_leave_a_reserve() {
-        let (all, listener) = (Connections::new(3, Clock::system()), TcpListener::bind("127.0.0.1:0").expect("a port"));
+        let all = Connections::new(3, Clock::system());
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let [first, second, idle] = [(); 3].map(|()| connect(&all, &listener));
         let calls = [&first, &second].map(|(place, _)| place.activity.begin());
         assert!(calls.iter().all(|call| call.check_limit().is_ok()));

@@ -24,7 +24,8 @@ pub fn declare(describe: impl FnOnce()) {
             if registered.contains(&name) {
                 continue;
             }
-            let (key, metadata) = (Key::from_name(name), Metadata::new(module_path!(), Level::INFO, None));
+            let key = Key::from_name(name);
+            let metadata = Metadata::new(module_path!(), Level::INFO, None);
             match kind {
                 Kind::Counter => drop(recorder.register_counter(&key, &metadata)),
                 Kind::Gauge => drop(recorder.register_gauge(&key, &metadata)),

@@ -70,7 +70,8 @@ async fn check(
         visitor.peer = Arc::new(caller);
     }
 
-    let (path, recipient) = (request.uri().path(), visitor.recipient.clone());
+    let path = request.uri().path();
+    let recipient = visitor.recipient.clone();
     let is_report = request.method() == Method::GET && (path.starts_with("/api/") || path == "/openapi.json");
     let response = if rest::is_data_path(path) {
         guard.serve_data(visitor, &busy, request).await.into_response()
@@ -118,7 +119,8 @@ impl Guard {
 
     /// Serves any other route.
     async fn serve_page(&self, visitor: Visitor, mut request: Request, next: Next) -> Result<Response, Refusal> {
-        let (path, token) = (request.uri().path(), authorization(request.headers()));
+        let path = request.uri().path();
+        let token = authorization(request.headers());
         if path.starts_with("/api/") && !visitor.peer.tls {
             self.check_host(request.headers())?;
         }
@@ -230,8 +232,8 @@ async fn session(
     headers: HeaderMap,
 ) -> Response {
     let permit = guard.permit(&visitor, SESSION, authorization(&headers)).ok();
-    let (named, keeper) =
-        (permit.as_ref().filter(|permit| !permit.is_anonymous()), permit.as_ref().map(Permit::keeper));
+    let named = permit.as_ref().filter(|permit| !permit.is_anonymous());
+    let keeper = permit.as_ref().map(Permit::keeper);
     let gateway = guard.gateway.read().clone();
     Json(json!({
         "name": named.and_then(|permit| permit.inspect(|caller| caller.name.to_owned())),

@@ -89,7 +89,8 @@ mod tests {
 
     #[test]
     fn only_repeated_and_recent_probes_are_regular() {
-        let (probes, start) = (Probes::default(), trivet_base::runtime::Clock::system().now());
+        let probes = Probes::default();
+        let start = trivet_base::runtime::Clock::system().now();
         let at = |seconds| start + Duration::from_secs(seconds);
         probes.note(at(0));
         assert!(!probes.are_regular(at(1)));

@@ -101,8 +101,10 @@ impl Http {
         let signal = closing.clone().cancelled_owned();
         let bounded = Bounded::new(listener, endpoints.certificates.clone());
         let connections = bounded.connections();
-        let (pages, tls) = (Pages::default(), endpoints.certificates.is_some());
-        let (hosts, proxies) = (endpoints.hosts.clone(), balancing.proxies.clone());
+        let pages = Pages::default();
+        let tls = endpoints.certificates.is_some();
+        let hosts = endpoints.hosts.clone();
+        let proxies = balancing.proxies.clone();
         let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new(), gateway: RwLock::new(None) });
         let routes = guarded(router(endpoints, balancing, writes, pages.clone()), guard.clone());
         let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())

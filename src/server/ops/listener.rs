@@ -58,7 +58,8 @@ pub(super) struct Bounded {
 impl Bounded {
     pub(super) fn new(listener: TcpListener, certificates: Option<Arc<Certificates>>) -> Bounded {
         let clock = Clock::system();
-        let (open, next_sweep) = (Connections::new(connections_max(), clock.clone()), clock.now());
+        let open = Connections::new(connections_max(), clock.clone());
+        let next_sweep = clock.now();
         Bounded { listener, certificates, open, clock, next_sweep, handshakes: FuturesUnordered::new() }
     }
 
@@ -101,7 +102,8 @@ async fn greet(stream: TcpStream, place: Place, certificates: Option<Arc<Certifi
     let greeting = async {
         stream.set_nodelay(true)?;
         show_progress(&stream);
-        let (mut head, peer) = ([0], Peer::plaintext(stream.peer_addr()?.ip()));
+        let mut head = [0];
+        let peer = Peer::plaintext(stream.peer_addr()?.ip());
         if let Some(certificates) = certificates
             && stream.peek(&mut head).await? > 0
             && is_handshake(&head)

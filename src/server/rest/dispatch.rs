@@ -58,7 +58,8 @@ async fn serve_route(
     request: &Parts,
     body: Body,
 ) -> Result<Response, Refusal> {
-    let (parameters, headers) = (Parameters::parse(request.uri.query(), route.parameters)?, &request.headers);
+    let parameters = Parameters::parse(request.uri.query(), route.parameters)?;
+    let headers = &request.headers;
     let table = String::from_utf8_lossy(&parameters::decode("table", segments.table)?).into_owned();
     let key = segments.key.map(|key| parameters::decode("key", key)).transpose()?.or_else(|| parameters.bytes("key"));
 
@@ -80,13 +81,15 @@ async fn serve_route(
         (_, None) => Err(Error::invalid("the request names no row: add its key to the path, or send `?key=`").into()),
         (Action::Delete, Some(key)) => Write::new(&caller, table, key, headers)?.delete().await,
         (Action::Put, Some(key)) => {
-            let (write, ttl_ms) = (Write::new(&caller, table, key, headers)?, parameters.millis("ttl")?);
+            let write = Write::new(&caller, table, key, headers)?;
+            let ttl_ms = parameters.millis("ttl")?;
             let limit = BodyLimit::of_value(caller.gateway.services.limits());
             let (value, _) = limit.read(&caller, route.path, headers, body).await?;
             write.put(value, ttl_ms).await
         }
         (Action::Increment, Some(key)) => {
-            let (write, ttl_ms) = (Write::new(&caller, table, key, headers)?, parameters.millis("ttl")?);
+            let write = Write::new(&caller, table, key, headers)?;
+            let ttl_ms = parameters.millis("ttl")?;
             let (json, _) = BodyLimit::SMALL.read(&caller, route.path, headers, body).await?;
             write.increment(&json, ttl_ms).await
         }

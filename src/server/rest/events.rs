@@ -53,7 +53,8 @@ pub(super) async fn follow(
     };
     // A client reconnects with its first URL, so the header overrides the parameters.
     if let Some(id) = single(headers, "last-event-id")?.filter(|id| !id.is_empty()) {
-        (request.cursor, request.after) = (parse_cursor(id)?, None);
+        request.cursor = parse_cursor(id)?;
+        request.after = None;
     }
     // The stream would skip all writes until that time, and look healthy meanwhile.
     if let Some(after) = request.after.filter(|&after| !caller.gateway.services.clock().is_near(Timestamp(after))) {

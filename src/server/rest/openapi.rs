@@ -126,7 +126,8 @@ fn collect_types(message: &MessageDescriptor, names: &mut BTreeSet<String>) {
 }
 
 fn method_operation(method: &Unary) -> Value {
-    let (descriptor, service) = (&method.descriptor, method.descriptor.parent_service());
+    let descriptor = &method.descriptor;
+    let service = method.descriptor.parent_service();
     let flags = DIALECT.iter().map(
         |flag| json!({ "name": flag.name, "in": "query", "description": flag.about, "schema": { "type": "boolean" } }),
     );
@@ -144,7 +145,8 @@ fn method_operation(method: &Unary) -> Value {
 }
 
 fn route_operation(route: &Route) -> Value {
-    let (text, raw) = (json!({ "type": "string" }), json!({ "type": "string", "format": "binary" }));
+    let text = json!({ "type": "string" });
+    let raw = json!({ "type": "string", "format": "binary" });
     let in_path = ["table", "key"].into_iter().filter(|name| route.path.contains(&format!("{{{name}}}")));
     let mut parameters: Vec<Value> =
         in_path.map(|name| json!({ "name": name, "in": "path", "required": true, "schema": text })).collect();
@@ -156,7 +158,8 @@ fn route_operation(route: &Route) -> Value {
             Form::Number => json!({ "type": "string", "pattern": "^[0-9]+$" }),
             Form::Flag => json!({ "type": "boolean" }),
         };
-        let (name, about) = (parameter.name, parameter.about);
+        let name = parameter.name;
+        let about = parameter.about;
         let required = name == "key" && route.action != Action::Read;
         parameters
             .push(json!({ "name": name, "in": "query", "required": required, "description": about, "schema": schema }));
@@ -225,7 +228,8 @@ fn route_operation(route: &Route) -> Value {
 
 /// The schemas of the JSON that is not ProtoJSON.
 fn row_schemas() -> Value {
-    let (text, binary) = (json!({ "type": "string" }), json!({ "type": "string", "format": "byte" }));
+    let text = json!({ "type": "string" });
+    let binary = json!({ "type": "string", "format": "byte" });
     let integer = json!({ "type": "integer", "format": "int64" });
     let object = |required: &[&str], properties: Value| json!({ "type": "object", "required": required, "properties": properties });
     let mut increment = object(&["by"], json!({ "by": integer, "at_least": integer, "at_most": integer }));

@@ -104,7 +104,8 @@ impl<'a> Read<'a> {
             self.caller.unary("/trivet.v1.Kv/FilteredScan", &request).await?
         };
 
-        let (rows, cursor) = (answer.rows.iter().map(Shown::from).collect(), answer.cursor.as_deref().map(show_cursor));
+        let rows = answer.rows.iter().map(Shown::from).collect();
+        let cursor = answer.cursor.as_deref().map(show_cursor);
         let response = Json(Page { rows, cursor }).into_response();
         let source = answer.header.unwrap_or_default();
         let lifetime = self.lifetime(&source, answer.rows.iter().filter_map(|row| row.expires_ms).min());
@@ -115,7 +116,8 @@ impl<'a> Read<'a> {
     fn lifetime(&self, source: &v1::Header, expires_ms: Option<u64>) -> Option<Lifetime> {
         let Some(Level::MaxAgeMs(max_age_ms)) = self.level.level else { return None };
         let proven = Duration::from_micros(source.age_us.filter(|_| !source.degraded)?);
-        let (gateway, clock) = (&self.caller.gateway, self.caller.gateway.services.clock());
+        let gateway = &self.caller.gateway;
+        let clock = self.caller.gateway.services.clock();
         // The proof holds for the moment at which the replica answered, which can be any moment of the call.
         let passed = clock.now().saturating_duration_since(self.started);
         let age = proven + passed;

@@ -58,7 +58,8 @@ pub(super) struct Segments<'a> {
 impl Route {
     /// `None` if the path is not that of this route.
     pub(super) fn matches<'a>(&self, path: &'a str) -> Option<Segments<'a>> {
-        let (mut given, mut found) = (path.split('/'), Segments::default());
+        let mut given = path.split('/');
+        let mut found = Segments::default();
         for pattern in self.path.split('/') {
             match (pattern, given.next()?) {
                 ("{table}", table) => found.table = table,

@@ -26,7 +26,8 @@ impl<'a> From<&'a v1::Row> for Shown<'a> {
 impl<'a> From<&'a v1::Change> for Shown<'a> {
     fn from(change: &'a v1::Change) -> Shown<'a> {
         let v1::Change { key, version, value, expires_ms, previous } = change;
-        let (value, previous) = (value.as_deref(), previous.as_ref());
+        let value = value.as_deref();
+        let previous = previous.as_ref();
         Shown { key: Some(key), value, version: *version, expires_ms: *expires_ms, previous }
     }
 }
@@ -49,7 +50,8 @@ impl Serialize for Shown<'_> {
             object.serialize_entry("expires_ms", &expires_ms)?;
         }
         if let Some(v1::Versioned { version, value, expires_ms }) = self.previous {
-            let (version, expires_ms) = (*version, *expires_ms);
+            let version = *version;
+            let expires_ms = *expires_ms;
             let previous = Shown { key: None, value: Some(value), version, expires_ms, previous: None };
             object.serialize_entry("previous", &previous)?;
         }

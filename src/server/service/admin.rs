@@ -209,8 +209,8 @@ impl table_server::Table for Table {
 
     async fn list(&self, request: Request<v1::ListTablesRequest>) -> Result<Response<v1::ListTablesResponse>, Status> {
         let (metadata, extensions, message) = request.into_parts();
-        let (size_limit, visible) =
-            (SizeLimit::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
+        let size_limit = SizeLimit::of(&extensions, message.partial, self.edge.limits());
+        let visible = Visible::to(&extensions);
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
@@ -255,8 +255,8 @@ impl view_server::View for View {
 
     async fn list(&self, request: Request<v1::ListViewsRequest>) -> Result<Response<v1::ListViewsResponse>, Status> {
         let (metadata, extensions, message) = request.into_parts();
-        let (size_limit, visible) =
-            (SizeLimit::of(&extensions, message.partial, self.edge.limits()), Visible::to(&extensions));
+        let size_limit = SizeLimit::of(&extensions, message.partial, self.edge.limits());
+        let visible = Visible::to(&extensions);
         self.edge
             .administer(&metadata, Effect::None, async |control| {
                 control.prepare_list().await?;
@@ -327,7 +327,8 @@ impl cluster_server::Cluster for Cluster {
         &self,
         request: Request<v1::SlowCallsRequest>,
     ) -> Result<Response<v1::SlowCallsResponse>, Status> {
-        let (filter, visible) = (SlowFilter::from(request.get_ref().clone()), Visible::to(request.extensions()));
+        let filter = SlowFilter::from(request.get_ref().clone());
+        let visible = Visible::to(request.extensions());
         let answer = async |control: &Control| {
             filter.check()?;
             let (mut entries, missing) = control.slow_entries(filter.last).await;
@@ -382,7 +383,8 @@ impl cluster_server::Cluster for Cluster {
         request: Request<v1::TransferLeaderRequest>,
     ) -> Result<Response<v1::TransferLeaderResponse>, Status> {
         let (metadata, _, message) = request.into_parts();
-        let (shard, to) = (ShardId(message.shard), NodeId(message.to_node));
+        let shard = ShardId(message.shard);
+        let to = NodeId(message.to_node);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 plainly(control.transfer_leader(shard, to).await).map(|()| v1::TransferLeaderResponse {})
@@ -491,7 +493,9 @@ impl cluster_server::Cluster for Cluster {
         request: Request<v1::MoveShardRequest>,
     ) -> Result<Response<v1::MoveShardResponse>, Status> {
         let (metadata, _, message) = request.into_parts();
-        let (shard, from, to) = (ShardId(message.shard), NodeId(message.from_node), NodeId(message.to_node));
+        let shard = ShardId(message.shard);
+        let from = NodeId(message.from_node);
+        let to = NodeId(message.to_node);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 let shard = plainly(control.move_shard(shard, from, to, message.dry_run).await)?;

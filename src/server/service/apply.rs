@@ -37,7 +37,8 @@ pub struct Apply(pub Edge);
 impl apply_server::Apply for Apply {
     async fn list_objects(&self, request: Request<v1::ListObjectsRequest>) -> Answered<v1::ListObjectsResponse> {
         let (metadata, extensions, asked) = request.into_parts();
-        let (visible, size_limit) = (Visible::to(&extensions), SizeLimit::of(&extensions, true, self.0.limits()));
+        let visible = Visible::to(&extensions);
+        let size_limit = SizeLimit::of(&extensions, true, self.0.limits());
         let list = async |control: &Control| {
             let mut objects = control.objects().await?;
             objects.retain(|it| (it.kind, &it.name) > (asked.after_kind, &asked.after_name) && visible.object(it));
@@ -71,7 +72,8 @@ impl apply_server::Apply for Apply {
 impl Apply {
     /// Passes the request of a step to its service. `edition` is that of a mirrored or restored view.
     async fn pass_on(&self, call: Request<()>, change: Option<Change>, edition: Option<Edition>) -> Result<(), Status> {
-        let (edge, invalid) = (self.0.clone(), |text: &str| to_status(&Error::invalid(text)));
+        let edge = self.0.clone();
+        let invalid = |text: &str| to_status(&Error::invalid(text));
         match change.ok_or_else(|| invalid("the step has no request that this node knows"))? {
             Change::CreateTable(it) => Table::new(edge).create(call.map(|()| it)).await.map(drop),
             Change::AlterTable(it) => Table::new(edge).alter(call.map(|()| it)).await.map(drop),

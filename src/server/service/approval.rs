@@ -196,7 +196,8 @@ fn outline(current: &CurrentPlan<'_>, steps_max: usize) -> v1::PlanInfo {
 /// A plan with all fields of all steps, and the effects of those that can still run.
 fn whole(current: &CurrentPlan<'_>, directory: &Directory) -> Result<v1::PlanInfo> {
     let mut info = outline(current, usize::MAX);
-    let (is_open, mut changed) = (current.state().is_open(), BTreeSet::<&String>::new());
+    let is_open = current.state().is_open();
+    let mut changed = BTreeSet::<&String>::new();
     for (shown, step) in info.steps.iter_mut().zip(&current.plan.steps) {
         shown.details = lines_of(step)?;
         if is_open && !shown.used {

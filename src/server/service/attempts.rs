@@ -43,7 +43,8 @@ pub struct Attempt {
 impl Attempts {
     /// Begins an attempt, which may continue an earlier one. `None` for a transaction without a request id.
     pub fn begin(&self, transaction: &Transaction, now: Instant) -> Option<Box<Attempt>> {
-        let (id, keys) = (transaction.request?, hash_of_keys(transaction));
+        let id = transaction.request?;
+        let keys = hash_of_keys(transaction);
         let recorded = self.records.lock().iter_mut().find_map(|records| records.remove(&(id, keys)));
 
         let first = || Attempt { counted: CountedLimits::default(), id, keys, number: 1, expires: now + CALL_TIME_MAX };
@@ -86,7 +87,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn only_one_attempt_with_the_same_keys_continues_an_attempt_without_an_effect() {
-        let (attempts, now) = (Attempts::default(), Clock::system().now());
+        let attempts = Attempts::default();
+        let now = Clock::system().now();
         let write = Request::Write(Default::default());
         let applied = testing::echo_node().execute("t", write, Context::new(now, Rank::TOP)).await;
         let Ok(Response::Written(mut outcome)) = applied.clone() else { panic!("{applied:?}") };

@@ -213,7 +213,8 @@ fn swap_characters(value: &mut [u8]) {
 }
 
 fn swap_codes(value: &mut [u8]) {
-    let (mut at, mut in_list) = (0, false);
+    let mut at = 0;
+    let mut in_list = false;
     while let Some((bits, code)) = code_at(value, at) {
         let swap = SWAPS.iter().find(|swap| (swap.bits, swap.code.0) == (bits, code));
         in_list |= swap.is_some_and(|swap| swap.code == COMMA.code);
@@ -381,7 +382,8 @@ mod tests {
         // The HTTP library refuses an authority with several colons. It ignores colons before a closing bracket, so it
         // would accept `LIST`. This check therefore uses a list without brackets.
         assert!(Authority::try_from("10.0.0.1:1,10.0.0.2:2").is_err() && Authority::try_from(READABLE).is_ok());
-        let (bytes, expected) = (sent(LIST, &LIST_CODED), sent(READABLE, &READABLE_CODED));
+        let bytes = sent(LIST, &LIST_CODED);
+        let expected = sent(READABLE, &READABLE_CODED);
         for piece in (1..60).chain([4_096]) {
             let (mut client, server) = tokio::io::duplex(piece);
             let bytes = bytes.clone();

@@ -63,7 +63,8 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Coalescing<S> {
             return Poll::Pending;
         }
         let written = ready!(Pin::new(&mut self.stream).poll_write_vectored(cx, slices));
-        (self.has_yielded, self.has_written) = (false, true);
+        self.has_yielded = false;
+        self.has_written = true;
         Poll::Ready(written)
     }
 
@@ -141,12 +142,15 @@ mod tests {
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let (near, far) = tokio::io::duplex(1 << 20);
-        let (writes, all_arrived) = (Arc::new(AtomicUsize::new(0)), Arc::new(Barrier::new(calls)));
-        let (stream, counted) = (wrap(Counting(far, writes.clone())), writes.clone());
+        let writes = Arc::new(AtomicUsize::new(0));
+        let all_arrived = Arc::new(Barrier::new(calls));
+        let stream = wrap(Counting(far, writes.clone()));
+        let counted = writes.clone();
         spawn(async move {
             let mut connection = h2::server::handshake(stream).await.unwrap();
             while let Some(Ok((_, mut respond))) = connection.accept().await {
-                let (all_arrived, counted) = (all_arrived.clone(), counted.clone());
+                let all_arrived = all_arrived.clone();
+                let counted = counted.clone();
                 spawn(async move {
                     if all_arrived.wait().await.is_leader() {
                         counted.store(0, Ordering::Relaxed);
@@ -162,7 +166,8 @@ mod tests {
         let request = || http::Request::post("http://node/call").body(()).unwrap();
         let responses: Vec<_> = (0..calls).map(|_| client.send_request(request(), true).unwrap().0).collect();
         for response in join_all(responses).await {
-            let (mut body, mut received) = (response.unwrap().into_body(), Vec::new());
+            let mut body = response.unwrap().into_body();
+            let mut received = Vec::new();
             while let Some(part) = body.data().await {
                 received.extend(part.unwrap());
             }
@@ -174,7 +179,8 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
     async fn responses_that_are_ready_together_share_a_write() {
-        let (plain, coalesced) = (writes_for(|plain| plain, 24, 300).await, writes_for(Coalescing::new, 24, 300).await);
+        let plain = writes_for(|plain| plain, 24, 300).await;
+        let coalesced = writes_for(Coalescing::new, 24, 300).await;
         assert!(plain >= 24 && coalesced <= 3, "{plain} writes without coalescing, {coalesced} with it");
     }
 

@@ -277,7 +277,8 @@ fn request_id(request: &Request) -> Option<RequestId> {
 /// Logs the request id of a write that failed with an internal error, so that an operator can find this write.
 fn log_write_failure(error: &Error, id: RequestId) {
     if matches!(error.reason, Reason::Internal | Reason::Corruption) {
-        let (client, sequence) = (format_args!("{:016x}", id.client), id.sequence);
+        let client = format_args!("{:016x}", id.client);
+        let sequence = id.sequence;
         tracing::error!(%client, sequence, reason = error.reason.as_str(), "a write failed with an internal error");
     }
 }
@@ -306,7 +307,8 @@ mod tests {
         assert_eq!(refused.reason, Reason::NotReady);
 
         let drained = runtime::spawn({
-            let (edge, deadline) = (edge.clone(), clock.now() + Duration::from_secs(5));
+            let edge = edge.clone();
+            let deadline = clock.now() + Duration::from_secs(5);
             async move { edge.drain(deadline).await }
         });
         gate.open();

@@ -118,7 +118,8 @@ fn bytes_of(page: &ChangesPage) -> usize {
 
 impl Ask for Behind {
     fn ask(&self, request: ChangesRequest) -> BoxFuture<'static, Result<Answer<ChangesPage>>> {
-        let (edge, table) = (self.edge.clone(), self.table.clone());
+        let edge = self.edge.clone();
+        let table = self.table.clone();
         async move {
             // An overloaded node does not end streams: their clients would have to start again.
             let context = Context::new(edge.clock().now() + deadline::DEFAULT, Rank::TOP);

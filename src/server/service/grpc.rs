@@ -152,7 +152,8 @@ impl Grpc {
         let edge = Edge::new(entry_point, limits, clock.clone());
         let health = HealthReporter::new();
         let keeper = edge.entry_point().node().and_then(|(node, _)| node.gatekeeper().cloned());
-        let (connections, closing) = (Connections::new(keeper), CancellationToken::new());
+        let connections = Connections::new(keeper);
+        let closing = CancellationToken::new();
         let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
         runtime::spawn({

@@ -71,7 +71,8 @@ impl Kv {
         let started = self.edge.clock().now();
         let (metadata, extensions, question) = request.into_parts();
         let deadline = started + deadline::granted(deadline::asked(&metadata));
-        let (older, max_source_age) = (question.older(), max_source_age(question.freshness()));
+        let older = question.older();
+        let max_source_age = max_source_age(question.freshness());
         let decoded = question.decode(self.edge.limits()).and_then(|(table, question)| {
             let importance = Importance::of(&metadata)?;
             let rank = importance.rank(&self.edge, Class::of(&question));
@@ -382,7 +383,8 @@ impl Pages {
         let class = if wanted.is_some() { Class::of(&types::Request::Scan(scan.clone())) } else { Class::Bulk };
         let importance = Importance::of(&metadata)?;
         let rank = importance.rank(&edge, class);
-        let (user, address) = (importance.user, Caller::address(&extensions));
+        let user = importance.user;
+        let address = Caller::address(&extensions);
         let trace = trace_of(&metadata);
         let permit = Caller::permit(&extensions);
         Ok(Pages {
@@ -448,12 +450,15 @@ impl Pages {
     async fn read(&self, request: types::Request, rank: Rank, is_first: bool) -> types::Result<v1::ScanResponse> {
         let asker = Asker { user: self.user.as_deref(), address: self.address };
         let subject = RowCall::of(&self.table, &request, asker, self.permit.as_deref());
-        let (edge, table, timeout) = (&self.edge, &self.table, self.timeout());
+        let edge = &self.edge;
+        let table = &self.table;
+        let timeout = self.timeout();
         let work = Box::pin(async move {
             let _admitted = if is_first { Some(edge.processor().admit(rank)?) } else { None };
             edge.call(Method::Scan, table, request, timeout, rank).await
         });
-        let (now, trace) = (self.edge.clock().now(), self.trace.clone());
+        let now = self.edge.clock().now();
+        let trace = self.trace.clone();
         let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
         let response = response.within_source_age(&self.table, self.max_source_age);
         v1::ScanResponse::try_from(response.inspect_err(|error| self.edge.meters().failed(error))?)
@@ -463,7 +468,8 @@ impl Pages {
     async fn clear(&self, request: &types::Request) -> types::Result<Rank> {
         loop {
             let asker = Asker { user: self.user.as_deref(), address: self.address };
-            let (now, timeout) = (self.edge.clock().now(), self.timeout());
+            let now = self.edge.clock().now();
+            let timeout = self.timeout();
             let rules_change = self.edge.rules_change();
             let context = Context::new(now + timeout, self.rank);
             let wait = match self.edge.clear(self.permit.as_deref(), asker, &self.table, request, &context).await {

@@ -101,8 +101,8 @@ impl Library {
     async fn connect(&self) -> Result<Arc<Connected>> {
         let keeper = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper());
         let tls = keeper.map(|keeper| keeper.certificates().outgoing().clone());
-        let (endpoints, options) =
-            ([self.endpoint.to_string()], Options { deadline: CONNECT_MAX, tls, ..Options::default() });
+        let endpoints = [self.endpoint.to_string()];
+        let options = Options { deadline: CONNECT_MAX, tls, ..Options::default() };
         let client = Client::connect_with(&endpoints, options, self.edge.clock().clone()).await?;
         if let Some((node, _)) = self.edge.entry_point().node() {
             let edge = self.edge.clone();

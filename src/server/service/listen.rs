@@ -222,7 +222,8 @@ impl NewConnection {
             // The client has only checked whether the port is open.
             Some(Ok(0) | Err(_)) => return,
             Some(Ok(count)) if PREFACE.starts_with(&head[..count]) => {
-                let (stream, peer) = (MaybeTls::Left(self.stream), Peer::plaintext(self.peer.ip()));
+                let stream = MaybeTls::Left(self.stream);
+                let peer = Peer::plaintext(self.peer.ip());
                 // Sending fails if the port is closing and the server has already ended.
                 let _ = sender.send(Ok(connections.enter(stream, peer, self.place))).await;
                 return;
@@ -332,7 +333,8 @@ mod tests {
     async fn port() -> (SocketAddr, Connections, CancellationToken, ReceiverStream<io::Result<Connection>>) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("bound");
-        let (connections, closing) = (Connections::default(), CancellationToken::new());
+        let connections = Connections::default();
+        let closing = CancellationToken::new();
         let incoming = accept(listener, connections.clone(), closing.clone(), Clock::system());
         (address, connections, closing, incoming)
     }

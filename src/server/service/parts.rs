@@ -154,7 +154,8 @@ impl SizeLimit {
         let value_bytes_max = edge.limits().value_bytes_max.max(1);
         let mut together_max = (ANSWER_BYTES_MAX / value_bytes_max).max(1);
         let mut together = (self.bytes_max / value_bytes_max).clamp(1, together_max);
-        let (mut values, mut bytes) = (Vec::<Answer<_>>::new(), 0);
+        let mut values = Vec::<Answer<_>>::new();
+        let mut bytes = 0;
         while values.len() < read.keys.len() {
             let end = read.keys.len().min(values.len() + together);
             let group = Read { keys: read.keys[values.len()..end].to_vec(), ..read.clone() };
@@ -262,7 +263,8 @@ mod tests {
         };
         let refusal = first_items(all.clone(), size_limit(false), "go on").expect_err("nine mebibytes");
         assert!(refusal.message.ends_with("go on"), "{refusal}");
-        let (mut seen, mut more) = (Vec::new(), true);
+        let mut seen = Vec::new();
+        let mut more = true;
         while more {
             let rest = all.iter().filter(|table| Some(table.id) > seen.last().copied()).cloned().collect();
             let (tables, more_now) = first_items(rest, size_limit(true), "").expect("a part");

@@ -194,7 +194,8 @@ where
 
     fn start_batches(&mut self, batches: impl IntoIterator<Item = Gets>) {
         for gets in batches {
-            let (size, at) = (gets.bytes, gets.at);
+            let size = gets.bytes;
+            let at = gets.at;
             let work = Work::Gets(Box::new(gets), self.address, self.permit.clone());
             self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
         }
@@ -224,13 +225,15 @@ where
         assert!(!self.probing, "a second probe starts");
         let at = self.edge.clock().now() + PROBE_INTERVAL;
         self.running.push((self.serve)(Started { edge: self.edge.clone(), work: Work::Probe, size: 0, at }));
-        (self.probing, self.active) = (true, false);
+        self.probing = true;
+        self.active = false;
     }
 
     /// Waits for the next change of the rules.
     fn follow_rules(&mut self) {
         if let Some(rules) = self.edge.rules() {
-            let (edge, work) = (self.edge.clone(), Work::Rules(rules.changes()));
+            let edge = self.edge.clone();
+            let work = Work::Rules(rules.changes());
             let at = self.edge.clock().now();
             self.running.push((self.serve)(Started { edge, work, size: 0, at }));
         }
@@ -302,7 +305,9 @@ where
     /// Collects the answers that are ready, up to the size of one message.
     fn poll_running(&mut self, cx: &mut Context<'_>) -> Vec<Answer> {
         let mut answers = std::mem::take(&mut self.refused);
-        let (mut bytes, mut gets, mut now) = (0, 0, None);
+        let mut bytes = 0;
+        let mut gets = 0;
+        let mut now = None;
         let bytes_max = if self.edge.answers().is_used() { SCARCE_FLUSH_BYTES } else { FLUSH_BYTES };
         while bytes < bytes_max
             && !self.flushing

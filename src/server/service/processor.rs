@@ -137,7 +137,8 @@ mod tests {
             }
             admitted
         };
-        let (short, long) = (Duration::from_millis(1), Duration::from_millis(150));
+        let short = Duration::from_millis(1);
+        let long = Duration::from_millis(150);
         assert_eq!(admitted(short).await, [250, 250]);
         let [normal, critical] = admitted(long).await;
         assert!(normal < 200 && critical > normal, "{normal} normal and {critical} critical calls");

@@ -99,7 +99,8 @@ impl queue_server::Queue for Queues {
     }
 
     async fn put_in_transaction(&self, request: Request<v1::PutInTransactionRequest>) -> Answered<WriteResponse> {
-        let (permit, limits) = (Caller::permit(request.extensions()), *self.0.edge().limits());
+        let permit = Caller::permit(request.extensions());
+        let limits = *self.0.edge().limits();
         self.call(Method::QueuePut, request, |call, asked| async move {
             let (table, decoded) = asked.transaction.unwrap_or_default().decode(&limits)?;
             if asked.jobs.len() > TRANSACTION_OPERATIONS_MAX {
@@ -139,7 +140,8 @@ impl queue_server::Queue for Queues {
         self.call(Method::QueueTake, request, |call, asked| async move {
             let limit = asked.limit.max(1) as usize;
             let take = Take { limit, lease: lease(asked.lease_ms), wait: wait(&call, asked.wait_ms) };
-            let (queue, table) = (call.queue(&asked.queue).await?, table_of_queue(&asked.queue));
+            let queue = call.queue(&asked.queue).await?;
+            let table = table_of_queue(&asked.queue);
             let queue = if asked.existing { queue.existing() } else { queue };
             let jobs = while_allowed(permit, &table, Keys::ALL, self.until_stop(queue.take(&take))).await?;
             if jobs.is_empty() && asked.existing {
@@ -166,8 +168,8 @@ impl queue_server::Queue for Queues {
     async fn fail(&self, request: Request<v1::FailRequest>) -> Answered<v1::Job> {
         self.call(Method::QueueStep, request, |call, asked| async move {
             let queue = call.job(&asked.queue, &asked.key).await?;
-            let (receipt, pause) =
-                (Receipt::new(asked.key, asked.token), asked.retry_after_ms.map(Duration::from_millis));
+            let receipt = Receipt::new(asked.key, asked.token);
+            let pause = asked.retry_after_ms.map(Duration::from_millis);
             Ok(queue.fail(&receipt, &asked.error, pause).await?.into())
         })
         .await
@@ -216,7 +218,8 @@ impl queue_server::Queue for Queues {
     }
 
     async fn list(&self, request: Request<v1::ListRequest>) -> Answered<v1::ListResponse> {
-        let (visible, clock) = (Visible::to(request.extensions()), self.0.edge().clock());
+        let visible = Visible::to(request.extensions());
+        let clock = self.0.edge().clock();
         self.call(Method::QueueRead, request, |call, asked| queue_list::page(call, clock, visible, asked)).await
     }
 
@@ -243,7 +246,9 @@ impl leases_server::Leases for Queues {
     async fn acquire(&self, request: Request<v1::AcquireRequest>) -> Answered<v1::AcquireResponse> {
         let permit = Caller::permit(request.extensions());
         self.call(Method::Lease, request, |call, asked| async move {
-            let (leases, lasts, wait) = (call.leases().await?, lease(asked.lease_ms), wait(&call, asked.wait_ms));
+            let leases = call.leases().await?;
+            let lasts = lease(asked.lease_ms);
+            let wait = wait(&call, asked.wait_ms);
             let acquired = self.until_stop(leases.acquire(&asked.name, &asked.holder, lasts, wait));
             Ok(match while_allowed(permit, LEASES_TABLE, Keys::Under(asked.name.as_bytes()), acquired).await? {
                 Acquired::Granted(lease) => v1::AcquireResponse { granted: true, lease: Some(lease.into()) },

@@ -25,10 +25,12 @@ const PAUSE_MAX: Duration = Duration::from_secs(60);
 /// Counts the queues again and again.
 pub async fn report(library: &Library) {
     let Some((node, _)) = library.edge().entry_point().node() else { return };
-    let (mut reported, mut pause) = (BTreeSet::new(), EVERY);
+    let mut reported = BTreeSet::new();
+    let mut pause = EVERY;
     loop {
         sleep(pause).await;
-        let (led, begun) = (led_queues(node), node.clock().now());
+        let led = led_queues(node);
+        let begun = node.clock().now();
         for name in reported.difference(&led) {
             set(name, Counts::default());
         }

@@ -76,7 +76,8 @@ pub async fn open(
     request: Request<Streaming<v1::ReceiveRequest>>,
 ) -> Result<Response<Responses>, Status> {
     let (metadata, extensions, mut requests) = request.into_parts();
-    let (edge, permit) = (library.edge().clone(), Caller::permit(&extensions));
+    let edge = library.edge().clone();
+    let permit = Caller::permit(&extensions);
     let whole = deadline::asked(&metadata).map(|asked| deadline::granted_within(asked, Duration::MAX));
     let deadline = whole.and_then(|whole| edge.clock().now().checked_add(whole));
     let first = edge.stopping().run_until_cancelled(timeout(deadline::DEFAULT, requests.message())).await;
@@ -94,14 +95,17 @@ pub async fn open(
             }
             let queue = call.queue(&first.queue).await?;
             // The opening counts as a write, even if no job is due.
-            let (table, asker) = (table_of_queue(&first.queue), Asker { user: importance.user.as_deref(), address });
-            let (rank, until) = (importance.rank(&edge, Class::Normal), edge.clock().now() + call.timeout);
+            let table = table_of_queue(&first.queue);
+            let asker = Asker { user: importance.user.as_deref(), address };
+            let rank = importance.rank(&edge, Class::Normal);
+            let until = edge.clock().now() + call.timeout;
             edge.steer_and_wait(&table, Verb::Write, asker, rank, until).await?;
             let mut receiver = queue.receive(lease(first.lease_ms))?;
             receiver.credit().grant(first.credit as usize)?;
             let jobs = receiver.due().await?;
             let response = response(queue.clone(), jobs).await;
-            let (name, worker) = (first.queue, Worker { user: importance.user, class: rank.class(), address });
+            let name = first.queue;
+            let worker = Worker { user: importance.user, class: rank.class(), address };
             let rest =
                 Deliveries { edge, name, queue, receiver, requests, ended: None, permit, deadline, worker, recipient };
             Ok(stream::iter([Ok(response)]).chain(rest.responses()).boxed())
@@ -128,7 +132,9 @@ impl Deliveries {
 
     /// Returns the next response. `None` at the end of the stream.
     async fn next(&mut self) -> Result<Option<v1::ReceiveResponse>> {
-        let (edge, permit, table) = (self.edge.clone(), self.permit.clone(), table_of_queue(&self.name));
+        let edge = self.edge.clone();
+        let permit = self.permit.clone();
+        let table = table_of_queue(&self.name);
         let started = edge.clock().now();
         let wait =
             self.deadline.map_or(HEARTBEAT, |deadline| deadline.saturating_duration_since(started).min(HEARTBEAT));
@@ -147,7 +153,8 @@ impl Deliveries {
 
     /// Waits for jobs, and meanwhile reads the worker's requests.
     async fn jobs(&mut self, wait: Duration) -> Result<Option<Vec<Job>>> {
-        let (credit, table) = (self.receiver.credit(), table_of_queue(&self.name));
+        let credit = self.receiver.credit();
+        let table = table_of_queue(&self.name);
         let is_paused = || {
             self.worker.is_refused(&self.edge, &table)
                 || self.edge.answers().admit_change(self.recipient.as_deref()).is_err()

@@ -39,11 +39,14 @@ impl Rule {
     /// Waits until the switches differ from those that the caller has, at most until `end`, and returns them.
     async fn next_switches(&self, asked: &v1::SwitchesRequest, end: Instant) -> Result<v1::SwitchesResponse> {
         Limits::check_user(&asked.user)?;
-        let (_place, node, clock) = (self.edge.admit()?, self.node()?, self.edge.clock());
+        let _place = self.edge.admit()?;
+        let node = self.node()?;
+        let clock = self.edge.clock();
         let after_ms = if asked.after_time_ms == 0 { clock.wall_ms() } else { asked.after_time_ms };
         loop {
             let changed = self.edge.rules_change();
-            let (known, now_ms) = (node.rules().known(), clock.wall_ms());
+            let known = node.rules().known();
+            let now_ms = clock.wall_ms();
             let due = known.next_change_ms(after_ms).map(|due_ms| Duration::from_millis(due_ms.saturating_sub(now_ms)));
             let wait = end.saturating_duration_since(clock.now()).min(due.unwrap_or(Duration::MAX));
             if known.revision > asked.after_revision || wait.is_zero() {
@@ -69,7 +72,8 @@ impl Rule {
         importance.user = Some(std::mem::take(&mut asked.user)).filter(|user| !user.is_empty()).or(importance.user);
         let mut check = Check::try_from(asked)?;
         check.address = check.address.or(Caller::address(&extensions));
-        let (_place, rank) = (self.edge.admit()?, importance.rank(&self.edge, Class::Normal));
+        let _place = self.edge.admit()?;
+        let rank = importance.rank(&self.edge, Class::Normal);
         let _admitted = self.edge.processor().admit(rank)?;
         let deadline = started + deadline::granted(deadline::asked(&metadata));
         self.node()?.rules().check(&check, importance.user.as_deref(), rank.class(), deadline).await

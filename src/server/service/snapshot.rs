@@ -61,7 +61,8 @@ impl SnapshotReads for Reads<'_> {
     }
 
     fn read(&self, table: &str, key: Bytes, level: ReadLevel, until: Instant) -> BoxFuture<'_, Result<Header>> {
-        let (edge, table) = (self.edge, table.to_owned());
+        let edge = self.edge;
+        let table = table.to_owned();
         let wrong_type = || Error::internal("the response to a read has the wrong type");
         async move {
             let read = Request::Read(Read { keys: vec![key.clone()], level, any_replica: false });

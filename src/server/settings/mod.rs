@@ -41,7 +41,8 @@ impl Settings {
         let applied = Mutex::new(Applied { stored: None, effective: config.clone() });
         let settings = Arc::new(Settings { node: Arc::downgrade(node), configured: config.clone(), applied });
         node.tuning().register(settings.clone());
-        let (member, follower) = (node.member().clone(), settings.clone());
+        let member = node.member().clone();
+        let follower = settings.clone();
         let mut changes = member.directory_changes();
         settings.update();
         let follow = async move {
@@ -103,7 +104,8 @@ impl Configuration for Settings {
     }
 
     fn values(&self) -> BTreeMap<String, SettingValues> {
-        let (effective, configured) = (keys::live_values(&self.effective()), keys::live_values(&self.configured));
+        let effective = keys::live_values(&self.effective());
+        let configured = keys::live_values(&self.configured);
         let both = effective.into_iter().zip(configured.into_values());
         both.map(|((key, effective), configured)| (key, SettingValues { effective, configured })).collect()
     }

@@ -208,7 +208,8 @@ impl Evaluation<'_, '_> {
 
     /// Restores the value that the key had at the time `to`, unless that value has expired since.
     fn roll_back(&mut self, key: &Bytes, to: Timestamp) -> Result<(), Stop> {
-        let (timestamp, horizon) = (self.timestamp, (self.horizon)(key));
+        let timestamp = self.timestamp;
+        let horizon = (self.horizon)(key);
         if to != Timestamp::ZERO || !self.settings.limits_work {
             within_history(to, horizon, timestamp)?;
         }

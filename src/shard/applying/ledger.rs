@@ -147,7 +147,8 @@ impl Ledger {
 
     /// Publishes the state of an installed snapshot.
     pub fn replace(&mut self, state: State, engine: &dyn Engine, now: Instant) {
-        (self.state, self.published) = (state, None);
+        self.state = state;
+        self.published = None;
         self.groups.invalidate();
         self.publish(engine, now);
     }

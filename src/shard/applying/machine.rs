@@ -176,7 +176,8 @@ impl Machine for ShardMachine {
     }
 
     fn install(&mut self, name: &str, summary: &Bytes, files: Vec<PathBuf>) -> storage::Result<()> {
-        let (engine, shard) = (&*self.engine, self.own.shard);
+        let engine = &*self.engine;
+        let shard = self.own.shard;
         let coming = Summary::decode(summary.clone())?;
         if !merging::may_replace(engine, &self.own.state, &coming.state)? {
             // The shard was sealed after this replica had accepted the snapshot. The left shard of the merge may absorb

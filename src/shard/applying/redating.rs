@@ -205,7 +205,8 @@ mod tests {
 
     #[test]
     fn a_replica_notices_when_the_timestamps_of_its_shard_jump_ahead_again() {
-        let (seen, later_ms) = (Ahead::default(), NOW_MS + 3_600_000);
+        let seen = Ahead::default();
+        let later_ms = NOW_MS + 3_600_000;
         seen.note(&ahead(NOW_MS), NOW_MS, true);
         seen.note(&ahead(NOW_MS + 5), later_ms, false);
         assert_eq!(seen.old_until_ms(), Some(NOW_MS), "the shard's time has not moved");

@@ -152,7 +152,8 @@ impl Scratch<'_> {
         let mut above = self.changed(start, end).filter_map(|(key, value)| Some((key.clone(), value?.clone())));
         let above = if last { above.next_back() } else { above.next() };
         let mut limits = mvcc::ScanLimits { rows_max: 1, bytes_max: usize::MAX, count_only: false };
-        let (mut start, mut end) = (start.clone(), end.clone());
+        let mut start = start.clone();
+        let mut end = end.clone();
         let stored = loop {
             let page = mvcc::scan(self.reader, &start, &end, Timestamp::MAX, 0, last, limits)?;
             // Skip the keys that the batch has changed, because `above` was chosen from their new versions.

@@ -43,7 +43,8 @@ impl Departure {
         let decode = |(shard, bytes)| {
             let stored = log::Departure::decode(bytes)
                 .map_err(|error| storage::Error::corruption(format!("a departure cannot be decoded: {error}")))?;
-            let (state, leaver) = (State::decode(stored.state)?, stored.leaver.map(Leaver::from_log));
+            let state = State::decode(stored.state)?;
+            let leaver = stored.leaver.map(Leaver::from_log);
             Ok(Departure { shard, carrier: ShardId(stored.carrier), state, leaver })
         };
         owners::by_shard(reader, Family::Data, side::all_departures())?.into_iter().map(decode).collect()

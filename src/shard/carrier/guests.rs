@@ -191,7 +191,9 @@ impl Applying<'_> {
         let is_joint = |command: &Command| matches!(command.step.as_deref(), Some(TransactionStep::Joint { .. }));
         if proposal.commands.iter().any(is_joint) {
             let mut own = self.ledgers.remove(shard).expect("the guest was found above");
-            let (ledgers, touched, joints) = (&mut *self.ledgers, &mut self.touched, &mut *self.joints);
+            let ledgers = &mut *self.ledgers;
+            let touched = &mut self.touched;
+            let joints = &mut *self.joints;
             let mut neighbours = Neighbours { ledgers, touched, joints, index: position.0 };
             let applied = own.apply(proposal, position, Some(&mut neighbours), work, outcomes);
             self.ledgers.insert(*shard, own);
@@ -227,7 +229,8 @@ impl Applying<'_> {
             };
             record.entomb(&mut work.batch);
             work.recent.forget_until(state.issued_max_ms);
-            let (epoch, state) = (Epoch(exchange.sealed.0 + 1), state.with_pending(work.engine)?);
+            let epoch = Epoch(exchange.sealed.0 + 1);
+            let state = state.with_pending(work.engine)?;
             let mut ledger = Ledger::new(shard, State { epoch, sealed_for: None, divided_at: 0, mark: None, ..state });
             ledger.open();
             self.touched.push(shard);

@@ -42,7 +42,8 @@ fn layout(shard: u32) -> Layout {
 }
 
 fn open(engine: &Arc<dyn Engine>, shard: ShardId, table: TableId, (start, end): (Bytes, Bytes)) -> ShardMachine {
-    let (replica, epoch) = (ReplicaId(shard.0), Epoch(1));
+    let replica = ReplicaId(shard.0);
+    let epoch = Epoch(1);
     let fresh = State::fresh(table, start.clone(), end.clone(), epoch);
     if Record::load(&**engine, shard).unwrap().is_none() {
         Record { shard, replica, table, start, end, epoch, generation: 0, tombstone: false }.store(&**engine).unwrap();
@@ -283,7 +284,8 @@ fn a_claimed_guest_refuses_joint_transactions_until_its_link_is_dropped() {
         let step = TransactionStep::Joint { others: vec![ShardId(2)], now: Timestamp::from_millis(NOW_MS) };
         piece(1, Command { step: Some(Box::new(step)), ..command })
     };
-    let (mut leader, mut node) = (Node::with_guests(), Node::sealed());
+    let mut leader = Node::with_guests();
+    let mut node = Node::sealed();
     assert!(leader.apply(&claim)[0].is_ok());
     node.install(&leader).unwrap();
     assert_eq!(sums(&node.apply(&joint(4))), [Err(Reason::WrongEpoch)]);

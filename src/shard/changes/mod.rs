@@ -94,7 +94,8 @@ impl Shard {
             request.position = Position::BEGINNING;
         }
         let mut applied = self.applied();
-        let (began, subject) = (request.position.clone(), Subject::of(epoch, &request));
+        let began = request.position.clone();
+        let subject = Subject::of(epoch, &request);
         self.prove_again_after(FOLLOWED_PROVEN);
         loop {
             applied.borrow_and_update();
@@ -231,8 +232,12 @@ impl Shard {
     /// Starts to read the next page of a search for changes in the stored versions. `began` is the position that the
     /// consumer sent.
     fn search(&self, step: Step, subject: &Subject, began: &Position, request: &FollowRequest) -> Result<Search> {
-        let (engine, shared, start) = (self.engine.clone(), self.shared.clone(), request.start.clone());
-        let (after, limits, with_replaced) = (request.position.after, request.limits, request.with_replaced);
+        let engine = self.engine.clone();
+        let shared = self.shared.clone();
+        let start = request.start.clone();
+        let after = request.position.after;
+        let limits = request.limits;
+        let with_replaced = request.with_replaced;
         let Step { upto, before, whole: false } = step else {
             return Err(Error::internal(
                 "the position belongs to a read of the whole state, not to a search for changes; this is a fault in Trivet: report it",

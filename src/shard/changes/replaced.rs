@@ -100,7 +100,8 @@ impl Replaced {
             return Ok(page);
         }
         // Only view maintenance takes turns and fills the cache, so that no client can delay it.
-        let (replica, is_view) = (self.replica, request.with_progress);
+        let replica = self.replica;
+        let is_view = request.with_progress;
         let _turn = if is_view { Some(self.turn.lock().await) } else { None };
         let mut filling = Filling { page, done: 0, bytes: 0, bytes_max: request.limits.bytes_max, horizon };
         filling.add_cached(replica);
@@ -208,7 +209,10 @@ mod tests {
 
     #[tokio::test]
     async fn the_views_of_one_replica_look_up_a_replaced_version_once() {
-        let (replica, full, empty, all) = (Replaced::default(), storage(&[1, 2, 3, 4]), storage(&[]), usize::MAX);
+        let replica = Replaced::default();
+        let full = storage(&[1, 2, 3, 4]);
+        let empty = storage(&[]);
+        let all = usize::MAX;
         // The second view gets an empty storage, so it can find the versions only in the cache.
         let both = futures::future::join(read(&replica, &full, 3, all), read(&replica, &empty, 3, all)).await;
         assert_eq!(both, ((vec![0, 1, 2], 9), (vec![0, 1, 2], 9)));
@@ -218,7 +222,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_page_ends_at_the_same_change_with_and_without_cached_versions() {
-        let (replica, engine) = (Replaced::default(), storage(&[1, 2, 3, 4]));
+        let replica = Replaced::default();
+        let engine = storage(&[1, 2, 3, 4]);
         for _ in 0..2 {
             assert_eq!(read(&replica, &engine, 4, 2_500).await, (vec![0, 1], 2));
         }
@@ -226,7 +231,8 @@ mod tests {
 
     #[test]
     fn the_cache_keeps_only_the_latest_replaced_versions() {
-        let (mut cache, last) = (Recent::default(), REPLACED.limit() as u64 / 1_000);
+        let mut cache = Recent::default();
+        let last = REPLACED.limit() as u64 / 1_000;
         (0..=last).map(change).for_each(|change| cache.insert(0, &change, Some(&change.version)));
         assert_eq!([0, last - 1_000, last].map(|at| cache.get(0, &change(at)).is_some()), [false, true, true]);
     }

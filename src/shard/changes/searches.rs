@@ -161,7 +161,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_repeated_request_gets_the_result_of_the_search_that_it_abandoned() {
-        let (searches, now) = (Searches::default(), Clock::system().now());
+        let searches = Searches::default();
+        let now = Clock::system().now();
         drop(searches.start(&subject(1), [at(1), at(2)], now, || page(3)));
         assert!(searches.find(&subject(2), &at(1), now).is_none());
         for position in [at(1), at(2), at(1)] {
@@ -173,7 +174,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_shard_forgets_failed_unused_and_surplus_searches() {
-        let (searches, now) = (Searches::default(), Clock::system().now());
+        let searches = Searches::default();
+        let now = Clock::system().now();
         let failed = searches.start(&subject(1), [at(1), at(1)], now, || Err(Error::internal("the disk failed")));
         assert!(failed.await.is_err() && searches.find(&subject(1), &at(1), now).is_none());
         for after in 0..=SEARCHES_MAX as u64 {
@@ -188,7 +190,8 @@ mod tests {
     #[tokio::test]
     async fn the_memory_budget_evicts_received_pages_and_no_abandoned_search() {
         static SMALL: budget::Share = budget::Share::new("test", 100);
-        let (searches, now) = (Searches(Budgeted::new(&SMALL, ByUse(Vec::new()))), Clock::system().now());
+        let searches = Searches(Budgeted::new(&SMALL, ByUse(Vec::new())));
+        let now = Clock::system().now();
         let large = || {
             let version = Version { timestamp: Timestamp(9), value: Some(vec![0; 1_000].into()), expires_ms: None };
             let change = ChangedVersion { key: "k".into(), version, replaced: None };

@@ -118,7 +118,8 @@ impl Kept {
     fn release(&mut self, position: Timestamp, now: Instant) {
         if now.saturating_duration_since(self.released_at) > IDLE_MAX {
             self.shrink_while(|kept, oldest| oldest.timestamp <= kept.needed);
-            (self.needed, self.released_at) = (position, now);
+            self.needed = position;
+            self.released_at = now;
         }
     }
 }
@@ -270,7 +271,8 @@ mod tests {
 
     #[test]
     fn held_changes_outlast_a_long_search_and_are_freed_after_the_hold() {
-        let (now, mut tail) = (Clock::system().now(), Tail::default());
+        let now = Clock::system().now();
+        let mut tail = Tail::default();
         tail.hold(Timestamp(1), Timestamp(4), now);
         assert_eq!(times(tail.after(Timestamp(1), Timestamp(4), now, ALL)), None);
         let searched = now + 10 * IDLE_MAX;
@@ -282,7 +284,8 @@ mod tests {
 
     #[test]
     fn a_hold_releases_only_the_changes_that_all_consumers_have_passed() {
-        let (start, mut tail) = (Clock::system().now(), Tail::default());
+        let start = Clock::system().now();
+        let mut tail = Tail::default();
         let later = |periods: u32| start + 2 * periods * IDLE_MAX;
         let kept = |tail: &Tail| tail.kept.as_ref().map(|kept| (kept.from.0, kept.commands.len()));
         tail.hold(Timestamp(0), Timestamp(0), start);
@@ -323,7 +326,8 @@ mod tests {
     #[test]
     fn changes_that_all_consumers_have_read_are_released_unless_the_tail_is_held() {
         for (is_held, expected) in [(false, 3), (true, 9)] {
-            let (start, mut tail) = (Clock::system().now(), Tail::default());
+            let start = Clock::system().now();
+            let mut tail = Tail::default();
             tail.after(Timestamp(0), Timestamp(0), start, ALL);
             if is_held {
                 tail.hold(Timestamp(0), Timestamp(0), start);
@@ -339,7 +343,8 @@ mod tests {
 
     #[test]
     fn recent_changes_keep_no_log_entry_in_memory() {
-        let (now, entry) = (Clock::system().now(), Bytes::from(b"keyvalue".to_vec()));
+        let now = Clock::system().now();
+        let entry = Bytes::from(b"keyvalue".to_vec());
         let command = || {
             let change = |value| (entry.slice(..3), Version { timestamp: Timestamp(1), value, expires_ms: None });
             let values = [Some(entry.slice(3..)), Some(Bytes::new()), None];

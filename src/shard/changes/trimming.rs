@@ -113,7 +113,9 @@ impl Shard {
         if state.sealed_for.is_some() {
             return;
         }
-        let (engine, start, end) = (self.engine.clone(), state.start.clone(), state.end.clone());
+        let engine = self.engine.clone();
+        let start = state.start.clone();
+        let end = state.end.clone();
         if let Ok(Ok(bytes)) = spawn_blocking(move || engine.bytes_in(&start, &end)).await {
             self.load.set_bytes(bytes);
         }
@@ -146,11 +148,13 @@ mod tests {
 
     #[test]
     fn a_view_being_built_can_delay_the_trimming_of_history_only_for_a_limited_time() {
-        let (pins, now) = (Pins::default(), Clock::system().now());
+        let pins = Pins::default();
+        let now = Clock::system().now();
         let at = Timestamp::from_millis;
         let wanted = at(PINNED_MAX_MS * 2);
         assert_eq!(pins.bound(wanted, None, now), wanted);
-        let (one, other) = (at(wanted.millis() - 5_000), at(wanted.millis() - 9_000));
+        let one = at(wanted.millis() - 5_000);
+        let other = at(wanted.millis() - 9_000);
         pins.set(Holder::View(TableId(7)), one, now);
         pins.set(Holder::View(TableId(8)), other, now);
         assert_eq!(pins.bound(wanted, None, now), other);

@@ -12,7 +12,8 @@ impl FeedCommand {
             FeedCommand::Claim { link, token, revision } => (link, token, What::ClaimAt(revision.0)),
             FeedCommand::Feed(Feed { link, token, start, end, from, to, mark, seen, rows, expires_ms, cut }) => {
                 let expires_ms = expires_ms.into_iter().map(|expiry| expiry.map_or(0, |ms| ms.max(1))).collect();
-                let (mark, seen) = (mark.map(|mark| mark.0), seen.map(|seen| seen.0));
+                let mark = mark.map(|mark| mark.0);
+                let seen = seen.map(|seen| seen.0);
                 let cut = cut.map(|cut| cut.0);
                 let rows = rows.into_iter().map(|(key, value)| log::MendedRow { key, value }).collect();
                 (link, token, What::Feed(log::Feed { start, end, from, to, mark, seen, rows, expires_ms, cut }))
@@ -27,7 +28,8 @@ impl FeedCommand {
             What::ClaimAt(revision) => FeedCommand::Claim { link, token, revision: Timestamp(revision) },
             What::Feed(log::Feed { start, end, from, to, mark, seen, rows, expires_ms, cut }) => {
                 let expires_ms = expires_ms.into_iter().map(|ms| (ms != 0).then_some(ms)).collect();
-                let (mark, seen) = (mark.map(Timestamp), seen.map(Timestamp));
+                let mark = mark.map(Timestamp);
+                let seen = seen.map(Timestamp);
                 let cut = cut.map(Timestamp);
                 let rows = rows.into_iter().map(|row| (row.key, row.value)).collect();
                 FeedCommand::Feed(Feed { link, token, start, end, from, to, mark, seen, rows, expires_ms, cut })

@@ -423,7 +423,8 @@ mod tests {
         let proposal = Proposal { stamped: Timestamp(77), split: Some(split()), ..Proposal::default() }.encode();
         let hex: String = proposal.iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(hex, include_str!("../testdata/split.hex").trim());
-        let (seal, absorb) = (Some(seal()), Some(absorb()));
+        let seal = Some(seal());
+        let absorb = Some(absorb());
         let abandon = Some(Abandon { epoch: Epoch(6), next: Epoch(7) });
         let proposal = Proposal { stamped: Timestamp(77), seal, absorb, abandon, ..Proposal::default() }.encode();
         let hex: String = proposal.iter().map(|byte| format!("{byte:02x}")).collect();

@@ -328,7 +328,8 @@ impl Taking {
     /// no other command was queued.
     fn take(&mut self, queue: &mut VecDeque<Pending>, share: Size) -> Option<log::Proposal> {
         let mut part = log::Proposal::default();
-        let (mut size, mut last) = (Size::default(), None);
+        let mut size = Size::default();
+        let mut last = None;
         while let Some(pending) = queue.front() {
             let alone = !matches!(pending.kind, PendingKind::Command(_));
             if !alone && pending.answer.is_closed() {
@@ -449,7 +450,9 @@ mod tests {
 
     #[test]
     fn a_guest_with_a_backlog_gets_only_its_share_while_another_guest_waits() {
-        let (mut waiting, import, steady) = (Waiting::default(), shard_queue(1, true), shard_queue(2, true));
+        let mut waiting = Waiting::default();
+        let import = shard_queue(1, true);
+        let steady = shard_queue(2, true);
         let _import = queue(&mut waiting, &import, write, 100, 64 << 10);
         let _steady = queue(&mut waiting, &steady, write, 1, 100);
         assert_eq!(next(&mut waiting), [(1, 4), (2, 1)]);
@@ -467,7 +470,8 @@ mod tests {
 
     #[test]
     fn writes_whose_callers_have_left_are_not_proposed() {
-        let (mut waiting, guest) = (Waiting::default(), shard_queue(1, true));
+        let mut waiting = Waiting::default();
+        let guest = shard_queue(1, true);
         drop(queue(&mut waiting, &guest, write, 1, 10));
         let _waits = queue(&mut waiting, &guest, write, 1, 10);
         assert_eq!(next(&mut waiting), [(1, 1)]);
@@ -478,7 +482,8 @@ mod tests {
 
     #[test]
     fn deferred_commands_come_first_in_the_next_proposal_and_keep_their_order() {
-        let (mut waiting, guest) = (Waiting::default(), shard_queue(2, true));
+        let mut waiting = Waiting::default();
+        let guest = shard_queue(2, true);
         let numbered = |epoch| move || PendingKind::Command(log::Command { epoch, ..log::Command::default() });
         let _horizon = queue(&mut waiting, &shard_queue(1, true), || PendingKind::Horizon(Timestamp(5)), 1, 0);
         let mut callers = [1, 2, 3].map(|number| queue(&mut waiting, &guest, numbered(number), 1, 1).remove(0));
@@ -509,14 +514,16 @@ mod tests {
 
     #[test]
     fn a_canary_does_not_divide_a_proposal() {
-        let (mut waiting, guest) = (Waiting::default(), shard_queue(1, true));
+        let mut waiting = Waiting::default();
+        let guest = shard_queue(1, true);
         let _callers = [write, || PendingKind::Empty, write].map(|kind| queue(&mut waiting, &guest, kind, 1, 0));
         assert_eq!((next(&mut waiting), waiting.canaries.len()), (vec![(1, 2)], 1));
     }
 
     #[test]
     fn a_flooded_guest_fills_only_its_own_queue() {
-        let (mut waiting, flooded) = (Waiting::default(), shard_queue(1, true));
+        let mut waiting = Waiting::default();
+        let flooded = shard_queue(1, true);
         let _callers = queue(&mut waiting, &flooded, write, QUEUE_COMMANDS_MAX, 1);
         assert!(flooded.place().is_none() && shard_queue(2, true).place().is_some());
         next(&mut waiting);

@@ -118,7 +118,8 @@ pub struct Gate {
 impl Gate {
     /// Serves the queue until its last sender is dropped.
     pub async fn run(self, mut queue: mpsc::Receiver<Waiting>) {
-        let (mut waiting, mut readers) = (Vec::new(), Vec::new());
+        let mut waiting = Vec::new();
+        let mut readers = Vec::new();
         while queue.recv_many(&mut waiting, QUEUE_READS_MAX).await > 0 {
             let count = waiting.len();
             waiting.retain(|one| !one.has_left());
@@ -270,7 +271,8 @@ mod tests {
         for (count, expected) in [(1, vec![1]), (16, vec![16]), (40, vec![16, 16, 8]), (1_000, vec![250; 4])] {
             let (mut readers, mut proofs): (Vec<_>, Vec<_>) = (0..count).map(|_| oneshot::channel()).unzip();
             let mut waking = pin!(wake_in_waves(&mut readers, &()));
-            let (mut waves, mut is_done) = (Vec::new(), false);
+            let mut waves = Vec::new();
+            let mut is_done = false;
             while !is_done {
                 is_done = waking.as_mut().now_or_never().is_some();
                 waves.push(proofs.iter_mut().filter_map(|proof| proof.try_recv().ok()).count());

@@ -125,7 +125,8 @@ impl Shard {
             }
             let (at, now_ms) = self.position(level, Span::Keys(keys), &state, deadline).await?;
             let mut values = Vec::with_capacity(keys.len());
-            let (mut ran_out_ms, mut bytes) = (None, 0);
+            let mut ran_out_ms = None;
+            let mut bytes = 0;
             let mut expired = Vec::new();
             let mut lookups = Lookups::new(&self.engine, keys, at);
             while let Some(version) = lookups.next().await? {

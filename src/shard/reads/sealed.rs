@@ -28,7 +28,8 @@ impl Shard {
         }
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
         let at = Span::Keys(keys).resolved(&state).max(state.horizon);
-        let (mut values, mut bytes) = (Vec::with_capacity(keys.len()), 0);
+        let mut values = Vec::with_capacity(keys.len());
+        let mut bytes = 0;
         let mut lookups = Lookups::new(&self.engine, keys, at);
         while let Some(version) = lookups.next().await? {
             let value = live(version, now_ms);

@@ -18,7 +18,8 @@ impl Shard {
         bounds: PieceBounds,
         deadline: Instant,
     ) -> Result<(PieceSum, Duration)> {
-        let (mark, clock) = (self.wait_for_mark(name, deadline).await?, self.clock.clone());
+        let mark = self.wait_for_mark(name, deadline).await?;
+        let clock = self.clock.clone();
         self.forget_mark(name);
         let read = WHOLE_SHARDS.run(move || {
             let began = clock.now();

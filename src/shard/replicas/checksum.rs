@@ -90,7 +90,10 @@ pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<Pi
     }
 
     let mut content = Content::starting_at(mark, &bounds.from)?;
-    let (mut versions, mut weight, mut stopped_at, mut undecodable) = (0, 0, None, None);
+    let mut versions = 0;
+    let mut weight = 0;
+    let mut stopped_at = None;
+    let mut undecodable = None;
     let outcomes = side::outcome_range(&state.start, &state.end);
     'ranges: for (start, end, is_version) in [(&state.start, &state.end, true), (&outcomes.0, &outcomes.1, false)] {
         let start = bounds.from.as_slice().max(&start[..]);

@@ -190,7 +190,8 @@ mod tests {
     }
 
     fn split(members_at: u64) -> Proposal {
-        let (node, incarnation) = (NodeId(1), Incarnation(1));
+        let node = NodeId(1);
+        let incarnation = Incarnation(1);
         let replicas = vec![ChildReplica { replica: ReplicaId(5), node, incarnation, voter: true }];
         let split = Split { epoch: Epoch(2), at: "m".into(), child: OTHER, members_at, replicas };
         Proposal { split: Some(split), ..Proposal::default() }

@@ -230,7 +230,8 @@ mod tests {
     const EPOCHS: (Epoch, Epoch) = (Epoch(2), Epoch(5));
 
     fn record(shard: ShardId, start: &str, end: &str, epoch: Epoch) -> Record {
-        let (start, end) = (encoded(start), encoded(end));
+        let start = encoded(start);
+        let end = encoded(end);
         Record {
             shard,
             replica: ReplicaId(shard.0 + 50),

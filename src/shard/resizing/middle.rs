@@ -28,7 +28,9 @@ impl Shard {
 
 fn middle(reader: &dyn Reader, start: &Bytes, end: &Bytes) -> storage::Result<Option<Bytes>> {
     let mut samples: Vec<(Bytes, u64)> = Vec::new();
-    let (mut bytes, mut seen, mut every) = (0_u64, 0_u64, 1_u64);
+    let mut bytes = 0_u64;
+    let mut seen = 0_u64;
+    let mut every = 1_u64;
     let mut cursor = reader.cursor(Family::Data, start, end);
     cursor.seek_first();
     while let Some((key, value)) = cursor.entry() {
@@ -65,7 +67,8 @@ mod tests {
     #[test]
     fn the_middle_key_splits_the_bytes_of_a_range_in_half() {
         let engine = Memory::new().expect("a directory");
-        let (start, end) = (Bytes::from_static(b"k"), Bytes::from_static(b"l"));
+        let start = Bytes::from_static(b"k");
+        let end = Bytes::from_static(b"l");
         assert_eq!(middle(&*engine, &start, &end).expect("reads"), None);
         let mut batch = Batch::new();
         for number in 0..10_000_u32 {

@@ -57,7 +57,8 @@ fn step(write: Write, step: TransactionStep) -> Proposal {
 #[test]
 fn oversized_entries_without_limits_need_bounded_memory_and_have_the_same_result() {
     const KEYS: usize = 80;
-    let ((mut replica, _directory), mut naive) = (on_disk(), Replica::new());
+    let (mut replica, _directory) = on_disk();
+    let mut naive = Replica::new();
     fill(&mut naive, KEYS);
     let rollback = Action::Rollback { to: fill(&mut replica, KEYS) };
     let unmet = |number| with_id(when(put(&key(number), "v"), &key(number), Test::Absent), 1, number as u64, NOW_MS);
@@ -150,7 +151,8 @@ fn the_most_expensive_entries_allocate_bounded_bytes_and_take_bounded_steps() {
     let entries = prop::collection::vec(prop::sample::select(writes.collect::<Vec<_>>()), 8);
 
     let mut runner = TestRunner::deterministic();
-    let (mut proposals, mut answers) = (Vec::new(), Vec::new());
+    let mut proposals = Vec::new();
+    let mut answers = Vec::new();
     for client in 0..16 {
         let writes = entries.new_tree(&mut runner).unwrap().current().into_iter().zip(0..);
         let proposal = entry(writes.map(|(write, sequence)| with_id(write, client, sequence, NOW_MS)), true);

@@ -87,8 +87,10 @@ impl Lock {
             ..Default::default()
         };
         if let Effect::Write { version, has_new_ttl } = &self.effect {
-            (record.writes, record.has_new_ttl) = (true, *has_new_ttl);
-            (record.value, record.expires_ms) = (version.value.clone(), version.expires_ms);
+            record.writes = true;
+            record.has_new_ttl = *has_new_ttl;
+            record.value = version.value.clone();
+            record.expires_ms = version.expires_ms;
         }
         record.encode_to_vec().into()
     }

@@ -79,7 +79,8 @@ impl Shard {
     /// because the replica may lag.
     pub async fn first_answer(&self, whole: &Command) -> Option<Result<Outcome>> {
         let place = (whole.write.keys().next()?.clone(), whole.write.request?);
-        let (engine, carried_until) = (self.engine.clone(), self.state().carried_until);
+        let engine = self.engine.clone();
+        let carried_until = self.state().carried_until;
         let stored = spawn_blocking(move || outcomes::stored(&*engine, &place, carried_until)).await.ok()?;
         stored.ok()?.map(|record| record.answer(whole.fingerprint()))
     }

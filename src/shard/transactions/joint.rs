@@ -68,7 +68,8 @@ impl Ledger {
         neighbours: &mut Neighbours<'_>,
         work: &mut Work<'_>,
     ) -> storage::Result<Verdict> {
-        let (write, fingerprint) = (&command.write, command.fingerprint());
+        let write = &command.write;
+        let fingerprint = command.fingerprint();
         let Some(anchor) = write.keys().next() else { return Ok(Err(self.wrong_epoch())) };
         if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
             return Ok(first);
@@ -84,7 +85,8 @@ impl Ledger {
             return Ok(Err(refusal));
         }
         let times = || all.iter().map(|ledger| ledger.state.last_timestamp);
-        let (oldest, newest) = (times().min().unwrap_or_default(), times().max().unwrap_or_default());
+        let oldest = times().min().unwrap_or_default();
+        let newest = times().max().unwrap_or_default();
         let unlocked = all.iter().try_for_each(|ledger| ledger.state.pending.check_unlocked(write));
         if let Err(refusal) = unlocked.and_then(|()| check_clocks(newest, oldest, now)) {
             return Ok(Err(refusal));

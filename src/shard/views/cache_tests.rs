@@ -41,7 +41,8 @@ fn way() -> impl Strategy<Value = Way> {
 }
 
 fn command(way: Way, mut effects: Vec<Effect>) -> ViewCommand {
-    let (mut view, source) = (layout(TABLE).table_range(), (Bytes::from("a"), Bytes::from("z")));
+    let mut view = layout(TABLE).table_range();
+    let source = (Bytes::from("a"), Bytes::from("z"));
     match way {
         Way::Update | Way::Snapshot | Way::Merge => effects = coalesce(effects),
         Way::Unfolded => {}
@@ -60,7 +61,8 @@ fn command(way: Way, mut effects: Vec<Effect>) -> ViewCommand {
         }
         Way::Reset => return ViewCommand::Reset(Reset { view, source, expected: Position::BEGINNING }),
     }
-    let (from, to) = (Position::BEGINNING, Position::after(Timestamp(1)));
+    let from = Position::BEGINNING;
+    let to = Position::after(Timestamp(1));
     ViewCommand::Update(ViewUpdate { view, source, from, to, effects: effects.iter().map(Effect::encode).collect() })
 }
 

@@ -82,7 +82,8 @@ impl View {
 
     fn update(&self, (from, to): (u64, u64), changes: &[(&str, Option<&str>, Option<&str>)]) -> ViewCommand {
         let effects = changes.iter().flat_map(|(key, before, after)| {
-            let (before, after) = (before.map(str::as_bytes), after.map(str::as_bytes));
+            let before = before.map(str::as_bytes);
+            let after = after.map(str::as_bytes);
             self.projector.effects(0, key.as_bytes(), before, after).effects
         });
         ViewCommand::Update(ViewUpdate {
@@ -200,7 +201,8 @@ fn a_view_is_reset_only_at_the_expected_position() {
     // The rebuilt view has passed the position that the old commands name. So these commands remove nothing, however
     // often they arrive.
     assert_eq!(applied(view.apply(vec![first, second])), [true, true]);
-    let (rows, watermarks) = (view.rows(), view.state().watermarks.clone());
+    let rows = view.rows();
+    let watermarks = view.state().watermarks.clone();
     assert_eq!(applied(view.apply(vec![clear(at(5)), clear(at(5)), clear(Position::BEGINNING)])), [true; 3]);
     assert_eq!((view.rows(), &view.state().watermarks), (rows, &watermarks));
 }

@@ -51,7 +51,8 @@ impl ViewUpdate {
 
     /// The watermarks after the update. `None` if the view is not at the position that the update expects.
     fn advance(&self, watermarks: &Watermarks) -> Option<Watermarks> {
-        let (view, source) = (&self.view, &self.source);
+        let view = &self.view;
+        let source = &self.source;
         if source.0 >= source.1 {
             return None;
         }
@@ -306,10 +307,13 @@ mod tests {
     #[test]
     fn a_cached_group_reads_the_storage_only_when_it_has_lost_its_outermost_members() {
         let projector = Projector::compile(&definition(), Edition::NEWEST).expect("a definition");
-        let (storage, groups, mut at) = (Counting::new(), Groups::default(), 0);
+        let storage = Counting::new();
+        let groups = Groups::default();
+        let mut at = 0;
         let mut reads = |number: u8, is_added: bool| {
             let document = format!(r#"{{"u":1,"a":{number}}}"#);
-            let (before, after) = ((!is_added).then_some(document.as_bytes()), is_added.then_some(document.as_bytes()));
+            let before = (!is_added).then_some(document.as_bytes());
+            let after = is_added.then_some(document.as_bytes());
             at += 1;
             let effects = projector.effects(0, &[number], before, after).effects;
             storage.store(&apply(&mut Scratch::new(&storage), &groups, effects, at));

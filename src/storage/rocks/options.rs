@@ -148,7 +148,8 @@ pub(super) fn families(
     cache: &Cache,
     horizons: &Arc<Horizons>,
 ) -> Vec<ColumnFamilyDescriptor> {
-    let (raft_memtable, memtable) = (options.raft_memtable_bytes(), options.memtable_bytes());
+    let raft_memtable = options.raft_memtable_bytes();
+    let memtable = options.memtable_bytes();
 
     let mut data = data_tables(cache);
     data.set_write_buffer_size(memtable);

@@ -277,7 +277,8 @@ mod tests {
             store.write(batch).unwrap();
         };
         let is_cached = |first: u16, reverse: bool| {
-            let (start, end) = (key(first), key(first + 1_000));
+            let start = key(first);
+            let end = key(first + 1_000);
             let limits = mvcc::ScanLimits { rows_max: 20, bytes_max: 1 << 20, count_only: false };
             let cached = mvcc::scan_cached(&*store, &start, &end, Timestamp(8), 0, reverse, limits);
             let right = mvcc::scan(&*store, &start, &end, Timestamp(8), 0, reverse, limits).unwrap();

@@ -198,7 +198,8 @@ mod tests {
     #[test]
     fn a_cached_row_is_read_from_storage_once_and_updated_by_writes() {
         let rows = Rows::new(1 << 20);
-        let (old, new) = (row(9, "old"), row(8, "new"));
+        let old = row(9, "old");
+        let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();
         rows.written(&put(&old));
         assert_eq!(rows.bytes(), 0, "a key that nobody reads is not kept");
@@ -219,7 +220,8 @@ mod tests {
 
     #[test]
     fn a_row_that_is_written_during_its_lookup_is_not_cached() {
-        let (old, new) = (row(9, "old"), row(8, "new"));
+        let old = row(9, "old");
+        let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();
         let changes: [&dyn Fn(&Rows); 2] = [&|rows| rows.written(&put(&new)), &Rows::clear];
         for change in changes {
@@ -237,7 +239,8 @@ mod tests {
     #[test]
     fn a_read_at_an_older_timestamp_does_not_return_the_cached_newest_version() {
         let rows = Rows::new(1 << 20);
-        let (old, new) = (row(9, "old"), row(8, "new"));
+        let old = row(9, "old");
+        let new = row(8, "new");
         let read = |from: &[u8]| Ok(Lookup::Found(if new.0 >= from { new.clone() } else { old.clone() }));
         for _ in 0..2 {
             assert_eq!(rows.first_version(KEY, &old.0, Tier::Cache, read).unwrap(), Lookup::Found(old.clone()));
@@ -247,7 +250,8 @@ mod tests {
 
     /// Reads rows with encoded keys of 32 bytes. Returns the number of misses.
     fn read_all(rows: &Rows, numbers: std::ops::Range<u64>, stored_bytes: usize) -> usize {
-        let (stored, mut misses) = (Bytes::from(vec![7; stored_bytes]), 0);
+        let stored = Bytes::from(vec![7; stored_bytes]);
+        let mut misses = 0;
         for key in numbers.map(|number| format!("{number:032}")) {
             let read = |from: &[u8]| {
                 misses += 1;
@@ -298,7 +302,8 @@ mod tests {
     #[test]
     fn a_row_cache_of_size_zero_stores_nothing() {
         let rows = Rows::new(0);
-        let (old, new) = (row(9, "old"), row(8, "new"));
+        let old = row(9, "old");
+        let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();
         for answer in [&old, &new] {
             let found = rows.first_version(KEY, &from, Tier::Cache, |_| Ok(Lookup::Found(answer.clone())));

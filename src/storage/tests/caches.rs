@@ -61,7 +61,9 @@ async fn concurrent_misses_get_their_own_versions_and_fill_the_row_cache() {
     assert_eq!(mvcc::newest(&*store, &key(0), Timestamp::MAX, Tier::Cache), Ok(Lookup::NeedsDisk));
     (0..KEYS).for_each(|number| put(&*store, number, 6));
     let read = |step: u64| {
-        let (store, number, at) = (store.clone(), step * 37 % (2 * KEYS), 4 + step % 3);
+        let store = store.clone();
+        let number = step * 37 % (2 * KEYS);
+        let at = 4 + step % 3;
         spawn(async move {
             let expected = (number < KEYS && at > 4).then(|| stored(number, at));
             assert_eq!(misses::read(&store, &[key(number)], Timestamp(at)).await, Some(vec![Ok(expected)]));

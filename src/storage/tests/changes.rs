@@ -46,7 +46,8 @@ fn step(
     with_replaced: bool,
     limits: PageLimits,
 ) -> Vec<ChangedVersion> {
-    let (start, mut before) = (encoded(&[from]), encoded(&[to]));
+    let start = encoded(&[from]);
+    let mut before = encoded(&[to]);
     let mut all = Vec::new();
     loop {
         let page = changes::page(engine, (&start, &before), interval, with_replaced, limits).unwrap();
@@ -138,7 +139,8 @@ fn a_search_for_changes_ends_its_page_after_a_limited_number_of_unchanged_keys()
     memory.write(batch).unwrap();
     let limits = PageLimits { changes_max: 10, bytes_max: 1_000 };
     let interval = Interval { after: Timestamp(1), upto: Timestamp(9) };
-    let (start, end) = (encoded(b""), encoded(b"\xff"));
+    let start = encoded(b"");
+    let end = encoded(b"\xff");
     let first = changes::page(&*memory, (&start, &end), interval, false, limits).unwrap();
     assert!(first.changes.is_empty());
     let next = first.next.expect("there is more");
@@ -159,7 +161,8 @@ fn the_changes_of_one_key_may_be_spread_over_several_pages() {
     }
     memory.write(batch).unwrap();
     let limits = PageLimits { changes_max: 64, bytes_max: 2_000 };
-    let (start, mut before) = (encoded(b""), encoded(b"\xff"));
+    let start = encoded(b"");
+    let mut before = encoded(b"\xff");
     let interval = Interval { after: Timestamp(300), upto: Timestamp(900) };
     let mut received = Vec::new();
     loop {
@@ -189,7 +192,8 @@ fn a_search_for_changes_steps_over_unchanged_rows_and_ends_its_page_among_large_
         batch.put(Family::Data, version::key(&encoded(&number.to_be_bytes()), Timestamp(1)), version.encode());
     }
     store.write(batch).unwrap();
-    let (start, end) = (encoded(b""), encoded(b"\xff"));
+    let start = encoded(b"");
+    let end = encoded(b"\xff");
     store.compact(&start, &end).unwrap();
     let limits = PageLimits { changes_max: 10, bytes_max: 1_000 };
     let interval = Interval { after: Timestamp(1), upto: Timestamp(9) };

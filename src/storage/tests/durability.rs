@@ -230,7 +230,8 @@ fn a_crash_during_a_snapshot_install_leaves_either_the_old_or_the_new_data() {
     let shorter = fs::metadata(manifest(before.path())).unwrap().len();
     let longer = fs::metadata(manifest(after.path())).unwrap().len();
     assert!(longer > shorter);
-    let (mut old_count, mut new_count) = (0, 0);
+    let mut old_count = 0;
+    let mut new_count = 0;
     for length in (shorter..longer).step_by(7).chain([longer]) {
         let cut = copy_of(after.path());
         // Restore the old mark: only a finished sync raises the mark, and this crash comes before the install's own

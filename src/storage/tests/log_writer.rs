@@ -149,7 +149,8 @@ impl Asker {
 
     fn ask(&mut self, group: u64, change: LogChange) -> u32 {
         self.asked += 1;
-        let (number, answers) = (self.asked, self.answers.clone());
+        let number = self.asked;
+        let answers = self.answers.clone();
         let done = Box::new(move |result| {
             let _ = answers.send((number, result));
         });

@@ -40,7 +40,8 @@ fn range(table: u32) -> (Bytes, Bytes) {
 /// Writes each value as a log entry and as a version, as a node does.
 fn write(store: &Rocks, table: u32, numbers: std::ops::Range<u64>) {
     for number in numbers {
-        let (mut batch, value) = (Batch::new(), value(number));
+        let mut batch = Batch::new();
+        let value = value(number);
         batch.put(Family::Log, log_keys::entry(ShardId(u64::from(table)), number + 1), value.clone());
         batch.put(Family::Data, data_key(table, number), value);
         store.write(batch).unwrap();
@@ -124,7 +125,8 @@ fn an_idle_store_frees_the_disk_space_of_a_removed_table() {
     let directory = tempfile::tempdir().unwrap();
     let store = three_tables(directory.path());
     let full = size(directory.path());
-    let (data, log) = (neighbours(&store), dump_all(&*store, Family::Log));
+    let data = neighbours(&store);
+    let log = dump_all(&*store, Family::Log);
     assert!(full > 80 * MIB, "{full}");
 
     store.erase(erasure(2)).unwrap();
@@ -150,7 +152,8 @@ fn reclaiming_disk_space_keeps_the_data_of_a_newly_created_replica() {
     let store = three_tables(directory.path());
     store.erase(erasure(2)).unwrap();
     write(&store, 2, 5..15);
-    let (data, log) = (dump_all(&*store, Family::Data), dump_all(&*store, Family::Log));
+    let data = dump_all(&*store, Family::Data);
+    let log = dump_all(&*store, Family::Log);
     // The list of unowned ranges may be older than the new replica, so it still contains the range of that replica.
     store.reclaim(&vec![range(2)], true).unwrap();
     assert_eq!((dump_all(&*store, Family::Data), dump_all(&*store, Family::Log)), (data.clone(), log.clone()));

@@ -56,7 +56,8 @@ fn compaction_keeps_the_expired_values_that_views_need_until_they_are_deleted() 
         }
         put(&*engine, b'c', &deletion(9));
         put(&*engine, b'd', &deletion(11));
-        let (history, keeps_expired_after) = (Timestamp::from_millis(10), Some(Timestamp::from_millis(4)));
+        let history = Timestamp::from_millis(10);
+        let keeps_expired_after = Some(Timestamp::from_millis(4));
         let horizon = Horizon { history, outcomes_before_ms: 0, keeps_expired_after };
         engine.horizons().set_horizon(&encoded(b""), &encoded(&[0xFE]), horizon);
         engine.compact(ALL.0, ALL.1).unwrap();

@@ -101,8 +101,10 @@ fn paged(
     reverse: bool,
     limits: ScanLimits,
 ) -> (Vec<(Bytes, Version)>, u64) {
-    let (mut start, mut end) = (encoded(&[from]), encoded(&[to]));
-    let (mut rows, mut count) = (Vec::new(), 0);
+    let mut start = encoded(&[from]);
+    let mut end = encoded(&[to]);
+    let mut rows = Vec::new();
+    let mut count = 0;
     for _ in 0..100 {
         let page = mvcc::scan(engine, &start, &end, Timestamp(at), now_ms, reverse, limits).unwrap();
         assert!(page.count <= limits.rows_max as u64);
@@ -175,7 +177,8 @@ fn a_scan_over_many_deleted_keys_ends_early_and_can_continue() {
     put(&*engine, &[0xFF], &value(1, "last"));
     put(&*engine, &[], &value(1, "first"));
     for reverse in [false, true] {
-        let (start, end) = (encoded(&[]), encoded(&[0xFF, 0xFF]));
+        let start = encoded(&[]);
+        let end = encoded(&[0xFF, 0xFF]);
         let page = mvcc::scan(&*engine, &start, &end, Timestamp(5), 0, reverse, ALL).unwrap();
         assert_eq!(page.count, 1, "only the first in scan order");
         let next = page.next.unwrap();

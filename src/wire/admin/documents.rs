@@ -165,7 +165,8 @@ mod tests {
 
     #[test]
     fn reports_on_source_documents_survive_encoding_and_decoding() {
-        let (table, key) = ("orders".to_owned(), "o-1".into());
+        let table = "orders".to_owned();
+        let key = "o-1".into();
         let lacking = |field: &str, nearest: Option<&str>| LackingField {
             table: "orders".to_owned(),
             field: field.to_owned(),

@@ -206,7 +206,8 @@ impl TryFrom<v1::LinkInfo> for LinkReport {
     type Error = Error;
 
     fn try_from(info: v1::LinkInfo) -> Result<LinkReport> {
-        let (kind, name) = (info.kind().try_into().ok(), info.name);
+        let kind = info.kind().try_into().ok();
+        let name = info.name;
         let too_new =
             |error| Error::invalid(format!("the link '{name}' cannot be read ({error}): upgrade this client"));
         let definition = if info.full_definition.is_empty() { &info.definition } else { &info.full_definition };
@@ -238,11 +239,11 @@ mod tests {
 
     #[test]
     fn a_link_report_survives_the_wire() {
-        let (link, requests) = (
-            parse(VALID).expect("valid"),
-            LinkRequests { sweeps: 1, retries: 2, resumes: 3, verifies: 4, alterations: 5, dismissals: 6 },
-        );
-        let (id, table, keep_from) = (LinkId(u64::MAX), TableId(4), Timestamp(5));
+        let link = parse(VALID).expect("valid");
+        let requests = LinkRequests { sweeps: 1, retries: 2, resumes: 3, verifies: 4, alterations: 5, dismissals: 6 };
+        let id = LinkId(u64::MAX);
+        let table = TableId(4);
+        let keep_from = Timestamp(5);
         let row = LinkRow {
             id,
             link,

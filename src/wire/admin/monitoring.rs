@@ -57,7 +57,8 @@ pub struct SlowCalls {
 impl From<SlowCall> for v1::SlowCall {
     fn from(call: SlowCall) -> v1::SlowCall {
         let SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace } = call;
-        let (node, shard) = (node.0, shard.map(|shard| shard.0));
+        let node = node.0;
+        let shard = shard.map(|shard| shard.0);
         let waits = waits.into_iter().map(|(name, took_us)| v1::CallWait { name, took_us }).collect();
         let rest = v1::SlowCall::default();
         v1::SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace, ..rest }
@@ -67,7 +68,8 @@ impl From<SlowCall> for v1::SlowCall {
 impl From<v1::SlowCall> for SlowCall {
     fn from(call: v1::SlowCall) -> SlowCall {
         let v1::SlowCall { time_ms, method, table, forwarded, took_us, failure, problem, trace, .. } = call;
-        let (node, shard) = (NodeId(call.node), call.shard.map(ShardId));
+        let node = NodeId(call.node);
+        let shard = call.shard.map(ShardId);
         let waits = call.waits.into_iter().map(|wait| (wait.name, wait.took_us)).collect();
         SlowCall { time_ms, node, method, table, shard, forwarded, took_us, waits, failure, problem, trace }
     }

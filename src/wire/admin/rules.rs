@@ -209,7 +209,8 @@ impl From<Allowance> for v1::CheckResponse {
         let Allowance { allowed, remaining, retry_after, rule, limit, known } = allowance;
         // Rounded up, so that the caller does not ask too early.
         let millis = |wait: Duration| u64::try_from(wait.as_micros().div_ceil(1_000)).unwrap_or(u64::MAX).max(1);
-        let (rule, limit) = (rule.unwrap_or_default(), limit.map(String::from).unwrap_or_default());
+        let rule = rule.unwrap_or_default();
+        let limit = limit.map(String::from).unwrap_or_default();
         v1::CheckResponse { allowed, remaining, retry_after_ms: retry_after.map(millis), rule, limit, known }
     }
 }
@@ -217,8 +218,8 @@ impl From<Allowance> for v1::CheckResponse {
 impl From<v1::CheckResponse> for Allowance {
     fn from(response: v1::CheckResponse) -> Allowance {
         let v1::CheckResponse { allowed, remaining, retry_after_ms, rule, limit, known } = response;
-        let (retry_after, rule) =
-            (retry_after_ms.map(Duration::from_millis), Some(rule).filter(|rule| !rule.is_empty()));
+        let retry_after = retry_after_ms.map(Duration::from_millis);
+        let rule = Some(rule).filter(|rule| !rule.is_empty());
         Allowance { allowed, remaining, retry_after, rule, limit: limit.parse().ok(), known }
     }
 }

@@ -59,7 +59,8 @@ impl SlowEntry {
 
     /// Removes the details.
     pub fn hide(&mut self) {
-        (self.details, self.hidden) = (SlowDetails::default(), true);
+        self.details = SlowDetails::default();
+        self.hidden = true;
     }
 }
 
@@ -104,7 +105,8 @@ impl SlowFilter {
     }
 
     fn matches(&self, entry: &SlowEntry) -> bool {
-        let (call, details) = (&entry.call, &entry.details);
+        let call = &entry.call;
+        let details = &entry.details;
         let is = |wanted: &Option<String>, found: Option<&str>| wanted.is_none() || wanted.as_deref() == found;
         Duration::from_micros(call.took_us) >= self.at_least
             && self.node.is_none_or(|node| node == call.node)
@@ -160,7 +162,8 @@ impl SlowReport {
     pub fn of(mut calls: Vec<SlowEntry>, missing: Vec<NodeId>, filter: &SlowFilter) -> SlowReport {
         calls.retain(|entry| filter.matches(entry));
         calls.sort_by_key(|entry| Reverse(entry.call.time_ms));
-        let (groups, matching) = (groups(&calls), u32::try_from(calls.len()).unwrap_or(u32::MAX));
+        let groups = groups(&calls);
+        let matching = u32::try_from(calls.len()).unwrap_or(u32::MAX);
         calls.truncate(if filter.limit == 0 { REPORTED_MAX } else { REPORTED_MAX.min(filter.limit as usize) });
         SlowReport { calls, groups, matching, missing }
     }
@@ -216,7 +219,10 @@ impl From<SlowEntry> for v1::SlowCall {
 
 impl From<v1::SlowCall> for SlowEntry {
     fn from(mut call: v1::SlowCall) -> SlowEntry {
-        let (caller, address, user, key) = (call.caller.take(), call.address.take(), call.user.take(), call.key.take());
+        let caller = call.caller.take();
+        let address = call.address.take();
+        let user = call.user.take();
+        let key = call.key.take();
         let details = SlowDetails { caller, address, user, key, keys: call.keys };
         SlowEntry { details, hidden: call.hidden, call: call.into() }
     }
@@ -268,8 +274,10 @@ mod tests {
             problem: (number == 1).then(|| "DISK_SLOW".to_owned()),
             ..SlowCall::default()
         };
-        let (caller, address) = (Some(of(&["shop", "mailer"])), Some(format!("10.0.0.{number}")));
-        let (user, key) = (Some(of(&["ana", "bo", "cy"])), Some(format!("k-{number}")));
+        let caller = Some(of(&["shop", "mailer"]));
+        let address = Some(format!("10.0.0.{number}"));
+        let user = Some(of(&["ana", "bo", "cy"]));
+        let key = Some(format!("k-{number}"));
         SlowEntry::new(call, SlowDetails { caller, address, user, key, keys: 1 })
     }
 
@@ -318,7 +326,8 @@ mod tests {
 
     #[test]
     fn nodes_of_older_releases_exchange_entries_without_details() {
-        let (new, old) = (serde_json::json!(entry(1)), serde_json::json!(entry(1).call));
+        let new = serde_json::json!(entry(1));
+        let old = serde_json::json!(entry(1).call);
         assert_eq!(serde_json::from_value::<SlowEntry>(new.clone()).expect("an entry"), entry(1));
         assert_eq!(serde_json::from_value::<SlowCall>(new).expect("a call"), entry(1).call);
         let read: SlowEntry = serde_json::from_value(old).expect("an entry");

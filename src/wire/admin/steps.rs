@@ -94,10 +94,13 @@ pub fn rule_definition(rule: &Rule) -> Value {
         Rule { planned: None, tripped: None, overruled: false, afterwards: None, used_bytes: None, ..rule.clone() };
     own.on |= rule.tripped.is_some();
     if let Some(planned) = &rule.planned {
-        (own.on, own.off_until_ms) = (planned.was_on, planned.was_off_until_ms);
+        own.on = planned.was_on;
+        own.off_until_ms = planned.was_off_until_ms;
     }
     if let Some(plan) = &mut own.plan {
-        (own.on, own.until_ms, plan.since_ms) = (false, None, None);
+        own.on = false;
+        own.until_ms = None;
+        plan.since_ms = None;
     }
     json!(own)
 }

@@ -97,13 +97,16 @@ pub fn finish_exchange(directory: &Directory, carrier: ShardId, epoch: Epoch, do
         let mut shard =
             ShardDescriptor { epoch: next(intent.sealed), merging_into: None, ..ShardDescriptor::clone(shard) };
         if done {
-            (shard.carrier, shard.replicas) = (Some(carrier), Vec::new());
+            shard.carrier = Some(carrier);
+            shard.replicas = Vec::new();
         }
         put(&mut draft, shard);
     }
     for (shard, replicas) in intent.leaving.iter().filter(|_| done) {
         let Some(guest) = directory.shard(*shard) else { continue };
-        let (epoch, generation, replicas) = (next(guest.epoch), guest.generation + 1, replicas.clone());
+        let epoch = next(guest.epoch);
+        let generation = guest.generation + 1;
+        let replicas = replicas.clone();
         put(
             &mut draft,
             ShardDescriptor { epoch, generation, replicas, carrier: None, ..ShardDescriptor::clone(guest) },

@@ -172,7 +172,8 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
         let role = mirror.role.in_words();
         return Err(Error::invalid(format!("this cluster is {role}, so its links do not run: use the primary")));
     }
-    let (key, mut draft) = (RowKey::Link(name.to_owned()), Draft::new(directory));
+    let key = RowKey::Link(name.to_owned());
+    let mut draft = Draft::new(directory);
     match action {
         LinkAction::Pause if row.paused => return Ok(None),
         LinkAction::Verify if row.link.sql_tables().is_none() => {

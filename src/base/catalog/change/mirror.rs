@@ -28,7 +28,8 @@ pub fn change_mirror(
     facts: MirrorFacts,
 ) -> Result<(Option<MirrorRow>, Option<Write>)> {
     directory.level().level.require(Level::MIRROR, "mirrors")?;
-    let (row, mut draft) = (directory.mirror(), Draft::new(directory));
+    let row = directory.mirror();
+    let mut draft = Draft::new(directory);
     let mut next = change.apply(row, seen, facts)?;
     if let Some(next) = &mut next {
         next.drops.retain(|&table| directory.table(table).is_some());

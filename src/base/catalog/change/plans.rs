@@ -86,8 +86,10 @@ pub enum PlanOutcome {
 pub fn change_plans(directory: &Directory, change: &PlanChange, now_ms: u64) -> Result<(PlanOutcome, Option<Write>)> {
     directory.level().level.require(Level::APPROVALS, "approvals")?;
     let stored = directory.approvals();
-    let (mut draft, mut plans) = (Draft::new(directory), directory.plans(now_ms));
-    let (mut on, mut outcome) = (stored.on, PlanOutcome::Done);
+    let mut draft = Draft::new(directory);
+    let mut plans = directory.plans(now_ms);
+    let mut on = stored.on;
+    let mut outcome = PlanOutcome::Done;
     match change {
         PlanChange::Require(true) => {
             check_two_can_approve(directory, now_ms)?;
@@ -192,7 +194,8 @@ fn approve(current: &mut CurrentPlan<'_>, user: &str) -> Result<()> {
 }
 
 fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) -> Result<PlanOutcome> {
-    let (mut cause, mut refusal) = ("this change needs approval".to_owned(), None);
+    let mut cause = "this change needs approval".to_owned();
+    let mut refusal = None;
     for current in plans.iter_mut().filter(|one| one.plan.proposer == *proposer && one.plan.steps.contains(step)) {
         let id = current.id;
         let Some((at, _)) = current.unused().find(|(_, unused)| *unused == step) else {

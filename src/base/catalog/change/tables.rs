@@ -101,7 +101,8 @@ pub fn create_table(
     let former = if request.empties { Some(droppable(directory, &request.name)?) } else { None };
     if former.is_none() && directory.name_is_taken(&request.name) {
         if let Some(former) = request.view.as_ref().and_then(|view| directory.descriptor(view.replaces?)) {
-            let (former, name) = (&former.name, &request.name);
+            let former = &former.name;
+            let name = &request.name;
             let text =
                 format!("{former} is being replaced already: wait until {name} has taken its place, or drop {name}");
             return Err(Error::new(Reason::TableExists, text));
@@ -235,7 +236,8 @@ pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(Stri
     let Some(view) = &mut descriptor.view else {
         return Err(Error::invalid(format!("{} is a table, not a view", descriptor.name)));
     };
-    (view.ready, view.rebuilding) = (true, false);
+    view.ready = true;
+    view.rebuilding = false;
     let former = view.replaces.take();
     let mut draft = Draft::new(directory);
     let wanted = descriptor.name.strip_suffix(NEXT).unwrap_or(&descriptor.name).to_owned();
@@ -292,7 +294,8 @@ pub fn change_view(
 /// Creates the replicas of a new shard on these nodes, voters first. The list keeps this order, because a replacement
 /// takes the position of the replica that it replaces.
 fn found_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], request: &NewTable) -> Result<Vec<ReplicaDescriptor>> {
-    let (voters, learners) = (request.replication as usize, request.read_replicas as usize);
+    let voters = request.replication as usize;
+    let learners = request.read_replicas as usize;
     if nodes.len() != voters + learners {
         let text = format!("placement chose {} nodes for {voters} voters and {learners} learners", nodes.len());
         return Err(Error::internal(text));

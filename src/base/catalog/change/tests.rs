@@ -262,7 +262,8 @@ impl goldenscript::Runner for Script {
             "off" => abandon_merge(&directory, ShardId(next()?.parse()?), Epoch(next()?.parse()?)),
             "halves" => finish_split(&directory, ShardId(next()?.parse()?), Epoch(next()?.parse()?)),
             "replace" => {
-                let (shard, replica) = (ShardId(next()?.parse()?), ReplicaId(next()?.parse()?));
+                let shard = ShardId(next()?.parse()?);
+                let replica = ReplicaId(next()?.parse()?);
                 let to = NodeId(args.take_key("to").ok_or("to?")?.parse()?);
                 move_replica(&directory, shard, replica, to).map(|(_, write)| Some(write))
             }
@@ -279,7 +280,8 @@ impl goldenscript::Runner for Script {
             }
             "knows" => check_level(&directory, Level(next()?.parse()?)).map(|()| None),
             "hold" => {
-                let (place, from) = (next()?.to_owned(), Timestamp(next()?.parse()?));
+                let place = next()?.to_owned();
+                let from = Timestamp(next()?.parse()?);
                 let tables = directory.tables().map(|table| table.descriptor.id).filter(|id| *id != TableId::SYSTEM);
                 let hold = HoldRow { tables: tables.collect(), from, until_ms: 1_000, awaits_next: false };
                 let now_ms = args.take_key("now").unwrap_or("0").parse()?;
@@ -702,7 +704,8 @@ fn tables_exchange_their_names_in_one_write_and_views_keep_their_sources() {
         model.write(&created.write).expect("applied");
         created.table.id
     };
-    let (a, b) = (create(&mut model, table("a", 1, 1)), create(&mut model, table("b", 1, 1)));
+    let a = create(&mut model, table("a", 1, 1));
+    let b = create(&mut model, table("b", 1, 1));
     let definition = |name: &str, first: &str, second: &str| {
         serde_json::json!({"name": name, "sources": [{"table": first}, {"table": second}]}).to_string()
     };

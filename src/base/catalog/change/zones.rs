@@ -149,7 +149,8 @@ fn check_exists(directory: &Directory, site: &Site) -> Result<()> {
             Err(Error::invalid("no node has a zone: start the nodes with --zone NAME"))
         }
         Site::Zone(name) => {
-            let (name, zones) = (name.escape_debug().to_string(), Vec::from_iter(zones).join(", "));
+            let name = name.escape_debug().to_string();
+            let zones = Vec::from_iter(zones).join(", ");
             Err(Error::invalid(format!("no node is in the zone '{name:.64}': choose one of {zones}")))
         }
     }

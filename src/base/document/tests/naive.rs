@@ -125,7 +125,8 @@ impl<'a> Container<'a> {
             return None;
         }
         let close = json.len() - 1;
-        let (mut members, mut start) = (Vec::new(), 1);
+        let mut members = Vec::new();
+        let mut start = 1;
         if scan::blank_end(json, start) == close {
             return Some(Container { is_object, members, end: json.get(start..close)? });
         }
@@ -139,7 +140,8 @@ impl<'a> Container<'a> {
             }
             let value_end = scan::value_end(json, at, DEPTH_MAX)?;
             let next = scan::blank_end(json, value_end);
-            let (before, blank) = (Cow::Borrowed(json.get(start..at)?), json.get(value_end..next)?);
+            let before = Cow::Borrowed(json.get(start..at)?);
+            let blank = json.get(value_end..next)?;
             let value = Node::Written(Cow::Borrowed(json.get(at..value_end)?));
             if next == close {
                 members.push(Member { name, before, value, after: &[] });
@@ -170,7 +172,8 @@ impl<'a> Container<'a> {
         if self.is_object && position == self.members.len() {
             let mut before = scan::encode_string(step);
             before.push(b':');
-            let (name, value) = (Cow::Owned(step.as_bytes().to_vec()), Node::Written(Cow::Borrowed(initial)));
+            let name = Cow::Owned(step.as_bytes().to_vec());
+            let value = Node::Written(Cow::Borrowed(initial));
             self.members.push(Member { name, before: Cow::Owned(before), value, after: &[] });
         }
         self.members.get_mut(position).map(|member| &mut member.value)

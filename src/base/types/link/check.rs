@@ -145,7 +145,8 @@ impl Link {
 
     /// Checks that the link has the fields of its sort, and no others.
     fn check_form(&self) -> Result<()> {
-        let (Form { name, required, optional }, Link { from, to, .. }) = (self.form()?, self);
+        let Form { name, required, optional } = self.form()?;
+        let Link { from, to, .. } = self;
         for (field, is_set) in [
             ("from.tables", from.tables.is_some()),
             ("from.topic", from.topic.is_some()),
@@ -239,6 +240,7 @@ fn check_duration(field: &str, text: Option<&str>, allowed_ms: RangeInclusive<u6
     if u64::try_from(duration.as_millis()).is_ok_and(|ms| allowed_ms.contains(&ms)) {
         return Ok(());
     }
-    let (least, most) = (show_duration_ms(*allowed_ms.start()), show_duration_ms(*allowed_ms.end()));
+    let least = show_duration_ms(*allowed_ms.start());
+    let most = show_duration_ms(*allowed_ms.end());
     Err(Error::invalid(format!("`{field}` must lie between {least} and {most}")))
 }

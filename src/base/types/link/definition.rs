@@ -218,7 +218,8 @@ impl Link {
         }
 
         let object = self.sql_tables().or(self.topic()).map(|name| format!("/{name}")).unwrap_or_default();
-        let (own, other) = (self.table().to_owned(), self.connections().join(",") + &object);
+        let own = self.table().to_owned();
+        let other = self.connections().join(",") + &object;
         if self.is_source() { [other, own] } else { [own, other] }
     }
 

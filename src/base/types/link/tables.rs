@@ -69,7 +69,8 @@ impl SourceTable {
         if pattern.len() > PATTERN_BYTES_MAX {
             return Err(Error::invalid(format!("use at most {PATTERN_BYTES_MAX} bytes")));
         }
-        let (mut names, mut rest) = (vec![String::new()], pattern);
+        let mut names = vec![String::new()];
+        let mut rest = pattern;
         while let Some((before, after)) = rest.split_once('{') {
             let (group, after) = after.split_once('}').ok_or_else(wrong_group)?;
             let choices = choices(group, count_max / names.len())?;

@@ -64,7 +64,10 @@ fn a_key_names_its_link() {
 
 #[test]
 fn an_old_status_adds_to_the_lag_and_means_that_no_runner_works() {
-    let (id, table, requests, keep_from) = (LinkId(1), TableId(1), LinkRequests::default(), Timestamp::ZERO);
+    let id = LinkId(1);
+    let table = TableId(1);
+    let requests = LinkRequests::default();
+    let keep_from = Timestamp::ZERO;
     let row = LinkRow { id, link: link(), kind: None, table, created_ms: 0, paused: false, requests, keep_from };
     let status = LinkStatus { state: LinkState::Following, lag_ms: 500, ..LinkStatus::default() };
     let mut report = LinkReport { name: "out".into(), row, status, status_age_ms: 1_500 };
@@ -87,7 +90,8 @@ fn smallest() -> [Value; 5] {
 }
 
 fn with(sort: usize, field: &str, value: impl Into<Value>) -> Link {
-    let (mut link, (end, field)) = (smallest()[sort].take(), field.split_once('.').unwrap());
+    let mut link = smallest()[sort].take();
+    let (end, field) = field.split_once('.').unwrap();
     link[end][field] = value.into();
     serde_json::from_value(link).unwrap()
 }

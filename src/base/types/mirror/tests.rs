@@ -110,9 +110,12 @@ impl Pair {
 
 #[test]
 fn two_clusters_never_accept_writes_unless_a_promotion_says_so() {
-    let (mut taken, mut double_writers, mut last_term) = (BTreeSet::new(), 0, 0);
+    let mut taken = BTreeSet::new();
+    let mut double_writers = 0;
+    let mut last_term = 0;
     for seed in 0..400_u64 {
-        let (mut pair, mut state) = (Pair::new(), seed);
+        let mut pair = Pair::new();
+        let mut state = seed;
         let mut below = |bound: usize| {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
             (state >> 33) as usize % bound
@@ -215,7 +218,8 @@ fn impossible_pairs_are_refused_with_the_next_step() {
     pair.refuses(WEST, Connect("a\n".into()), "printable");
     pair.refuses(EAST, Discard, "is the primary");
     pair.refuses(EAST, Supersede(MirrorRow { term: 2, ..pair.row(EAST) }.into()), "not the peer");
-    let (row, facts) = (pair.row(WEST), MirrorFacts { cluster: id(WEST), now_ms: 0, random: 0, has_cut: false });
+    let row = pair.row(WEST);
+    let facts = MirrorFacts { cluster: id(WEST), now_ms: 0, random: 0, has_cut: false };
     assert!(Promote.apply(Some(&row), row.link, facts).expect_err("no cut").message.contains("no cut yet"));
 
     let mut unpaired = Pair::default();

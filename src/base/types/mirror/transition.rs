@@ -54,8 +54,10 @@ impl MirrorChange {
             _ => {
                 let mut next = self.next_row(row, facts)?;
                 if next.role != row.role {
-                    (next.link, next.previous_link) = (LinkId(facts.random), Some(row.link));
-                    (next.since_ms, next.switch_requested_ms) = (facts.now_ms, None);
+                    next.link = LinkId(facts.random);
+                    next.previous_link = Some(row.link);
+                    next.since_ms = facts.now_ms;
+                    next.switch_requested_ms = None;
                 }
                 Ok(Some(next))
             }
@@ -72,7 +74,8 @@ impl MirrorChange {
     }
 
     fn first_row(&self, facts: MirrorFacts) -> Result<Option<MirrorRow>> {
-        let (link, keep_from) = (LinkId(facts.random), MirrorRow::with_margin(Timestamp::from_millis(facts.now_ms)));
+        let link = LinkId(facts.random);
+        let keep_from = MirrorRow::with_margin(Timestamp::from_millis(facts.now_ms));
         let new = MirrorRow { term: 1, since_ms: facts.now_ms, link, keep_from, ..MirrorRow::default() };
         match *self {
             MirrorChange::Create { ref connection, hold_ms } => {
@@ -135,7 +138,8 @@ impl MirrorChange {
             (Self::RequestSwitch(number), Mirror) => {
                 if *number > row.switches && row.switch_requested_ms.is_none() {
                     next.switches += 1;
-                    (next.switch_requested_ms, next.switch_error) = (Some(facts.now_ms), None);
+                    next.switch_requested_ms = Some(facts.now_ms);
+                    next.switch_error = None;
                 }
             }
             (Self::EndSwitch { number, error }, Mirror) => {
@@ -148,7 +152,9 @@ impl MirrorChange {
                 let requests = peer.role == Mirror && peer.term == row.term && peer.switch_requested_ms.is_some();
                 require(requests, "the mirror has requested no switch: run `trivet mirror switch` there")?;
                 require(peer.switches > row.switches, "the switch was cancelled on the primary: request it again")?;
-                (next.role, next.switches, next.peer_may_write) = (HandingOver, peer.switches, false);
+                next.role = HandingOver;
+                next.switches = peer.switches;
+                next.peer_may_write = false;
             }
             (Self::Cancel, HandingOver) => next.role = Primary,
             // The peer has stored the cut after this role began, and accepts writes only after that.

@@ -55,7 +55,8 @@ impl From<Stored> for Matches {
         if verb.is_empty() && !action.is_empty() {
             verb.push(Verb::Check);
         }
-        let (mut address, mut network) = (Vec::new(), Vec::<IpNet>::new());
+        let mut address = Vec::new();
+        let mut network = Vec::<IpNet>::new();
         for source in sources {
             match source {
                 Source::Single(single) => address.push(single),

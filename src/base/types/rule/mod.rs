@@ -280,7 +280,9 @@ impl Rule {
 
         if let Some(plan) = &mut self.plan {
             if let Some(before) = old.plan.as_ref().filter(|_| !self.on) {
-                (self.on, self.until_ms, plan.since_ms) = (old.on, old.until_ms, before.since_ms);
+                self.on = old.on;
+                self.until_ms = old.until_ms;
+                plan.since_ms = before.since_ms;
             }
             return self;
         }
@@ -290,7 +292,8 @@ impl Rule {
         if let Some(Planned { plans, .. }) = &old.planned {
             self.planned = Some(Planned { plans: plans.clone(), ..Planned::of(&self) });
         } else if self.on && self.auto_off.is_some() {
-            (self.on, self.tripped) = (old.tripped.is_none(), old.tripped.clone());
+            self.on = old.tripped.is_none();
+            self.tripped = old.tripped.clone();
             self.overruled |= old.overruled;
         }
         self

@@ -96,7 +96,9 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
             plan.since_ms.get_or_insert(now_ms);
             in_force.insert(name.clone(), (plan.clone(), begins));
         } else {
-            (rule.on, rule.until_ms, plan.since_ms) = (false, None, None);
+            rule.on = false;
+            rule.until_ms = None;
+            plan.since_ms = None;
         }
     }
     for (name, rule) in rules.iter_mut().filter(|(_, rule)| rule.plan.is_none()) {
@@ -111,10 +113,14 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
             }
         }
         if let Some((last, _)) = planned.plans.last().and_then(|last| in_force.get(last)) {
-            (rule.on, rule.off_until_ms, rule.tripped, rule.overruled) = (last.on.contains(name), None, None, false);
+            rule.on = last.on.contains(name);
+            rule.off_until_ms = None;
+            rule.tripped = None;
+            rule.overruled = false;
             rule.planned = Some(planned);
         } else if was_planned {
-            (rule.on, rule.off_until_ms) = (planned.was_on, planned.was_off_until_ms);
+            rule.on = planned.was_on;
+            rule.off_until_ms = planned.was_off_until_ms;
         }
     }
     Ok(())
@@ -164,19 +170,22 @@ mod tests {
     fn a_switch_follows_the_newest_operator_or_plan_that_is_still_on() {
         let defined = rules(DEFINED);
         for seed in 0..200 {
-            let (mut random, mut stored) = (StdRng::seed_from_u64(seed), defined.clone());
+            let mut random = StdRng::seed_from_u64(seed);
+            let mut stored = defined.clone();
             let mut commands: Vec<(&str, bool, Option<u64>)> =
                 vec![("a", true, None), ("b", false, None), ("c", true, None)];
             for now_ms in 1..40 {
                 let before = stored.clone();
-                let (name, on) = (["a", "b", "c", "p", "q"][random.random_range(0..5_usize)], random.random_bool(0.6));
+                let name = ["a", "b", "c", "p", "q"][random.random_range(0..5_usize)];
+                let on = random.random_bool(0.6);
                 let rule = stored.get_mut(name).expect("defined");
                 if rule.plan.is_some() && random.random_bool(0.2) {
                     *rule = defined[name].clone().replacing(rule);
                 } else {
                     let until_ms = (rule.plan.is_some() && on && random.random_bool(0.3)).then_some(now_ms + 3);
                     rule.overrule(on);
-                    (rule.on, rule.until_ms) = (on, until_ms);
+                    rule.on = on;
+                    rule.until_ms = until_ms;
                     commands.retain(|(known, ..)| *known != name);
                     commands.push((name, on, until_ms));
                 }

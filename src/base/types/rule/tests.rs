@@ -160,7 +160,8 @@ fn ranges_cover_the_same_addresses_as_a_comparison_of_their_bits() {
 
 #[test]
 fn rules_for_actions_and_rules_for_tables_never_concern_the_same_call() {
-    let (logins, all) = (rule(r#"{"match": {"action": "login"}, "limit": "1/s"}"#), rule(r#"{"limit": "1/s"}"#));
+    let logins = rule(r#"{"match": {"action": "login"}, "limit": "1/s"}"#);
+    let all = rule(r#"{"limit": "1/s"}"#);
     assert_eq!(logins.check("logins"), Ok(()));
     let concerned = |name, verb| [&logins, &all].map(|rule| rule.concerns("r", &call(name, verb, None), 0));
     assert_eq!(concerned("login", Verb::Check), [true, false]);

@@ -160,7 +160,9 @@ fn apply(args: &Apply, global: &Global) -> Ended {
         let changes: Vec<_> = changes
             .iter()
             .map(|change| {
-                let (shard, from, to) = (change.shard.0, change.from.0, change.to.0);
+                let shard = change.shard.0;
+                let from = change.from.0;
+                let to = change.to.0;
                 serde_json::json!({"shard": shard, "from": from, "to": to, "keeps_data": change.heir})
             })
             .collect();

@@ -23,7 +23,9 @@ fn shards(count: usize) -> String {
 /// The report of a plan.
 pub fn recovery_plan(plan: &Plan) -> String {
     let of = |fate: Fate| plan.shards.iter().filter(move |shard| shard.fate == fate).collect::<Vec<_>>();
-    let (healthy, recovered, gone) = (of(Fate::Healthy), of(Fate::Recovered), of(Fate::Gone));
+    let healthy = of(Fate::Healthy);
+    let recovered = of(Fate::Recovered);
+    let gone = of(Fate::Gone);
     let lost = nodes(plan.recovery.lost.iter().map(|lost| lost.node.0));
     let here = nodes(plan.nodes.iter().map(|node| node.node.0));
     let s = if plan.nodes.len() == 1 { "s" } else { "" };

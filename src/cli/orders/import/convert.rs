@@ -78,7 +78,8 @@ impl Converter {
 
     /// Whether the record is an item, and not a whole order.
     pub fn is_item(&self, record: &Record<'_>) -> bool {
-        let (list, product) = (&self.mapping.order["items"], &self.mapping.item["product_id"]);
+        let list = &self.mapping.order["items"];
+        let product = &self.mapping.item["product_id"];
         let has_list = list.is_mapped || (!self.is_csv && record.value("items", list).is_some());
         !has_list && (record.value("product_id", product).is_some() || product.default.is_some())
     }

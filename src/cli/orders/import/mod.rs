@@ -208,7 +208,8 @@ pub async fn run(args: Import, global: &Global) -> Ended {
 async fn dry_run(args: &Import, global: &Global) -> Ended {
     let mut reader = Reader::start(args.open()?);
     let mut report = Report::new(args.all_errors);
-    let (mut ids, mut business_keys) = (SeenKeys::default(), SeenKeys::default());
+    let mut ids = SeenKeys::default();
+    let mut business_keys = SeenKeys::default();
     let mut samples = Vec::new();
     let mut items = 0;
     while let Some(mut group) = reader.groups.recv().await {

@@ -145,7 +145,9 @@ impl Source {
         let mut sorted = lines.sorted()?;
         let mut next = sorted.next().transpose()?;
         while let Some((id, line)) = next.as_ref().map(|first| (first.key.clone(), first.line)) {
-            let (mut kept, mut count, mut bytes) = (Vec::new(), 0, 0);
+            let mut kept = Vec::new();
+            let mut count = 0;
+            let mut bytes = 0;
             while let Some(entry) = next.take_if(|entry| entry.key == id) {
                 count += 1;
                 bytes += entry.value.len();

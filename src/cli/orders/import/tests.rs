@@ -214,7 +214,8 @@ impl Sale {
 
 /// The naive model: the document of an order, or the number of its first bad line.
 fn expected_order(id: i64, sales: &[Sale]) -> Result<Value, usize> {
-    let (mut items, mut sum) = (Vec::new(), 0);
+    let mut items = Vec::new();
+    let mut sum = 0;
     for (sale, line) in sales.iter().zip(2..).filter(|(sale, _)| sale.order == id) {
         if sale.quantity == 0 {
             return Err(line);

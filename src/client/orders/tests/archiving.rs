@@ -181,7 +181,9 @@ async fn an_archive_run_continues_at_the_page_token_of_the_previous_one() {
     store.pass_ms(DAY_MS);
     for dry_run in [true, false] {
         let mut params = ArchiveParams { limit: 2, dry_run, ..older_than_a_day() };
-        let (mut moved, mut examined, mut unreadable) = (Vec::new(), 0, 0);
+        let mut moved = Vec::new();
+        let mut examined = 0;
+        let mut unreadable = 0;
         loop {
             let done = archive(&store, &params).await;
             assert!(done.order_ids.len() <= 2);

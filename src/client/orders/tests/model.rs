@@ -63,7 +63,8 @@ async fn stock_and_balance_equal_a_count_of_the_orders_after_any_sequence() {
         let store = Store::shop(START).await;
         let old = store.without_transactions().await;
         for number in 0..STEPS {
-            let (cart, before) = (random(CARTS), store.counts());
+            let cart = random(CARTS);
+            let before = store.counts();
             let id = order_of(&store, cart).await.map(|order| order.order_id);
             if random(4) == 0 {
                 store.fail(random(3) as usize, [Fault::Lost, Fault::Unanswered][random(2) as usize]);
@@ -184,7 +185,8 @@ async fn an_order_equals_a_naive_one_after_any_sequence_of_updates() {
         let id = store.order_moved_through("cart", &[]).await;
         let start = ("awaiting_payment", Status::AwaitingPayment);
         let mut naive = NaiveOrder { place: start, before_refund: start, hundredths: 1_250, tracking: None };
-        let (mut has_steps, mut made) = (false, Vec::new());
+        let mut has_steps = false;
+        let mut made = Vec::new();
 
         for number in 0..STEPS {
             let context = format!("seed {seed}, step {number}");
@@ -213,7 +215,8 @@ async fn an_order_equals_a_naive_one_after_any_sequence_of_updates() {
                     assert!(repeat.expect(&context).body.repeated, "{context}");
                 }
                 _ => {
-                    let (mut update, mut expected) = (Update::new(&id, &context, "shop"), Some(naive));
+                    let mut update = Update::new(&id, &context, "shop");
+                    let mut expected = Some(naive);
                     if random(3) == 0 {
                         let part = 125 * (1 + random(4));
                         (update.refund, expected) = (Amount::of_hundredths(part), naive.refunded(part));

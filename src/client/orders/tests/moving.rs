@@ -174,7 +174,8 @@ fn check_trace(order: &Order) -> std::result::Result<(), TestCaseError> {
             }
         }
         prop_assert!(step.at_ms >= time);
-        (at, time) = (Some(step.to), step.at_ms);
+        at = Some(step.to);
+        time = step.at_ms;
     }
     prop_assert_eq!(at, Some(order.status));
     prop_assert_eq!(time, order.updated_ms);

@@ -35,7 +35,8 @@ fn ids(listed: &Listed) -> Vec<&str> {
 
 /// Reads all pages of a list. Returns the order ids and the number of pages.
 async fn all(store: &Store, mut params: ListParams) -> (Vec<String>, usize) {
-    let (mut found, mut pages) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut pages = 0;
     loop {
         let page = store.orders.list(&params).await.expect("a page").body;
         assert!(page.orders.len() <= params.page_size as usize);

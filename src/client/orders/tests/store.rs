@@ -349,7 +349,8 @@ impl State {
         let keys = self.table(table).keys().filter(|key| within(key)).map(|key| (layout.encode(key), key.clone()));
         let mut keys: Vec<(Bytes, Bytes)> = keys.filter(|(encoded, _)| *encoded >= from).collect();
         keys.sort_unstable();
-        let (mut rows, mut bytes) = (Vec::new(), 0);
+        let mut rows = Vec::new();
+        let mut bytes = 0;
         let mut cursor = None;
         for (next, key) in keys {
             let Some(cell) = self.live(table, &key) else { continue };

@@ -122,7 +122,8 @@ impl Machines {
 /// The final number of shards of a busy table, and how many times more requests they answer than one shard.
 fn growth(place: Machines) -> (usize, f64) {
     let seen = place.run().unwrap_or_else(|fault| panic!("{fault}"));
-    let (first, last) = (seen[0], seen[seen.len() - 1]);
+    let first = seen[0];
+    let last = seen[seen.len() - 1];
     (last.shards, last.answered / first.answered)
 }
 
@@ -163,7 +164,8 @@ fn one_decision_lets_all_nodes_lead_a_part_of_a_busy_table() {
     for (nodes, following) in [3, 4, 5, 7, 9, 12, 16].into_iter().flat_map(|nodes| [(nodes, 0.0), (nodes, 0.25)]) {
         let seen = quotas(nodes, following).run().unwrap_or_else(|fault| panic!("{fault}"));
         assert_eq!(seen[1].leaders as u64, nodes, "{seen:?}");
-        let (times, possible) = (seen[1].answered / seen[0].answered, nodes as f64 / (1.0 + 2.0 * following));
+        let times = seen[1].answered / seen[0].answered;
+        let possible = nodes as f64 / (1.0 + 2.0 * following);
         assert!(times > 0.6 * possible, "{nodes} nodes, {possible} times are possible: {seen:?}");
         assert!(seen[seen.len() - 1].shards as u64 <= 5 * nodes, "{nodes} nodes: {seen:?}");
     }

@@ -42,7 +42,8 @@ pub fn spread_leaders(model: &mut Model<'_>) {
             led[from] > bands[table][from].low && led[to] < bands[table][to].high
         });
         let chain = links.chain(model, |from, to| {
-            let (from, to) = (&model.nodes[from], &model.nodes[to]);
+            let from = &model.nodes[from];
+            let to = &model.nodes[to];
             (2 * from.led).saturating_sub(1) * to.capacity > (2 * to.led + 1) * from.capacity
         });
         if !pass_on(model, chain) {

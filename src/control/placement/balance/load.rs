@@ -177,7 +177,8 @@ fn report(model: &mut Model<'_>, node: usize) {
     if shard.load * LEADING <= excess(model, node) {
         return;
     }
-    let (load, fair) = (model.nodes[node].load, model.lines(node).fair.max(1));
+    let load = model.nodes[node].load;
+    let fair = model.lines(node).fair.max(1);
     model.stuck.push(format!(
         "node {} serves {}.{} times its fair share of requests, and shard {} alone makes {} percent of them, so moving \
          it would only move the load: split it, or look for one hot key",

@@ -104,7 +104,8 @@ mod tests {
         }
         cluster.add_table(1, 1, 3).expect("enough nodes");
         let shard = cluster.shard(ShardId(1));
-        (shard.leader, shard.load) = (Some(NodeId(1)), 3_000);
+        shard.leader = Some(NodeId(1));
+        shard.load = 3_000;
         for (node, (usable, used, idle)) in cluster.picture.nodes.iter_mut().zip(processors) {
             node.processors = Some(Processors { usable, used, idle });
         }

@@ -35,7 +35,8 @@ pub fn fill(parts: &[Participant], total: f64) -> Vec<f64> {
     let above = levels.partition_point(|&level| sum(level) < total);
     let level = match (above.checked_sub(1).map(|below| levels[below]), levels.get(above)) {
         (Some(below), Some(&above)) => {
-            let (low, high) = (sum(below), sum(above));
+            let low = sum(below);
+            let high = sum(above);
             if high > low { below + (above - below) * (total - low) / (high - low) } else { above }
         }
         (None, Some(&level)) | (Some(level), None) => level,

@@ -148,7 +148,8 @@ impl Cluster {
             .filter(|node| node.standing == NodeState::Serving && !node.spare)
             .map(|node| {
                 let part = parts.iter().find(|part| part.node == node.node).expect("every node has a part");
-                let (load, leaders) = (part.replicas.count as u32, part.leaders.count as u32);
+                let load = part.replicas.count as u32;
+                let leaders = part.leaders.count as u32;
                 Candidate { node: node.node, zone: node.zone.clone(), capacity: node.capacity, load, leaders }
             })
             .collect();
@@ -414,7 +415,9 @@ impl Cluster {
         let part = |part: ShareOf| format!("{} of {:.1}", part.count, part.fair);
         if plan.nodes.len() <= 8 {
             for node in &plan.nodes {
-                let (replicas, leaders, load) = (part(node.replicas), part(node.leaders), part(node.load));
+                let replicas = part(node.replicas);
+                let leaders = part(node.leaders);
+                let load = part(node.load);
                 let zone =
                     self.picture.nodes.iter().find(|known| known.node == node.node).map_or("", |known| &known.zone);
                 let _ =

@@ -132,7 +132,8 @@ fn a_node_with_a_fault_gets_no_leaderships_and_one_with_a_full_disk_no_replicas(
     cluster.picture.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
     cluster.add_node(4, "z", 1, false);
     let targets = |faults: Faults| {
-        let (mut leaders, mut replicas) = (BTreeSet::new(), BTreeSet::new());
+        let mut leaders = BTreeSet::new();
+        let mut replicas = BTreeSet::new();
         for step in plan_around(&faults, &cluster.groups, &cluster.picture, &cluster.bounds).steps {
             match step {
                 Step::Transfer { to, .. } => leaders.insert(to.0),
@@ -569,7 +570,8 @@ impl goldenscript::Runner for Script {
                             "drain" => self.cluster.node(which).standing = NodeState::Draining,
                             "wake" => {
                                 let node = self.cluster.node(which);
-                                (node.standing, node.reachable) = (NodeState::Serving, true);
+                                node.standing = NodeState::Serving;
+                                node.reachable = true;
                             }
                             "remove" if kind == "table" => {
                                 self.cluster.picture.shards.retain(|shard| u64::from(shard.table.0) != which);

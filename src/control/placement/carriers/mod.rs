@@ -364,7 +364,8 @@ impl Planner {
                 is_beside && !other.is_taken && other.has_space(one.guests.len(), one.bytes.saturating_mul(2))
             };
             if let Some(other) = fuller.iter_mut().find(takes_all) {
-                (one.is_taken, other.is_taken) = (true, true);
+                one.is_taken = true;
+                other.is_taken = true;
                 plan.steps.push(Step::Leave(one.ids()));
             }
         }

@@ -52,7 +52,8 @@ impl Cluster {
             Step::Join(carrier, shards) => shards.into_iter().for_each(|id| self.shard(id).carrier = Some(carrier)),
             Step::Leave(shards) => shards.into_iter().for_each(|id| {
                 let shard = self.shard(id);
-                (shard.carrier, shard.has_left) = (None, true);
+                shard.carrier = None;
+                shard.has_left = true;
             }),
             Step::Transfer(carrier, to) => {
                 self.carriers

@@ -184,7 +184,8 @@ fn make(stores: &[&Store], nodes: &[u64]) -> trivet_base::types::Result<Plan> {
 /// replica.
 fn two_of_five() -> (Store, Store) {
     let shards = [shard(1, &[1, 2, 3]), shard(2, &[1, 3, 4]), shard(3, &[5, 2, 1, 3, 4]), shard(4, &[3, 4, 5])];
-    let (one, two) = (Store::new(1), Store::new(2));
+    let one = Store::new(1);
+    let two = Store::new(2);
     one.add(&shards[0], &[1, 1])
         .add(&shards[1], &[1, 2, 2])
         .add(&shards[2], &[1, 1, 1, 1])

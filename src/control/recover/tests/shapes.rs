@@ -12,7 +12,8 @@ const SEALED: Epoch = Epoch(2);
 
 /// Two adjacent shards during a merge, as the catalog lists them.
 fn merging(left: &[u64], right: &[u64]) -> [ShardDescriptor; 2] {
-    let (mut one, mut other) = (shard(LEFT.0, left), shard(RIGHT.0, right));
+    let mut one = shard(LEFT.0, left);
+    let mut other = shard(RIGHT.0, right);
     one.merge = Some(MergeIntent { right: RIGHT, sealed: SEALED });
     other.merging_into = Some(LEFT);
     [one, other]
@@ -85,7 +86,8 @@ impl Store {
 }
 
 fn seal(state: &mut State) {
-    (state.epoch, state.sealed_for) = (SEALED, Some(LEFT));
+    state.epoch = SEALED;
+    state.sealed_for = Some(LEFT);
 }
 
 fn fates(plan: &Plan) -> Vec<(u64, Fate)> {
@@ -186,7 +188,8 @@ fn recovery_aborts_a_merge_if_one_of_the_shards_has_no_surviving_replica() {
     catalog.assert_whole();
 
     // If the right shard has a majority, its log must not be changed, so the plan is refused.
-    let (one, two) = (Store::new(1), Store::new(2));
+    let one = Store::new(1);
+    let two = Store::new(2);
     one.add(&shards[1], &[1]).catalog(&shards, &[1]).shape(RIGHT, seal);
     two.add(&shards[1], &[1]).catalog(&shards, &[1]).shape(RIGHT, seal);
     assert!(refusal(make(&[&one, &two], &[3, 4, 5])).contains("s2 has its majority, but is sealed"));
@@ -235,11 +238,13 @@ fn recovery_keeps_a_split_only_if_the_log_contains_it() {
 
 #[test]
 fn recovery_refuses_a_replica_that_lacks_a_split_recorded_in_the_catalog() {
-    let (mut parent, child) = (shard(LEFT.0, &[1, 4, 5]), shard(RIGHT.0, &[1, 2, 3]));
+    let mut parent = shard(LEFT.0, &[1, 4, 5]);
+    let child = shard(RIGHT.0, &[1, 2, 3]);
     parent.epoch = Epoch(2);
     let listed = [parent.clone(), ShardDescriptor { epoch: Epoch(2), ..child.clone() }];
     let before = ShardDescriptor { epoch: Epoch(1), end: child.end, ..parent };
-    let (one, two) = (Store::new(1), Store::new(2));
+    let one = Store::new(1);
+    let two = Store::new(2);
     one.add(&before, &[1]).catalog(&listed, &[1]);
     two.add(&listed[1], &[1]).catalog(&listed, &[1]);
     let why = refusal(make(&[&one, &two], &[3, 4, 5]));

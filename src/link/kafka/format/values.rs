@@ -43,7 +43,8 @@ pub fn is_unavailable(json: &str, encoding: &Encoding) -> bool {
     };
     let letters = UNAVAILABLE[0].trim_matches('"').bytes().map(f64::from);
     let is_spelled = |json: &[u8]| serde_json::from_slice::<Vec<f64>>(json).is_ok_and(|it| letters.clone().eq(it));
-    let (may_be_spelled, mut converted) = (items.split(',').count().is_multiple_of(letters.len()), Vec::new());
+    let may_be_spelled = items.split(',').count().is_multiple_of(letters.len());
+    let mut converted = Vec::new();
     UNAVAILABLE.contains(&items)
         || may_be_spelled
             && (is_spelled(json.as_bytes())
@@ -170,7 +171,8 @@ fn decimal(mut integer: Vec<u8>, scale: i16) -> Option<String> {
             (*byte, carry) = (!*byte).overflowing_add(carry.into());
         }
     }
-    let (mut number, places) = (digits(&integer), usize::from(scale.unsigned_abs()));
+    let mut number = digits(&integer);
+    let places = usize::from(scale.unsigned_abs());
     if scale > 0 {
         number.insert_str(0, &"0".repeat((places + 1).saturating_sub(number.len())));
         number.insert(number.len() - places, '.');
@@ -188,7 +190,8 @@ fn digits(integer: &[u8]) -> String {
         let mut carry = u64::from(*byte);
         for group in &mut groups {
             let sum = *group * 256 + carry;
-            (*group, carry) = (sum % BASE, sum / BASE);
+            *group = sum % BASE;
+            carry = sum / BASE;
         }
         groups.extend((carry > 0).then_some(carry));
     }

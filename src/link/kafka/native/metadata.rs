@@ -52,7 +52,8 @@ impl Client {
             let partitions = list(rd_kafka_TopicDescription_partitions, topic);
             for &broker in partitions.iter().flat_map(|it| list(rd_kafka_TopicPartitionInfo_replicas, *it)) {
                 // A broker that is down has no address.
-                let (host, port) = (rd_kafka_Node_host(broker), rd_kafka_Node_port(broker));
+                let host = rd_kafka_Node_host(broker);
+                let port = rd_kafka_Node_port(broker);
                 if !host.is_null() && !self.handles().shared.permits(CStr::from_ptr(host), port) {
                     return Err(Code::AllBrokersDown);
                 }
@@ -65,7 +66,8 @@ impl Client {
     }
 
     fn request_description(&self, with_rights: bool) -> Result<Owned<rd_kafka_event_t>, Code> {
-        let (handles, operation) = (self.handles(), rd_kafka_admin_op_t::RD_KAFKA_ADMIN_OP_DESCRIBETOPICS);
+        let handles = self.handles();
+        let operation = rd_kafka_admin_op_t::RD_KAFKA_ADMIN_OP_DESCRIBETOPICS;
         self.serve(0)?;
         let (client, outages) = (handles.client.0, handles.shared.notes.lock().outages);
         // SAFETY: the request copies its arguments, and keeps its own reference to the queue.
@@ -93,7 +95,8 @@ impl Client {
 
     /// One end of each partition. Sends one request to each leader.
     pub fn offsets(&self, partitions: usize, edge: Edge) -> Result<Vec<u64>, Code> {
-        let (handles, count) = (self.handles(), i32::try_from(partitions).map_err(|_| Code::BadMessage)?);
+        let handles = self.handles();
+        let count = i32::try_from(partitions).map_err(|_| Code::BadMessage)?;
         // SAFETY: the list has room for all entries, so their addresses stay valid.
         unsafe {
             let list = Owned(rd_kafka_topic_partition_list_new(count), rd_kafka_topic_partition_list_destroy);

@@ -106,7 +106,8 @@ fn read<'a>(message: &'a Owned<rd_kafka_message_t>, topic: &CStr) -> Result<Fetc
         let mut headers = null_mut();
         rd_kafka_message_headers(message, &mut headers);
         let header = |name: &CStr| {
-            let (mut value, mut length) = (null(), 0);
+            let mut value = null();
+            let mut length = 0;
             rd_kafka_header_get_last(headers, name.as_ptr(), &mut value, &mut length);
             slice(value.cast::<u8>(), length)
         };

@@ -235,7 +235,8 @@ fn decimals_keep_their_sign_and_all_digits() {
     };
     let powers = (0..127).map(|n| 1_i128 << n).chain((0..39).map(|n| 10_i128.pow(n)));
     for number in powers.flat_map(|power| [power, power - 1, -power, -power - 1]).chain([i128::MIN]) {
-        let (sign, size) = (if number < 0 { "-" } else { "" }, number.unsigned_abs());
+        let sign = if number < 0 { "-" } else { "" };
+        let size = number.unsigned_abs();
         let spare = (number.leading_zeros().max(number.leading_ones()) as usize - 1) / 8;
         let bytes = &number.to_be_bytes()[spare..];
         assert_eq!(read(bytes, 0), format!(r#"k={{"v":{number}}}"#));

@@ -29,7 +29,8 @@ fn record(offset: u64, key: &'static str, value: Option<&'static str>, link: u64
 fn read(log: &[Message<'_>], from: &Cursor, applied: &Cursor) -> Result<Vec<Event>, Failure> {
     let mut progress = Progress::new("l", decoder("to.key = '{id}'")?, from.clone(), applied.clone());
     progress.check_ends(&[20])?;
-    let (start, mut events) = (progress.add_partition(0)?, Vec::new());
+    let start = progress.add_partition(0)?;
+    let mut events = Vec::new();
     let records = log.iter().copied().filter(|message| message.offset >= start).map(Fetched::Record);
     records.chain([Fetched::End(0, 20)]).try_for_each(|fetched| progress.read(fetched, &mut events))?;
     Ok(events)
@@ -146,7 +147,9 @@ fn a_search_finds_the_same_stale_keys_with_any_memory() {
     let is_stale = |key: &u8| key & 0b11_0001 == 0 && (key & 0b1000 != 0 || key & 0b110 == 0b10);
     let expected: BTreeSet<Bytes> = (0..=255).filter(is_stale).map(|key| vec![key].into()).collect();
     for (bytes_max, passes_expected) in [(1 << 20, 2..3), (1_000, 8..100)] {
-        let (mut search, mut found, mut passes) = (Search::new(SWEEPER, Timestamp(9), bytes_max), BTreeSet::new(), 0);
+        let mut search = Search::new(SWEEPER, Timestamp(9), bytes_max);
+        let mut found = BTreeSet::new();
+        let mut passes = 0;
         while !search.is_done() {
             for (bit, (partition, link, token, version, is_put)) in steps.into_iter().enumerate() {
                 let stamp = Some((Writer { token, link: LinkId(link) }, Timestamp(version)));

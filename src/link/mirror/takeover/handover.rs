@@ -182,7 +182,8 @@ impl Switch<'_> {
 
     /// Gives the primary its writes back and ends the request, unless the switch is decided.
     async fn give_up(&self, mut error: String) -> Result<()> {
-        let (theirs, number) = (read_peer_row(self.peer, self.ours).await?, self.ours.switches);
+        let theirs = read_peer_row(self.peer, self.ours).await?;
+        let number = self.ours.switches;
         if has_yielded(&theirs, self.ours) {
             return take_over(self.local, self.ours, theirs).await;
         }

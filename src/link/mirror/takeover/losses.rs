@@ -42,7 +42,8 @@ impl Losses<'_> {
 
         let unchanged_until = self.unchanged_until(schema.history_from);
         for table in schema.tables() {
-            let (side, source) = (Side::new(self.local, table, now), self.cut.tables.get(&table.id).copied());
+            let side = Side::new(self.local, table, now);
+            let source = self.cut.tables.get(&table.id).copied();
             let after = if source.is_some() { unchanged_until } else { Timestamp::ZERO };
             match self.save_versions(&side, after).await {
                 Err(error) if is_history_gone(&error) => {
@@ -109,7 +110,8 @@ impl Losses<'_> {
 
     /// Saves the keys that only the new primary has.
     async fn save_missing(&mut self, ours: &Side, theirs: &Side) -> Result<()> {
-        let (table, mut results) = (&ours.table.name, compare(ours, theirs));
+        let table = &ours.table.name;
+        let mut results = compare(ours, theirs);
         while let Some(compared) = results.try_next().await? {
             for mismatch in compared.mismatches {
                 let Mismatch { key, wanted: None, found: Some(found) } = mismatch else { continue };
@@ -128,7 +130,8 @@ impl Losses<'_> {
 
 /// One line for each table and view that differs from the cut.
 fn schema_changes(then: &CutSchema, now: &Schema) -> Vec<Value> {
-    let (mut gone, mut lines) = (then.names.clone(), Vec::new());
+    let mut gone = then.names.clone();
+    let mut lines = Vec::new();
     let tables: Vec<_> = now.tables().into_iter().map(|table| (table, gone.remove(&table.id))).collect();
     for (TableDescriptor { name, partitioning, history_ms, default_ttl_ms, .. }, former) in tables {
         let line = |kind: &str| {

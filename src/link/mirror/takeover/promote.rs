@@ -65,7 +65,8 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
         return outcome(&report.row);
     }
     let cut = report.cut.ok_or_else(|| refused("the mirror has lost its cut: run `trivet mirror drop --discard`"))?;
-    let (read_at, behind) = (clock.now(), Duration::from_millis(cut.source.millis().saturating_sub(report.now_ms)));
+    let read_at = clock.now();
+    let behind = Duration::from_millis(cut.source.millis().saturating_sub(report.now_ms));
 
     let mut claimed = claim_all(local, row).await?;
     let mut rollback = Rollback { client: local, row, cut: &cut, undone: Undone::default() };

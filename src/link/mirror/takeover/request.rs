@@ -53,7 +53,8 @@ pub fn check_switch(report: &MirrorReport) -> Result<()> {
 /// Errors: `PRECONDITION_FAILED` if the switch was refused or cancelled; `DEADLINE_EXCEEDED` if no runner has reported
 /// an outcome when the request expires.
 pub async fn switch(local: &Client) -> Result<Switched> {
-    let (admin, report) = (local.admin(), read_report(local).await?);
+    let admin = local.admin();
+    let report = read_report(local).await?;
     let mut requested = report.row.clone();
     if requested.is_primary() {
         return Ok(Switched { term: requested.term, already: true });

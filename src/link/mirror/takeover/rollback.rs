@@ -63,15 +63,17 @@ pub struct Rollback<'a> {
 impl Rollback<'_> {
     /// Restores the rows of the tables of the cut. Returns the names of those that lack the history for this.
     pub async fn restore_rows(&mut self, claimed: &mut Claimed) -> Result<Vec<String>> {
-        let (now, then, mut jobs) =
-            (claimed.schema.snapshot(self.client).await.map_err(as_conflict)?, self.cut.local, Vec::new());
+        let now = claimed.schema.snapshot(self.client).await.map_err(as_conflict)?;
+        let then = self.cut.local;
+        let mut jobs = Vec::new();
         for (table, writer) in &mut claimed.tables {
             if self.cut.tables.contains_key(&table.id) {
                 let side = Side::new(self.client, table, now.max(then));
                 jobs.push(async move { (restore_table(&side, then, writer).await, side.table.name) });
             }
         }
-        let (mut results, mut trimmed) = (stream::iter(jobs).buffer_unordered(TABLES_MAX), Vec::new());
+        let mut results = stream::iter(jobs).buffer_unordered(TABLES_MAX);
+        let mut trimmed = Vec::new();
         while let Some((result, name)) = results.next().await {
             match result {
                 Ok(rows) => self.undone.rows += rows,
@@ -84,7 +86,8 @@ impl Rollback<'_> {
 
     /// Restores names, settings and views, and drops the tables that the cut lacks. Returns a warning after a refusal.
     pub async fn restore_schema(&mut self, before: &Schema) -> Result<Option<String>> {
-        let (mut schema, mut refusal) = (before.clone(), None);
+        let mut schema = before.clone();
+        let mut refusal = None;
         for _ in 0..SCHEMA_ATTEMPTS_MAX {
             refusal = self.align(&mut schema).await.err();
             let Some(error) = &refusal else { break };
@@ -140,8 +143,11 @@ impl Rollback<'_> {
 /// Gives each key that has changed after `then` its value of that version. Returns the number of writes.
 async fn restore_table(side: &Side, then: Timestamp, writer: &mut Writer) -> Result<u64> {
     let table = side.client.table_with_id(&side.table.name, side.table.id).await?;
-    let (past, mut pages, mut written) = (table.at(ReadLevel::AsOf(then)), side.changes(then), 0);
-    let (mut schema, mut count) = (Schema::default(), KEYS_FIRST);
+    let past = table.at(ReadLevel::AsOf(then));
+    let mut pages = side.changes(then);
+    let mut written = 0;
+    let mut schema = Schema::default();
+    let mut count = KEYS_FIRST;
     while let Some(page) = pages.try_next().await? {
         let mut keys: Vec<Bytes> = page.into_iter().map(|row| row.key).collect();
         keys.sort_unstable();

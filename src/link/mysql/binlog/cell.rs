@@ -51,7 +51,8 @@ impl Cell {
 
     /// Decodes these bytes.
     pub fn decode(&self, bytes: &[u8]) -> Option<Value> {
-        let (little, big) = (|| Input(bytes).little(bytes.len()), || Input(bytes).big(bytes.len()));
+        let little = || Input(bytes).little(bytes.len());
+        let big = || Input(bytes).big(bytes.len());
         Some(match (self.kind, self.storage) {
             (_, Storage::Signed(size)) => Value::Int(Input(bytes).signed(size)?),
             (_, Storage::Year) => Value::UInt(little().map(|year| if year == 0 { 0 } else { 1900 + year })?),
@@ -68,7 +69,8 @@ impl Cell {
             (Kind::Timestamp(decimals), _) => timestamp(split(big()?, decimals)?)?,
             (Kind::Time(decimals), _) => {
                 // The time and its fraction form one number, and the middle of its range is zero.
-                let (number, zero) = (big()?, 1 << (8 * bytes.len()).checked_sub(1)?);
+                let number = big()?;
+                let zero = 1 << (8 * bytes.len()).checked_sub(1)?;
                 let (whole, micros) = split(number.abs_diff(zero), decimals)?;
                 packed::time(number < zero, whole, micros)
             }

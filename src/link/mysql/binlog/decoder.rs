@@ -381,21 +381,29 @@ impl Decoder {
 /// The stream, the number and the flags of a GTID. MySQL logs a statement where MariaDB sets a flag.
 fn gtid(header: Header, mut input: Input<'_>) -> Option<(String, u64, u8)> {
     if header.kind == MARIADB_GTID {
-        let (number, domain, flags) = (input.little(8)?, input.little(4)?, input.byte()?);
+        let number = input.little(8)?;
+        let domain = input.little(4)?;
+        let flags = input.byte()?;
         return Some((format!("{domain}-{}", header.server), number, flags));
     }
     if header.kind == GTID {
-        let (_flags, origin) = (input.byte()?, input.take(16)?);
+        let _flags = input.byte()?;
+        let origin = input.take(16)?;
         return Some((uuid(origin.try_into().ok()?), input.little(8)?, STANDALONE));
     }
     // Each field follows its number. The lowest bit of the transaction's number is a sign.
-    let (_version, _size, _last_required) = (input.varint()?, input.varint()?, input.varint()?);
+    let _version = input.varint()?;
+    let _size = input.varint()?;
+    let _last_required = input.varint()?;
     let mut field = |id: u64, count: usize| {
         input.varint().filter(|found| *found == id)?;
         (0..count).map(|_| input.varint()).collect::<Option<Vec<_>>>()
     };
-    let (_flags, origin, number, tag_bytes) = (field(0, 1)?, field(1, 16)?, field(2, 1)?[0], field(3, 1)?[0]);
-    let (origin, tag) =
-        (uuid(std::array::from_fn(|at| origin[at] as u8)), str::from_utf8(input.take(tag_bytes)?).ok()?);
+    let _flags = field(0, 1)?;
+    let origin = field(1, 16)?;
+    let number = field(2, 1)?[0];
+    let tag_bytes = field(3, 1)?[0];
+    let origin = uuid(std::array::from_fn(|at| origin[at] as u8));
+    let tag = str::from_utf8(input.take(tag_bytes)?).ok()?;
     Some((if tag.is_empty() { origin } else { format!("{origin}:{tag}") }, number >> 1, STANDALONE))
 }

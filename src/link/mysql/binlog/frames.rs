@@ -106,7 +106,8 @@ impl Frames {
         while fields.number()? != 0 {
             fields.string()?;
         }
-        let (start, mut checksum) = (self.input.len() - fields.0.len(), crc32fast::Hasher::new());
+        let start = self.input.len() - fields.0.len();
+        let mut checksum = crc32fast::Hasher::new();
         checksum.update(&self.input.split_to(start));
         let left = header.size.checked_sub(start + self.checksum_bytes)?;
         Some(Payload { header, decoder: Decoder::new().ok()?, left, checksum, expanded: BytesMut::new() })
@@ -127,7 +128,8 @@ impl Payload {
             if (self.left..self.left + checksum_bytes).contains(&input.len()) {
                 return Ok(None);
             }
-            let (compressed, mut buffer) = (&input[..self.left.min(input.len())], [0; EXPANDED_BYTES]);
+            let compressed = &input[..self.left.min(input.len())];
+            let mut buffer = [0; EXPANDED_BYTES];
             let step = self.decoder.run_on_buffers(compressed, &mut buffer).map_err(|_| Fault::Damaged)?;
             self.expanded.extend_from_slice(&buffer[..step.bytes_written]);
             self.checksum.update(&input.split_to(step.bytes_read));

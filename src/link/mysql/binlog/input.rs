@@ -30,7 +30,8 @@ impl<'a> Input<'a> {
 
     /// The same with a sign.
     pub fn signed(&mut self, bytes: usize) -> Option<i64> {
-        let (number, unused) = (self.little(bytes)?, 64 - 8 * bytes as u32);
+        let number = self.little(bytes)?;
+        let unused = 64 - 8 * bytes as u32;
         Some(number.checked_shl(unused)? as i64 >> unused)
     }
 

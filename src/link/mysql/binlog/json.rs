@@ -31,7 +31,8 @@ pub fn text(bytes: &[u8]) -> Option<Vec<u8>> {
 
 impl Printer {
     fn value(&mut self, kind: u8, bytes: &[u8], depth: usize) -> Option<()> {
-        let (mut input, out) = (Input(bytes), &mut self.out);
+        let mut input = Input(bytes);
+        let out = &mut self.out;
         match kind {
             _ if depth > DEPTH_MAX || out.len() > self.bytes_max => None,
             0..=3 => self.container(kind < 2, if kind & 1 == 0 { 2 } else { 4 }, bytes, depth),
@@ -48,7 +49,8 @@ impl Printer {
     /// An object or an array whose counts and offsets have `width` bytes.
     fn container(&mut self, is_object: bool, width: usize, bytes: &[u8], depth: usize) -> Option<()> {
         let mut entries = Input(bytes);
-        let (count, _size) = (entries.little(width)?, entries.little(width)?);
+        let count = entries.little(width)?;
+        let _size = entries.little(width)?;
         let mut keys = Input(entries.take(if is_object { count * (width as u64 + 2) } else { 0 })?);
         let at = |offset: u64| bytes.get(offset as usize..);
         self.out.push(if is_object { b'{' } else { b'[' });
@@ -93,10 +95,12 @@ fn double(number: f64, out: &mut Vec<u8>) -> Option<()> {
     let shortest = serde_json::Number::from_f64(number.abs())?.to_string();
     let (mantissa, exponent) = shortest.split_once('e').unwrap_or((&shortest, "0"));
     let all = mantissa.replace('.', "");
-    let (digits, zeros) = (all.trim_matches('0'), all.len() - all.trim_start_matches('0').len());
+    let digits = all.trim_matches('0');
+    let zeros = all.len() - all.trim_start_matches('0').len();
     let point =
         mantissa.find('.').unwrap_or(mantissa.len()) as isize - zeros as isize + exponent.parse::<isize>().ok()?;
-    let (sign, places) = (if number.is_sign_negative() { "-" } else { "" }, point.unsigned_abs());
+    let sign = if number.is_sign_negative() { "-" } else { "" };
+    let places = point.unsigned_abs();
     match point {
         _ if digits.is_empty() => write!(out, "{sign}0.0"),
         -14..=0 => write!(out, "{sign}0.{}{digits}", "0".repeat(places)),
@@ -113,8 +117,10 @@ fn opaque(kind: u8, bytes: &[u8], out: &mut Vec<u8>) -> Option<()> {
     match (kind, bytes) {
         (246, [precision, scale, digits @ ..]) => write_decimal(&packed::decimal(digits, *precision, *scale)?, out),
         (7 | 10..=12, _) => {
-            let (number, start) = (Input(bytes).signed(8)?, out.len());
-            let (whole, micros) = (number.unsigned_abs() >> 24, number.unsigned_abs() as u32 & 0xff_ffff);
+            let number = Input(bytes).signed(8)?;
+            let start = out.len();
+            let whole = number.unsigned_abs() >> 24;
+            let micros = number.unsigned_abs() as u32 & 0xff_ffff;
             let written = match kind {
                 10 => Kind::Date.write(&packed::datetime(whole, 0), out),
                 11 => Kind::Time(6).write(&packed::time(number < 0, whole, micros), out),

@@ -81,7 +81,8 @@ pub async fn follow(
     };
     answer(wire.command(&request)).await?;
     let (frames, is_accepted, idle, failure) = Default::default();
-    let (read, silence_max) = (from.clone(), SEARCH_MAX);
+    let read = from.clone();
+    let silence_max = SEARCH_MAX;
     let mut log =
         Binlog { server, catalog, watch, wire, frames, decoder, read, is_accepted, silence_max, idle, failure };
     log.wait().await?;
@@ -94,7 +95,8 @@ impl Log for Binlog {
     fn next(&mut self) -> Call<'_, Vec<Event>> {
         Box::pin(async {
             self.wait().await?;
-            let (mut events, mut bytes) = (Vec::new(), 0);
+            let mut events = Vec::new();
+            let mut bytes = 0;
             while events.len() < CHUNK_ROWS_MAX
                 && bytes < CHUNK_BYTES_MAX
                 && let Some(event) = self.decoder.transactions.ready.pop_front()
@@ -166,7 +168,8 @@ impl Binlog {
 
     /// Decodes some of the received bytes. Returns whether it needs more.
     fn decode_received(&mut self) -> Result<bool, Failure> {
-        let (catalog, mut bytes) = (self.catalog.clone(), 0);
+        let catalog = self.catalog.clone();
+        let mut bytes = 0;
         let stop = |fault: Fault| fault.failure(&catalog.scope);
         while bytes < TURN_BYTES_MAX && self.decoder.outdated == Outdated::default() {
             let Some((header, body)) = self.frames.pop().map_err(stop)? else {

@@ -25,7 +25,8 @@ pub fn decimal(bytes: &[u8], precision: u8, scale: u8) -> Option<String> {
     let is_negative = bytes.first()? & 0x80 == 0;
     let mut bytes: Vec<u8> = bytes.iter().map(|byte| if is_negative { !byte } else { *byte }).collect();
     bytes[0] ^= 0x80;
-    let (mut input, mut text) = (Input(&bytes), String::from(if is_negative { "-0" } else { "0" }));
+    let mut input = Input(&bytes);
+    let mut text = String::from(if is_negative { "-0" } else { "0" });
     for digits in groups(precision.checked_sub(scale)?).rev().chain(groups(scale)) {
         let group = input.big(GROUP_BYTES[digits]).filter(|group| *group < 10u64.pow(digits as u32))?;
         write!(text, "{group:0digits$}").ok()?;
@@ -48,7 +49,8 @@ pub fn date(packed: u64) -> Value {
 /// A DATETIME. A year has thirteen months, because the month may be zero.
 pub fn datetime(whole: u64, micros: u32) -> Value {
     let months = (whole >> 22) & 0x1_ffff;
-    let (year, month) = ((months / 13) as u16, (months % 13) as u8);
+    let year = (months / 13) as u16;
+    let month = (months % 13) as u8;
     Value::Date(year, month, bits(whole, 17, 5), bits(whole, 12, 5), bits(whole, 6, 6), bits(whole, 0, 6), micros)
 }
 

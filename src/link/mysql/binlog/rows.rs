@@ -37,7 +37,9 @@ impl Layout {
 
         let declared = || present.iter().flat_map(|table| &table.columns);
         let key = key_fields(scope, table);
-        let (mut cells, mut visible, mut columns) = (Vec::new(), Vec::new(), Vec::new());
+        let mut cells = Vec::new();
+        let mut visible = Vec::new();
+        let mut columns = Vec::new();
         for (index, name) in logged.names.iter().enumerate() {
             let column = declared().find(|column| column.name == *name);
             let cell = column.map_or_else(|| logged.cells[index].clone(), |column| logged.cell_as(index, column));

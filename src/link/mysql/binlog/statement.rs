@@ -44,10 +44,14 @@ pub enum Statement {
 impl Statement {
     /// Parses an event.
     pub fn parse(kind: u8, mut input: Input<'_>, charsets: &Charsets) -> Option<Statement> {
-        let (_thread_and_time, schema_bytes, _error) = (input.take(8)?, input.byte()?, input.take(2)?);
-        let (settings_bytes, _file) = (input.little(2)?, input.take(if kind == LOAD_QUERY { 13 } else { 0 })?);
+        let _thread_and_time = input.take(8)?;
+        let schema_bytes = input.byte()?;
+        let _error = input.take(2)?;
+        let settings_bytes = input.little(2)?;
+        let _file = input.take(if kind == LOAD_QUERY { 13 } else { 0 })?;
         let (mode, collation) = settings(Input(input.take(settings_bytes)?))?;
-        let (schema, _zero) = (String::from_utf8_lossy(input.take(schema_bytes)?), input.byte()?);
+        let schema = String::from_utf8_lossy(input.take(schema_bytes)?);
+        let _zero = input.byte()?;
         let expanded = if kind == COMPRESSED_QUERY { Some(input.inflate()?) } else { None };
         let bytes = expanded.as_deref().unwrap_or(input.0);
         let as_utf8 = Statement::classify(&String::from_utf8_lossy(bytes), mode, &schema);

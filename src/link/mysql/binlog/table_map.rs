@@ -84,7 +84,8 @@ struct Collations<'a> {
 
 impl Collations<'_> {
     fn take(&mut self) -> Option<u64> {
-        let (mut rest, index) = (self.list, self.index);
+        let mut rest = self.list;
+        let index = self.index;
         self.index += 1;
         if self.default.is_some() && rest.number() != Some(index) {
             return self.default;
@@ -110,7 +111,8 @@ struct Lists<'a> {
 
 /// Takes the id, the database and the name of the table.
 pub fn table<'a>(input: &mut Input<'a>) -> Option<(u64, &'a str, &'a str)> {
-    let (id, _flags) = (input.little(6)?, input.take(2)?);
+    let id = input.little(6)?;
+    let _flags = input.take(2)?;
     let mut name = || str::from_utf8(input.counted(1).filter(|_| input.byte() == Some(0))?).ok();
     Some((id, name()?, name()?))
 }

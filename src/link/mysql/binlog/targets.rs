@@ -155,7 +155,8 @@ struct Finder<'a> {
 
 impl Finder<'_> {
     fn add_all(&mut self, tokens: impl Iterator<Item = Token>, effect: Effect) {
-        let (mut before, mut last) = (Token::Sign(' '), Token::Sign(' '));
+        let mut before = Token::Sign(' ');
+        let mut last = Token::Sign(' ');
         for token in tokens {
             if let Some(name) = token.name() {
                 // `TABLE .name` means the default database.
@@ -163,7 +164,8 @@ impl Finder<'_> {
                 let schema = before.name().filter(|_| last == Token::Sign('.') && !is_keyword);
                 self.targets.add(table_name(schema.unwrap_or(self.default), name), effect);
             }
-            (before, last) = (last, token);
+            before = last;
+            last = token;
         }
     }
 

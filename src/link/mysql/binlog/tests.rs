@@ -24,7 +24,9 @@ use crate::source::{Cursor, Event, EventKind, Point, Reference, Scope, SourceKey
 fn scope() -> Scope {
     let link =
         toml::from_str("from = { connections = ['db'], tables = 'shop.{t,U}' }\nto = { table = 't', key = '{i}' }");
-    let (link, clock, error) = (link.unwrap(), Clock::system(), Default::default());
+    let link = link.unwrap();
+    let clock = Clock::system();
+    let error = Default::default();
     Scope::all(&Context { name: "in".into(), id: LinkId(1), link, token: 1, clock, error, notes: Default::default() })
         .remove(0)
 }
@@ -75,10 +77,10 @@ fn log(sums: bool) -> Vec<u8> {
 }
 
 fn documents(scope: &Scope, log: &[u8], piece_bytes: usize) -> Result<Vec<String>, Fault> {
-    let (charsets, names) =
-        (Charsets { names: [(8, "latin1".into())].into(), ..Charsets::default() }, Names::new(&scope.tables, false));
-    let (mut decoder, mut frames) =
-        (Decoder::new(scope.clone(), Flavor::Mysql, charsets, names, Trail::default()), Frames::default());
+    let charsets = Charsets { names: [(8, "latin1".into())].into(), ..Charsets::default() };
+    let names = Names::new(&scope.tables, false);
+    let mut decoder = Decoder::new(scope.clone(), Flavor::Mysql, charsets, names, Trail::default());
+    let mut frames = Frames::default();
     for piece in log.chunks(piece_bytes) {
         frames.push(piece);
         while let Some((header, body)) = frames.pop()? {
@@ -120,7 +122,8 @@ fn changed_bytes_give_no_panic_and_checksums_no_wrong_row() {
 #[test]
 fn random_cells_give_valid_json_or_none() {
     use Kind::*;
-    let (state, set) = (&mut 1, Charset::Standard(encoding_rs::UTF_8));
+    let state = &mut 1;
+    let set = Charset::Standard(encoding_rs::UTF_8);
     for _ in 0..10_000 {
         let bytes: Vec<u8> =
             (0..random(state, 14)).map(|_| (random(state, 256) >> (4 * random(state, 3))) as u8).collect();
@@ -130,7 +133,8 @@ fn random_cells_give_valid_json_or_none() {
             .into_iter()
             .chain(texts)
         {
-            let (cell, mut json) = (Cell { kind, storage: Storage::Counted(1), labels: vec![b"x".into()] }, Vec::new());
+            let cell = Cell { kind, storage: Storage::Counted(1), labels: vec![b"x".into()] };
+            let mut json = Vec::new();
             if cell.decode(&bytes).is_some_and(|value| kind.write(&value, &mut json).is_ok()) {
                 assert!(serde_json::from_slice::<serde::de::IgnoredAny>(&json).is_ok(), "{kind:?} {bytes:?}");
             }
@@ -147,7 +151,8 @@ fn unknown_events_incidents_and_repeated_gtids_stop_the_link() {
 
 #[test]
 fn a_compressed_transaction_gives_events_before_its_end_arrives() {
-    let (bytes, mut frames) = (payload(&event(29, &[7; 8_000], false).repeat(1_000), false), Frames::default());
+    let bytes = payload(&event(29, &[7; 8_000], false).repeat(1_000), false);
+    let mut frames = Frames::default();
     let counts = <[_; 2]>::from(bytes.split_at(bytes.len() / 2)).map(|half| {
         frames.push(half);
         std::iter::from_fn(|| frames.pop().unwrap()).count()
@@ -267,9 +272,14 @@ fn begin(log: &mut Transactions, number: u64, first: Statement) {
 
 #[test]
 fn exactly_the_committed_rows_appear_with_new_spans() {
-    let (state, mut log, mut prepared, mut cursor) = (&mut 2, Transactions::new(2), Vec::new(), Cursor::default());
+    let state = &mut 2;
+    let mut log = Transactions::new(2);
+    let mut prepared = Vec::new();
+    let mut cursor = Cursor::default();
     for number in 1..2_000 {
-        let (kind, commits, mut rows) = (random(state, 3), random(state, 4) > 0, Vec::new());
+        let kind = random(state, 3);
+        let commits = random(state, 4) > 0;
+        let mut rows = Vec::new();
         if kind == 0 && !prepared.is_empty() {
             let id;
             (id, rows) = prepared.swap_remove(random(state, prepared.len() as u64) as usize);
@@ -308,7 +318,8 @@ fn exactly_the_committed_rows_appear_with_new_spans() {
 
 #[test]
 fn large_transactions_hold_back_a_bounded_part() {
-    let (large, mut log) = (row(vec![0; HELD_BYTES_MAX / 4]), Transactions::new(2));
+    let large = row(vec![0; HELD_BYTES_MAX / 4]);
+    let mut log = Transactions::new(2);
     begin(&mut log, 1, Statement::XaStart);
     (0..256).for_each(|_| log.change(large.clone()).unwrap());
     log.statement(Statement::XaEnd("x".into())).and(log.statement(Statement::XaPrepare)).unwrap();

@@ -79,7 +79,9 @@ impl Trail {
     pub fn pass_list(&mut self, mut list: Input<'_>) -> Option<Vec<Event>> {
         let mut events = Vec::new();
         for _ in 0..list.little(4)? & LIST_COUNT_MASK {
-            let (domain, server, number) = (list.little(4)?, list.little(4)?, list.little(8)?);
+            let domain = list.little(4)?;
+            let server = list.little(4)?;
+            let number = list.little(8)?;
             let span = Flavor::Mariadb.span(format!("{domain}-{server}").into(), number)?;
             if self.from.contains(&span) || self.passed.contains(&span) {
                 continue;

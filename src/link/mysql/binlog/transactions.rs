@@ -139,7 +139,8 @@ impl Transactions {
             Statement::XaStart => open.xa = Some(String::new()),
             Statement::XaEnd(id) => open.xa = Some(id),
             Statement::XaPrepare => {
-                let (id, mut held) = (open.xa.take().ok_or(Fault::Damaged)?, std::mem::take(&mut open.held));
+                let id = open.xa.take().ok_or(Fault::Damaged)?;
+                let mut held = std::mem::take(&mut open.held);
                 self.take_prepared(&id);
                 if self.prepared_bytes + held.size() > HELD_BYTES_MAX {
                     held.replace_by_sweeps();

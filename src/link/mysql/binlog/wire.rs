@@ -86,8 +86,10 @@ impl Wire {
         if self.receive().await?.first() == Some(&0) {
             return Ok(Vec::new());
         }
-        let (_column, _end_of_columns) = (self.receive().await?, self.receive().await?);
-        let (row, _end_of_rows) = (self.receive().await?, self.receive().await?);
+        let _column = self.receive().await?;
+        let _end_of_columns = self.receive().await?;
+        let row = self.receive().await?;
+        let _end_of_rows = self.receive().await?;
         Input(&row).string().map(Vec::from).ok_or_else(unexpected)
     }
 
@@ -135,8 +137,8 @@ impl Wire {
         let packet = self.received.split_to(length as usize);
         match (std::mem::replace(&mut self.continues, packet.len() == PACKET_BYTES_MAX), &packet[..]) {
             (false, [0xff, low, high, message @ ..]) => {
-                let (code, message) =
-                    (u16::from_le_bytes([*low, *high]), String::from_utf8_lossy(message).into_owned());
+                let code = u16::from_le_bytes([*low, *high]);
+                let message = String::from_utf8_lossy(message).into_owned();
                 Err(Error::Server(ServerError { code, message, state: String::new() }))
             }
             _ => Ok(Some(packet)),
@@ -160,8 +162,12 @@ fn unexpected() -> Error {
 /// The login method to try first, and the two parts of the server's nonce.
 fn greeting(packet: &[u8]) -> Option<(&'static [u8], Vec<u8>)> {
     let mut input = Input(packet);
-    let (_versions, _connection, first) = (input.terminated()?, input.take(4)?, input.take(8)?);
-    let (_capabilities, second, _zero) = (input.take(19)?, input.take(12)?, input.byte()?);
+    let _versions = input.terminated()?;
+    let _connection = input.take(4)?;
+    let first = input.take(8)?;
+    let _capabilities = input.take(19)?;
+    let second = input.take(12)?;
+    let _zero = input.byte()?;
     Some((if input.0.starts_with(CACHING) { CACHING } else { NATIVE }, [first, second].concat()))
 }
 

@@ -66,7 +66,8 @@ async fn a_bucket_gets_each_record_once_despite_conflicts_and_lost_answers() {
     for rejects_checksums in [false, true] {
         let (setup, state, _) =
             setup(State { rejects_checksums, conflicts: true, loses_answer: true, ..State::default() }).await;
-        let (mut sink, mut late) = (setup.resumed(0).await, setup.resumed(0).await);
+        let mut sink = setup.resumed(0).await;
+        let mut late = setup.resumed(0).await;
         assert_eq!(send_file(&mut sink, 0..2).await, DELIVERED);
         state.lock().next = Some(Reply::Status(409));
         assert_eq!(send_file(&mut sink, 2..5).await, DELIVERED);

@@ -41,7 +41,8 @@ async fn a_file_closes_an_interval_after_its_first_record() {
 #[tokio::test]
 async fn a_sink_continues_after_the_newest_manifest_unless_that_is_foreign_or_damaged() {
     let (mut setup, directory, _guard) = setup();
-    let (mut sink, mut late) = (setup.resumed(0).await, setup.resumed(0).await);
+    let mut sink = setup.resumed(0).await;
+    let mut late = setup.resumed(0).await;
     setup.context.id.0 += 1;
     let mut foreign = setup.resumed(0).await;
     setup.context = context();
@@ -71,7 +72,8 @@ async fn a_sink_continues_after_the_newest_manifest_unless_that_is_foreign_or_da
 #[tokio::test]
 async fn the_sink_waits_for_a_directory_that_has_vanished_or_is_an_empty_mount_point() {
     let (setup, directory, temporary) = setup();
-    let (mut sink, away) = (setup.resumed(0).await, temporary.path().join("away"));
+    let mut sink = setup.resumed(0).await;
+    let away = temporary.path().join("away");
     assert_eq!(send_file(&mut sink, 0..2).await, DELIVERED);
     fs::rename(&directory, &away).unwrap();
     let mut call = pin!(send_file(&mut sink, 2..4));

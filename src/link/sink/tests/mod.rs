@@ -129,7 +129,8 @@ fn at(records: u64) -> Position {
 /// Rows of 97 keys with these versions, and with values of this size.
 fn rows(versions: Range<u64>, bytes: usize) -> Vec<Record> {
     let row = |n| {
-        let (key, value) = (format!("k{}", n % 97).into(), Some(vec![b'v'; bytes].into()));
+        let key = format!("k{}", n % 97).into();
+        let value = Some(vec![b'v'; bytes].into());
         Record::Row(Row { key, timestamp: Timestamp(n), value, expires_ms: None })
     };
     versions.map(row).collect()
@@ -150,7 +151,8 @@ async fn send_file(sink: &mut Box<dyn Sink>, numbers: Range<u64>) -> Result<Sent
 fn consume(read: impl Fn(&str) -> Option<Vec<u8>>) -> u64 {
     let mut next = 0;
     while let Some(manifest) = read(&format!("manifests/{next:020}.json")) {
-        let (manifest, first): (Value, _) = (serde_json::from_slice(&manifest).unwrap(), next);
+        let manifest: Value = serde_json::from_slice(&manifest).unwrap();
+        let first = next;
         let name = manifest["file"].as_str().unwrap();
         assert!(name.starts_with(&format!("records/{first:020}")), "{name}");
         let file = String::from_utf8(read(name).expect("the file of a manifest")).unwrap();

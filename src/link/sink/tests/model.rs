@@ -95,9 +95,12 @@ async fn live(model: &Model, saved: &mut u64) -> Result<(), Failure> {
 /// Restarts the sink until all records are saved. Returns the saved position, how often the test cancelled the sink,
 /// and how often another runner wrote a manifest first.
 async fn runner(model: &Model) -> [u64; 3] {
-    let (mut saved, mut drops, mut races) = (0, 0, 0);
+    let mut saved = 0;
+    let mut drops = 0;
+    let mut races = 0;
     while saved < RECORDS {
-        let (mut life, mut polls) = (Box::pin(live(model, &mut saved)), 0..below(60));
+        let mut life = Box::pin(live(model, &mut saved));
+        let mut polls = 0..below(60);
         match poll_fn(|cx| polls.next().map_or(Poll::Ready(None), |_| life.as_mut().poll(cx).map(Some))).await {
             None => drops += 1,
             Some(Err(Failure { stops: false, .. })) => races += 1,
@@ -110,7 +113,8 @@ async fn runner(model: &Model) -> [u64; 3] {
 
 #[tokio::test(start_paused = true)]
 async fn racing_sinks_publish_each_record_exactly_once() {
-    let (mut drops, mut races) = (0, 0);
+    let mut drops = 0;
+    let mut races = 0;
     for seed in 0..SEEDS {
         println!("seed {seed}");
         let _world = simulation::enter(simulation::Settings { seed, wall_ms: 0, put_off_per_mille: 100 });
@@ -120,7 +124,8 @@ async fn racing_sinks_publish_each_record_exactly_once() {
         sleep(Duration::from_secs(10)).await;
         assert!(consume(|name| model.0.lock().remove(name)) >= one[0].max(other[0]));
         assert_eq!(numbers(&model.0.lock()).next(), None, "every manifest is part of the chain");
-        (drops, races) = (drops + one[1] + other[1], races + one[2] + other[2]);
+        drops = drops + one[1] + other[1];
+        races = races + one[2] + other[2];
     }
     assert!(drops > SEEDS && races > SEEDS, "{drops} drops, {races} lost races");
 }

@@ -43,14 +43,16 @@ pub async fn serve(tls: Option<TlsAcceptor>, reply: impl FnMut(&Request) -> Repl
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("{}://{}", if tls.is_some() { "https" } else { "http" }, listener.local_addr().unwrap());
     let server = Server { url, requests: Arc::default() };
-    let (requests, reply) = (server.requests.clone(), Arc::new(Mutex::new(reply)));
+    let requests = server.requests.clone();
+    let reply = Arc::new(Mutex::new(reply));
     let handle = move |request: Request| {
         requests.lock().push(request.clone());
         reply.lock()(&request)
     };
     spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            let (tls, handle) = (tls.clone(), handle.clone());
+            let tls = tls.clone();
+            let handle = handle.clone();
             spawn(async move {
                 match tls {
                     Some(tls) => answer(tls.accept(stream).await.ok()?, handle).await,

@@ -139,7 +139,8 @@ async fn batches_are_bounded_and_small_calls_need_few_requests() {
 #[tokio::test]
 async fn only_bad_rows_are_refused_and_keys_keep_their_order_under_failures() {
     let bad = [(0, 400), (1, 413), (700, 422), (1_199, 400)];
-    let (accepted, mut count) = (Arc::new(Mutex::new(Vec::new())), 0);
+    let accepted = Arc::new(Mutex::new(Vec::new()));
+    let mut count = 0;
     let shared = accepted.clone();
     let reply = move |request: &Request| {
         count += 1;
@@ -201,7 +202,9 @@ async fn the_sink_waits_as_long_as_the_receiver_requests() {
     let mut first = Some(Reply::Full(429, "Retry-After: 200\r\n", Vec::new()));
     let server = serve(None, move |_| first.take().unwrap_or(Reply::Status(200))).await;
     let setup = setup(&server, "");
-    let (mut sink, records, after) = (setup.open(), rows(0..1, 1), at(1));
+    let mut sink = setup.open();
+    let records = rows(0..1, 1);
+    let after = at(1);
     let mut call = sink.send(&records, &after);
     setup.until_error(&mut call, "429").await;
     tokio::time::pause();
@@ -233,7 +236,8 @@ async fn the_check_posts_once_and_says_what_to_correct() {
 
 #[tokio::test]
 async fn tls_verifies_the_authority_and_the_name() {
-    let ((right, right_pem), (other, other_pem)) = (tls("127.0.0.1"), tls("other.invalid"));
+    let (right, right_pem) = tls("127.0.0.1");
+    let (other, other_pem) = tls("other.invalid");
     let misnamed = setup(&serve(Some(other), |_| Reply::Status(200)).await, "ca_file = 'ca'");
     misnamed.write("ca", &other_pem);
     misnamed.assert_check_says("another name").await;

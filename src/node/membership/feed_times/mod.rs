@@ -113,7 +113,8 @@ impl Member {
     pub(crate) async fn learn_time_of_mark(&self, shard: ShardId, epoch: Epoch, mark: Timestamp, deadline: Instant) {
         let leader = self.replicas().get(shard).and_then(|replica| replica.leader());
         let Some((_, leader)) = leader.filter(|(_, leader)| *leader != self.id()) else { return };
-        let (shared, now) = (self.feeds_of(shard, epoch), self.clock().now());
+        let shared = self.feeds_of(shard, epoch);
+        let now = self.clock().now();
         let wait = {
             let mut known = shared.lock();
             let until = known.reads.wait_until(now, deadline);
@@ -133,7 +134,9 @@ impl Member {
     }
 
     fn ask_for_times(&self, leader: NodeId, question: FeedTimesAsk, known: Arc<Mutex<Known>>) -> Request {
-        let (peers, sent, ended) = (self.peers().clone(), self.clock().now(), CancellationToken::new());
+        let peers = self.peers().clone();
+        let sent = self.clock().now();
+        let ended = CancellationToken::new();
         let ends = ended.clone().drop_guard();
         spawn(async move {
             let _ends = ends;
@@ -188,7 +191,8 @@ mod tests {
 
     #[test]
     fn only_the_first_reads_after_a_pause_wait_for_a_proof() {
-        let (mut series, began) = (ReadSeries::default(), Clock::system().now());
+        let mut series = ReadSeries::default();
+        let began = Clock::system().now();
         let at = |ms| began + Duration::from_millis(ms);
         let waits = [0, 201, 300, 400, 1_000, 1_050].map(|ms| series.wait_until(at(ms), at(ms + 5_000)));
         assert_eq!(waits, [Some(at(200)), None, None, None, Some(at(1_200)), Some(at(1_200))]);

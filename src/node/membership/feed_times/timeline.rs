@@ -66,7 +66,8 @@ impl Timeline {
 /// proportion to their age. So the age grows by a similar factor from each entry to the next older one.
 pub fn densest(places: impl Iterator<Item = usize>, time: impl Fn(usize) -> Instant, now: Instant) -> Option<usize> {
     let gap = |place: usize| {
-        let (older, newer) = (time(place - 1), time(place + 1));
+        let older = time(place - 1);
+        let newer = time(place + 1);
         (newer - older).div_duration_f64((now - older).max(Duration::from_nanos(1)))
     };
     places.min_by(|&one, &other| gap(one).total_cmp(&gap(other)))
@@ -84,7 +85,8 @@ mod tests {
     fn the_age_of_a_mark_is_never_too_small_and_at_most_a_third_too_great() {
         let began = Clock::system().now();
         for lag in [1, 50, 2_000] {
-            let (mut timeline, mut mark) = (Timeline::default(), None);
+            let mut timeline = Timeline::default();
+            let mut mark = None;
             for feed in 0..5_000u32 {
                 let now = began + EVERY * feed;
                 timeline.add(Timestamp(feed.into()), now, mark);
@@ -98,7 +100,9 @@ mod tests {
 
     #[test]
     fn an_unchanged_mark_keeps_its_time() {
-        let (mut timeline, began, mark) = (Timeline::default(), Clock::system().now(), Timestamp(20));
+        let mut timeline = Timeline::default();
+        let began = Clock::system().now();
+        let mark = Timestamp(20);
         for feed in 10..2_000u32 {
             timeline.add(Timestamp(feed.into()), began + EVERY * feed, (feed > 20).then_some(mark));
         }

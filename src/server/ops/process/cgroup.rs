@@ -32,7 +32,8 @@ impl Groups {
     }
 
     fn below(root: &Path) -> Option<Groups> {
-        let (memberships, mounts) = (text(root, "proc/self/cgroup")?, text(root, "proc/self/mountinfo")?);
+        let memberships = text(root, "proc/self/cgroup")?;
+        let mounts = text(root, "proc/self/mountinfo")?;
         Some(Groups { root: root.to_owned(), memberships, mounts })
     }
 
@@ -62,7 +63,8 @@ impl Groups {
         let (_, path) = version_1.or_else(|| lines.find(|(names, _)| names.is_empty()))?;
         self.mounts.lines().find_map(|line| {
             let (mount, system) = line.split_once(" - ")?;
-            let (mut mount, mut system) = (mount.split(' ').skip(3), system.split(' '));
+            let mut mount = mount.split(' ').skip(3);
+            let mut system = system.split(' ');
             let fits = match (system.next()?, version_1) {
                 ("cgroup", Some(_)) => lists(system.nth(1)?),
                 (kind, None) => kind == "cgroup2",

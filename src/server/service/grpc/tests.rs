@@ -105,7 +105,8 @@ async fn a_scan_stream_returns_all_rows_up_to_the_row_limit() {
     let mut rows = async |limit: u64| {
         let question = v1::ScanRequest { table: "t".into(), limit, ..Default::default() };
         let mut pages = kv.scan(question).await.expect("pages").into_inner();
-        let (mut keys, mut last) = (Vec::new(), None);
+        let mut keys = Vec::new();
+        let mut last = None;
         while let Some(page) = pages.message().await.expect("no failure") {
             keys.extend(page.rows.into_iter().map(|row| String::from_utf8_lossy(&row.key).into_owned()));
             last = page.cursor;
@@ -125,7 +126,8 @@ async fn a_scan_stream_returns_all_rows_up_to_the_row_limit() {
 #[tokio::test(start_paused = true)]
 async fn the_server_ends_a_call_before_its_client_times_out() {
     let (entry_point, gate) = testing::gated_node();
-    let (clock, timeout) = (Clock::system(), Duration::from_millis(200));
+    let clock = Clock::system();
+    let timeout = Duration::from_millis(200);
     let kv = Kv::new(Edge::new(entry_point, Limits::default(), clock.clone()));
     let mut request = Request::new(get("slow"));
     request.set_timeout(timeout);

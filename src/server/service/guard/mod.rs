@@ -107,7 +107,8 @@ impl Guard {
             Clearance::Repeated => return Ok(empty_response()),
         };
 
-        let (id, shown) = (format!("{:016x}", random_u64()), change.chars().take(RECORDED_MAX).collect::<String>());
+        let id = format!("{:016x}", random_u64());
+        let shown = change.chars().take(RECORDED_MAX).collect::<String>();
         let mut record = json!({ "id": id, "request": shown, "whole": shown == change });
         if let Some(step) = &step {
             record["approval"] = step.record.clone();

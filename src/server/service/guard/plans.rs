@@ -76,7 +76,8 @@ async fn decide(node: &Node, permit: &Permit, method: &str, request: &[u8]) -> R
     if method == mirror::CHANGE_MIRROR && mirror::is_harmless(&node.directory(), &decode(request)?) {
         return Ok(Clearance::Exempt);
     }
-    let ((step, summary), proposer) = (needed?, proposer(permit)?);
+    let (step, summary) = needed?;
+    let proposer = proposer(permit)?;
     let cause = match change_plans(node, PlanChange::Start(proposer.clone(), step.clone())).await? {
         PlanOutcome::Started(id, at) => {
             let mut record = record_of(&node.directory().plan(&id, node.clock().wall_ms())?);
@@ -133,7 +134,8 @@ pub async fn propose(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> Resu
         hash.update((part.len() as u64).to_be_bytes());
         hash.update(part);
     }
-    let (id, hash) = (hex(&secret_bytes::<ID_BYTES>()), hex(&hash.finalize()));
+    let id = hex(&secret_bytes::<ID_BYTES>());
+    let hash = hex(&hash.finalize());
     match change_plans(node, PlanChange::Propose { id, proposer: proposer(permit)?, hash, steps }).await? {
         PlanOutcome::Stored(id) => {
             permit.note("proposed", record_of(&node.directory().plan(&id, node.clock().wall_ms())?));
@@ -145,8 +147,11 @@ pub async fn propose(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> Resu
 
 /// Checks that each step is an unused step of an approved plan of the caller. Starts none.
 pub fn require_approved(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> Result<()> {
-    let (directory, now_ms, proposer) = (node.directory(), node.clock().wall_ms(), proposer(permit)?);
-    let (mut approved, mut waiting) = (Vec::new(), Vec::new());
+    let directory = node.directory();
+    let now_ms = node.clock().wall_ms();
+    let proposer = proposer(permit)?;
+    let mut approved = Vec::new();
+    let mut waiting = Vec::new();
     for current in directory.plans(now_ms).into_iter().filter(|current| current.plan.proposer == proposer) {
         let unused = current.plan.steps.iter().enumerate().filter(|(at, _)| !current.progress.used.contains(at));
         match current.state() {

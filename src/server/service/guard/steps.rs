@@ -107,7 +107,8 @@ pub fn step_of(method: &str, request: &[u8], now_ms: u64) -> Result<Option<(Plan
     }
     match GUARDED.iter().find(|(guarded, _)| *guarded == method) {
         Some((_, read)) => Ok(read(request, now_ms)?.map(|(request, summary)| {
-            let (objects, reads) = (summary.objects.clone(), summary.reads.clone());
+            let objects = summary.objects.clone();
+            let reads = summary.reads.clone();
             (PlanStep { method: method.to_owned(), request, objects, reads }, summary)
         })),
         None if is_exempt(method) => Ok(None),

@@ -279,7 +279,8 @@ mod tests {
     #[test]
     fn each_kind_of_call_has_its_limit_and_no_change_is_refused_after_its_effect() {
         use CallKind::{Change, Pages, Pipeline, Read, Topology, Write};
-        let (refused, dropped) = (Some(Reason::Overloaded), Some(Reason::ResultUndetermined));
+        let refused = Some(Reason::Overloaded);
+        let dropped = Some(Reason::ResultUndetermined);
 
         for (waiting, may_change, expected) in [
             (127, true, [None; 6]),

@@ -148,7 +148,8 @@ pub(super) async fn serve_call(started: Started) -> Finished {
                         }
                         // Few calls get here, so they do not enlarge the future of every call.
                         _ => {
-                            let (edge, table) = (&edge, &table);
+                            let edge = &edge;
+                            let table = &table;
                             let (older, max_source_age) = ages.map(|ages| *ages).unwrap_or_default();
                             let work = Box::pin(async move {
                                 if !wait.is_zero() {

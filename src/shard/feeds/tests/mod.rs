@@ -47,7 +47,8 @@ fn deletion(at: usize) -> Feed {
 
 #[test]
 fn a_claim_waits_for_prepared_transactions_and_stops_later_ones() {
-    let (attempt, since) = (Attempt { anchor: key(0), begun: Timestamp(1), nonce: 1 }, Timestamp(1));
+    let attempt = Attempt { anchor: key(0), begun: Timestamp(1), nonce: 1 };
+    let since = Timestamp(1);
     let step = |step| Command { step: Some(Box::new(step)), ..put(0, Some(4)) };
     let prepare = step(TransactionStep::Prepare { attempt: attempt.clone(), since });
     let mut shards = Shards::new(2);
@@ -133,7 +134,8 @@ fn feeds_divide_a_shard_into_a_limited_number_of_parts() {
 #[test]
 fn the_checksum_covers_the_position_which_invalid_feeds_do_not_move() {
     let mut shards = claimed(2);
-    let (before, empty) = (shards.checksum(0), Feed { to: "1".into(), rows: vec![], ..deletion(0) });
+    let before = shards.checksum(0);
+    let empty = Feed { to: "1".into(), rows: vec![], ..deletion(0) };
     assert_eq!(
         shards.run(0, feeding(Feed { rows: vec![(key(1), None)], ..empty.clone() })),
         Err(Reason::InvalidRequest)
@@ -149,11 +151,13 @@ fn the_checksum_covers_the_position_which_invalid_feeds_do_not_move() {
 /// These encodings are storage formats. Changing them breaks running clusters.
 #[test]
 fn the_encodings_of_claims_feeds_and_positions_are_stable() {
-    let (start, end) = (Bytes::from("a"), Bytes::from("z"));
+    let start = Bytes::from("a");
+    let end = Bytes::from("z");
     let mut state = State::fresh(TableId(1), start.clone(), end.clone(), Epoch(1));
     let unfed = state.encode();
     state.feeds.claim(LINK, 1, Timestamp(5), (&start, &end)).unwrap();
-    let (mark, seen) = (Some(Timestamp(2)), Some(Timestamp(3)));
+    let mark = Some(Timestamp(2));
+    let seen = Some(Timestamp(3));
     let rows = vec![("b".into(), Some(Bytes::new())), ("c".into(), None)];
     let feed = Feed { start, end, to: "q".into(), mark, seen, rows, ..deletion(0) };
     assert!(state.feeds.advance(&feed));

@@ -80,7 +80,8 @@ impl Run {
     }
 
     fn claim(&mut self, at: usize, link: LinkId, revision: u64) -> &'static str {
-        let (token, known) = (revision % 80 / 10, &self.keys[at]);
+        let token = revision % 80 / 10;
+        let known = &self.keys[at];
         let (wins, case) = match link_at(known.revision) == Some(link) {
             true if token < known.token => (false, "old token"),
             false if revision < known.revision => (false, "dropped link"),
@@ -95,7 +96,8 @@ impl Run {
     }
 
     fn write(&mut self, at: usize, revision: u64) -> &'static str {
-        let (known, written) = (self.keys[at].revision, self.shards.run(at, put(at, Some(revision))));
+        let known = self.keys[at].revision;
+        let written = self.shards.run(at, put(at, Some(revision)));
         if link_at(known).is_some() && revision < known {
             assert_eq!(written, Err(Reason::WrongEpoch));
             return "outdated write";
@@ -150,7 +152,8 @@ impl Run {
             assert_eq!(outcome, Err(Reason::WrongEpoch));
             return "feed of two shards";
         }
-        let (found, keys) = (fed(&outcome.unwrap()), &mut self.keys[range.clone()]);
+        let found = fed(&outcome.unwrap());
+        let keys = &mut self.keys[range.clone()];
         let is_owner = link_at(keys[0].revision) == Some(feed.link) && keys[0].token == feed.token;
         let is_at = keys.iter().all(|key| key.position == feed.from);
         assert_eq!(found.applied, is_owner && is_at && feed.mark <= Some(before));
@@ -174,7 +177,8 @@ impl Run {
 
     fn compare(&self) {
         for (at, known) in self.keys.iter().enumerate() {
-            let (feeds, link) = (self.shards.state(at).feeds, link_at(known.revision));
+            let feeds = self.shards.state(at).feeds;
+            let link = link_at(known.revision);
             let position = feeds.ranges(&key(at), &key(at + 1)).pop().map(|range| range.position);
             assert_eq!((feeds.link(), position), (link, link.map(|_| known.position.clone())));
             assert_eq!(self.shards.versions(at), known.versions);

@@ -73,7 +73,8 @@ impl Shards {
 
     /// Splits a shard before this key.
     pub fn split(&mut self, at: usize) {
-        let (child, end) = (ShardId(self.index), self.range(at).end);
+        let child = ShardId(self.index);
+        let end = self.range(at).end;
         let replica =
             ChildReplica { replica: ReplicaId(child.0), node: NodeId(1), incarnation: Incarnation(1), voter: true };
         let split = Split { epoch: self.state(at).epoch, at: key(at), child, members_at: 0, replicas: vec![replica] };
@@ -83,7 +84,10 @@ impl Shards {
 
     /// Merges the shard that begins with this key into the one before.
     pub fn merge(&mut self, at: usize) {
-        let (left, right, into, keys) = (self.state(at - 1), self.state(at), self.owners[at - 1], self.range(at));
+        let left = self.state(at - 1);
+        let right = self.state(at);
+        let into = self.owners[at - 1];
+        let keys = self.range(at);
         let sealed = Epoch(left.epoch.max(right.epoch).0 + 1);
         let seal = Seal { epoch: right.epoch, sealed, into, members_at: 0 };
         self.propose(at, Proposal { seal: Some(seal), ..Proposal::default() }).0.remove(0).unwrap();

@@ -26,7 +26,8 @@ pub enum Part {
 
 impl Part {
     fn write(self, shard: usize) -> Write {
-        let (mut write, key) = (Write::default(), key(shard));
+        let mut write = Write::default();
+        let key = key(shard);
         match self {
             Part::Add(delta) => write.operations.push(Operation { key, action: Action::Increment { delta } }),
             Part::IfAbsent => write.conditions.push(Condition { key, test: Test::Absent }),
@@ -84,7 +85,8 @@ impl Scenario {
         let (write, step) = match step {
             Step::Prepare => (other.write(participant), TransactionStep::Prepare { attempt, since }),
             Step::Decide(vote) => {
-                let ([places, of_other], mut write) = (self.places(number), own.write(coordinator));
+                let [places, of_other] = self.places(number);
+                let mut write = own.write(coordinator);
                 let vote = vote.map(|vote| Vote::of(shards.answers[vote].clone(), &of_other).expect("a vote"));
                 let mut ballot = vote.into_iter().fold(Ballot::empty(), Ballot::and);
                 write.request = Some(RequestId { client: 1, sequence: request as u64, issued_ms: NOW_MS });
@@ -251,7 +253,9 @@ impl World {
             Move::Apply(message) => message,
             Move::GiveUp(number) => {
                 let progress = &mut self.attempts[number];
-                (progress.vote, progress.has_ended, progress.is_aborted) = (None, true, true);
+                progress.vote = None;
+                progress.has_ended = true;
+                progress.is_aborted = true;
                 return Ok(self);
             }
         };
@@ -270,7 +274,8 @@ impl World {
             }
             Step::Decide(_) => {
                 let Decided { outcome, is_committed } = Decided::of(outcome.clone());
-                (progress.vote, progress.has_ended) = (None, true);
+                progress.vote = None;
+                progress.has_ended = true;
                 progress.learn(&Outcome { applied: is_committed, ..outcome.clone() });
                 let answer = shards.number(Ok(outcome));
                 let first = *self.answers[scenario.attempts[number]].get_or_insert(answer);

@@ -17,7 +17,8 @@ use shards::Shards;
 fn search(scenario: &Scenario, fault: Option<Fault>) -> Result<usize, String> {
     let mut shards = Shards::new(scenario.clocks);
     let first = World::first(scenario);
-    let (mut seen, mut checked) = (HashSet::from([first]), HashSet::new());
+    let mut seen = HashSet::from([first]);
+    let mut checked = HashSet::new();
     // For each state: the number of the state before it, and the move between the two.
     let mut trail = vec![None];
     let mut open = VecDeque::from([(first, 0)]);

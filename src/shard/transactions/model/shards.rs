@@ -111,7 +111,9 @@ impl Shards {
     }
 
     fn run(&self, before: &Stored, command: Command) -> (Stored, Result<Outcome>) {
-        let (engine, shard, id) = (&self.engine, before.shard, ShardId(before.shard as u64 + 1));
+        let engine = &self.engine;
+        let shard = before.shard;
+        let id = ShardId(before.shard as u64 + 1);
         let mut batch = Batch::new();
         batch.delete_range(Family::Data, FIRST, END);
         for (key, value) in &before.rows {

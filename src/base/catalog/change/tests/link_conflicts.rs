@@ -35,10 +35,12 @@ fn exactly_the_links_that_share_a_table_or_close_a_cycle_are_refused() {
     let config = Config { cases: 64, failure_persistence: None, ..Config::default() };
     let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
     let checked = runner.run(&vec((0..3usize, 0..2usize, 0..OUTSIDE.len()), 1..40), |steps| {
-        let (mut model, mut edges) = (catalog(), Vec::<(String, &str, &str)>::new());
+        let mut model = catalog();
+        let mut edges = Vec::<(String, &str, &str)>::new();
         let mut directory = model.directory();
         for (number, (kind, own, other)) in steps.into_iter().enumerate() {
-            let (name, table) = (format!("l{number}"), ["a", "b"][own]);
+            let name = format!("l{number}");
+            let table = ["a", "b"][own];
             let (from, to) = if kind == 0 { (OUTSIDE[other], table) } else { (table, OUTSIDE[other]) };
             let built = if kind == 2 && other < edges.len() {
                 change_link(&directory, &edges.remove(other).0, LinkAction::Drop)

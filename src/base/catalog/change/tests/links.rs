@@ -123,7 +123,9 @@ fn a_link_holds_history_and_releases_it_only_forwards_by_at_least_a_minute() {
 
 /// Builds the change that three numbers choose. A change of tables must name exactly the links that need them.
 fn build(directory: &Directory, kind: usize, one: usize, other: usize) -> Option<Write> {
-    let (name, new, of_link) = (TABLES[one % 4], TABLES[other % 4], LINKS[one % 3]);
+    let name = TABLES[one % 4];
+    let new = TABLES[other % 4];
+    let of_link = LINKS[one % 3];
     let renaming = |name: &str, new: &str| {
         let id = directory.table_by_name(name)?.descriptor.id;
         Some(Renaming { name: name.into(), id, new_name: new.into(), restart_history: true })

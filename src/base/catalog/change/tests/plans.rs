@@ -83,7 +83,10 @@ impl Naive {
 
 /// Runs the actions on the catalog and on a list of open plans. Returns the number of steps that have run.
 fn compare(actions: Vec<(u8, usize, usize, Vec<usize>)>) -> usize {
-    let (mut model, mut open, mut now_ms, mut ran) = (with_approvals(), Vec::<Naive>::new(), 0, 0);
+    let mut model = with_approvals();
+    let mut open = Vec::<Naive>::new();
+    let mut now_ms = 0;
+    let mut ran = 0;
     let mut proposed = vec![("unknown".to_owned(), 0, vec![0])];
     for (number, (action, who, pick, requests)) in actions.into_iter().enumerate() {
         now_ms += if action == 0 { PLAN_LASTS_MS / 2 } else { 1 };
@@ -132,7 +135,9 @@ fn compare(actions: Vec<(u8, usize, usize, Vec<usize>)>) -> usize {
                         if succeeded {
                             let next = plan.rest.iter().position(|next| *next == request).expect("allowed");
                             plan.rest.remove(next);
-                            (plan.has_begun, effect, ran) = (true, Some((request % 2, id.clone())), ran + 1);
+                            plan.has_begun = true;
+                            effect = Some((request % 2, id.clone()));
+                            ran += 1;
                         }
                         // Any later change of the plans also notes the effect.
                         let other = PlanChange::Require(true);
@@ -219,7 +224,8 @@ fn stored_plans_are_bounded_and_expired_ones_are_removed() {
 fn the_replacement_of_a_table_does_not_count_as_the_effect_of_a_started_alter() {
     let mut model = with_approvals();
     let create = |model: &mut Model, empties: bool| {
-        let (directory, request) = (model.directory(), NewTable { empties, ..table("t", 1, 1) });
+        let directory = model.directory();
+        let request = NewTable { empties, ..table("t", 1, 1) };
         let created = create_table(&directory, &request, around(&directory, 1)).expect("a table");
         model.write(&created.write).expect("applied");
     };

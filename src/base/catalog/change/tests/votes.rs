@@ -86,7 +86,8 @@ fn the_voters_of_the_catalog_survive_as_much_as_any_choice_of_voters() {
         let founders: Vec<NodeRow> = (1..=1 + seed % 6).map(|id| row(&mut random, id, 0)).collect();
         let mut model = Model::default();
         model.write(&bootstrap_cluster(ClusterId(1), 0, &founders).expect("valid")).expect("applied");
-        let (mut down, mut lost) = (Nodes::new(), Nodes::new());
+        let mut down = Nodes::new();
+        let mut lost = Nodes::new();
 
         for step in 1..=STEPS {
             let before = model.directory();

@@ -153,8 +153,10 @@ fn step(directory: &Directory, naive: &mut Naive, random: &mut StdRng) -> (Resul
 fn the_decisions_about_zones_agree_with_a_naive_model() {
     let mut stranding = 0;
     for seed in 0..60 {
-        let (nodes, replication) = (3 + seed % 5, 1 + seed % 3);
-        let (mut model, mut random) = (founded(nodes), StdRng::seed_from_u64(seed));
+        let nodes = 3 + seed % 5;
+        let replication = 1 + seed % 3;
+        let mut model = founded(nodes);
+        let mut random = StdRng::seed_from_u64(seed);
         let empty = model.directory();
         let created = create_table(&empty, &table("t", 2, replication as u32), around(&empty, replication as usize));
         model.write(&created.expect("a table").write).expect("applied");
