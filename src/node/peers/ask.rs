@@ -53,12 +53,12 @@ impl<'de> serde::Deserialize<'de> for HexBytes {
     }
 }
 
-/// Encodes a request or a response.
+/// Encodes a request or a response as JSON.
 pub fn encode<T: Serialize>(value: &T) -> Bytes {
     serde_json::to_vec(value).expect("requests and responses are plain data").into()
 }
 
-/// Decodes a request or a response.
+/// Decodes the JSON of a request or a response.
 pub fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T> {
     serde_json::from_slice(body).map_err(|error| {
         Error::invalid(format!(
@@ -78,7 +78,7 @@ pub fn reply<Q: Question>(answer: Result<Q::Answer>) -> Result<Bytes> {
 pub struct Introduction {
     /// The sender's cluster.
     pub cluster: ClusterId,
-    /// The sender.
+    /// The sender's id.
     pub node: NodeId,
     /// The address at which other nodes reach the sender, `host:port`.
     pub address: String,
@@ -145,7 +145,7 @@ pub enum JoinAnswer {
     },
     /// The sender of the request is now a member.
     Member {
-        /// The cluster.
+        /// The cluster that the sender has joined.
         cluster: ClusterId,
         /// Shard 0, with the sender among its replicas.
         system: Box<ShardDescriptor>,
@@ -160,7 +160,7 @@ pub enum JoinAnswer {
 /// The body of requests that name a shard only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ShardAsk {
-    /// The shard.
+    /// The shard that the request concerns.
     pub shard: ShardId,
     /// Unused. Older releases expect the field.
     argument: u64,

@@ -46,6 +46,7 @@ impl Peers {
             let own = self.own_answers().ok_or_else(|| Error::new(Reason::NotReady, "this node is stopping"))?;
             return ask::decode(&own.answer(kind, body).await?);
         }
+
         let address = self
             .address(node)
             .ok_or_else(|| Error::new(Reason::UnknownNode, format!("{node} has no known address")))?;
@@ -67,10 +68,12 @@ impl Peers {
             .address(node)
             .ok_or_else(|| Error::new(Reason::UnknownNode, format!("{node} has no known address")))?;
         let request = self.request(To::Node(node), Q::KIND, ask::encode(question));
+
         let asked = async {
             let answer = peer_client(self.kept_channel(node, &address).await?).ask(request).await;
             answer.map_err(|status| wire::error_of_status(&status, false))
         };
+
         match runtime::timeout(timeout, asked).await.unwrap_or_else(|| Err(silent(&address))) {
             Ok(answer) => ask::decode(&answer.into_inner().body),
             Err(error) => {
@@ -96,6 +99,7 @@ impl Peers {
         if let Some((_, channel)) = kept {
             return Ok(channel);
         }
+
         let channel = self.connect(address).await?;
         self.kept.lock().insert(node, (address.to_owned(), channel.clone()));
         Ok(channel)
@@ -135,8 +139,10 @@ impl Peers {
         within: Duration,
     ) -> Result<(Bytes, Option<u64>)> {
         let request = self.request(to, kind, body);
-        // A TLS handshake costs more than most requests.
+
+        // Keep the connection only with TLS, whose handshake costs more than most requests.
         let kept = if let (To::Node(node), true) = (to, self.credentials.is_node()) { Some(node) } else { None };
+
         let asked = async {
             let channel = match kept {
                 Some(node) => self.kept_channel(node, address).await?,
@@ -158,9 +164,12 @@ impl Peers {
                     _ => error,
                 }
             })?;
+
             let date_ms = answer.metadata().get("date").and_then(|date| date_ms(date.to_str().ok()?));
             Ok((answer.into_inner().body, date_ms))
         };
+
+        // A kept connection that has failed may be half-open, so the next request opens a new one.
         let answer = runtime::timeout(within, asked).await.unwrap_or_else(|| Err(silent(address)));
         if let (Some(node), Err(Error { reason: Reason::NotReady | Reason::DeadlineExceeded, .. })) = (kept, &answer) {
             self.kept.lock().remove(&node);

@@ -49,6 +49,7 @@ impl Peer for Other {
 pub async fn start(node: NodeId, answer: impl Fn() -> Bytes + Send + Sync + 'static) -> (String, Arc<AtomicUsize>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = listener.local_addr().expect("an address").to_string();
+
     let handshakes = Arc::new(AtomicUsize::new(0));
     let counted = handshakes.clone();
     let plaintext = TcpListenerStream::new(listener).filter_map(move |stream| {
@@ -60,6 +61,7 @@ pub async fn start(node: NodeId, answer: impl Fn() -> Bytes + Send + Sync + 'sta
             (head != [TLS_HANDSHAKE]).then_some(stream)
         }
     });
+
     spawn(
         tonic::transport::Server::builder()
             .add_service(PeerServer::new(Other { node, answer: Box::new(answer) }))

@@ -77,11 +77,11 @@ pub struct Peers {
     cluster: AtomicU64,
     addresses: RwLock<HashMap<NodeId, Addresses>>,
     links: RwLock<HashMap<NodeId, Arc<Link>>>,
-    /// When each node last answered the request that all nodes send regularly. Followers need no link to each other.
+    /// When each node last answered the request that all nodes send regularly. Followers exchange no frames.
     answered: Mutex<HashMap<NodeId, Instant>>,
     /// Connections for frequent requests, each with its address.
     pub(super) kept: Mutex<HashMap<NodeId, (String, Channel)>>,
-    /// Reports that a link broke or that a node has started again.
+    /// Reports that a connection broke or that a node has started again.
     signs: mpsc::Sender<Sign>,
     /// Answers the requests that this node sends to itself.
     own_answers: OnceLock<Weak<dyn Answers>>,
@@ -96,7 +96,7 @@ trivet_base::thread_safe!(
 /// A reason to check whether a node is gone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
-    /// The link to the node broke.
+    /// The connection to the node broke.
     LinkBroke(NodeId),
     /// The node announced a start that was not known here, so it no longer leads the shards that it led before.
     StartedAgain(NodeId),
@@ -107,7 +107,7 @@ type FrameAnswer = oneshot::Receiver<Result<Bytes, TransportError>>;
 
 type Pending = HashMap<u64, oneshot::Sender<Result<Bytes, TransportError>>>;
 
-/// The link to one peer.
+/// The handle of the task that connects to one peer and sends it frames.
 struct Link {
     queue: mpsc::Sender<Question>,
     last_received: Arc<LastReceived>,
@@ -120,7 +120,7 @@ type Question = (Frame, oneshot::Sender<Result<Bytes, TransportError>>);
 type LastReceived = Mutex<Option<Instant>>;
 
 impl Peers {
-    /// The peers of the node `me`, which is reached at `address`. Each link is created when it is first used.
+    /// The peers of the node `me`, which is reached at `address`. Each connection is opened when it is first used.
     pub fn new(
         me: NodeId,
         address: &str,
@@ -175,8 +175,7 @@ impl Peers {
         Some(ClusterId(self.cluster.load(Ordering::Relaxed))).filter(|cluster| cluster.0 != 0)
     }
 
-    /// Updates a node's address from the catalog. An existing link stays open; the next connection uses the new
-    /// address.
+    /// Updates a node's address from the catalog. An existing connection stays open; the next one uses the new address.
     pub fn set_address(&self, node: NodeId, address: &str) {
         // This node knows its own address, and its row in the catalog may be outdated.
         if node != self.me {
@@ -220,12 +219,13 @@ impl Peers {
         if node == self.me {
             return true;
         }
+
         let last_received = self.links.read().get(&node).and_then(|link| *link.last_received.lock());
         let is_recent = |at: Instant| self.clock.now().saturating_duration_since(at) < ALIVE_WITHIN;
         last_received.is_some_and(is_recent) || self.answered.lock().get(&node).is_some_and(|at| is_recent(*at))
     }
 
-    /// Records that a node has just answered a request, so that it counts as alive without messages on the link.
+    /// Records that a node has just answered a request, so that it counts as alive even if it sends no frames.
     pub fn note_answer(&self, node: NodeId) {
         self.answered.lock().insert(node, self.clock.now());
     }
@@ -244,7 +244,7 @@ impl Peers {
         self.answered.lock().retain(|other, answered| *other != node || *answered > at);
     }
 
-    /// Closes all links.
+    /// Closes all connections.
     pub fn close(&self) {
         self.links.write().clear();
         self.kept.lock().clear();
@@ -270,6 +270,7 @@ impl Peers {
         if let Some(link) = self.links.read().get(&to) {
             return link.clone();
         }
+
         let mut links = self.links.write();
         links
             .entry(to)
@@ -327,7 +328,7 @@ impl Transport for PeerTransport {
     }
 }
 
-/// Maintains one link: connects when there is a frame to send, and reconnects with increasing waits.
+/// Maintains one connection: connects when there is a frame to send, and reconnects with increasing waits.
 async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, mut queue: mpsc::Receiver<Question>) {
     let mut wait = RECONNECT_WAIT.0;
     let mut first = None;
@@ -336,6 +337,7 @@ async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, m
             first = queue.recv().await;
         }
         let (Some(peers), true) = (peers.upgrade(), first.is_some()) else { return };
+
         let outcome = match peers.address(to) {
             Some(address) => {
                 let connected = connect(&peers, to, &address).await;
@@ -356,7 +358,8 @@ async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, m
             }
             None => Err(format!("{to} has no known address")),
         };
-        // All requests made while there is no link fail at once. Raft has its own timing for retries.
+
+        // All requests made while there is no connection fail at once. Raft has its own timing for retries.
         let why = outcome.err().unwrap_or_else(|| "the connection broke".to_owned());
         let refuse = |answer: oneshot::Sender<Result<Bytes, TransportError>>| {
             let _ = answer.send(Err(TransportError::Unreachable(why.clone())));
@@ -392,6 +395,7 @@ async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection,
         let channel =
             Channel::connect_as(&peers.credentials, address, &endpoint).await.map_err(|error| root_cause(&*error))?;
         let (flushes, outgoing) = mpsc::channel(FLUSHES_IN_FLIGHT_MAX);
+
         // The first flush identifies this node, so that the peer can respond to the call at once.
         let hello = FrameBatch {
             cluster: peers.cluster.load(Ordering::Relaxed),
@@ -400,6 +404,7 @@ async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection,
             ..FrameBatch::default()
         };
         let _ = flushes.try_send(hello);
+
         let answers = peer_client(channel)
             .frames(ReceiverStream::new(outgoing))
             .await
@@ -407,10 +412,11 @@ async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection,
             .into_inner();
         Ok(Connection { flushes, answers })
     };
+
     timeout(2 * CONNECT_TIMEOUT, attempt).await.unwrap_or_else(|| Err(format!("{address} did not answer in time")))
 }
 
-/// Exchanges frames over an open link until it breaks.
+/// Exchanges frames over an open connection until it breaks.
 async fn converse(
     peers: &Peers,
     to: NodeId,
@@ -424,6 +430,7 @@ async fn converse(
     let mut next = 1u64;
     let mut taken: Vec<_> = first.into_iter().collect();
     *last_received.lock() = Some(peers.clock.now());
+
     loop {
         if !taken.is_empty() {
             // Other groups may be about to send frames that could join this flush. So wait for one turn of the
@@ -437,12 +444,14 @@ async fn converse(
                 }
             };
             let Ok(permit) = permit else { break };
+
             let mut bytes: usize = taken.iter().map(|(frame, _)| frame.payload.len()).sum();
             while taken.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
                 let Ok(asked) = queue.try_recv() else { break };
                 bytes += asked.0.payload.len();
                 taken.push(asked);
             }
+
             let mut frames = Vec::with_capacity(taken.len());
             for (mut frame, answer) in taken.drain(..) {
                 frame.correlation = next;
@@ -450,6 +459,7 @@ async fn converse(
                 next += 1;
                 frames.push(frame);
             }
+
             ::metrics::counter!(metrics::FRAMES_SENT).increment(frames.len() as u64);
             ::metrics::histogram!(metrics::FLUSH_FRAMES).record(frames.len() as f64);
             permit.send(FrameBatch {
@@ -460,6 +470,7 @@ async fn converse(
                 seen: peers.clock.newest_seen().0,
             });
         }
+
         tokio::select! {
             answered = answers.message() => {
                 if !take_answers(answered, &mut pending, last_received, &peers.clock) { break }
@@ -470,6 +481,8 @@ async fn converse(
             },
         }
     }
+
+    // Frames that were not sent had no effect. The peer may have received the pending ones.
     for (_, answer) in taken {
         let _ = answer.send(Err(TransportError::Unreachable("the connection broke".to_owned())));
     }
@@ -478,7 +491,7 @@ async fn converse(
     }
 }
 
-/// Passes responses to the callers; returns false if the link is broken.
+/// Passes responses to the callers; returns false if the connection is broken.
 fn take_answers(
     answered: Result<Option<FrameBatch>, tonic::Status>,
     pending: &mut Pending,
@@ -488,6 +501,7 @@ fn take_answers(
     let Ok(Some(batch)) = answered else { return false };
     *last_received.lock() = Some(clock.now());
     clock.observe(Timestamp(batch.seen));
+
     for frame in batch.frames {
         let Some(answer) = pending.remove(&frame.correlation) else { continue };
         let _ = answer.send(match frame.refused {
@@ -495,6 +509,7 @@ fn take_answers(
             None => Ok(frame.payload),
         });
     }
+
     // Callers that gave up leave their entries behind. Remove them occasionally so that they do not accumulate.
     if pending.len() > QUEUE_FRAMES_MAX {
         pending.retain(|_, answer| !answer.is_closed());

@@ -5,13 +5,13 @@
 //! - [`ask`]: infrequent requests, as unary calls; `calls` sends them.
 //! - `addresses`: the addresses at which a node can be reached.
 //!
-//! A link to a peer is one gRPC stream. Requests are sent in batches: everything that has queued up goes into one
-//! flush. Responses return on the same stream and are matched by correlation numbers. The other node sends its own
-//! requests over its own link.
+//! A connection to a peer carries one gRPC stream. Requests are sent in batches: everything that has queued up goes
+//! into one flush. Responses return on the same stream and are matched by correlation numbers. The other node sends its
+//! own requests over its own connection.
 //!
-//! Order: the frames of one link arrive in the order in which they were sent, and are passed to their groups in that
-//! order. When a link breaks, all requests in flight fail at once, and so do those made while it is down, so that Raft
-//! backs off. A broken link is also a [`Sign`] that the process of the peer may have ended.
+//! Order: the frames of one connection arrive in the order in which they were sent, and are passed to their groups in
+//! that order. When a connection breaks, all requests in flight fail at once, and so do those made while it is down, so
+//! that Raft backs off. A broken connection is also a [`Sign`] that the process of the peer may have ended.
 //!
 //! Every message names its cluster, and the node or replica that it is meant for. A node refuses messages that are not
 //! meant for it.

@@ -1,4 +1,4 @@
-//! Snapshot transfers. The sender cuts the snapshot into files and chunks, adds checksums and limits the rate. The
+//! Snapshot transfers. The sender splits the snapshot into files and chunks, adds checksums and limits the rate. The
 //! receiver checks the chunks and writes the files into a staging directory.
 
 use std::io::{Read, Write};
@@ -43,9 +43,11 @@ pub async fn send(
     let unreachable = |error: &dyn std::fmt::Display| TransportError::Unreachable(error.to_string());
     let endpoint = endpoint(address).map_err(|error| unreachable(&error.message))?;
     let channel = Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| unreachable(&error))?;
+
     let (chunks, outgoing) = mpsc::channel(CHUNKS_AHEAD_MAX);
     let feeder = spawn(feed(header, cut, rate, chunks));
     let _abandon = AbortOnDrop(feeder.abort_handle());
+
     let mut client = peer_client(channel);
     let call = client.snapshot(ReceiverStream::new(outgoing));
     let answered = async {
@@ -62,6 +64,7 @@ pub async fn send(
             },
         }
     };
+
     match answered.await {
         Ok(done) => done
             .into_inner()
@@ -83,6 +86,7 @@ impl Drop for AbortOnDrop {
     }
 }
 
+/// Sends the header, the files and the end mark. Only one file at a time takes disk space.
 async fn feed(
     header: SnapshotHeader,
     cut: Box<dyn Cut>,
@@ -90,6 +94,7 @@ async fn feed(
     chunks: mpsc::Sender<SnapshotChunk>,
 ) -> Result<(), String> {
     push(&chunks, Part::Header(header)).await?;
+
     let mut cut = Some(cut);
     let mut file = 0;
     loop {
@@ -99,6 +104,8 @@ async fn feed(
             .map_err(|_| "cutting a file was cancelled".to_owned())?;
         cut = Some(back);
         let Some(path) = next.map_err(|error| error.to_string())? else { break };
+
+        // Remove the file even if its transfer has failed.
         let sent = send_file(&path, file, &rate, &chunks).await;
         let gone = path.clone();
         let removed = on_disk(move || std::fs::remove_file(gone)).await;
@@ -106,6 +113,7 @@ async fn feed(
         removed.map_err(|error| format!("cannot remove {}: {error}", path.display()))?;
         file += 1;
     }
+
     push(&chunks, Part::End(file)).await
 }
 
@@ -131,6 +139,7 @@ async fn send_file(
     let failed = |error: std::io::Error| format!("cannot read {}: {error}", path.display());
     let opened = path.to_owned();
     let mut reader = on_disk(move || std::fs::File::open(opened)).await.map_err(failed)?;
+
     loop {
         let (bytes, back) = on_disk(move || {
             let mut chunk = Vec::with_capacity(CHUNK_BYTES);
@@ -144,6 +153,7 @@ async fn send_file(
         if filled == 0 {
             return Ok(());
         }
+
         let checksum = crc32fast::hash(&bytes);
         push(chunks, Part::Data(SnapshotData { file, bytes, checksum })).await?;
         ::metrics::counter!(metrics::SNAPSHOT_BYTES_SENT).increment(filled as u64);
@@ -176,6 +186,7 @@ pub async fn stage(staging: &Path, shard: ShardId, mut chunks: Streaming<Snapsho
     let failed = |error: std::io::Error| Status::internal(format!("cannot stage a snapshot: {error}"));
     let directory = staging.join(format!("in-{shard}-{:016x}", random_u64()));
     let mut staged = on_disk(move || Staged::create(directory)).await.map_err(failed)?;
+
     let mut open: Option<std::fs::File> = None;
     loop {
         match next(&mut chunks).await? {
@@ -184,6 +195,8 @@ pub async fn stage(staging: &Path, shard: ShardId, mut chunks: Streaming<Snapsho
                 if crc32fast::hash(&data.bytes) != data.checksum {
                     return Err(Status::data_loss("a chunk of the snapshot does not match its checksum"));
                 }
+
+                // A chunk either begins the next file or continues the current one.
                 if data.file as usize == staged.files().len() && data.file < FILES_MAX {
                     close(open.take()).await.map_err(failed)?;
                     let path = staged.directory().join(format!("{:06}.sst", data.file));
@@ -192,6 +205,7 @@ pub async fn stage(staging: &Path, shard: ShardId, mut chunks: Streaming<Snapsho
                 } else if data.file as usize + 1 != staged.files().len() {
                     return Err(Status::invalid_argument("the files of the snapshot are out of order"));
                 }
+
                 if let Some(mut file) = open.take() {
                     let written = on_disk(move || file.write_all(&data.bytes).map(|()| file)).await;
                     open = Some(written.map_err(failed)?);

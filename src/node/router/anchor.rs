@@ -9,12 +9,12 @@ use trivet_projection::CUT_KEY;
 use crate::membership::Member;
 use crate::peers::ask::Question;
 
-/// The anchor of a view.
+/// The shard of a view that owns the key under which its cut is stored.
 pub(crate) fn anchor_of(view: &TableEntry) -> &Arc<ShardDescriptor> {
     view.shards.locate(&view.layout.encode(CUT_KEY))
 }
 
-/// The versions that callers want in a cut.
+/// The versions that callers need in the next cut.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(crate) struct WantedCut {
     /// A version of the tables, for which a reader waits.

@@ -39,6 +39,7 @@ impl Router {
         loop {
             let directory = self.member.directory();
             let Some(row) = directory.mirror().filter(|row| row.role.reads_at_cut()) else { return Ok(None) };
+
             // The ordinary snapshot refuses views and unknown names.
             let table = |name: &String| directory.table_by_name(name).filter(|entry| entry.descriptor.view.is_none());
             let Some(mut entries) = tables.iter().map(table).collect::<Option<Vec<_>>>() else { return Ok(None) };
@@ -46,6 +47,7 @@ impl Router {
             if entries.is_empty() && !tables.is_empty() {
                 return Ok(None);
             }
+
             let known = match self.confirmed_cut(row, self.member.clock().now(), deadline).await {
                 Err(_) if self.check_role(row).is_err() => continue,
                 known => known?,
@@ -72,6 +74,7 @@ impl Router {
         if entry.descriptor.view.is_some() {
             return self.read_view(cut, entry, request, context).await;
         }
+
         let at = if let ReadLevel::AsOf(at) = level { at } else { cut.local };
         if at > cut.local {
             return Err(Error::invalid(format!(
@@ -81,6 +84,7 @@ impl Router {
         }
         self.check_read_of_mirror((row, cut), entry, &request, context).await?;
 
+        // From here on, the request is an ordinary read of a past version.
         let mut request = request;
         match request {
             Request::Read(ref mut read) => read.level = ReadLevel::AsOf(at),
@@ -94,6 +98,7 @@ impl Router {
             }
             Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => {}
         }
+
         let mut response = self.read_stored(entry, request, context).await?;
         for_each_header(&mut response, |header| self.describe(header, entry, &known, at));
         Ok(response)
@@ -117,6 +122,7 @@ impl Router {
                 ReadLevel::Any => true,
             })
         };
+
         let mut known = self.cuts.of(row).filter(suffices);
         if known.is_none() && level == ReadLevel::Any {
             known = Some(Box::pin(self.any_cut(row, deadline)).await?).filter(suffices);
@@ -127,6 +133,7 @@ impl Router {
         }
     }
 
+    /// Reads a view as usual, and gives the answer the source age of the newest cut that it provably contains.
     async fn read_view(
         &self,
         cut: &MirrorCut,
@@ -137,6 +144,7 @@ impl Router {
         let level = request.level();
         let began = self.member.clock().now();
         let mut response = self.read_stored(entry, request, context).await?;
+
         for_each_header(&mut response, |header| {
             let tables = tables_of(entry);
             let until_ms = match level {
@@ -164,6 +172,7 @@ impl Router {
         let latest = context.deadline.checked_sub(2 * HEADROOM).unwrap_or(context.deadline);
         let wait_end = latest.min(clock.now() + request.wait);
         let last = request.until.unwrap_or(Timestamp::MAX);
+
         loop {
             let until = cut_with(&known, entry)?.local.min(last);
             request.until = Some(until);
@@ -171,6 +180,7 @@ impl Router {
                 request.after.get_or_insert(until);
             }
             let mut page = self.changes(entry, request.clone(), context).await?;
+
             let reached = page.body.complete_until().unwrap_or_default();
             if page.body.changes.is_empty() && reached >= until && reached < last {
                 let has_changed = timeout_at(wait_end, self.cuts.changed(&known)).await.is_some();
@@ -185,6 +195,7 @@ impl Router {
                     }
                 }
             }
+
             self.describe(&mut page.header, entry, &known, reached);
             return Ok(page);
         }
@@ -211,6 +222,7 @@ fn cut_with<'a>(known: &'a KnownCut, entry: &TableEntry) -> Result<&'a MirrorCut
     if tables_of(entry).iter().all(|id| cut.tables.contains_key(id)) {
         return Ok(cut);
     }
+
     let text = format!("the mirror has not finished copying {}: `trivet mirror wait` waits for that", table.name);
     Err(Error::new(Reason::SourceBehind, text))
 }

@@ -25,19 +25,20 @@ impl Router {
         self.check_moment(entry, state.last_timestamp.min(state.rounds.visible_until()), at)
     }
 
-    /// `newest` is the last timestamp of the shard.
+    /// Checks that a moment lies within the history of the table. `newest` is the last timestamp of the shard.
     ///
     /// Errors: `HISTORY_TRIMMED` if the name of the table stood for another table at this moment, or for none.
     pub(super) fn check_moment(&self, entry: &TableEntry, newest: Timestamp, at: Timestamp) -> Result<()> {
         let table = entry.descriptor.id;
-        // A table that has replaced another one was filled before that. Its present state stays readable by the version
-        // that responses name.
+        // A table that has replaced another one was filled before it got the name. Its responses name a version of that
+        // time, which must stay readable.
         let in_place = self.member.directory().replaced_at(table).unwrap_or_default();
         let in_place = Some(in_place).filter(|&version| self.member.clock().is_near(version)).unwrap_or_default();
         let begins = in_place.min(newest).max(self.created(table));
         if !is_before(at, begins) {
             return Ok(());
         }
+
         let name = &entry.descriptor.name;
         let text = format!(
             "{name} was created, emptied, restored or rebuilt at version {begins}, and {at} is earlier: choose a later \
@@ -59,6 +60,7 @@ impl Router {
         if replaced.is_none_or(|at| at.millis() <= request.issued_ms || !self.member.clock().is_near(at)) {
             return Ok(());
         }
+
         let text = format!(
             "{} was emptied or restored after the time in the request id, and knows no earlier outcomes: check in the \
              other tables whether the transaction took effect, and use a new id if it did not",
@@ -67,7 +69,8 @@ impl Router {
         Err(Error::new(Reason::RequestExpired, text))
     }
 
-    /// Checks the position of a follower. An earlier one stems from a former table of this name, or from another cluster.
+    /// Checks the position of a follower of changes. A position before the table's creation stems from a former table
+    /// of this name, or from another cluster.
     ///
     /// Errors: `CURSOR_TRIMMED`.
     pub(super) fn check_position(&self, entry: &TableEntry, after: Timestamp) -> Result<()> {
@@ -75,6 +78,7 @@ impl Router {
         if !is_before(after, created) {
             return Ok(());
         }
+
         let name = &entry.descriptor.name;
         let text = format!(
             "{name} was created, emptied, restored or rebuilt at version {created}, and has no changes from {after} until \

@@ -55,10 +55,12 @@ impl Share<'_> {
     ///
     /// Errors: `INVALID_REQUEST` if the response is too long, `OVERLOADED` if all reads together hold too much.
     pub fn hold(&self, bytes: usize) -> Result<()> {
+        // With wrapping arithmetic, the same addition also subtracts.
         let more = bytes.wrapping_sub(self.own.swap(bytes, Ordering::Relaxed));
         let add = |sum: &AtomicUsize| sum.fetch_add(more, Ordering::Relaxed).wrapping_add(more);
         let of_read = add(&self.budget.own);
         let of_node = add(self.budget.node);
+
         if of_read > ANSWER_BYTES_MAX {
             return Err(Error::invalid(format!(
                 "the response would have more than {ANSWER_BYTES_MAX} bytes: request fewer keys at once, or set \

@@ -1,7 +1,7 @@
 //! Linearizable gets that this node can answer from memory, as soon as its leadership is confirmed.
 //!
-//! The gets of one Raft group wait for that together. Nothing here fails or retries: the caller passes a get that is not
-//! answered to [`Router::execute`].
+//! The gets of one Raft group share one confirmation. Nothing here fails or retries: the caller passes a get that is
+//! not answered to [`Router::execute`].
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -59,6 +59,7 @@ impl Router {
         if directory.feeding_mirror(entry.descriptor.id).is_some() {
             return None;
         }
+
         let key = entry.layout.encode(key);
         let descriptor = entry.shards.locate(&key).clone();
         let shard = self.member.replicas().get(descriptor.id).filter(|shard| shard.is_leader())?;
@@ -73,12 +74,16 @@ impl Router {
         if !planted::is(Bug::EarlierConfirmation) && first.shard.catch_up_for(gets.len(), deadline).await.is_err() {
             return vec![None; gets.len()];
         }
+
+        // The first read came before the confirmation, so only this second one is linearizable.
         let answer = |get: &CachedGet| {
             let served = get.read()?;
             self.check_claim(get.descriptor.table, &get.shard, false).ok()?;
+
             self.requests.read.increment(1);
             self.requests.batched.increment(1);
             get.shard.load().count(&get.key);
+
             let header = self.header(&served, &get.descriptor);
             self.member.clock().observe(header.as_of);
             Some(Answer { header, body: served.body })

@@ -12,7 +12,7 @@ use trivet_base::types::{Error, Reason, Result};
 
 use crate::membership::Member;
 
-/// The confirmations of one node.
+/// When this node last confirmed its catalog cache.
 #[derive(Default)]
 pub(super) struct Confirmations {
     /// The catalog cache contains all changes that were acknowledged before this time.
@@ -26,14 +26,15 @@ impl Confirmations {
     pub async fn confirm(&self, member: &Member, age: Duration, deadline: Instant) -> Result<()> {
         let shared = self.share(member.clock(), age, member.catch_up_with_catalog(deadline));
         let late = || Err(Error::new(Reason::DeadlineExceeded, "the catalog could not be read in time"));
-        // The original error may name the catalog's leader, which the caller would take for that of its shard.
+
+        // The original error may name the catalog's leader, which the caller would mistake for its own shard's leader.
         timeout_at(deadline, shared).await.unwrap_or_else(late).map_err(|error| {
             let text = format!("a link or mirror needs the catalog, which is unavailable: {}", error.message);
             Error::new(Reason::NoQuorum, text)
         })
     }
 
-    /// Makes the request, unless that of another caller is recent enough.
+    /// Makes the request, unless the request of another caller is recent enough.
     async fn share(&self, clock: &Clock, age: Duration, request: impl Future<Output = Result<()>>) -> Result<()> {
         let began = clock.now();
         let mut newest = self.newest.subscribe();
@@ -43,6 +44,8 @@ impl Confirmations {
             () = newest.wait_for(is_recent).map(drop) => return Ok(()),
             asking = self.asking.lock() => asking,
         };
+
+        // The answer covers only the changes that were acknowledged before the request began.
         let asked = clock.now();
         request.await?;
         self.newest.send_replace(Some(asked));

@@ -1,7 +1,7 @@
 //! Serves one page of a table's changes: requests them from all shards in parallel, and advances the position in each.
 //!
 //! A cursor is a list of ranges, each with the position that the client has reached there ([`ChangesCursor`]). For a
-//! page, each range is cut at the shard boundaries into pieces, so that each piece lies in one shard. All pieces are
+//! page, each range is split at the shard boundaries into pieces, so that each piece lies in one shard. All pieces are
 //! requested at the same time: from the local replica if it keeps up with its leader, otherwise from the node that
 //! leads the shard. The first piece with changes ends the wait. The page also contains the changes of other pieces that
 //! have arrived by that time; the next page requests the remaining pieces again. An unreachable shard delays only its
@@ -13,7 +13,7 @@
 //! A request with `until` has an end. Its page waits for all pieces, and requests each again until it has reached that
 //! version or the page is full. Only leaders answer it, so that successive requests find their changes in the same tail.
 //!
-//! If a piece no longer lies in one shard when it is requested (`WRONG_EPOCH`), it is cut again. A position is valid
+//! If a piece no longer lies in one shard when it is requested (`WRONG_EPOCH`), it is split again. A position is valid
 //! for whichever shard owns the range, so splits, merges, moves and failovers need no other handling.
 //!
 //! Out of scope: following changes page by page (`client::following`). The client sends a separate request for each
@@ -55,7 +55,7 @@ struct PieceResponse {
     changes: Vec<Change>,
     /// Whether the shard returned changes, even if the filter removed all of them.
     got_on: bool,
-    /// The piece with its new position; several pieces if another node has cut it.
+    /// The piece with its new position; several pieces if another node has split it.
     parts: Vec<Part>,
     header: Header,
     /// All changes acknowledged before this time have been returned.
@@ -94,6 +94,7 @@ impl Router {
         if request.until.is_some() {
             self.member.directory().level().level.require(Level::LINKS, "changes up to a version")?;
         }
+
         let layout = &entry.layout;
         let cursor = match &request.cursor {
             Some(bytes) => ChangesCursor::decode(bytes, layout, &request.bounds)?,
@@ -110,6 +111,7 @@ impl Router {
         for position in cursor.parts.iter().filter_map(|part| part.position.as_ref()) {
             self.check_position(entry, position.after)?;
         }
+
         let filter = layout.scan_range(&request.bounds)?.filter;
         let now = self.member.clock().now();
         let latest = context.deadline.checked_sub(HEADROOM).map_or(now, |latest| latest.max(now));
@@ -125,6 +127,7 @@ impl Router {
 }
 
 impl Page<'_> {
+    /// Requests all pieces, and collects their responses until the page is due.
     async fn fill(&self, entry: &Arc<TableEntry>, cursor: ChangesCursor) -> Result<Answer<ChangesPage>> {
         let mut entry = entry.clone();
         let mut pieces: Vec<Option<Piece>> = Vec::new();
@@ -132,6 +135,7 @@ impl Page<'_> {
         for part in cursor.parts {
             self.ask(&entry, part, None, &mut pieces, &mut asked);
         }
+
         let mut changes = Vec::new();
         let mut bytes = 0;
         let mut header = None;
@@ -152,6 +156,7 @@ impl Page<'_> {
             };
             let Some((number, result)) = next else { break };
             assert!(pieces[number].is_some(), "piece {number} of a page of changes was answered twice");
+
             let late = self.router.member.clock().now() >= self.until;
             match result {
                 Ok(received) => {
@@ -160,6 +165,7 @@ impl Page<'_> {
                     bytes += received.changes.iter().map(size).sum::<usize>();
                     changes.extend(received.changes);
                     header = Some(received.header);
+
                     let wants_more = quiet && (!late || received.got_on && changes.is_empty()) || is_bounded && !late;
                     for part in received.parts {
                         if wants_more && !self.context.forwarded {
@@ -185,6 +191,7 @@ impl Page<'_> {
                 }
             }
         }
+
         let pieces: Vec<Piece> = pieces.into_iter().flatten().collect();
         if pieces.iter().any(|piece| piece.part.position.is_none()) {
             let why = "a shard cannot be reached, so its first position is unknown: try again in a moment";
@@ -197,7 +204,7 @@ impl Page<'_> {
         bytes < self.router.limits.page_bytes_max && changes.len() < self.request.changes_max
     }
 
-    /// Cuts a range of the cursor at the shard boundaries, and requests each piece that has not reached its end.
+    /// Splits a range of the cursor at the shard boundaries, and requests each piece that has not reached its end.
     fn ask<'s>(
         &'s self,
         entry: &Arc<TableEntry>,
@@ -209,6 +216,7 @@ impl Page<'_> {
         for part in cut(entry, part) {
             let shards = entry.shards.overlapping(&part.start, &part.end).len();
             assert!(shards <= 1, "a piece of a page of changes lies in {shards} shards of {}", entry.descriptor.name);
+
             let entry = entry.clone();
             let number = pieces.len();
             let this = part.clone();
@@ -232,6 +240,7 @@ impl Page<'_> {
         let oldest = pieces.iter().map(|piece| piece.proven).min().flatten();
         header.age = oldest.map(|oldest| self.router.member.clock().now().saturating_duration_since(oldest));
         header.source_age = None;
+
         pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
         let cursor = ChangesCursor { parts: pieces.into_iter().map(|piece| piece.part).collect() };
         let cursor = cursor.encode(&entry.layout, &self.request.bounds);
@@ -243,6 +252,7 @@ impl Page<'_> {
         let TableEntry { descriptor, .. } = entry;
         let directory = self.router.member.directory();
         let name = &descriptor.name;
+
         let now = directory.table(descriptor.id).cloned();
         now.filter(|now| now.descriptor.state == TableState::Ready).ok_or_else(|| {
             if directory.table_by_name(name).is_none_or(|other| other.descriptor.id == descriptor.id) {
@@ -264,6 +274,7 @@ impl Page<'_> {
         let until = self.until;
         let layout = &entry.layout;
         let sent = router.member.clock().now();
+
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             // A piece without a position begins at the current state of this replica. If the replica lags, the client
             // receives some older changes too, but misses none.
@@ -281,6 +292,7 @@ impl Page<'_> {
                 until: request.until,
                 with_progress: request.until.is_some(),
             };
+
             async move {
                 // A mirror returns only after it has read all other shards. Without the hold, each round with long
                 // searches would cause the same searches in the next round.
@@ -291,18 +303,21 @@ impl Page<'_> {
                 if request.until.is_some() && last.millis() <= router.member.clock().wall_ms() {
                     shard.pass(last, context.deadline).await?;
                 }
+
                 let served = shard.changes(descriptor.epoch, follow, until).await?;
                 router.check_claim(descriptor.table, &shard, context.beyond_cut)?;
                 // The replica's proof also covers the changes after the last version.
                 Ok(Served { age: served.age.filter(|_| request.until.is_none()), ..served })
             }
         };
+
         let remote = || {
             let alone = ChangesCursor { parts: vec![part.clone()] };
             let wait = until.saturating_duration_since(router.member.clock().now()).min(WAIT_ELSEWHERE_MAX);
             let cursor = Some(alone.encode(layout, &request.bounds));
             Request::Changes(ChangesRequest { cursor, after: None, wait, ..request.clone() })
         };
+
         let any_replica = context.forwarded || request.until.is_none() && router.copy_keeps_up(entry, &part.start);
         let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false, at_fence: AtFence::DropAge };
         let routed = router.routing.route_with(entry, &part.start, policy, context, local, remote).await?;
@@ -311,6 +326,7 @@ impl Page<'_> {
                 let header = router.header(&served, &descriptor);
                 let proven = served.age.and_then(|age| router.member.clock().now().checked_sub(age));
                 let got_on = !served.body.changes.is_empty();
+
                 let mut changes = Vec::with_capacity(served.body.changes.len());
                 for change in served.body.changes {
                     let key = layout.decode(&change.key)?;
@@ -325,6 +341,7 @@ impl Page<'_> {
                     }
                 }
 
+                // The client can read its cursor, so the position must not name a hidden key of the view.
                 let mut position = served.body.position;
                 if let Some(step) = position.step.as_mut().filter(|_| entry.descriptor.has_cuts())
                     && let Some((start, _)) = projection::hidden_range_around(&step.before)
@@ -351,12 +368,13 @@ impl Page<'_> {
     }
 }
 
-/// Cuts a part at the shard boundaries.
+/// Splits a part at the shard boundaries.
 fn cut(entry: &TableEntry, part: Part) -> Vec<Part> {
     let starts: Vec<Bytes> = (entry.shards.overlapping(&part.start, &part.end))
         .map(|shard| Bytes::copy_from_slice(&shard.start))
         .filter(|start| *start > part.start)
         .collect();
+
     let mut pieces = Vec::with_capacity(starts.len() + 1);
     let mut rest = part;
     for start in starts {

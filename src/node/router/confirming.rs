@@ -1,8 +1,8 @@
 //! Reads the cut of a mirror.
 //!
-//! The runner writes each cut to a row of the table of links. A node *confirms* its knowledge by reading that row and the
-//! catalog linearizably. The catalog belongs to it, because after a promotion the last cut is no longer the newest state.
-//! Readers that arrive during a confirmation share the next one.
+//! The runner writes each cut to a row of the table of links. A node *confirms* its knowledge by reading that row and
+//! the catalog linearizably. It must read the catalog too, because after a promotion the last cut is no longer the
+//! newest state. Readers that arrive during a confirmation share the next one.
 //!
 //! A background task confirms the cut for the readers that accept an older one. Without a quorum, it reads the row from
 //! any replica. It sleeps unless the cluster answers at a cut.
@@ -47,6 +47,7 @@ impl Router {
             self.cuts.learn(KnownCut::default(), clock.now());
             return false;
         };
+
         if self.confirmed_cut(row, clock.now(), clock.now() + RENEWAL_TIMEOUT).await.is_err()
             && let Err(error) = self.any_cut(row, clock.now() + RENEWAL_TIMEOUT).await
         {
@@ -63,6 +64,8 @@ impl Router {
         if let Some(known) = recent() {
             return Ok(known);
         }
+
+        // The reader that holds the lock may confirm a cut that serves this one too.
         let _confirming = timeout_at(deadline, self.cuts.confirming.lock()).await.ok_or_else(|| {
             Error::new(
                 Reason::DeadlineExceeded,
@@ -72,6 +75,7 @@ impl Router {
         if let Some(known) = recent() {
             return Ok(known);
         }
+
         let asked = self.member.clock().now();
         let read = self.read_cut(row, ReadLevel::Linearizable, deadline);
         let (cut, ()) = try_join(read, self.confirm_role(row, deadline)).await?;
@@ -91,11 +95,12 @@ impl Router {
             Err(error) if error.reason == Reason::UnknownTable => Ok(Vec::new()),
             Err(error) => Err(error),
         };
-        // The original error may name a leader, which the caller would take for that of its shard.
+        // The original error may name a leader, which the caller would mistake for its own shard's leader.
         let mut values = values.map_err(|error| {
             Error::new(Reason::NoQuorum, format!("the mirror's cut cannot be read: {}", error.message))
         })?;
         self.check_role(row)?;
+
         let Some(found) = values.pop().and_then(|answer| answer.body) else { return Ok(row.cut.clone().map(Arc::new)) };
         let cut = serde_json::from_slice::<MirrorCut>(&found.value).map_err(|error| {
             Error::internal(format!("the cut in {LINKS_TABLE} cannot be decoded ({error}): see `trivet mirror status`"))

@@ -1,4 +1,5 @@
-//! Refuses the moments at which the cluster was a mirror, and has no state of its primary ([`CopiedPeriod`]).
+//! Refuses reads and rollbacks of a moment between two cuts of a mirror ([`CopiedPeriod`]). At such a moment, the rows
+//! matched no state of the primary.
 //!
 //! Two kinds of moments are exact, and pass: every cut, and a version of the key itself, as its history shows it. A view
 //! lags in every cluster, so its moments mean the same on a mirror.
@@ -65,7 +66,7 @@ impl Router {
             return Ok(());
         }
 
-        // A runner of version 0.4.0 that still works marks no cuts. Each of them ends its millisecond.
+        // A runner of version 0.4.0 does not mark its cuts, but each of its cuts is the last version of a millisecond.
         let level_since = self.member.directory().version(&RowKey::Level).unwrap_or_default();
         let has_older_runner = !MirrorCut::is_marked(cut.local) && cut.local > level_since;
         let may_be_cut = has_older_runner && at == at.end_of_millisecond();

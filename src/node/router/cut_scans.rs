@@ -50,6 +50,7 @@ impl Router {
             let since = |complete_ms| Duration::from_millis(clock.wall_ms().saturating_sub(complete_ms) + 1);
             page.header.source_age = cut.source_complete_ms.map(since);
         }
+
         let cut = carried.unwrap_or(CursorCut {
             version: page.header.as_of,
             source_complete_ms: page.header.source_age.map(|age| began_ms.saturating_sub(age.as_millis() as u64 + 1)),

@@ -34,7 +34,7 @@ impl KnownCut {
 
 /// The times of one cut.
 pub(super) struct CutTimes {
-    /// When this node learned of it. All its feeds were acknowledged before.
+    /// When this node learned of the cut. All feeds of the cut were acknowledged before.
     pub learned: Instant,
     pub local: Timestamp,
     requested_ms: u64,
@@ -89,6 +89,7 @@ impl Cuts {
             } else {
                 times.clear();
             }
+
             let is_new = known.link != read.link || known.version() != read.version();
             if let Some(cut) = read.cut.as_ref().filter(|_| is_new) {
                 if times.len() == TIMES_MAX {
@@ -101,6 +102,7 @@ impl Cuts {
                     fed_until_ms: cut.fed_until_ms.clone(),
                 });
             }
+
             known.clone_from(&read);
             is_new
         });

@@ -143,7 +143,7 @@ impl Router {
             && self.member.clock().now() < context.deadline
     }
 
-    /// Selects the work for a request. Writes, and gets of a table, need neither a copy of it nor a boxed future.
+    /// Selects the work for a request. Writes, and gets of a table, neither clone the request nor box their future.
     fn dispatch<'a>(
         &'a self,
         entry: &'a Arc<TableEntry>,
@@ -196,6 +196,7 @@ impl Router {
         if name.len() > TABLE_NAME_BYTES_MAX {
             return Err(unknown());
         }
+
         let now = self.member.clock().now();
         let asked_lately = {
             let mut tables = self.unknown_tables.lock();
@@ -207,10 +208,12 @@ impl Router {
         if asked_lately {
             return Err(unknown());
         }
+
         self.member.catch_up_with_catalog(deadline).await?;
         if let Some(entry) = self.member.directory().table_by_name(name) {
             return Ok(entry.clone());
         }
+
         let mut tables = self.unknown_tables.lock();
         if tables.len() < UNKNOWN_TABLES_MAX {
             tables.insert(name.to_owned(), now);
@@ -218,6 +221,7 @@ impl Router {
         Err(unknown())
     }
 
+    /// Reads keys of one table. Groups them again if a shard has split or merged meanwhile.
     pub(super) async fn read(
         &self,
         entry: &Arc<TableEntry>,
@@ -272,6 +276,7 @@ impl Router {
                 None => groups.push((shard.clone(), vec![position])),
             }
         }
+
         let budget = Budget::new(&self.reading_bytes);
         let mut answers: Vec<Option<Answer<Option<Versioned>>>> = vec![None; read.keys.len()];
         let mut left = &groups[..];
@@ -279,6 +284,7 @@ impl Router {
             let at_once = groups_at_once(left.iter().map(|(_, keys)| keys.len()), self.limits.value_bytes_max);
             let (now, later) = left.split_at(at_once);
             left = later;
+
             let reads = now.iter().map(|(_, positions)| {
                 let keys = positions.iter().map(|&position| encoded[position].clone()).collect();
                 let share = budget.share();
@@ -290,12 +296,14 @@ impl Router {
                 }
             });
             let reads: Vec<_> = reads.collect();
+
             for ((_, positions), group) in now.iter().zip(join_all(reads).await) {
                 for (&position, answer) in positions.iter().zip(group?) {
                     answers[position] = Some(answer);
                 }
             }
         }
+
         Ok(answers.into_iter().map(|answer| answer.expect("each key belongs to one group")).collect())
     }
 
@@ -313,6 +321,7 @@ impl Router {
         let any_replica = copies_may_answer(level, read.any_replica);
         let keys = &keys;
         let hold = move |bytes| share.map_or(Ok(()), |share| share.hold(bytes));
+
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             self.check_level(entry, &shard, level)?;
             let served = match &entry.descriptor.view {
@@ -341,6 +350,7 @@ impl Router {
             let keys = positions.iter().map(|&position| read.keys[position].clone()).collect();
             Request::Read(Read { keys, level, any_replica: read.any_replica })
         };
+
         let policy =
             RoutePolicy { any_replica, repeatable: true, only_anchor: keys.len() == 1, at_fence: AtFence::of(level) };
         match self.routing.route_with(entry, &keys[0], policy, context, local, remote).await? {
@@ -349,6 +359,7 @@ impl Router {
                 let values = served.body.len();
                 let keys = keys.len();
                 assert!(values == keys, "{} returned {values} values for {keys} keys", descriptor.id);
+
                 if let Some(learning) = learn_source_age(&self.member, &served, descriptor.id, context.deadline) {
                     learning.await;
                 }
@@ -374,6 +385,7 @@ impl Router {
         let limits = &self.limits;
         let rows_max = rows_max.clamp(1, limits.page_rows_max);
         let bytes_max = limits.page_bytes_max;
+
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let encoded = encoded.clone();
             let before = before.unwrap_or(Timestamp::MAX);
@@ -384,6 +396,7 @@ impl Router {
             }
         };
         let remote = || Request::History { key: key.clone(), before, rows_max };
+
         let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true, at_fence: AtFence::Retry };
         match self.routing.route_with(entry, &encoded, policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
@@ -396,7 +409,7 @@ impl Router {
                 });
                 Ok(Answer { header, body: page_of_history(rows.collect(), None, bytes_max) })
             }
-            // A node of an older release sends all versions, regardless of their size, so cut the page here.
+            // A node of an older release sends all versions, regardless of their size, so truncate the page here.
             Routed::There(Response::Page(Answer { header, body: Page { rows, cursor, .. } })) => {
                 Ok(Answer { header, body: page_of_history(rows, cursor, bytes_max) })
             }
@@ -412,6 +425,7 @@ impl Router {
         Served { age: reached.proven.map(|asked| now.saturating_duration_since(asked)), source, ..served }
     }
 
+    /// The header of an answer from a local replica.
     pub(super) fn header<T>(&self, served: &Served<T>, descriptor: &ShardDescriptor) -> Header {
         let identity = self.member.identity().expect("a node with replicas is a member");
         Header {
@@ -456,14 +470,15 @@ pub(super) fn serves_sealed(entry: &TableEntry, shard: &Shard, level: ReadLevel)
         && entry.descriptor.view.as_ref().is_none_or(|view| view.ready && !view.has_cuts())
 }
 
-/// Cuts the page after the version at which the total size of the values reaches `bytes_max`. If the page is cut, its
-/// cursor is the version before which the next page starts.
+/// Ends the page after the version at which the total size of the values reaches `bytes_max`. The cursor of a truncated
+/// page is the version before which the next page starts.
 fn page_of_history(mut rows: Vec<Row>, cursor: Option<Bytes>, bytes_max: usize) -> Page {
     let mut bytes = 0;
     let full = rows.iter().position(|row| {
         bytes += row.value.as_ref().map_or(0, Bytes::len);
         bytes >= bytes_max
     });
+
     let cursor = match full {
         Some(last) => {
             rows.truncate(last + 1);

@@ -29,6 +29,7 @@ const CONFIRMATION_LASTS: Duration = Duration::from_millis(250);
 const REFUSAL_WAIT_MAX: Duration = Duration::from_millis(500);
 
 impl Router {
+    /// Claims the shard that owns `claim.start` for a link. An empty start means the first shard of the table.
     pub(super) async fn claim(&self, entry: &Arc<TableEntry>, mut claim: Claim, context: Context) -> Result<Response> {
         let (start, end) = entry.layout.table_range();
         if claim.start.is_empty() {
@@ -36,12 +37,14 @@ impl Router {
         } else if !(start..end).contains(&claim.start) {
             return Err(outside_table());
         }
+
         let claim = &claim;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             let revision = self.admit_link(entry, claim.link, &shard, context).await?;
             shard.claim(descriptor.epoch, claim, revision, context.deadline).await
         };
         let remote = || Request::Claim(claim.clone());
+
         let policy = RoutePolicy { any_replica: false, repeatable: true, only_anchor: true, at_fence: AtFence::Pass };
         let key_bytes_max = self.limits.key_bytes_max;
         let value_bytes_max = self.limits.value_bytes_max;
@@ -56,11 +59,13 @@ impl Router {
         }
     }
 
+    /// Applies a feed, as long as its range lies in one shard.
     pub(super) async fn feed(&self, entry: &Arc<TableEntry>, feed: &Feed, context: Context) -> Result<Response> {
         let (start, end) = entry.layout.table_range();
         if !(start <= feed.start && feed.start < feed.end && feed.end <= end) {
             return Err(outside_table());
         }
+
         let mut entry = entry.clone();
         while feed.end <= entry.shards.locate(&feed.start).end {
             match self.feed_shard(&entry, feed, context).await {
@@ -92,6 +97,7 @@ impl Router {
             Ok(served)
         };
         let remote = || Request::Feed(Box::new(feed.clone()));
+
         let policy = RoutePolicy {
             any_replica: false,
             repeatable: feed.is_repeatable(),
@@ -118,6 +124,7 @@ impl Router {
     async fn admit_link(&self, entry: &TableEntry, link: LinkId, shard: &Shard, context: Context) -> Result<Timestamp> {
         self.fitness.refuse_write(shard)?;
         shard.admit(context.rank)?;
+
         let fed_at = || {
             let directory = self.member.directory();
             (directory.fed_by(entry.descriptor.id) == Some(link)).then(|| directory.revision())
@@ -125,6 +132,7 @@ impl Router {
         // A link that the cache lacks may be new.
         let lasts = if fed_at().is_some() { CONFIRMATION_LASTS } else { Duration::ZERO };
         self.catalog.confirm(&self.member, lasts, context.deadline).await?;
+
         self.member.directory().level().level.require(Level::LINKS, "links")?;
         fed_at().ok_or_else(|| {
             let table = &entry.descriptor.name;
@@ -152,6 +160,7 @@ impl Router {
             Err(error) if error.reason == Reason::ReadOnlyTable => {}
             decided => return decided,
         }
+
         // The first write after a takeover must succeed on every node.
         let lasts =
             if self.member.directory().passive_mirror().is_some() { Duration::ZERO } else { CONFIRMATION_LASTS };
@@ -161,6 +170,7 @@ impl Router {
         self.unfed_at(tables, request)
     }
 
+    /// Like [`Router::require_unfed`], but relies on the catalog cache as it is.
     fn unfed_at(&self, tables: &[Arc<TableEntry>], request: Option<&RequestId>) -> Result<Timestamp> {
         let directory = self.member.directory();
         for entry in tables {
@@ -176,6 +186,7 @@ impl Router {
                 return Err(Error::new(Reason::ReadOnlyTable, text));
             }
         }
+
         let floor = directory.write_floor();
         let is_older = request.is_some_and(|request| {
             request.issued_ms < floor.requests_from_ms
@@ -189,6 +200,8 @@ impl Router {
         if let (Some(first), Some(request)) = (tables.first(), request) {
             check_repeat(&directory, &first.descriptor.name, request, self.member.clock().wall_ms())?;
         }
+
+        // After a takeover, new versions must lie above the floor, whatever this node's clock says.
         self.member.clock().observe(floor.versions_after);
         Ok(directory.revision())
     }

@@ -61,11 +61,12 @@ impl FetchAsk {
 }
 
 impl Router {
-    /// The fetches of a view.
+    /// The compiled fetches of a view, from the cache if possible.
     pub(super) fn fetcher(&self, view: &TableEntry) -> Result<Arc<Fetcher>> {
         if let Some(known) = self.fetchers.0.read().get(&view.descriptor.id) {
             return Ok(known.clone());
         }
+
         let definition = view.descriptor.view.as_ref().map_or("", |view| &view.definition);
         let fetcher = Arc::new(Fetcher::compile(&Definition::parse_without_expressions(definition)?)?);
 
@@ -96,6 +97,7 @@ impl Router {
                 Ok(page.finish())
             };
 
+            // No values means that the fetched fields exceed a page, so try again with half of the rows.
             let values = self.with_other_shards(view, deadline, attempt).await?;
             match rows.len() {
                 1 if values.is_empty() => return Err(row_too_large()),
@@ -105,6 +107,7 @@ impl Router {
         }
     }
 
+    /// Reads these keys of a table into `page`. Stops early if the page becomes too large.
     async fn fetch_keys(
         &self,
         table: &TableEntry,

@@ -62,7 +62,8 @@ struct Known {
     spans: SpanCollector,
     /// Locked while a request to the sources is in flight.
     asking: tokio::sync::Mutex<()>,
-    /// When the last proof was requested in the background. Those of readers may lack the spans of other ranges.
+    /// When the last proof was requested in the background. The proofs of readers do not count, because they may lack
+    /// the spans of other ranges.
     measured: Mutex<Option<Instant>>,
     reads: Mutex<ReadSeries>,
 }
@@ -76,7 +77,7 @@ pub struct Freshness {
 /// A source that a view lags behind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceLag {
-    /// The source.
+    /// The id of the source table.
     pub table: TableId,
     /// Whether the view is still copying the initial state of the source.
     pub building: bool,
@@ -120,14 +121,17 @@ impl Freshness {
             let text = format!("{} is being built; `trivet view describe` shows the progress", entry.descriptor.name);
             return Err(Error::new(Reason::ViewBehind, text).with_retry_after(BUILT_RETRY));
         }
+
         if matches!(level, ReadLevel::AsOf(_)) || predates_recovery {
             return Ok(Reached { level, proven: None, source_time: None });
         }
+
         let known = self.of(entry.descriptor.id);
         let is_fed = is_fed(&self.member.directory(), entry);
         if is_fed && level != ReadLevel::Linearizable && view.ready && !view.paused {
             Box::pin(self.renew_source_age(entry, &known, shard, deadline)).await;
         }
+
         let proven = self.reach_level(entry, &known, shard, level, deadline).await?;
         let source_time = proven.filter(|_| is_fed).and_then(|proven| known.proofs.source_time(proven));
         Ok(Reached { level: ReadLevel::Any, proven, source_time })
@@ -156,10 +160,12 @@ impl Freshness {
         let Some(until) = known.reads.lock().wait_until(now, deadline) else {
             return self.prove_in_background(entry, known, ANY_AGE_PROVEN);
         };
+
         let since = now.checked_sub(ANY_AGE_PROVEN).unwrap_or(now);
         if known.proofs.newest_within(shard).is_some_and(|asked| asked >= since) {
             return;
         }
+
         if let Some(Ok(proof)) =
             timeout_at(until, self.sources_since(entry, known, since, Purpose::WaitingReader)).await
         {
@@ -182,6 +188,8 @@ impl Freshness {
         // view.
         let leads = shard.is_leader();
         let deadline = if leads { deadline } else { deadline.min(now + COPY_WAIT) };
+
+        // Most reads end here, because an existing proof suffices.
         let age_max = match level {
             ReadLevel::AsOf(_) => return Ok(None),
             ReadLevel::Any => {
@@ -204,6 +212,7 @@ impl Freshness {
             }
             ReadLevel::AtLeast(_) | ReadLevel::Linearizable => Duration::ZERO,
         };
+
         // A proof that another read has requested since this time is new enough.
         let since = now.checked_sub(age_max).unwrap_or(now);
         let behind = |proof: Option<&Proof>| {
@@ -218,11 +227,13 @@ impl Freshness {
                 format!("this replica of {} did not catch up in time: read from its leader", entry.descriptor.name);
             Error::new(Reason::TooStale, text).with_leader(shard.leader().map(|(_, node)| node))
         };
+
         let Some(proof) = timeout_at(deadline, self.sources_since(entry, known, since, Purpose::WaitingReader)).await
         else {
             return Err(behind(None));
         };
         let proof = proof?;
+
         let upto = match level {
             ReadLevel::AtLeast(token) => token.timestamp,
             _ => Timestamp::MAX,
@@ -230,6 +241,7 @@ impl Freshness {
         if timeout_at(deadline, self.reach_proof(entry, known, &proof, shard, upto)).await != Some(true) {
             return Err(behind(Some(&proof)));
         }
+
         // If the replica has applied only some of the versions of this proof, this proof does not show the age of the
         // replica, but an older one may.
         Ok((upto == Timestamp::MAX).then_some(proof.asked).or_else(|| known.proofs.newest_within(shard)))
@@ -247,6 +259,7 @@ impl Freshness {
         let mut applied = shard.applied();
         let mut lacks_spans = !known.spans.share_with(proof) && has_quiet_spans(&self.member.directory(), entry);
         let mut collecting = None;
+
         loop {
             applied.borrow_and_update();
             if proof.is_reached_by(&sections(&shard.state()), upto) {
@@ -315,6 +328,7 @@ impl Freshness {
     ) -> Result<Arc<Proof>> {
         let newest = || known.proofs.newest().filter(|proof| proof.asked >= since);
         loop {
+            // A read that has waited for the lock usually finds the proof of the read before it.
             let _asking = known.asking.lock().await;
             if let Some(proof) = newest() {
                 return Ok(proof);
@@ -371,6 +385,7 @@ impl Freshness {
         // This flag hurries all views of a source. A request for quiet spans hurries only its own.
         let awaited = hurries_workers && !has_quiet_spans(&directory, entry);
         let mut versions = SourceVersions::of(&self.member, entry, awaited).await?;
+
         let source_age = versions.source_age;
         let beyond_cuts = std::mem::take(&mut versions.beyond_cuts);
         let mut proof = Proof::new(asked, versions.into_ranges(), source_age);
@@ -390,6 +405,7 @@ impl Freshness {
                 format!("the sources of {name} did not report their newest versions in time; try again"),
             );
         };
+
         let directory = self.member.directory();
         let mut lagging: Vec<String> = Vec::new();
         for (start, end, _) in proof.lags(&sections(&shard.state())) {
@@ -402,6 +418,7 @@ impl Freshness {
                 lagging.push(format!("{} ({range})", source.descriptor.name));
             }
         }
+
         if lagging.is_empty() && !proof.beyond_cuts.is_empty() {
             let text =
                 format!("{name} waits for the next cut of a link: see `trivet link list`, or read without a token");
@@ -411,6 +428,7 @@ impl Freshness {
             let text = format!("{name} was not as fresh as the read requires, but has caught up since; try again");
             return Error::new(Reason::ViewBehind, text).with_retry_after(ASK_AGAIN);
         }
+
         let more = lagging.len().saturating_sub(NAMED_MAX);
         lagging.truncate(NAMED_MAX);
         let mut text = format!("{name} is not as fresh as the read requires: it lags behind {}", lagging.join(", "));
@@ -427,6 +445,7 @@ impl Freshness {
     /// positions in the sources. Queries all shards of the sources.
     pub async fn view_is_behind(&self, entry: &TableEntry, sections: &[Watermark]) -> Result<Vec<SourceLag>> {
         let proof = self.measure(entry).await?;
+
         let directory = self.member.directory();
         let mut lags: Vec<SourceLag> = Vec::new();
         for (start, end, position) in proof.lags(sections) {
@@ -435,6 +454,7 @@ impl Freshness {
                 let (from, to) = table.layout.table_range();
                 from <= *start && *end <= to
             });
+
             let Some(table) = table.map(|table| table.descriptor.id) else { continue };
             match lags.iter_mut().find(|lag| lag.table == table) {
                 Some(lag) => lag.building |= building,
@@ -459,6 +479,7 @@ fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool
     if planted::is(Bug::TokenOfTheView) {
         return shard.state().last_timestamp >= upto;
     }
+
     let state = shard.state();
     let sections = sections(&state);
     sources.iter().all(|(start, end)| sections.iter().all(|section| has_reached(section, start, end, upto)))

@@ -32,6 +32,7 @@ impl Router {
             let (start, end) = format.insert(self.key_format(entry)?).range(&entry.descriptor.name, lookup)?;
             scan.bounds = ScanBounds::Range(Some(start), Some(end)).filter(scan.bounds.tests().to_vec());
         }
+
         let mut page = self.scan(entry, scan, context).await?;
         if let Some(format) = format {
             page.body.view_keys = Some(format.decode(page.body.rows.iter().map(|row| &row.key))?);
@@ -45,6 +46,7 @@ impl Router {
         let Some(view) = &entry.descriptor.view else {
             return Err(Error::invalid(format!("{name} is a table, not a view: scan it, or create a view of it")));
         };
+
         let directory = self.member.directory();
         let edition = view.edition.min(directory.edition());
         if let Some((definition, known, format)) = self.key_formats.0.read().get(&id)
@@ -53,6 +55,7 @@ impl Router {
         {
             return Ok(format.clone());
         }
+
         let format =
             Arc::new(KeyFormat::of(&Definition::parse_without_expressions(&view.definition)?).in_edition(edition));
         let mut formats = self.key_formats.0.write();

@@ -7,7 +7,8 @@
 //! - `routing`: makes the attempts for one request, and chooses the error if all of them fail.
 //! - `writing`: batches and transactions; `feeding`: the claims and feeds of links; `catalog`: confirms that the
 //!   catalog cache is current.
-//! - `names`: keeps requests away from a table that has lost their name.
+//! - `names`: keeps a request away from a table that has lost its name; `beginning` and `copied_history`: refuse
+//!   moments for which a table has no valid history.
 //! - `cached`: gets that a local leader answers together, from memory.
 //! - `budget`: limits the memory of reads of many keys.
 //! - `paging`: scans, page by page; `changes`: the changes of a table, page by page.
@@ -15,11 +16,13 @@
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
 //!   them need no update of the replica.
-//! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `source_versions`: what the next cut needs;
-//!   `source_cuts`: how far links and mirrors let it go; `anchor`: where its rounds are driven; `cut_scans`: the same cut for all pages of a scan.
+//! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `cut_scans`: one cut for all pages of a
+//!   scan.
+//! - `source_versions`: the versions that a view's next cut needs; `source_cuts`: how far links and mirrors let that
+//!   cut advance; `anchor`: the shard whose leader drives the rounds.
 //! - `source_age`: how far an answer can be behind the sources of links.
-//! - `roles`: reads in a pair of clusters; `at_cut`: those of a mirror; `cuts`: what a node knows about the cut;
-//!   `confirming`: how it learns that.
+//! - `roles`: reads in a pair of clusters; `at_cut`: reads of a mirror; `cuts`: the cuts that a node knows;
+//!   `confirming`: how the node reads them; `survey`: what a shard of the primary reports to the mirror.
 //!
 //! Out of scope: the connections of clients (`service`), and the order of writes (`shard`).
 

@@ -1,8 +1,8 @@
 //! Keeps a request away from a table that no longer has the name in the request.
 //!
-//! The node notes a revision of its catalog cache at which the table has the name, and no change of it is announced. The
-//! name changes only after the fence of each shard has passed that revision. So a replica whose fence has not, still
-//! belongs to the right table. No request needs the leader of the catalog for this.
+//! The node notes a revision of its catalog cache at which the table has the name, and no change of the name is
+//! announced. The name changes only after the fence of each shard has passed that revision. So a replica whose fence is
+//! not beyond the revision still belongs to the right table. No request needs the leader of the catalog for this.
 
 use trivet_base::catalog::{Directory, RowKey, TableEntry};
 use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, TableId, Timestamp};
@@ -13,11 +13,11 @@ use crate::membership::Member;
 /// What the router does with the answer of a replica whose table may have lost its name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AtFence {
-    /// It returns the answer. The state machine checks writes itself, and the node's own work means a table by its id.
+    /// Return the answer. The state machine checks writes itself, and the node's own work names a table by its id.
     Pass,
-    /// It returns the answer without an age.
+    /// Return the answer without an age.
     DropAge,
-    /// It tries again.
+    /// Discard the answer, and try again.
     Retry,
 }
 
@@ -36,7 +36,7 @@ impl AtFence {
         }
     }
 
-    /// Checks the result of that read.
+    /// Checks the result of a read against the `revision` that [`Self::before_read`] has returned.
     pub(super) fn after_read<T>(
         self,
         member: &Member,
@@ -44,7 +44,8 @@ impl AtFence {
         revision: Option<Timestamp>,
         result: Result<Served<T>>,
     ) -> Result<Served<T>> {
-        // The replica of a view may lack its fence, because the sources prove its age. They also prove the catalog cache.
+        // The sources prove the age of a view's replica, so it may answer before it has applied its fence. That proof
+        // also shows that the catalog cache is current, so look at the cache again.
         let is_named = revision.is_some_and(|revision| shard.fence() <= revision)
             && (entry.descriptor.view.is_none() || named_at(&member.directory(), entry).is_ok());
         match self {

@@ -126,9 +126,9 @@ async fn newest_here(member: &Member, shard: ShardId, awaited: bool, deadline: I
 }
 
 /// Requests the newest versions of these shards with few messages. If this node hosts a replica of a shard, the replica
-/// confirms its newest version itself, over the existing link to its leader. The other shards are grouped by their
-/// preferred leaders, and each of these nodes gets one request. If a shard is still without an answer, its current
-/// leader gets a separate request.
+/// confirms its newest version itself, over the existing connection to its leader. The other shards are grouped by
+/// their preferred leaders, and each of these nodes gets one request. If a shard is still without an answer, its
+/// current leader gets a separate request.
 pub async fn newest_of_shards(
     member: &Member,
     shards: impl Iterator<Item = &Arc<ShardDescriptor>>,
@@ -148,6 +148,7 @@ pub async fn newest_of_shards(
             },
         }
     }
+
     let deadline = member.clock().now() + HERE_WAIT;
     let proven = here.into_iter().map(|(replica, shard)| async move {
         (NewestAnswer::of(member, &replica, awaited, deadline).await.ok(), shard)
@@ -159,6 +160,7 @@ pub async fn newest_of_shards(
         answers.unwrap_or_else(|| vec![None; shards.len()]).into_iter().zip(shards)
     });
     let (proven, asked) = join(join_all(proven), join_all(asked)).await;
+
     let mut newest = Vec::new();
     for (answer, shard) in proven.into_iter().chain(asked.into_iter().flatten()) {
         match answer {
@@ -166,6 +168,8 @@ pub async fn newest_of_shards(
             None => alone.push(shard),
         }
     }
+
+    // Only an error of this last resort fails the call.
     let asked = alone.into_iter().map(|shard| async move {
         let question = NewestOfOneAsk(NewestAsk { shards: vec![shard.id], awaited });
         member.ask_shard_leader(shard, &question).await
@@ -173,6 +177,7 @@ pub async fn newest_of_shards(
     for answer in join_all(asked).await {
         newest.push(answer?);
     }
+
     assert!(newest.len() == count, "{} newest versions were collected for {count} shards", newest.len());
     Ok(newest)
 }

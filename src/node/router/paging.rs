@@ -57,6 +57,7 @@ impl Router {
         let mut header: Option<Header> = None;
         let has_cuts = entry.descriptor.has_cuts();
         let mut entry = entry.clone();
+
         while selection.has_budget() {
             let Some((start, end)) = rest.next_range().cloned() else { break };
             let mut shards = entry.shards.overlapping(&start, &end);
@@ -65,12 +66,15 @@ impl Router {
                 rest.skip_range();
                 continue;
             };
+
             // The part of the range that lies in this shard.
             let start = start.max(Bytes::copy_from_slice(&descriptor.start));
             let end = end.min(Bytes::copy_from_slice(&descriptor.end));
             assert!(start < end, "a scan selected {}, which owns no part of its range", descriptor.id);
             // A page shows a single point in time only if it comes from a single read.
             assert!(page.count == 0, "a page with {} rows is continued in {}", page.count, descriptor.id);
+
+            // A view with cuts stays at the cut of the first read.
             let level = header.as_ref().filter(|_| has_cuts).map_or(scan.level, |first| ReadLevel::AsOf(first.as_of));
             let request = PageRequest {
                 start: start.clone(),
@@ -81,6 +85,7 @@ impl Router {
                 bytes_max: limits.page_bytes_max,
                 level,
             };
+
             let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
                 let request = request.clone();
                 let entry = entry.clone();
@@ -111,6 +116,7 @@ impl Router {
                     Ok(self.aged(served, reached))
                 }
             };
+
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
             let remote =
                 || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), level, ..scan.clone() });
@@ -128,6 +134,7 @@ impl Router {
                 }
                 routed => routed?,
             };
+
             let served = match routed {
                 Routed::Here(served, shard) => {
                     if let Some(learning) = learn_source_age(&self.member, &served, shard.id, context.deadline) {
@@ -145,6 +152,7 @@ impl Router {
                 }
                 Routed::There(_) => return Err(mismatched()),
             };
+
             let next = selection.select(served, &mut page)?;
             // A forwarded request covers only the requested shard, because the next one may be led by another node.
             let is_complete = page.count > 0 || context.forwarded && next.as_ref().is_none_or(|next| next == last);
@@ -153,6 +161,7 @@ impl Router {
                 break;
             }
         }
+
         page.cursor = rest.position().map(cursor_at);
         if page.count == 0 && planted::is(Bug::EmptyPageEndsScan) {
             page.cursor = None;
@@ -171,7 +180,8 @@ impl Router {
     }
 }
 
-/// The header of a page that follows skipped ones. Those may be empty only because their shards are behind.
+/// The header of a page that follows skipped reads. Such a read may be empty only because its shard is behind, so the
+/// page gets the greater age.
 fn after_empty_pages(mut header: Header, skipped: Option<Header>, is_same_cut: bool) -> Header {
     let Some(skipped) = skipped else { return header };
     if is_same_cut {
@@ -198,6 +208,7 @@ impl Rest {
         if reverse {
             rest.ranges.make_contiguous().reverse();
         }
+
         if let Some(next) = begun {
             rest.ranges.retain(|(start, end)| if reverse { *start < next } else { next < *end });
             match rest.ranges.front_mut() {

@@ -53,6 +53,7 @@ impl Router {
                 Some(row) => self.read_in_role(row, entry, request.clone(), context).await,
                 None => self.read_stored(entry, request.clone(), context).await,
             };
+
             let is_outdated = result.as_ref().is_err_and(|error| error.reason == Reason::Conflict);
             if !is_outdated || context.forwarded || self.member.clock().now() + 2 * ROLE_WAIT >= context.deadline {
                 return result;
@@ -70,6 +71,7 @@ impl Router {
     ) -> Result<Response> {
         let beyond = Context { beyond_cut: true, ..context };
         let accepts_any_age = matches!(request.level(), Some(ReadLevel::Any | ReadLevel::AsOf(_)));
+
         match row.role {
             MirrorRole::Primary => {
                 let response = self.read_stored(entry, request, context).await?;
@@ -84,6 +86,7 @@ impl Router {
                 self.check_role(row).map(|()| response)
             }
             MirrorRole::HandingOver => {
+                // Confirm after the read: if the role still holds then, the peer had accepted no write.
                 let response = Box::pin(self.read_stored(entry, request, beyond)).await?;
                 Box::pin(self.confirm_role(row, context.deadline)).await.map(|()| response)
             }
@@ -142,6 +145,7 @@ impl Router {
         if shard.claimant().is_none() {
             return Ok(());
         }
+
         let directory = self.member.directory();
         let needs_role = !beyond_cut && directory.feeding_mirror(table).is_some();
         if needs_role || crate::replicas::has_unknown_claim(&directory, table, shard) {

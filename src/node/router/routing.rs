@@ -156,6 +156,7 @@ impl Routing {
         {
             return Ok(connection.clone());
         }
+
         let meant = self.member.identity().map(|identity| OnceLock::from(identity.cluster)).unwrap_or_default();
         let clock = self.member.clock().clone();
         let credentials = self.member.options().credentials.clone();
@@ -339,6 +340,7 @@ impl Routing {
         if error.reason == Reason::NotLeader && error.leader.is_none() && follows {
             error.message = self.member.no_leader(shard).message;
         }
+
         let is_about_shard = matches!(error.reason, Reason::NotLeader | Reason::WrongEpoch | Reason::ShardNotHere);
         if is_about_shard {
             // The caller may have no right to see the tables of other shards.
@@ -346,6 +348,7 @@ impl Routing {
                 |id: ShardId| if id == shard.id { self.member.name_shard(id) } else { format!("shard {}", id.0) };
             error = error.with_ids_in_words(name);
         }
+
         let unanswered = std::mem::take(&mut failures.unanswered);
         self.member.explain_outage(failures.last_word(error), shard, &unanswered)
     }
@@ -419,6 +422,7 @@ impl Routing {
         if context.forwarded {
             return self.member.replicas().get(descriptor.id).map_or(Target::Nowhere, Target::Here);
         }
+
         let hosted = self.member.current_replica(descriptor);
         // A leader that transfers its leadership refuses requests and names its successor before it stops being the
         // leader itself. Asking it again at once would loop until the successor leads.
@@ -427,6 +431,7 @@ impl Routing {
         {
             return Target::Here(shard.clone());
         }
+
         let elsewhere = |node: &NodeId| *node != self.member.id();
         let mut others = descriptor.replicas.iter().map(|replica| replica.node).filter(elsewhere);
         let known = match &hosted {

@@ -19,7 +19,7 @@ const EXAMINED_BYTES_MAX: usize = 4 << 20;
 /// A read is this many times as long as the one before. With a filter, the first is that much longer than the page.
 const GROWTH: usize = 8;
 
-/// The selection of one page.
+/// The filters and the remaining budget of one page.
 pub(super) struct Selection<'a> {
     scan: &'a ScanRequest,
     layout: &'a Layout,
@@ -114,6 +114,7 @@ impl<'a> Selection<'a> {
         Ok(read.next)
     }
 
+    /// Subtracts a read from the budget, and sets the length of the next one.
     fn charge(&mut self, read: &ShardPage) {
         let sizes = read.rows.iter().map(|(key, version)| key.len() + version.value.as_ref().map_or(0, Bytes::len));
         self.bytes_left = self.bytes_left.saturating_sub(sizes.sum());

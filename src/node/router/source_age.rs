@@ -14,10 +14,10 @@ use trivet_shard::{Served, SourceProof, State};
 use crate::membership::Member;
 use crate::peers::ask::ASK_TIMEOUT;
 
-/// The source age of a shard. The greatest value of several shards is their common one.
+/// The source age of a shard. The variants are ordered so that the maximum is the source age of several shards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub enum SourceAge {
-    /// It is at most this.
+    /// An upper bound of the age.
     Known(Duration),
     /// The node does not know the time of the shard's mark. Earlier proofs still hold.
     Forgotten,
@@ -32,6 +32,7 @@ impl SourceAge {
         let Some(mark) = state.feeds.mark().filter(|_| has_its_link(member, shard, state)) else {
             return SourceAge::Unmarked;
         };
+
         let epoch = state.epoch;
         let began = member.clock().now();
         Box::pin(member.learn_time_of_mark(shard, epoch, mark, began + ASK_TIMEOUT)).await;

@@ -38,7 +38,8 @@ pub(super) struct SourceCuts {
 }
 
 impl SourceCuts {
-    /// The newest cut that the shards of each link report. It holds for the link's other tables before they receive it.
+    /// The newest cut that any shard of each link reports. The cut is also valid for the link's tables that have not
+    /// received it yet.
     pub fn of_links(
         member: &Member,
         directory: &Directory,

@@ -131,6 +131,7 @@ async fn newest_of_table(
         return Err(name_changes());
     }
 
+    // After a split that the catalog cache lacks, the answers leave a gap.
     answers.sort_by(|one, other| (&one.start, &one.end).cmp(&(&other.start, &other.end)));
     let (first, end) = table.layout.table_range();
     let mut reached = &first[..];

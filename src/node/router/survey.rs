@@ -10,7 +10,7 @@ use crate::peers::ask::Question;
 /// Asks the leader of a shard for its part of a survey.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub struct SurveyAsk {
-    /// The shard.
+    /// A shard that the receiver leads.
     pub shard: ShardId,
 }
 

@@ -99,6 +99,7 @@ impl Router {
                 rows.push((view.layout.decode_shared(key)?, found.value.clone()));
             }
         }
+
         let mut values: Vec<Bytes> = Vec::with_capacity(rows.len());
         while values.len() < rows.len() {
             let fetched = self.fetch(view, &fetcher, &cut, &rows[values.len()..], deadline).await;
@@ -114,7 +115,7 @@ impl Router {
         Ok(served)
     }
 
-    /// Reads one page.
+    /// Reads one page at the cut. The page ends early if the fetched fields make it too large.
     pub(super) async fn scan_view_cut(
         &self,
         view: &TableEntry,
@@ -150,6 +151,7 @@ impl Router {
             page.next = Some(page.rows[values.len() - usize::from(reverse)].0.clone());
             page.rows.truncate(values.len());
         }
+
         for ((_, version), value) in page.rows.iter_mut().zip(values) {
             version.value = Some(value);
             version.timestamp = cut.local;
@@ -158,11 +160,13 @@ impl Router {
     }
 }
 
-/// A reader who has named no version needs a newer cut if a fetched table has lost the history of this one.
+/// Replaces the error for a fetched table that has lost the history of the cut. A reader that has named no version only
+/// needs a newer cut.
 fn explain_old_cut(error: Error, view: &TableEntry, shard: &Shard, level: ReadLevel) -> Error {
     if error.reason != Reason::HistoryTrimmed || matches!(level, ReadLevel::AsOf(_)) {
         return error;
     }
+
     let text = outlived_history(view);
     if shard.is_leader() {
         return Error::new(Reason::ViewBehind, text);

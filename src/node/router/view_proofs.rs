@@ -28,7 +28,7 @@ pub(super) type SpansBySource = BTreeMap<Bytes, Arc<QuietSpans>>;
 pub(super) enum Purpose {
     /// A reader waits until the view has applied its versions, so view maintenance sends them at once.
     WaitingReader,
-    /// It only shows how old the view is.
+    /// The proof only shows how old the view is.
     Measurement,
 }
 
@@ -39,7 +39,8 @@ pub struct Proof {
     pub(super) asked: Instant,
     /// Ranges of encoded keys of the sources, each with its newest version.
     pub(super) newest: Vec<(Bytes, Bytes, Timestamp)>,
-    /// The ranges with later versions than the cut of their link. Only a token needs these: its owner may have read them.
+    /// The ranges with later versions than the cut of their link. Only a read with a token waits for these versions,
+    /// because its client may have seen them.
     pub(super) beyond_cuts: Vec<(Bytes, Bytes, Timestamp)>,
     /// The greatest source age of the fed shards at these versions.
     source_age: SourceAge,
@@ -84,7 +85,7 @@ impl Proof {
         newest.all(|(start, end, at)| sections.iter().all(|section| self.shows(section, start, end, (*at).min(upto))))
     }
 
-    /// The ranges of the sources that some of these sections lag behind, each with the oldest position of those.
+    /// The ranges of the sources that some of these sections lag behind, each with the oldest lagging position.
     pub(super) fn lags(&self, sections: &[Watermark]) -> Vec<(&Bytes, &Bytes, Timestamp)> {
         let lags = self.newest.iter().filter_map(|(start, end, at)| {
             let behind = sections.iter().filter(|section| !self.shows(section, start, end, *at));
@@ -120,6 +121,7 @@ impl Proof {
         let Some(position) = single_position(section, start, end) else {
             return has_reached(section, start, end, version);
         };
+
         let leads_there = |spans: &Arc<QuietSpans>| {
             *end <= spans.source.1
                 && version <= spans.upto
@@ -158,7 +160,7 @@ pub(super) struct KeptProofs {
 }
 
 impl KeptProofs {
-    /// The newest proof.
+    /// The proof that was added last.
     pub fn newest(&self) -> Option<Arc<Proof>> {
         self.proofs.lock().back().cloned()
     }
@@ -171,6 +173,7 @@ impl KeptProofs {
         {
             proofs.remove(place);
         }
+
         if proof.source_age.is_unmarked() {
             *self.unmarked.lock() = Some(proof.asked);
         }
@@ -183,6 +186,7 @@ impl KeptProofs {
     pub fn source_time(&self, proven: Instant) -> Option<Instant> {
         let proofs = self.proofs.lock();
         let unmarked = *self.unmarked.lock();
+
         // Of several proofs with the same time, the replica may have reached only the first.
         let reached = proofs.iter().take(proofs.partition_point(|proof| proof.asked < proven) + 1);
         let mut valid = reached.rev().filter(|proof| unmarked < Some(proof.asked) && proof.asked <= proven);

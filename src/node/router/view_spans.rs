@@ -36,7 +36,7 @@ pub(super) struct SpanCollector {
     newest: Mutex<Arc<SpansBySource>>,
     /// Locked while a request for waiting readers is in flight.
     for_readers: tokio::sync::Mutex<()>,
-    /// The same for measurements. Their requests wait while the workers collect changes, which readers must not.
+    /// The same for measurements. Their requests wait while the workers collect changes, and must not delay readers.
     for_measurements: tokio::sync::Mutex<()>,
 }
 
@@ -46,6 +46,8 @@ impl SpanCollector {
         if self.share_with(proof) {
             return true;
         }
+
+        // The request of the lock's holder may bring the missing spans.
         let _asking = match purpose {
             Purpose::WaitingReader => self.for_readers.lock().await,
             Purpose::Measurement => self.for_measurements.lock().await,

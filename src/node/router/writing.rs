@@ -21,6 +21,7 @@ use super::routing::{Context, RoutePolicy, Routed};
 const ASK_AGAIN: Duration = Duration::from_millis(20);
 
 impl Router {
+    /// Applies a batch whose keys lie in one shard.
     pub(super) async fn write(
         &self,
         entry: &Arc<TableEntry>,
@@ -32,6 +33,8 @@ impl Router {
             let feature = "patches, conditions on fields, bounds and changes of a time to live";
             self.member.directory().level().level.require(Level::TRANSACTIONS, feature)?;
         }
+
+        // Compare tags or groups, not shards: a batch that works today must also work after any split.
         let layout = &entry.layout;
         let first = write.keys().next().ok_or_else(empty)?;
         let atom = layout.atom(first);
@@ -43,11 +46,14 @@ impl Router {
             ));
         }
         let anchor = layout.encode(first);
+
+        // This part runs only on the shard's leader, once for each attempt.
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
             let unfed_at =
                 self.require_unfed(std::slice::from_ref(entry), write.request.as_ref(), context.deadline).await?;
             self.fitness.refuse_write(&shard)?;
             shard.admit(context.rank)?;
+
             let mut command = Command::of(descriptor.epoch, write.clone());
             command.settings.unfed_at = Some(unfed_at);
             command.settings.limits_work = self.limits_work(write);
@@ -58,9 +64,11 @@ impl Router {
                 operation.key = layout.encode(&operation.key);
                 self.admit(entry, &operation.action, || shard.state().last_timestamp, &mut command.settings)?;
             }
+
             shard.commit(&mut command, context.deadline).await
         };
         let remote = || Request::Write(write.clone());
+
         let policy = RoutePolicy {
             any_replica: false,
             repeatable: write.request.is_some(),
@@ -82,6 +90,7 @@ impl Router {
         if name != entry.descriptor.name {
             return Err(Error::invalid("the call of a transaction must name the table of its first key"));
         }
+
         // A client creates a missing queue after `UNKNOWN_TABLE`, so that error comes last.
         let mut tables = vec![entry.clone()];
         let mut unknown = None;
@@ -94,11 +103,14 @@ impl Router {
                 }
             }
         }
+
         tables.iter().try_for_each(|entry| entry.descriptor.check_writable())?;
         if let Some(request) = transaction.request.filter(|_| transaction.operations.iter().any(|(of, _)| of != name)) {
             self.check_request(entry, request)?;
         }
         unknown.map_or(Ok(()), Err)?;
+
+        // An encoded key contains its table, so one command can hold the keys of all tables.
         let table = |name: &str| tables.iter().find(|known| known.descriptor.name == name).unwrap_or(entry);
         let mut command = Command::default();
         command.write.request = transaction.request;
@@ -110,6 +122,7 @@ impl Router {
             command.write.operations.push(Operation { key: table(name).layout.encode(key), action: action.clone() });
         }
         command.settings.limits_work = self.limits_work(&command.write);
+
         let command = &command;
         let tables = &tables;
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
@@ -118,6 +131,7 @@ impl Router {
             command.settings.unfed_at = Some(unfed_at);
             let body = self.transactions.run(&shard, &command, context.rank, context.deadline).await;
             let body = body.map_err(|error| self.explain_mismatch(error, &tables[1..]))?;
+
             let as_of = shard.state().last_timestamp.max(body.timestamp);
             Ok(Served {
                 body,
@@ -129,6 +143,7 @@ impl Router {
             })
         };
         let remote = || Request::Transact(transaction.clone());
+
         let anchor = command.write.keys().next().ok_or_else(empty)?;
         let policy = RoutePolicy {
             any_replica: false,
@@ -139,12 +154,14 @@ impl Router {
         self.written(self.routing.route_with(entry, anchor, policy, context, local, remote).await?)
     }
 
-    /// The fingerprint of a transaction covers the ids of its tables. So a true repeat has another one if one of the `others`
-    /// was replaced. `REQUEST_MISMATCH` would then wrongly tell the client that its first attempt had no effect.
+    /// The fingerprint of a transaction covers the ids of its tables. So a true repeat has a different fingerprint if
+    /// one of the `others` was replaced. `REQUEST_MISMATCH` would then wrongly tell the client that its first attempt
+    /// had no effect.
     fn explain_mismatch(&self, error: Error, others: &[Arc<TableEntry>]) -> Error {
         if error.reason != Reason::RequestMismatch {
             return error;
         }
+
         let directory = self.member.directory();
         let mut names = others.iter().map(|entry| entry.descriptor.name.as_str());
         names.find(|name| directory.former_requests(name).is_some()).map_or(error, outcome_is_gone)
@@ -163,6 +180,7 @@ impl Router {
         if let Some(default_ttl) = default_ttl.filter(|new| !settings.default_ttls.contains(new)) {
             settings.default_ttls.push(default_ttl);
         }
+
         match action {
             Action::Rollback { to } => self.check_moment(entry, newest(), *to)?,
             Action::Patch { .. } => settings.value_bytes_max = self.limits.value_bytes_max,
@@ -174,7 +192,8 @@ impl Router {
         Ok(())
     }
 
-    /// The value of [`WriteSettings::limits_work`]. Plain puts read no stored value, so they save its bytes in the log.
+    /// The value of [`WriteSettings::limits_work`]. Plain puts read no stored value, so their log entries omit the
+    /// flag.
     fn limits_work(&self, write: &Write) -> bool {
         let is_put = |operation: &Operation| matches!(operation.action, Action::Put { .. });
         let reads = !write.conditions.is_empty() || !write.operations.iter().all(is_put);
