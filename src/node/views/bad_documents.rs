@@ -115,10 +115,12 @@ impl Stops {
         if !entry.descriptor.view.as_ref().is_some_and(|view| stops_at_bad_documents(&view.definition)) {
             return Ok(Vec::new());
         }
+
         let directory = self.member.directory();
         let source = directory.table(source).ok_or_else(|| {
             Error::new(Reason::UnknownTable, format!("a source of {} was dropped", entry.descriptor.name))
         })?;
+
         let asked = source.shards.iter().map(|shard| async move {
             let question = StopsAsk { view: entry.descriptor.id, shard: shard.id };
             self.member.ask_shard_leader(shard, &question).await

@@ -62,7 +62,7 @@ pub struct ShardCensus {
 /// Findings about the documents of one source, for one view.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SourceCensus {
-    /// The findings.
+    /// The counts of documents, with the reasons why some are bad.
     pub census: Census,
     /// Whether all documents were examined.
     pub complete: bool,
@@ -99,10 +99,12 @@ impl Censuses {
         let living =
             directory.nodes().map(|row| row.id).filter(|&node| node == self.member.id() || self.member.is_alive(node));
         let asked = living.map(|node| self.member.peers().ask_for(node, &question, time + ASK_TIMEOUT));
+
         // Nodes of older releases do not know this request. A shard without an answer makes the result incomplete.
         let reported = join_all(asked).await.into_iter().filter_map(Result::<Vec<ShardCensus>>::ok).flatten();
         let mut reported: HashMap<(TableId, TableId, ShardId), ShardCensus> =
             reported.map(|found| ((found.view, found.source, found.shard), found)).collect();
+
         let mut all = HashMap::new();
         for entry in views {
             let of_source = |DeclaredSource { table, stored_in }| {
@@ -127,11 +129,14 @@ impl Censuses {
     pub async fn answer(&self, question: CensusAsk) -> Result<Vec<ShardCensus>> {
         // The time limit includes the wait for other examinations.
         let until = self.member.clock().now() + Duration::from_millis(question.time_ms);
+
+        // The lock stays held until the end, so the node runs one examination at a time.
         let mut kept = self.kept.lock().await;
         let directory = self.member.directory();
         kept.retain(|(view, _, shard), _| {
             directory.table(*view).is_some() && self.member.replicas().get(*shard).is_some()
         });
+
         let mut all = Vec::new();
         for entry in question.views.iter().filter_map(|view| directory.table(*view)) {
             let Some(view) = &entry.descriptor.view else { continue };
@@ -145,6 +150,7 @@ impl Censuses {
                     let state = shard.state();
                     let version = if is_joined { state.rounds.cut.local } else { state.last_timestamp };
                     let began = self.member.clock().now();
+
                     let known = kept.get(&key).filter(|kept| {
                         let is_newest = kept.found.complete && kept.version == version;
                         kept.edition == edition && (is_newest || began < kept.made + kept.took * KEPT_FOR)
@@ -153,14 +159,19 @@ impl Censuses {
                         all.push(known.found.clone());
                         continue;
                     }
+
+                    // A shard without a result makes the census incomplete. Joined documents exist only from the first
+                    // cut on.
                     if began >= until || (is_joined && version == Timestamp::ZERO) {
                         continue;
                     }
+
                     let compiled = Compiled::of(entry, &directory).await?;
                     let (census, complete) = match is_joined {
                         true => self.examine_joined(compiled, number, entry, &shard, until).await?,
                         false => self.examine(compiled, (number, source), &shard, until).await?,
                     };
+
                     let (view, source, shard) = key;
                     let found = ShardCensus { view, source, shard, census, complete };
                     let made = self.member.clock().now();
@@ -185,6 +196,7 @@ impl Censuses {
         let expiring_after = expiring_in_scan(compiled.edition);
         let could_expire = self.member.directory().edition().has_expiring_rows();
         let state = shard.state();
+
         let mut from = Some(state.start.clone());
         let mut is_cut_short = false;
         while let Some(start) = from.take_if(|_| self.member.clock().now() < until) {
@@ -193,6 +205,7 @@ impl Censuses {
             let request = PageRequest { level: ReadLevel::Any, ..request };
             let page = shard.scan(state.epoch, request, until + ASK_TIMEOUT).await?.body;
             from = page.next;
+
             let layout = source.layout.clone();
             let clock = self.member.clock().clone();
             let step = move |(surveyor, rows): &mut (Surveyor, std::vec::IntoIter<(Bytes, Version)>)| {
@@ -204,6 +217,7 @@ impl Censuses {
                 }
                 Ok(clock.now() < until)
             };
+
             let left;
             (surveyor, left) = compiled.repeat(self.member.clock(), (surveyor, page.rows.into_iter()), step).await?;
             is_cut_short |= !left.as_slice().is_empty();

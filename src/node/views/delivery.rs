@@ -45,6 +45,8 @@ impl Worker {
             feed.views.len(),
             effects.len()
         );
+
+        // A range may be skipped only once its quiet span is published. Otherwise its readers would wait for an update.
         let now = self.maintenance.member.clock().now();
         let skips =
             is_foremost && self.may_skip(&feed, &to, now) && self.publish(to.after, quiet_ranges(&feed, &effects));
@@ -84,8 +86,8 @@ impl Worker {
         (Feed { position: to, views, quiet, skips_until, ..feed }, lost)
     }
 
-    /// Tells readers that all ranges but these get an update for the changes up to a version. Returns false if readers
-    /// have been told about this version before.
+    /// Publishes the ranges on which the changes up to a version have no effect. All other ranges get an update.
+    /// Returns false if spans for this version were published before.
     pub(super) fn publish(&self, upto: Timestamp, ranges: Vec<QuietRange>) -> bool {
         self.board.publish(QuietSpans { source: self.range.clone(), upto, ranges })
     }
@@ -113,6 +115,7 @@ impl Worker {
         {
             return Ok(false);
         }
+
         let anchor = update.view.0.clone();
         shards.send(&self.entry, &anchor, &ViewCommand::Update(update)).await
     }
@@ -147,6 +150,7 @@ pub(super) async fn store_watermarks(maintenance: Arc<Maintenance>, view: TableI
         let entry = &entry;
         async move { shards.send(entry, &range.view.0, &update).await }
     });
+
     // After a failure, the next worker reads these changes again.
     join_all(sent).await;
 }

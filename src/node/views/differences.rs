@@ -21,7 +21,7 @@ pub(super) struct Differences {
 }
 
 impl Differences {
-    /// Begins without findings.
+    /// Begins to compare the `suspects` of a shard with the computed rows in `window`.
     pub fn new(layout: Layout, window: Window, suspects: Suspects) -> Differences {
         Differences { layout, suspects, window, check: ViewCheck::default(), wrong: Vec::new() }
     }
@@ -33,6 +33,7 @@ impl Differences {
         if !is_suspect || self.window.end().is_some_and(|end| encoded >= *end) {
             return Ok(());
         }
+
         self.add_missing_before(&encoded)?;
         // No key lies between a key and that key with a zero byte appended.
         let expected = self.window.take_before(&[&encoded[..], &[0]].concat())?.map(|(_, value)| value);
@@ -59,6 +60,7 @@ impl Differences {
             Difference::Invented => self.check.invented += 1,
             Difference::Other => self.check.other += 1,
         }
+
         if self.check.samples.len() < SAMPLES_MAX {
             self.check.samples.push((key.to_vec(), difference));
         }

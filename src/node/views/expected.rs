@@ -134,6 +134,7 @@ impl Comparison {
         Ok(all)
     }
 
+    /// Projects rows of a source, and adds each contribution to the shard that has applied this version of the row.
     async fn add_rows<E: Expected>(
         &self,
         (entry, compiled): (&TableEntry, &Compiled),

@@ -19,7 +19,7 @@ pub(super) struct Expiries {
 }
 
 impl Expiries {
-    /// Starts without rows.
+    /// An empty set that takes at most `bytes_max` bytes of memory.
     pub fn new(bytes_max: usize) -> Expiries {
         Expiries { by_time: BTreeSet::new(), by_key: BTreeMap::new(), bytes: 0, bytes_max, forgotten_ms: None }
     }
@@ -31,6 +31,7 @@ impl Expiries {
             self.by_time.remove(&(known_ms, key));
         }
         let Some(expires_ms) = expires_ms else { return };
+
         // A copy, because the key may be a part of a large buffer.
         let key = Bytes::copy_from_slice(key);
         self.bytes += ENTRY_BYTES + key.len();

@@ -1,8 +1,8 @@
 //! Deletes the expired rows of the sources of views, so that views see each expiry as an ordinary change.
 //!
 //! Before a view reads a source shard, its worker makes the shard keep expired values until they are deleted
-//! ([`Shard::keep_expired`]). So a view stays equal to the stored rows of its sources however late a deletion comes,
-//! and this module only decides when a row leaves that no client reads.
+//! ([`Shard::keep_expired`]). So a view stays equal to the stored rows of its sources however late a deletion comes.
+//! This module only decides when an expired row leaves the views.
 //!
 //! The leader of such a shard runs one task. It knows the next expiries from a scan of the shard and from the changes
 //! since ([`Expiries`]). It scans again after a change of the leader or the range, and when it has used up the expiries
@@ -58,6 +58,7 @@ impl Deleters {
             }
             is_needed
         });
+
         for shard in member.replicas().of_tables().iter() {
             if shard.state().keeps_expired_after.is_some() && shard.is_leader() {
                 let start = || (shard.clone(), spawn(run(member.clone(), fitness.clone(), shard.clone())));
@@ -72,6 +73,7 @@ impl Deleters {
     }
 }
 
+/// Deletes the expired rows of a shard until the task is aborted.
 async fn run(member: Arc<Member>, fitness: Arc<Fitness>, shard: Arc<Shard>) {
     loop {
         let state = shard.state();
@@ -85,6 +87,7 @@ async fn run(member: Arc<Member>, fitness: Arc<Fitness>, shard: Arc<Shard>) {
             scan: Some((state.start.clone(), member.clock().now())),
             expiries: Budgeted::new(&budget::EXPIRIES, Expiries::new(EXPIRIES_BYTES_MAX)),
         };
+
         // The position must stay within the range and the history of the shard.
         while deleter.is_current() {
             match deleter.step().await {
@@ -123,6 +126,7 @@ impl Deleter<'_> {
     /// Does a bounded amount of work. Returns the pause before the next step.
     async fn step(&mut self) -> Result<Duration> {
         let has_more_changes = self.follow().await?;
+
         let clock = self.member.clock();
         let now_ms = clock.wall_ms().max(self.shard.state().last_timestamp.millis());
         let now_ms = match self.member.directory().feeding_mirror(self.shard.state().table) {
@@ -130,6 +134,7 @@ impl Deleter<'_> {
             Some(row) if row.role == MirrorRole::Mirror => now_ms.min(row.keep_from.millis()),
             Some(_) => 0,
         };
+
         let due = self.expiries.lock().due(now_ms, BATCH_ROWS);
         let has_more_due = due.len() == BATCH_ROWS;
         if !due.is_empty() {
@@ -138,10 +143,12 @@ impl Deleter<'_> {
         if has_more_due {
             return Ok(Duration::ZERO);
         }
+
         if self.scan.is_none() && self.expiries.lock().begin_scan_if_needed(now_ms) {
             self.scan = Some((self.range.0.clone(), clock.now()));
         }
         self.scan_page().await?;
+
         let until_scan = self.scan.as_ref().map(|(_, at)| at.saturating_duration_since(self.member.clock().now()));
         Ok(if has_more_changes { Duration::ZERO } else { until_scan.map_or(LOOK_EVERY, |wait| wait.min(LOOK_EVERY)) })
     }
@@ -151,6 +158,7 @@ impl Deleter<'_> {
         if self.position == Position::after(self.shard.state().resolved()) {
             return Ok(false);
         }
+
         let request = FollowRequest {
             start: self.range.0.clone(),
             end: self.range.1.clone(),
@@ -161,10 +169,12 @@ impl Deleter<'_> {
             with_progress: true,
         };
         let page = self.shard.changes(self.epoch, request, self.member.clock().now()).await?.body;
+
         for change in &page.changes {
             self.expiries.lock().note(&change.key, change.version.expires_ms);
         }
         self.position = page.position;
+
         let bytes: usize = page.changes.iter().map(ChangedVersion::bytes).sum();
         Ok(self.position.step.is_some() || page.changes.len() >= PAGE_ROWS || bytes >= PAGE_BYTES)
     }
@@ -173,6 +183,7 @@ impl Deleter<'_> {
     async fn scan_page(&mut self) -> Result<()> {
         let began = self.member.clock().now();
         let Some((start, _)) = self.scan.clone().filter(|(_, at)| *at <= began) else { return Ok(()) };
+
         let request = PageRequest {
             start,
             end: self.range.1.clone(),
@@ -186,6 +197,7 @@ impl Deleter<'_> {
         for (key, version) in &page.rows {
             self.expiries.lock().note(key, version.expires_ms);
         }
+
         let now = self.member.clock().now();
         self.scan = page.next.map(|next| (next, now + (now - began) * SCAN_REST));
         Ok(())
@@ -194,12 +206,14 @@ impl Deleter<'_> {
     /// Deletes rows, unless one of them has not expired.
     async fn delete(&mut self, keys: Vec<Bytes>) -> Result<()> {
         self.fitness.refuse_write(self.shard)?;
+
         let earliest_ms = self.expiries.lock().earliest_ms().unwrap_or_default();
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
         let Some(observed) = self.shard.delete_expired(self.epoch, &keys, earliest_ms, deadline).await? else {
             keys.iter().for_each(|key| self.expiries.lock().note(key, None));
             return Ok(());
         };
+
         if let Some(key) = keys.get(observed.condition as usize) {
             // A client has written the row again. The next step deletes the other rows.
             self.expiries.lock().note(key, observed.current.and_then(|current| current.expires_ms));

@@ -42,6 +42,7 @@ impl Feed {
         let count = self.views.len();
         let first = usize::try_from(first % count.max(1) as u64).expect("less than the number of ranges");
         self.views.rotate_left(first);
+
         let rest = self.views.split_off(some.min(count));
         let lost = std::mem::replace(&mut self.views, rest);
         let lost = lost.into_iter().map(|view| Lost { view, source: self.source.clone() }).collect();
@@ -73,6 +74,8 @@ pub(super) fn join(feeds: &mut Vec<Feed>) {
             None => joined.push(feed),
         }
     }
+
+    // Sorting makes the lists of ranges comparable, and puts each part of the source after its left neighbour.
     joined.iter_mut().for_each(|feed| feed.views.sort());
     joined.sort_by(|one, other| one.source.cmp(&other.source));
     for feed in joined {

@@ -48,6 +48,7 @@ impl LagMeasurements {
         while self.looks.front().is_some_and(|(_, newest)| *newest <= reached) {
             self.looks.pop_front();
         }
+
         match self.looks.back() {
             None if reached < newest => {
                 self.apart = Duration::ZERO;
@@ -56,7 +57,10 @@ impl LagMeasurements {
             Some((at, before)) if *before < newest && now - *at >= self.apart => self.looks.push_back((now, newest)),
             _ => {}
         }
+
         let lag = self.looks.front().map_or(Duration::ZERO, |(since, _)| now - *since);
+
+        // Drop every second measurement, but keep the oldest, which determines the lag.
         if self.looks.len() > LOOKS_MAX {
             let mut number = 0;
             self.looks.retain(|_| {
@@ -87,6 +91,7 @@ impl Lags {
     ) -> Vec<Problem> {
         let now = member.clock().now();
         let directory = member.directory();
+
         let mut lags: BTreeMap<_, _> = rounds.into_iter().map(|(view, lag)| (view, (lag, false))).collect();
         let mut behind = HashMap::new();
         for (view, shard, progress) in workers {
@@ -101,6 +106,7 @@ impl Lags {
             behind.insert(key, looks);
         }
         self.behind = behind;
+
         // If a view no longer has workers on this node, set its lag to 0.
         self.reported.retain(|view, name| {
             let stays = lags.contains_key(view);
@@ -109,6 +115,7 @@ impl Lags {
             }
             stays
         });
+
         let mut found = Vec::new();
         for (view, (lag, stopped)) in lags {
             let Some(entry) = directory.table(view) else { continue };

@@ -66,6 +66,7 @@ impl Meter {
                 requests: rate(asked.requests, self.asked.requests),
                 written: rate(asked.written, self.asked.written),
             };
+
             self.at = now;
             self.asked = asked;
         }

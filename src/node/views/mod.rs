@@ -1,5 +1,4 @@
-//! View maintenance. The node that leads a source shard runs one worker for each
-//! view derived from that source.
+//! View maintenance. The node that leads a source shard runs one worker for each view derived from that source.
 //!
 //! A worker reads the changes of its source shard, computes their effects on the view (`projection`), and sends each
 //! shard of the view the effects on its rows. The view's shard changes its rows and its watermark in one step
@@ -18,9 +17,10 @@
 //! - `expiry` deletes the expired rows of sources, so that they leave the views. `expiries` knows which are next.
 //! - `shards` sends commands to the shards of a view, and reads their watermarks.
 //! - `lag` measures how far views lag behind their sources, and `problems` reports those that lag or have stopped.
-//! - `verify` compares views with their sources. `readings` and `source_pages` read the sources, `expected` computes
-//!   the correct rows, and `search` repairs the `differences`. `time_share` limits the processor time, `progress` lets
-//!   long comparisons finish, and `scrub` runs comparisons automatically.
+//! - `verify` compares views with their sources, and `verify_cuts` chooses the cut for that. `readings` and
+//!   `source_pages` read the sources, `expected` computes the correct rows, and `search` repairs the `differences`.
+//!   `time_share` limits the processor time, `progress` lets long comparisons finish, and `scrub` runs comparisons
+//!   automatically.
 //! - `projector` compiles definitions, and has the threads on which all of these evaluate them.
 //! - `meter` measures the load of clients.
 //! - `bad_documents` reports the bad document at which a view has stopped, and `census` counts bad documents: those
@@ -131,12 +131,15 @@ impl Views {
         let shards = Arc::new(ViewShards::new(member.clone(), fitness.clone()));
         let stops = Arc::new(Stops::new(member.clone()));
         let comparison = Arc::new(Comparison::new(member.clone(), routing.clone(), shards.clone()));
+
         let maintenance = worker::Maintenance { member: member.clone(), shards: shards.clone(), stops: stops.clone() };
         let problems = Arc::new(Mutex::default());
         let rounds = Arc::new(Rounds::new(member.clone(), fitness.clone()));
         spawn(workers::run(Arc::new(maintenance), rounds.clone(), fitness.clone(), problems.clone()));
+
         let scrub = Live::new(scrub);
         spawn(scrub::run(comparison.clone(), scrub.clone()));
+
         Views { shards, stops, comparison, censuses: Censuses::new(member.clone()), rounds, scrub, problems }
     }
 

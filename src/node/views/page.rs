@@ -3,7 +3,7 @@
 //! A page contains either rows of the source's initial state, or changes since a position. Each entry has the old and
 //! the new version of one row. The effects are computed only once, for all ranges of the view that are at the same
 //! position. A bad document is one that the definition of the view cannot use. It counts as absent, or the view stops
-//! at it (`bad`).
+//! at it (`bad_documents`).
 
 use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
@@ -74,6 +74,7 @@ impl Worker {
         let (start, end) = feed.source.clone();
         let epoch = self.shard.state().epoch;
         let now = self.maintenance.member.clock().now();
+
         let step = match &feed.position {
             Position { step: Some(step), .. } if step.whole => Some(step.clone()),
             position if *position == Position::BEGINNING => {
@@ -89,6 +90,7 @@ impl Worker {
             }
             _ => None,
         };
+
         if let Some(Step { upto, before, .. }) = step {
             let request = PageRequest {
                 start,
@@ -103,6 +105,7 @@ impl Worker {
                 true => self.shard.scan_stored(epoch, request, now + ASK_TIMEOUT).await?.body,
                 false => self.shard.scan(epoch, request, now + ASK_TIMEOUT).await?.body,
             };
+
             let to = match page.next {
                 Some(before) => Position { step: Some(Step { upto, before, whole: true }), ..Position::BEGINNING },
                 None => Position::after(upto),
@@ -110,6 +113,7 @@ impl Worker {
             let rows = page.rows.into_iter().map(|(key, version)| Changed { key, before: None, after: Some(version) });
             return Ok((rows.collect(), to));
         }
+
         let position = feed.position.clone();
         let request = FollowRequest { start, end, position, with_replaced: true, limits, until, with_progress: true };
         let deadline = match until {
@@ -117,6 +121,7 @@ impl Worker {
             None if feed.quiet.is_empty() => now + self.changes_wait(),
             None => feed.skips_until.unwrap_or(now),
         };
+
         let page = self.shard.changes(epoch, request, deadline).await?.body;
         let changes = page.changes.into_iter().map(|change| Changed {
             key: change.key,
@@ -134,6 +139,7 @@ impl Worker {
             return Ok(());
         }
         assert!(self.stops, "{} skips bad documents, but is about to stop at one", self.entry.descriptor.name);
+
         let keys: Vec<Bytes> = bad.iter().map(|(key, ..)| key.clone()).collect();
         let deadline = self.maintenance.member.clock().now() + ASK_TIMEOUT;
         let newest = self.shard.read(self.shard.state().epoch, &keys, ReadLevel::Any, deadline).await?.body;
@@ -143,6 +149,7 @@ impl Worker {
             (is_newest || planted::is(Bug::StopAtReplaced)).then_some(bad)
         });
         let Some(bad) = still else { return Ok(()) };
+
         let view = &self.entry.descriptor;
         let shard = self.shard.id();
         let name = &view.name;
@@ -161,6 +168,7 @@ impl Worker {
         if changes.is_empty() {
             return Ok(page);
         }
+
         let projector = self.compiled.projector.clone();
         let layout = self.layout.clone();
         let view = self.entry.layout.clone();
@@ -169,6 +177,7 @@ impl Worker {
         let stops = self.stops;
         let table = self.table;
         let expiring_after = self.expiring_after;
+
         let mut changes = changes.into_iter();
         let mut all = Vec::new();
         let mut done = 0;
@@ -189,6 +198,7 @@ impl Worker {
                 }
                 return Ok(false);
             };
+
             let key = layout.decode(&change.key)?;
             let before = document(change.before.as_ref(), expiring_after);
             let after = document(change.after.as_ref(), expiring_after);
@@ -198,6 +208,7 @@ impl Worker {
             {
                 faults::forget_former_partition(&projector, source, &key, after, &mut projected.effects);
             }
+
             if let (Some(why), Some(version)) = (projected.bad, change.after) {
                 tracing::debug!(view = name, why, "a document is bad for a view");
                 if stops {
@@ -207,6 +218,8 @@ impl Worker {
                     skipped += 1;
                 }
             }
+
+            // The first change always fits, so that every page makes progress.
             bytes += projected.effects.iter().map(Effect::bytes).sum::<usize>();
             if bytes > EFFECTS_BYTES_MAX && done > 0 {
                 page.fitting = Some(done);
@@ -216,6 +229,7 @@ impl Worker {
             all.extend(projected.effects);
             Ok(true)
         };
+
         self.compiled.repeat(self.maintenance.member.clock(), page, step).await
     }
 }

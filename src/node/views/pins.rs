@@ -27,7 +27,7 @@ impl PinAsk {
         join_all(member.directory().nodes().map(|row| member.peers().ask(row.id, self))).await;
     }
 
-    /// Answers the request.
+    /// Pins the versions in the local replicas, and ignores the other shards.
     pub(crate) fn answer(self, member: &Member) {
         for (shard, from) in self.0 {
             if let Some(shard) = member.replicas().get(shard) {

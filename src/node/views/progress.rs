@@ -28,7 +28,8 @@ pub(crate) struct ProgressAsk(TableId);
 
 impl Question for ProgressAsk {
     const KIND: &'static str = "verify_progress";
-    /// The pages of all comparisons on the node, because one may wait for the others. `None` if the view has none.
+    /// The number of pages that all comparisons on the node have read, because this one may be waiting for the others.
+    /// `None` if the view has no comparison.
     type Answer = Option<u64>;
 }
 

@@ -62,6 +62,8 @@ impl Compiled {
         if let Some(known) = IN_USE.lock().get(&key).and_then(Weak::upgrade) {
             return Ok(known);
         }
+
+        // Compiling can take long, so the lock is not held meanwhile.
         let definition = Definition::parse_without_expressions(&key.0)?;
         let edition = key.1;
         let plan =
@@ -70,8 +72,10 @@ impl Compiled {
         let projector =
             main.map_or_else(|| Projector::compile(&definition, edition), |main| Ok(main.projector.clone()))?;
         let inputs = main.map(|main| main.inputs.clone());
+
         let threads = Arc::new(Semaphore::new(THREADS_MAX / 2));
         let compiled = Arc::new(Compiled { definition, edition, projector, plan, inputs, threads });
+
         let mut in_use = IN_USE.lock();
         in_use.retain(|_, known| known.strong_count() > 0);
         // Another thread may have compiled the same definition meanwhile.
@@ -110,6 +114,7 @@ impl Compiled {
                 }
                 Ok((state, step, has_more))
             });
+
             let has_more;
             (state, step, has_more) = slice.await?;
             if !has_more {

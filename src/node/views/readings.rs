@@ -37,7 +37,7 @@ pub(super) struct Reading {
 pub(super) struct SourceRow {
     pub key: Bytes,
     pub version: Version,
-    /// The readers at these versions see it.
+    /// The readers whose versions lie in this range see the row.
     pub visible: Range<Timestamp>,
 }
 

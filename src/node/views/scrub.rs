@@ -58,6 +58,7 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
     if options.percent == 0 {
         return;
     }
+
     let member = &comparison.member;
     let mut due: HashMap<ShardId, Instant> = HashMap::new();
     let mut shares: HashMap<TableId, u32> = HashMap::new();
@@ -68,6 +69,7 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
             directory.tables().filter_map(|entry| led(member, entry)).collect();
         due.retain(|id, _| views.iter().any(|(_, shards)| shards.iter().any(|shard| shard.id() == *id)));
         shares.retain(|id, _| views.iter().any(|(entry, _)| entry.descriptor.id == *id));
+
         for (entry, shards) in views {
             let now = member.clock().now();
             let mut first = |shard: &Arc<Shard>| *due.entry(shard.id()).or_insert_with(|| now + part_of(options.every));
@@ -75,10 +77,12 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
             if !shards.iter().map(&mut first).any(|due| due <= now) {
                 continue;
             }
+
             let percent = shares.get(&entry.descriptor.id).copied().unwrap_or(options.percent);
             let share = TimeShare::background(member.clock(), percent);
             let compared = comparison.verify_shards(&entry, &shards, OnDifference::Repair, share).await;
             let compared = compared.map(|checks| checks.all);
+
             let now = member.clock().now();
             let next = now + after(&entry, &compared, options.every);
             shares.insert(entry.descriptor.id, next_share(percent, options.percent, &compared));

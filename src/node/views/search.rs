@@ -137,6 +137,7 @@ impl Comparison {
             });
             let rows;
             (rows, left) = left.split_at(full.map_or(left.len().min(REPAIR_ROWS), |last| last + 1));
+
             let command = ViewCommand::Repair(Repair { seen: moment.at, rows: rows.to_vec() });
             // Rows that have changed meanwhile stay as they are. The next comparison checks them.
             if self.shards.send(entry, &rows[0].0, &command).await? {

@@ -71,6 +71,7 @@ impl Comparison {
                 }
                 None => self.source_page_by((&source, bounds), start, &reading.end, page, deadline).await,
             };
+
             match read {
                 Err(error) if is_temporary(&error) && clock.now() + RETRY_WAIT < retry_until => sleep(RETRY_WAIT).await,
                 page => return page,
@@ -78,6 +79,7 @@ impl Comparison {
         }
     }
 
+    /// Makes one attempt to read a page, from the shard that owns `start` according to this entry of the source.
     async fn source_page_by(
         &self,
         (source, bounds): (&Arc<TableEntry>, &ScanBounds),
@@ -90,6 +92,7 @@ impl Comparison {
         let shard_end = Bytes::copy_from_slice(&source.shards.locate(start).end).min(end.clone());
         let context = Context { beyond_cut: true, ..Context::new(deadline, Rank::TOP) };
         let request = page_request(start.clone(), shard_end.clone(), at, rows_max);
+
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
             let request = request.clone();
             async move {
@@ -109,6 +112,7 @@ impl Comparison {
                 ..ScanRequest::default()
             })
         };
+
         let after = |next: Bytes| (next < *end).then_some(next);
         let policy = RoutePolicy { any_replica: true, repeatable: true, only_anchor: false, at_fence: AtFence::Pass };
         match self.routing.route_with(source, start, policy, context, local, remote).await? {
@@ -129,6 +133,7 @@ impl Comparison {
                     let version = Version { timestamp: row.timestamp, value: row.value, expires_ms: row.expires_ms };
                     rows.push((row.key, version));
                 }
+
                 let next = match answer.body.cursor {
                     Some(cursor) => after(ScanCursor::decode(&cursor, layout, bounds, false)?.next),
                     None => None,

@@ -113,6 +113,7 @@ impl Throttle {
         let busy = Some(pace.meter.rates(now, || asked)).filter(|rates| rates.requests > BUSY_PER_SECOND);
         let late = Duration::from_millis(newest.millis().saturating_sub(position.after.millis())) >= BEHIND;
         let whole = position.after == Timestamp::ZERO;
+
         let limits = match (busy.is_some() && late, whole) {
             (false, _) => LARGE,
             (true, true) => smaller(LAGGING_DIVISOR),
@@ -126,11 +127,13 @@ impl Throttle {
     /// of the next pages.
     pub fn rest(&self, gait: &PageSettings, changes: usize, took: Duration) -> Duration {
         let Some(Rates { requests, written }) = gait.busy else { return Duration::ZERO };
+
         let took = took.as_secs_f64();
         let rest = took * (requests / REST_PER_SECOND).min(REST_TIMES);
         let times = if gait.whole { COPY_RATE_MIN } else { APPLY_RATE_MIN };
         // The time that the minimum rate allows for the page; infinite if clients write nothing.
         let in_time = changes as f64 / (times * written);
+
         if !gait.whole {
             let smaller = &mut self.0.lock().smaller;
             *smaller = match took {
@@ -139,6 +142,7 @@ impl Throttle {
                 _ => *smaller,
             };
         }
+
         let least = if gait.whole { took } else { 0.0 };
         Duration::from_secs_f64(rest.min((in_time - took).max(least)).min(REST_MAX.as_secs_f64()))
     }

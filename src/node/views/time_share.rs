@@ -90,6 +90,7 @@ impl TimeShare {
         if let Some(beside) = &mut self.beside {
             self.percent = beside.percent(now, took, || Asked::of_all(replicas));
         }
+
         let rest = rest_after(took, self.percent);
         if rest.is_zero() {
             // Several pages may need no wait at all, so let other tasks run.
@@ -97,6 +98,7 @@ impl TimeShare {
         } else {
             sleep(rest).await;
         }
+
         self.page_began = self.clock.now();
     }
 }

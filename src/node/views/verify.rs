@@ -65,7 +65,7 @@ pub(super) const SAMPLES_MAX: usize = 20;
 /// Asks a node to compare shards of a view with the sources. The node must lead these shards.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct VerifyAsk {
-    /// The view.
+    /// The id of the view.
     pub view: TableId,
     /// Shards of the view that the node leads.
     pub shards: Vec<ShardId>,
@@ -228,6 +228,7 @@ impl Comparison {
                 known().ok_or_else(|| Error::new(Reason::UnknownTable, "the view was dropped"))?
             }
         };
+
         let shards = question.shards.into_iter().map(|shard| self.member.hosted(shard)).collect::<Result<Vec<_>>>()?;
         let on_difference = if question.repair { OnDifference::Repair } else { OnDifference::Report };
 
@@ -245,6 +246,7 @@ impl Comparison {
             self.verify_shards(&entry, &shards, on_difference, TimeShare::asked(self.member.clock())).await
         };
 
+        // The comparison begins later, so it reads no versions older than the ones that are pinned here.
         let moments = self.moments(&shards).await?;
         let readings = self.readings(&entry, &moments)?;
         tokio::select! {
@@ -288,6 +290,7 @@ impl Comparison {
         Ok(checks)
     }
 
+    /// Finds the buckets of each shard whose stored checksum differs from the one that the sources imply.
     async fn compare_checksums(
         &self,
         (entry, compiled): (&TableEntry, &Compiled),

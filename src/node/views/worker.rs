@@ -82,6 +82,7 @@ pub(super) struct Maintenance {
     pub stops: Arc<Stops>,
 }
 
+/// The context of a worker's feeds. It is replaced whenever the view, its shards or the source shard change.
 pub(super) struct Worker {
     pub(super) maintenance: Arc<Maintenance>,
     pub(super) entry: Arc<TableEntry>,
@@ -113,13 +114,14 @@ pub(super) async fn run(
     board: Arc<WorkerBoard>,
 ) {
     let member = maintenance.member.clone();
-    // Keeps the definition compiled between two rounds.
+    // Keeps the definition compiled between two iterations.
     let mut _in_use = None;
     loop {
         let Some(entry) = member.directory().table(view).cloned() else { return };
         let Some(table) = entry.descriptor.view.as_ref().and_then(|view| view.sources.get(source)) else { return };
         let table = *table;
         let Some(layout) = member.directory().table(table).map(|table| table.layout.clone()) else { return };
+
         let compiled = match Compiled::of(&entry, &member.directory()).await {
             Ok(compiled) => compiled,
             Err(error) => {
@@ -130,7 +132,8 @@ pub(super) async fn run(
             }
         };
         _in_use = Some(compiled.clone());
-        // If a merge changes this time, it also changes the epoch, and the work begins again.
+
+        // A merge may change `expiring_after`. It then also changes the epoch, and the work begins again.
         let epoch = shard.state().epoch;
         let expiring_after = match compiled.edition.has_expiring_rows() {
             true => shard.keep_expired(member.clock().now() + ASK_TIMEOUT).await,
@@ -140,6 +143,7 @@ pub(super) async fn run(
             sleep(RETRY_WAIT).await;
             continue;
         };
+
         let stops = compiled.definition.on_bad_document == BadDocuments::Stop;
         let maintenance = maintenance.clone();
         let shard = shard.clone();
@@ -161,6 +165,7 @@ pub(super) async fn run(
             progress,
             pace,
         };
+
         let ended = worker.work(epoch).await;
         if !shard.is_leader() {
             // The new leader of the shard starts a worker of its own.
@@ -171,6 +176,7 @@ pub(super) async fn run(
             sleep(RANGE_WAIT).await;
             continue;
         };
+
         let gone = is_history_gone(&error);
         if gone {
             ::metrics::counter!(metrics::VIEW_FELL_BEHIND).increment(1);
@@ -181,6 +187,7 @@ pub(super) async fn run(
                 Err(error) => tracing::warn!(view, %error, "a view could not be rebuilt yet; trying again"),
             }
         }
+
         let stopped = error.reason == Reason::ViewBehind;
         sleep(match (gone, stopped) {
             (true, _) => RESET_RETRY_WAIT,
@@ -212,6 +219,7 @@ impl Worker {
         let mut ready: Vec<Feed> = Vec::new();
         let mut steps = 0;
         running.push(self.find(vec![Lost { view: self.entry.layout.table_range(), source }], Duration::ZERO));
+
         loop {
             let same_view = self.maintenance.member.directory().table(self.entry.descriptor.id).is_some_and(|now| {
                 now.shards == self.entry.shards && now.descriptor.view == self.entry.descriptor.view
@@ -219,6 +227,7 @@ impl Worker {
             if !same_view || self.shard.state().epoch != epoch || !self.shard.is_leader() {
                 return Ok(());
             }
+
             join(&mut ready);
             // Start the lagging feeds first, because the others wait for them.
             ready.sort_by_key(|feed| feed.position.after);
@@ -230,6 +239,8 @@ impl Worker {
                     waiting.push(feed);
                     continue;
                 }
+
+                // A feed reads only up to the next feed's position, so that the two can be joined there.
                 let others = under_way.iter().map(|(_, other)| other.position.after).chain(goals.iter().copied());
                 let until = others.filter(|&other| other > after).min();
                 steps += 1;
@@ -237,19 +248,23 @@ impl Worker {
                 running.push(self.step(steps, feed, until).boxed());
             }
             ready = waiting;
+
             let positions = under_way.iter().map(|(_, feed)| feed).chain(&ready).map(|feed| &feed.position);
             self.progress.note(positions.clone());
             self.pin(positions);
+
             // Several steps may need no wait at all, so let other tasks run.
             yield_now().await;
             // A feed that waits for a step which does not run would never continue.
             let feeds = under_way.len();
             let futures = running.len();
             assert!(feeds <= futures, "{feeds} feeds count as running, but only {futures} steps and requests run");
+
             let Some(event) = running.next().await else {
                 return Err(Error::internal("a view worker has no running steps; it is restarted"));
             };
             let event = event?;
+
             let before = under_way.len();
             under_way.retain(|(number, _)| Some(*number) != event.stepped);
             let ended = before - under_way.len();
@@ -258,6 +273,7 @@ impl Worker {
                 "step {:?} has ended for {ended} feeds",
                 event.stepped
             );
+
             ready.extend(event.ready);
             if !event.lost.is_empty() {
                 running.push(self.find(event.lost, RETRY_WAIT));
@@ -280,6 +296,7 @@ impl Worker {
         if !self.is_building() {
             return;
         }
+
         let from = |position: &Position| match &position.step {
             Some(step) if step.whole => step.upto,
             _ => position.after,
@@ -294,6 +311,7 @@ impl Worker {
         let name = &self.entry.descriptor.name;
         let request = ChangeViewAsk { ready: Some(false), rebuilding: Some(true), ..ChangeViewAsk::of(name) };
         self.maintenance.member.ask_system_leader(&request).await?;
+
         for shard in self.entry.shards.iter() {
             let view = (Bytes::copy_from_slice(&shard.start), Bytes::copy_from_slice(&shard.end));
             let answer = self.maintenance.shards.watermarks(&self.entry, &view.0).await?;
@@ -305,6 +323,7 @@ impl Worker {
                 }
                 None => false,
             };
+
             for section in answer.sections(&view.0, &view.1)? {
                 for part in section.within(&source.start, &source.end).into_iter().filter(&gone) {
                     let view = (section.start.clone(), section.end.clone());
@@ -329,6 +348,7 @@ impl Worker {
             let clear = ViewCommand::Reset(reset);
             async move { self.maintenance.shards.send(&self.entry, &view.0, &clear).await }
         });
+
         for (view, cleared) in feed.views.iter().zip(join_all(cleared).await) {
             tracing::debug!(view = self.entry.descriptor.name, range = ?view, ?cleared, "removing rows of a view");
         }
@@ -349,6 +369,7 @@ impl Worker {
                     });
                 }
             }
+
             let mut event = Event::default();
             for (answer, view, source) in join_all(asked).await {
                 match answer {
@@ -407,6 +428,7 @@ impl Worker {
             // This feed has caught up. Let changes collect, unless a reader waits for them.
             self.pause_unless_awaited(feed.position.after, last, gait.gathers_until(last, feed.views.len())).await;
         }
+
         let began = self.maintenance.member.clock().now();
         let (mut changes, mut to) = self.page(&feed, gait.limits, until).await?;
         if changes.is_empty() && to == feed.position && feed.quiet.is_empty() {
@@ -417,6 +439,8 @@ impl Worker {
                 event.ready.push(feed);
                 return Ok(event);
             }
+
+            // The source is idle. Check whether another worker has reset some ranges meanwhile.
             let some = if self.is_building() { usize::MAX } else { ASKED_AGAIN };
             let (asked, rest) = feed.take_ranges(random_u64(), some);
             let mut event = self.find(asked, Duration::ZERO).await?;
@@ -424,6 +448,7 @@ impl Worker {
             event.ready.extend(rest);
             return Ok(event);
         }
+
         let (effects, bad, count, is_full) = loop {
             let count = changes.len();
             let is_full = gait.is_full(count, changes.iter().map(Changed::bytes).sum());

@@ -34,12 +34,14 @@ pub async fn run(
     let mut workers: HashMap<(TableId, ShardId), Worker> = HashMap::new();
     let mut lags = Lags::default();
     let mut deleters = Deleters::default();
+
     loop {
         arrange(&maintenance, &mut workers);
         rounds.arrange();
         deleters.arrange(member, &fitness);
         let progress = workers.iter().map(|((view, _), worker)| (*view, &worker.replica, &worker.progress));
         *problems.lock() = lags.measure(member, &maintenance.stops, progress, rounds.lags());
+
         let mut changes = member.directory_changes();
         tokio::select! {
             _ = changes.changed() => {}
@@ -47,6 +49,7 @@ pub async fn run(
             () = member.life().stopping() => break,
         }
     }
+
     workers.into_values().for_each(|worker| worker.task.abort());
     rounds.stop();
     deleters.stop();
@@ -67,6 +70,7 @@ struct Worker {
 fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, ShardId), Worker>) {
     let member = &maintenance.member;
     let directory = member.directory();
+
     let mut wanted = HashMap::new();
     for entry in directory.tables() {
         let Some(view) = entry.descriptor.view.as_ref().filter(|view| !view.paused && !view.has_cuts()) else {
@@ -81,6 +85,7 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
             }
         }
     }
+
     workers.retain(|key, worker| {
         let same = wanted.get(key).is_some_and(|(_, view, _, replica)| {
             view.definition == worker.definition
@@ -95,6 +100,7 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
         }
         same
     });
+
     for (key, (entry, view, source, replica)) in wanted {
         workers.entry(key).or_insert_with(|| {
             let progress = Progress::default();
@@ -109,5 +115,6 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
             }
         });
     }
+
     ::metrics::gauge!(metrics::VIEW_WORKERS).set(workers.len() as f64);
 }

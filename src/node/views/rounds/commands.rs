@@ -68,7 +68,7 @@ pub struct RoundStatus {
 }
 
 impl RoundStatusAsk {
-    /// Answers the request.
+    /// Reads the status once a quorum has confirmed that this node leads the shard.
     pub async fn answer(&self, member: &Member, deadline: Instant) -> Result<RoundStatus> {
         let shard = member.hosted(self.shard)?;
         shard.confirm(deadline).await?;
@@ -96,7 +96,7 @@ impl RoundStatus {
             .await
     }
 
-    /// The number of the newest round that the shard has heard of.
+    /// The number of the newest round that the shard knows.
     pub(super) fn newest_round(&self) -> u64 {
         self.goal.as_ref().unwrap_or(&self.cut).number
     }

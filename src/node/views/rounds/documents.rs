@@ -40,7 +40,7 @@ impl Question for DocumentsAsk {
 }
 
 impl DocumentsAsk {
-    /// Answers the request.
+    /// Reads one page from the local replica, within limits on rows, bytes and time.
     pub async fn answer(&self, member: &Member, deadline: Instant) -> Result<DocumentPage<HexBytes>> {
         let view = entry_of(member, self.view)?;
         let compiled = Compiled::of(&view, &member.directory()).await?;
@@ -68,6 +68,7 @@ impl DocumentsAsk {
         };
         let (reader, documents) = compiled.repeat(member.clock(), (reader, Vec::new()), step).await?;
 
+        // The shard may have trimmed this version while it was read.
         shard.check_history(&self.start.0, &self.end.0, self.at)?;
         Ok((documents, reader.position().cloned().map(HexBytes)))
     }
@@ -96,6 +97,7 @@ pub async fn documents_at_cut(
         rows_max,
     };
 
+    // A local replica can answer even if it does not lead.
     let (documents, next) = match question.answer(member, member.clock().now() + ASK_TIMEOUT).await {
         Ok(page) => page,
         Err(_) => member.ask_shard_leader(shard, &question).await?,

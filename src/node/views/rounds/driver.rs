@@ -30,7 +30,8 @@ use crate::views::{ChangeViewAsk, metrics};
 /// Time between the beginnings of two rounds, unless a reader waits.
 const ROUND_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The first and the longest pause after a failure. Each attempt asks all shards, which a cluster in trouble feels.
+/// The first and the longest pause after a failure. Each attempt asks all shards, which adds load to a troubled
+/// cluster.
 const RETRY_WAIT_MIN: Duration = Duration::from_millis(50);
 const RETRY_WAIT_MAX: Duration = Duration::from_millis(500);
 
@@ -70,6 +71,7 @@ impl Driver {
         }
     }
 
+    /// Runs round after round until a request fails.
     async fn drive(&self, backoff: &mut Backoff) -> Result<std::convert::Infallible> {
         let member = &*self.member;
         let compiled = Compiled::of(&*entry_of(member, self.view)?, &member.directory()).await?;
@@ -97,9 +99,11 @@ impl Driver {
                 let recovery_ms = if cut.number == 0 { member.last_recovery_ms() } else { cut.recovery_ms };
                 let goal =
                     ViewCut { number: cut.number + 1, base: cut.number, tables, local: Timestamp::ZERO, recovery_ms };
+
                 self.begin(&view, &goal, cut.number, cut.number).await?;
                 cut = Round { newest: repaired, ..self.round(view, plan, &cut, goal) }.finish().await?;
             }
+
             *self.progress.lock() = None;
             backoff.reset();
 
@@ -143,12 +147,14 @@ impl Driver {
             return Ok(anchor.cut);
         };
 
+        // An earlier driver has stored this goal. Continue from what each shard has applied.
         let mut round = self.round(view.clone(), plan, &anchor.cut, goal);
         round.sections.clear();
         for (shard, status) in view.shards.iter().zip(&statuses) {
             round.sections.extend(status.sections(shard, &round.goal)?);
             round.newest = round.newest.max(status.last_timestamp);
         }
+
         match round.finish().await {
             Err(error) if error.reason == Reason::HistoryTrimmed => {
                 self.derive_again(view, plan, &anchor, newest_round).await
@@ -187,6 +193,7 @@ impl Driver {
         self.round(view, plan, &anchor.cut, goal).finish().await
     }
 
+    /// Stores a goal in the anchor, unless the anchor has moved past the round and the cut that this driver has seen.
     async fn begin(&self, view: &TableEntry, goal: &ViewCut, seen_round: u64, seen_cut: u64) -> Result<()> {
         let action = RoundAction::Begin { seen_round, seen_cut };
         let command = RoundCommand { round: goal.clone(), view: range_of(anchor_of(view)), action };

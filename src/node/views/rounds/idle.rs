@@ -28,7 +28,7 @@ impl Question for AwaitWriteAsk {
 }
 
 impl AwaitWriteAsk {
-    /// Answers the request.
+    /// Waits for a write or a new range. A timeout is no error.
     pub async fn answer(&self, member: &Member) -> Result<()> {
         let shard = member.hosted(self.shard)?;
         if !shard.is_leader() {

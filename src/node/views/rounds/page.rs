@@ -109,7 +109,7 @@ impl PageWork {
 }
 
 impl RoundPageAsk {
-    /// Answers the request.
+    /// Computes the page, and waits until its targets have applied it.
     ///
     /// Errors: `HISTORY_TRIMMED` if the round cannot reach its goal any more.
     pub(super) async fn answer(
@@ -127,6 +127,7 @@ impl RoundPageAsk {
         if matches!(self.input, PageInput::Changes(input) if !plan.reads(input)) {
             return Ok(unchanged);
         }
+
         shard.hold_recent_changes(if self.goal.base == 0 { upto } else { self.after });
         let range = (self.start.0.clone(), self.end.0.clone());
         let snapshots = shard.snapshots(&range, Interval { after: self.after, upto }, deadline).await?;
@@ -141,6 +142,8 @@ impl RoundPageAsk {
             PageInput::FormerRows => InputReader::of_rows(layout, range, snapshots),
         };
         let work = self.compute(member, compiled, reader).await?;
+
+        // If the shard has trimmed either version meanwhile, the effects may be wrong and must not be sent.
         shard.check_history(&self.start.0, &self.end.0, self.after)?;
         shard.check_history(&self.start.0, &self.end.0, upto)?;
 
@@ -158,6 +161,7 @@ impl RoundPageAsk {
         if !shard.is_leader() {
             return Err(shard.not_leader());
         }
+
         if !matches!(self.input, PageInput::Changes(StepInput::Table(_))) {
             // The earlier waves have completed the step, and nothing changes it until the next round.
             shard.confirm(deadline).await?;

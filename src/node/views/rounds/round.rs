@@ -26,7 +26,7 @@ const PAGES_AT_ONCE: usize = 32;
 /// The timeout of a page grows up to this, because a single document can take longer than an ordinary request.
 const PAGE_TIMEOUT_MAX: Duration = Duration::from_secs(192);
 
-/// How far a view is with the writes that its cut lacks.
+/// The progress of a view towards a cut with the writes that its current cut lacks.
 pub struct RoundProgress {
     /// When the driver first saw such a write, or failed.
     pub began: Instant,
@@ -68,6 +68,7 @@ struct PagePermits {
 impl Round<'_> {
     /// Returns the cut, once all shards have it.
     pub async fn finish(mut self) -> Result<ViewCut> {
+        // A rebuild first stops the late updates of earlier rounds, and then deletes their rows.
         if self.goal.base == 0 && self.goal.number > 1 {
             send_to_each(self.member, &self.view, self.view.shards.iter().collect(), &self.goal, RoundAction::Fence)
                 .await?;
@@ -158,6 +159,7 @@ impl Round<'_> {
             0 => TimeShare::beside_clients(clock, self.member.replicas()),
             _ => TimeShare::asked(clock),
         };
+
         while let Some(next) = page.next {
             share.rest(self.member.replicas()).await;
             self.note_activity(&shard, question.input);
@@ -180,6 +182,7 @@ impl Round<'_> {
         let page: Result<AppliedPage> =
             self.member.ask_shard_leader_for(shard, RoundPageAsk::KIND, encode(question), timeout).await;
 
+        // While all nodes are alive, a timeout suggests that the page itself needs more time.
         let is_slow = || {
             self.member.clock().now() - began >= timeout
                 && self.member.directory().nodes().all(|node| self.member.is_alive(node.id))
@@ -207,6 +210,7 @@ impl Round<'_> {
                 StepKind::Groups { .. } | StepKind::Visible => "sorting groups".to_owned(),
             },
         };
+
         if let Some(progress) = &mut *self.progress.lock() {
             progress.activity = activity;
         }
