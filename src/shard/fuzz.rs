@@ -25,6 +25,7 @@ pub fn check(bytes: &[u8]) {
             assert_eq!(one.fingerprint(), other.fingerprint(), "the fingerprint does not depend on the request id");
         }
     }
+
     if let Ok(record) = Record::decode(bytes.clone()) {
         let written = record.encode();
         let again = Record::decode(written.clone()).expect("it was just encoded");
@@ -34,6 +35,7 @@ pub fn check(bytes: &[u8]) {
         let other = record.answer(!record.fingerprint).expect_err("another payload");
         assert_eq!(other.reason, Reason::RequestMismatch);
     }
+
     if let Ok(state) = State::decode(bytes) {
         let written = state.encode();
         let again = State::decode(written.clone()).expect("it was just encoded");

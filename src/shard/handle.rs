@@ -80,15 +80,15 @@ pub(super) enum Part {
 /// A replica's response, with the values for the response header.
 #[derive(Clone, Debug)]
 pub struct Served<T> {
-    /// The response itself.
+    /// The values, the page or the outcome that the request has asked for.
     pub body: T,
-    /// Role of this replica.
+    /// The replica's role in its group when it answered.
     pub role: Role,
     /// The newest version that the replica has applied.
     pub as_of: Timestamp,
     /// Proven upper bound of the age of the replica's state, if there is a proof.
     pub age: Option<Duration>,
-    /// The shard's epoch.
+    /// The epoch of the range that served the request.
     pub epoch: Epoch,
     /// What proves the source age of the response.
     pub source: SourceProof,
@@ -97,7 +97,7 @@ pub struct Served<T> {
 /// What proves the source age of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SourceProof {
-    /// Nothing does.
+    /// The source age is unknown.
     None,
     /// The response shows a state of a table with this [mark](trivet_base::types::Feed::mark).
     Mark(Timestamp),
@@ -147,7 +147,7 @@ impl Shard {
         }
     }
 
-    /// The shard's id.
+    /// The id of the shard. A guest keeps its own, which differs from that of its group.
     pub fn id(&self) -> ShardId {
         self.id
     }
@@ -157,7 +157,7 @@ impl Shard {
         self.group().replica()
     }
 
-    /// Load of this replica.
+    /// The counts of this replica's requests, and a sample of their keys.
     pub fn load(&self) -> &Load {
         &self.load
     }
@@ -185,6 +185,7 @@ impl Shard {
         if kind != Kind::ReadIndex {
             return self.line.group.receive(from, to, kind, payload, answer);
         }
+
         let question = ConfirmQuestion::decode(payload);
         let refusal = if to != self.replica() {
             format!("{from} sent a request for {to} to the wrong replica, {}", self.replica())
@@ -202,7 +203,7 @@ impl Shard {
         let _ = answer.send(Err(refusal));
     }
 
-    /// The applied state.
+    /// The applied state at this moment. Later entries do not change the returned value.
     pub fn state(&self) -> Arc<State> {
         self.shared.state.load_full()
     }
@@ -271,12 +272,14 @@ impl Shard {
 
     /// Like [`Shard::write`], for a plain write with settings. It first waits for the locks on its keys.
     ///
-    /// The call empties the command. It borrows it, because the future would hold an owned one twice.
+    /// The call takes the write out of `command`. The command is borrowed, because the future would hold an owned one
+    /// twice.
     pub async fn commit(&self, command: &mut Command, deadline: Instant) -> Result<Served<Outcome>> {
         self.check_writable()?;
         if planted::is(Bug::ConditionBeforeLog) {
             faults::evaluate_conditions_early(self, &mut command.write)?;
         }
+
         self.count_and_date(&mut command.write, deadline).await?;
         if self.shared.state.load().pending.has_locks() {
             Box::pin(self.await_unlocked(&command.write, None, deadline)).await?;
@@ -287,6 +290,7 @@ impl Shard {
         let bytes = command.bytes();
         command.write = Write::default();
         let outcome = self.enqueue(kind, bytes, deadline).await?;
+
         let as_of = self.shared.state.load().last_timestamp.max(outcome.timestamp);
         Ok(Served {
             body: outcome,
@@ -343,6 +347,7 @@ impl Shard {
         if !command.lies_within(&self.state()) {
             return Err(self.wrong_epoch());
         }
+
         let command = Command { epoch, view: Some(command), ..Command::default() };
         self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
     }
@@ -364,6 +369,7 @@ impl Shard {
         self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
     }
 
+    /// Queues an entry for the proposer, and waits for its outcome.
     pub(super) async fn enqueue(&self, kind: PendingKind, bytes: usize, deadline: Instant) -> Result<Outcome> {
         let since = self.clock.now();
         if since >= deadline {
@@ -377,6 +383,7 @@ impl Shard {
             return Err(Error::new(Reason::Overloaded, "the disk cannot keep up with the writes; slow down")
                 .with_retry_after(OVERLOADED_RETRY));
         }
+
         let full = || {
             ::metrics::counter!(metrics::OVERLOADED).increment(1);
             Error::new(Reason::Overloaded, "too many writes wait for this shard; slow down")
@@ -390,6 +397,8 @@ impl Shard {
                 Error::new(Reason::NotReady, "the replica has stopped; send the request to another replica")
             }
         })?;
+
+        // The entry may commit from here on, so a failure leaves its outcome unknown.
         match timeout_at(deadline, waiting(Wait::Replication, outcome)).await {
             Some(Ok(outcome)) => outcome,
             Some(Err(_)) => Err(Error::new(
@@ -477,6 +486,7 @@ impl Shard {
             if let Some(mark) = found {
                 return Ok(mark);
             }
+
             if self.has_ended() {
                 return Err(self.ended());
             }
@@ -511,6 +521,7 @@ impl Shard {
                     Error::internal("a checksum did not finish: the node is stopping or has failed; see its log")
                 })??
         };
+
         self.forget_mark(name);
         Ok(sum)
     }

@@ -43,6 +43,9 @@ impl Shard {
         }
 
         let mut seen = SeenRequests::all_before(punctual_until_ms + 1);
+
+        // The replica notes the clients of the entries that it applies. A start, a snapshot or a merge can add others,
+        // so the leader reads the stored records once in each term and epoch.
         let leadership = Some((term, state.epoch));
         if self.shared.clients_ahead.lock().complete_for != leadership {
             let engine = self.engine.clone();

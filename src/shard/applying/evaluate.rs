@@ -22,7 +22,7 @@ use crate::applying::scratch::{Scratch, run_step};
 use crate::applying::work_limits::CommandWork;
 use crate::proposing::command::WriteSettings;
 
-/// An evaluated command.
+/// The effects of a command, which the caller has yet to store.
 pub struct Evaluated {
     /// The command's outcome, or its refusal.
     pub verdict: Verdict,
@@ -30,7 +30,7 @@ pub struct Evaluated {
     pub versions: Vec<(Bytes, Version)>,
     /// The keys whose expiry counts from the command's timestamp.
     pub new_ttls: HashSet<Bytes>,
-    /// When the first of the values expires that the command has read.
+    /// The earliest expiry of a value that the command has read. From then on, the command could have another effect.
     pub valid_until_ms: Option<u64>,
 }
 
@@ -38,7 +38,7 @@ pub struct Evaluated {
 enum Stop {
     /// A condition or a bound does not hold for this state of its key.
     Unmet(Option<Versioned>),
-    /// The command is refused.
+    /// The command cannot run on this state. The error is stored as its outcome.
     Refused(Error),
     /// This node's storage has failed.
     Storage(storage::Error),
@@ -99,6 +99,7 @@ pub fn evaluate(
     scratch: &mut Scratch<'_>,
 ) -> storage::Result<Evaluated> {
     let mut outcome = Outcome { applied: true, timestamp, ..Outcome::default() };
+
     // Fast path for the most common command: a single put without a time to live.
     if let ([], [operation]) = (write.conditions.as_slice(), write.operations.as_slice())
         && let Action::Put { value, ttl_ms: None } = &operation.action
@@ -107,6 +108,7 @@ pub fn evaluate(
         let versions = vec![(operation.key.clone(), put(value.clone(), None, timestamp))];
         return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls: HashSet::new(), valid_until_ms: None });
     }
+
     let mut evaluation = Evaluation {
         settings,
         timestamp,
@@ -119,6 +121,8 @@ pub fn evaluate(
         work: CommandWork::default(),
         field_tests: FieldTests::by_key(&write.conditions),
     };
+
+    // An unmet condition or bound reports its index: the operations are numbered after the conditions.
     let mut done = 0;
     let tested = write.conditions.iter().try_for_each(|condition| {
         run_step(evaluation.scratch.is_full(), || evaluation.test(&condition.key, &condition.test))?;
@@ -133,6 +137,7 @@ pub fn evaluate(
             Ok(())
         })
     });
+
     let Evaluation { versions, new_ttls, valid_until_ms, .. } = evaluation;
     let verdict = match ended {
         Ok(()) => {
@@ -213,6 +218,7 @@ impl Evaluation<'_, '_> {
         if to != Timestamp::ZERO || !self.settings.limits_work {
             within_history(to, horizon, timestamp)?;
         }
+
         let then = self.scratch.newest(key, to, horizon).map_err(Stop::Storage)?;
         self.count_read(then.as_ref());
         let then = live(then, timestamp.millis().max(to.millis()));
@@ -238,6 +244,7 @@ impl Evaluation<'_, '_> {
             None if planted::is(Bug::TtlResurrection) => live(self.newest(key)?, 0),
             before => before,
         };
+
         let refuse = || {
             Error::new(
                 Reason::NotAnInteger,
@@ -249,6 +256,7 @@ impl Evaluation<'_, '_> {
         if min.is_some_and(|min| sum < min.into()) || max.is_some_and(|max| sum > max.into()) {
             return Err(Stop::Unmet(before));
         }
+
         let sum = i64::try_from(sum).map_err(|_| refuse())?;
         let value = Bytes::from(sum.to_string());
         match before {

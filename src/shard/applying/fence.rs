@@ -1,8 +1,9 @@
 //! The fence of a shard: a revision of the catalog that a node must know before it may use the shard.
 //!
-//! A node finds a table by its name in a catalog cache, which may be outdated. So before a table gives up its name, an
-//! entry in the log of each shard raises the fence to the revision that has announced this (`control::fences`). A write
-//! names the revision of its node, and the state machine refuses an older one. Readers compare the two themselves.
+//! A node finds a table by its name in a catalog cache, which may be outdated. So the catalog first announces that the
+//! table will give up its name, and an entry in the log of each shard raises the fence to the revision of that
+//! announcement (`control/catalog_writes/fences.rs`). A write names the revision of its node, and the state machine
+//! refuses an older one. A reading node compares its revision with the fence itself.
 //!
 //! A fence is never removed. If the table keeps its name or gets another one, later revisions pass it. The child of a split
 //! inherits it, and a merge keeps the greater one.
@@ -40,7 +41,7 @@ impl State {
 }
 
 impl Ledger {
-    /// Raises the fence, and notes the requests that came before it. The command is admitted.
+    /// Raises the fence, and notes the requests that came before it. The caller has admitted the command.
     pub(crate) fn apply_fence(&mut self, fence: Timestamp, work: &Work<'_>) -> Verdict {
         if self.state.sealed_for.is_some() {
             return Err(self.wrong_epoch());
@@ -85,7 +86,8 @@ impl Shard {
             sleep(DELIVERY_POLL).await;
         }
 
-        // No client has given such a date (`redating`). It would block the name for as long as the shard's time is ahead.
+        // A date this far ahead comes from `redating`, not from a client. Reporting it would block the table's name for
+        // as long as the shard's time is ahead.
         let now_ms = self.clock.wall_ms();
         if seen.newest_ms() > now_ms.saturating_add(REQUEST_RETENTION_MS) {
             return Ok(SeenRequests::all_before(now_ms));
@@ -94,7 +96,8 @@ impl Shard {
             return Ok(seen);
         }
 
-        // The cache lacks a request of a client whose clock is ahead. Unless it is listed, all others must wait for its date.
+        // The cache has evicted a request of a client whose clock is ahead, so the summary would block all clients
+        // until that date. The stored records can name this one client instead.
         let engine = self.engine.clone();
         let state = self.serving_state(epoch)?;
         let stored = spawn_blocking(move || outcomes::seen_on_disk(&*engine, &state)).await;

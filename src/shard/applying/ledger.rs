@@ -48,7 +48,7 @@ pub(crate) struct Work<'a> {
     pub events: Vec<ReplicaEvent>,
     /// Changes that belong in `batch`. Only planted faults use this field, to write them in a second batch.
     pub late: Batch,
-    /// Number of commands.
+    /// The number of applied commands, for a metric.
     pub commands: usize,
 }
 
@@ -77,19 +77,19 @@ pub(crate) struct Ledger {
     published: Option<(Timestamp, u64)>,
     /// Whether entries were applied since the state was published.
     open: bool,
-    /// The changes made by these entries. `None` if no consumer follows the shard, or if the state has also changed by
-    /// other means.
+    /// The changes that the unpublished entries have made, for the tail. `None` if no consumer follows the shard, or if
+    /// the state has also changed by other means.
     followed: Option<Vec<Applied>>,
-    /// The versions that these entries have removed: the encoded keys, by timestamp.
+    /// The versions that the unpublished entries have removed: the encoded keys, by timestamp.
     removed: BTreeMap<Timestamp, BTreeSet<Bytes>>,
-    /// The checksum marks among these entries: name, log index and state.
+    /// The checksum marks among the unpublished entries: name, log index and state.
     marks: Vec<(u64, u64, State)>,
     /// The cached groups, if the shard belongs to an aggregate.
     groups: views::Groups,
 }
 
 impl Ledger {
-    /// The ledger of a shard with this state.
+    /// Creates the ledger. Readers see `state` at once, so it must be stored before they get `shared`.
     pub fn new(shard: ShardId, state: State) -> Ledger {
         let shared = Arc::new(Shared::new(state.clone()));
         let groups = views::Groups::default();
@@ -106,7 +106,7 @@ impl Ledger {
         }
     }
 
-    /// Prepares for entries. Returns false if the ledger has applied some since the last [`Ledger::publish`].
+    /// Prepares for entries. Returns false if the ledger is open already; [`Ledger::publish`] closes it.
     pub fn open(&mut self) -> bool {
         if self.open {
             return false;
@@ -119,6 +119,8 @@ impl Ledger {
     /// Publishes the state to readers and consumers. Call it when the state is stored.
     pub fn publish(&mut self, engine: &dyn Engine, now: Instant) {
         self.open = false;
+
+        // The tail stays locked until the state is published, so a consumer sees both at the same log position.
         let mut tail = self.shared.tail.lock();
         match self.followed.take() {
             Some(applied) => tail.push(applied, now),
@@ -131,6 +133,7 @@ impl Ledger {
         self.shared.state.store(Arc::new(self.state.clone()));
         drop(tail);
         self.shared.applied.send_replace(self.state.last_timestamp);
+
         for (name, index, state) in self.marks.drain(..) {
             let mark = ChecksumMark { name, index, reader: engine.snapshot(), state, noted: now };
             let mut kept = self.shared.marks.lock();
@@ -141,6 +144,7 @@ impl Ledger {
             drop(kept);
             self.shared.marked.send_modify(|count| *count += 1);
         }
+
         // Do this only after the marks are set: compaction must not drop versions that their checksums include.
         self.publish_horizon(engine);
     }
@@ -194,6 +198,7 @@ impl Ledger {
             work.put(side::outcome(anchor, &request), record.encode())?;
             work.hold_observed(&mut record.verdict)?;
         }
+
         self.state.issued_max_ms = self.state.issued_max_ms.max(request.issued_ms);
         if clients_ahead::is_ahead(&request, self.state.last_timestamp) {
             self.shared.clients_ahead.lock().seen.insert_client(&request);
@@ -232,6 +237,7 @@ impl Ledger {
                 outcomes.extend(std::iter::repeat_n(Err(deferral()), proposal.commands.len() - done));
                 break;
             }
+
             let is_full = work.scratch.is_full();
             let mut verdict =
                 run_step(is_full, || self.apply_command(command, proposal, neighbours.as_deref_mut(), work))?;
@@ -255,6 +261,7 @@ impl Ledger {
         if let Err(refusal) = self.admit(command, stamped) {
             return Ok(Err(refusal));
         }
+
         if let Some(view) = &command.view {
             let timestamp = stamped.max(self.state.last_timestamp.next());
             let (verdict, versions) =
@@ -278,14 +285,18 @@ impl Ledger {
             (Some(step), _) => return self.apply_step(command, step, stamped, work),
             (None, _) => {}
         }
+
         let write = &command.write;
         let Some(anchor) = write.keys().next() else {
             return Ok(Err(Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition")));
         };
+
+        // A repeat gets its first outcome, even if a fence, a claim or a lock would refuse the write now.
         let fingerprint = command.fingerprint();
         if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
             return Ok(first);
         }
+
         if let Err(refusal) = self.state.admit_write(&command.settings) {
             return Ok(Err(refusal));
         }
@@ -295,6 +306,7 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
+        // From here on, the outcome is final: it is stored in the same batch as the versions.
         let timestamp = self.advance(stamped);
         let Evaluated { verdict, versions, .. } = self.evaluate(command, timestamp, work)?;
         let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
@@ -334,10 +346,12 @@ impl Ledger {
         if versions.is_empty() {
             return Ok(());
         }
+
         for (key, value) in &versions {
             work.put(version::key(key, value.timestamp), value.encode_from(origin))?;
         }
         self.state.written.note(timestamp);
+
         if work.scratch.spill.is_overflowing() {
             // The tail would copy all values before it drops them. Consumers search the stored versions instead.
             self.followed = None;
@@ -361,6 +375,7 @@ impl Ledger {
         if !routed_well && !planted::is(Bug::WrongEpochAccepted) {
             return Err(self.wrong_epoch());
         }
+
         if let Some(request) = &write.request {
             if request.issued_ms < self.state.requests_from_ms {
                 return Err(request_expired());
@@ -387,6 +402,7 @@ impl Ledger {
                 horizon != state.horizon || requests_from_ms + REQUESTS_PUBLISHED_EVERY_MS <= state.requests_from_ms
             }
         };
+
         if due && self.shared.marks.lock().is_empty() {
             engine.horizons().set_horizon(&state.start, &state.end, state.trimmable());
             self.published = Some((state.horizon, state.requests_from_ms));
@@ -407,6 +423,7 @@ impl Ledger {
             self.marks.push((name, index, self.state.clone()));
         }
         self.apply_commands(proposal, neighbours, work, outcomes)?;
+
         if let Some(abandon) = &proposal.abandon {
             outcomes.push(merging::abandon(self.shard, &mut self.state, abandon, index).map(|()| self.done()));
             return Ok(());
@@ -418,6 +435,7 @@ impl Ledger {
             outcomes.extend(requested.into_iter().filter(|&is_requested| is_requested).map(|_| Err(late())));
             return Ok(());
         }
+
         if let Some(passed) = proposal.passed {
             self.state.last_timestamp = self.state.last_timestamp.max(passed);
         }
@@ -432,6 +450,7 @@ impl Ledger {
             let limit = if self.state.carried_until < carried_from { Timestamp::MAX } else { carried_from.previous() };
             self.state.raise_horizon(horizon.min(self.state.horizon_max()).min(limit));
         }
+
         if let Some(split) = &proposal.split {
             outcomes.push(match splitting::divide(self.shard, &mut self.state, split, index, members_at) {
                 Ok(child) => {

@@ -58,6 +58,7 @@ impl ShardMachine {
     ) -> storage::Result<ShardMachine> {
         let mut own = Ledger::new(shard, State::load(&*engine, shard)?.unwrap_or(fresh).with_pending(&*engine)?);
         own.publish_horizon(&*engine);
+
         let is_carrier = own.state.table == TableId::CARRIERS;
         let guests = if is_carrier { Some(Arc::new(Guests::load(&*engine, shard, own.state.joint_at)?)) } else { None };
         let recent = Budgeted::new(&budget::OUTCOMES, empty_cache(&own, guests.as_deref()));
@@ -74,7 +75,8 @@ impl ShardMachine {
         self.guests.clone()
     }
 
-    /// Applies entries, and stores their effects as one batch.
+    /// Applies entries, and stores their effects as one batch. Returns the outcomes of each applied entry. `mark_after`
+    /// gives Raft's position after that many entries.
     fn apply_batch(
         &mut self,
         entries: &[Entry],
@@ -95,6 +97,7 @@ impl ShardMachine {
             commands: 0,
         };
         let mut guests = self.guests.as_deref().map(Guests::begin);
+
         let mut all = Vec::with_capacity(entries.len());
         self.own.open();
         for entry in entries {
@@ -120,6 +123,8 @@ impl ShardMachine {
         let Work { mut batch, events, mut late, commands, scratch, recent, .. } = work;
         let is_full = scratch.is_full();
         drop(scratch);
+
+        // The log position is in the same batch as the effects, so a crash cannot separate them.
         self.own.state.mark = Some(mark_after(all.len()));
         if planted::is(Bug::TornBatch) {
             engine.write(std::mem::take(&mut batch))?;
@@ -128,6 +133,7 @@ impl ShardMachine {
         if let Some(guests) = &guests {
             guests.put_states(if planted::is(Bug::TornGuests) { &mut late } else { &mut batch });
         }
+
         // Sorted keys are inserted into RocksDB's memtable in fewer steps.
         batch.changes.sort_by(|a, b| a.key().cmp(b.key()));
         run_step(is_full, || engine.write(batch))?;
@@ -135,6 +141,7 @@ impl ShardMachine {
             engine.write(late)?;
         }
 
+        // Publish the guests first: a proof of the carrier's position must hold for their readers too.
         let now = self.clock.now();
         if let Some(guests) = guests {
             guests.publish(engine, now);
@@ -184,6 +191,7 @@ impl Machine for ShardMachine {
             // the replica's range at any time.
             return Err(storage::Error::Io(format!("a snapshot of {shard} arrived after the shard was sealed")));
         }
+
         let ended = coming.superseded(engine)?;
         // The snapshot needs empty ranges, so remove the old data of the replica's ranges and of the snapshot's ranges.
         // The two may differ, because the shard may have been split or merged in between, or may have other guests.
@@ -199,6 +207,7 @@ impl Machine for ShardMachine {
             replaced.extend(side::stored(&state.start, &state.end));
             engine.horizons().clear(&state.start, &state.end);
         }
+
         engine.install(name, &storage::joined(replaced), &files)?;
         let installed = Summary::load(engine, shard)?
             .ok_or_else(|| storage::Error::corruption("an installed snapshot lacks its applied state"))?;
@@ -211,6 +220,7 @@ impl Machine for ShardMachine {
         }
         let mut events: Vec<ReplicaEvent> =
             ended.into_iter().map(|(record, _)| ReplicaEvent::Absorbed(record.shard)).collect();
+
         let now = self.clock.now();
         if let Some(guests) = &self.guests {
             guests.replace(installed.guests, installed.state.joint_at, engine, now)?;

@@ -37,7 +37,8 @@ use crate::state::{REQUEST_RETENTION_MS, State};
 pub const RECENT_OUTCOMES_MAX: usize = 8_192;
 /// Maximum size of the values that these outcomes report for unmet conditions, in bytes.
 const OBSERVED_BYTES_MAX: usize = 4 << 20;
-/// The same limit within a storage batch. Further values are not copied, and leave the cache when the batch is stored.
+/// The same limit while a storage batch is open. The cache does not copy further values, and drops their records when
+/// the batch is stored.
 const COPIED_BYTES_MAX: usize = 3 * OBSERVED_BYTES_MAX;
 /// Maximum number of stored records that a summary reads. The calls to a fenced table wait meanwhile.
 const SUMMARIZED_RECORDS_MAX: usize = 200_000;
@@ -64,7 +65,7 @@ pub struct Record {
     pub fingerprint: u32,
     /// Timestamp at which the command was evaluated.
     pub decided: Timestamp,
-    /// The outcome or the refusal.
+    /// The answer that every repeat gets.
     pub verdict: Verdict,
 }
 
@@ -104,6 +105,7 @@ impl Record {
                 record.message = Some(error.message.clone());
             }
         }
+
         record.encode_to_vec().into()
     }
 
@@ -111,6 +113,7 @@ impl Record {
     pub fn decode(bytes: Bytes) -> Result<Record> {
         let record = log::OutcomeRecord::decode(bytes)
             .map_err(|error| Error::new(Reason::Corruption, format!("an outcome record cannot be decoded: {error}")))?;
+
         let verdict = match record.reason {
             Some(reason) => {
                 Err(Error::new(Reason::parse(&reason).unwrap_or(Reason::Internal), record.message.unwrap_or_default()))
@@ -129,6 +132,7 @@ impl Record {
                 }),
             }),
         };
+
         Ok(Record { fingerprint: record.fingerprint, decided: Timestamp(record.timestamp), verdict })
     }
 }
@@ -214,6 +218,7 @@ pub fn carried(
     if carried_until < from {
         return Ok(None);
     }
+
     let found = mvcc::written_by(reader, anchor, request, from, to)?;
     Ok(found.map(|(timestamp, Origin { fingerprint, .. })| {
         let verdict = Ok(Outcome { applied: true, timestamp, ..Outcome::default() });
@@ -275,7 +280,7 @@ impl RecentOutcomes {
         self.covered_from_ms = self.covered_from_ms.max(issued_max_ms.saturating_add(1));
     }
 
-    /// Looks up a request.
+    /// Says whether the shard has seen a request, as far as the cache can tell.
     pub fn find(&self, (anchor, request): &OutcomeKey) -> Recent<'_> {
         match self.records.get(&(request.issued_ms, *request, anchor.clone())) {
             Some(record) => Recent::Seen(record),
@@ -289,6 +294,7 @@ impl RecentOutcomes {
         if state.issued_max_ms == 0 {
             return SeenRequests::default();
         }
+
         let mut seen = SeenRequests::all_before(self.covered_from_ms.min(state.issued_max_ms.saturating_add(1)));
         for (_, request, _) in self.records.keys().filter(|(_, _, anchor)| state.owns(anchor)) {
             seen.insert(request);
@@ -308,6 +314,7 @@ impl RecentOutcomes {
             }
             self.observed_bytes += value.len();
         }
+
         self.memory += memory_of(&anchor, &record);
         let key = (request.issued_ms, request, Bytes::copy_from_slice(&anchor));
         if let Some(replaced) = self.records.insert(key, record) {
@@ -341,6 +348,7 @@ impl Evict for RecentOutcomes {
             } else if issued_ms >= self.covered_from_ms {
                 break;
             }
+
             if let Some(((.., anchor), oldest)) = self.records.pop_first() {
                 self.note_removed(&anchor, oldest);
             }

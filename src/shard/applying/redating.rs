@@ -118,15 +118,19 @@ impl Shard {
             let why = "the date of the request matches a new time that the cluster's clocks have shown for less than a minute; retry the request: it is accepted once the clocks have kept this time for a minute";
             return Err(if disputed { Error::new(Reason::NotReady, why) } else { of_the_future() });
         }
+
+        // Keep the id if it has really expired, or if the shard accepts it as it is.
         let mut state = self.state();
         let expired = request.issued_ms < requests_from(Timestamp::from_millis(now_ms));
         if expired || request.issued_ms >= state.requests_from_ms {
             return Ok(request);
         }
+
         self.ahead.note(&state, now_ms, false);
         let Some(old_until_ms) = self.ahead.old_until_ms().filter(|&until_ms| request.issued_ms > until_ms) else {
             return Ok(request);
         };
+
         if common_date(&state).is_none() {
             // A former leader may have chosen the common date in an entry that this replica has not applied yet, so
             // catch up first.

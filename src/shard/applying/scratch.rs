@@ -115,10 +115,12 @@ impl Scratch<'_> {
         if self.changed(start, end).nth(limits.rows_max).is_some() {
             return Ok(None);
         }
+
         let page = mvcc::scan_ascending(self.reader, start, end, Timestamp::MAX, 0, limits)?;
         if page.next.is_some() {
             return Ok(None);
         }
+
         let mut rows: BTreeMap<Bytes, Bytes> =
             page.rows.into_iter().filter_map(|(key, version)| Some((key, version.value?))).collect();
         for (key, value) in self.changed(start, end) {
@@ -135,6 +137,7 @@ impl Scratch<'_> {
         self.index();
         let above = self.changed(start, end).filter(|(_, value)| value.is_some());
         let mut keys: Vec<Bytes> = above.map(|(key, _)| key.clone()).take(rows_max).collect();
+
         let mut from = Some(start.clone());
         while let Some(start) = from.filter(|_| keys.len() < rows_max) {
             let limits = mvcc::ScanLimits { rows_max, bytes_max: KEYS_PAGE_BYTES, count_only: false };
@@ -151,6 +154,7 @@ impl Scratch<'_> {
         self.index();
         let mut above = self.changed(start, end).filter_map(|(key, value)| Some((key.clone(), value?.clone())));
         let above = if last { above.next_back() } else { above.next() };
+
         let mut limits = mvcc::ScanLimits { rows_max: 1, bytes_max: usize::MAX, count_only: false };
         let mut start = start.clone();
         let mut end = end.clone();
@@ -161,6 +165,7 @@ impl Scratch<'_> {
             if let Some((key, version)) = found {
                 break version.value.map(|value| (key, value));
             }
+
             limits.rows_max = EDGE_ROWS;
             match page.next {
                 Some(next) if last => end = next,
@@ -168,6 +173,7 @@ impl Scratch<'_> {
                 None => break None,
             }
         };
+
         Ok(match (above, stored) {
             (Some(one), Some(other)) => Some(if (one.0 < other.0) != last { one } else { other }),
             (one, other) => one.or(other),

@@ -16,12 +16,12 @@ use crate::replicas::record::Record;
 use crate::resizing::splitting::{Home, initial_state};
 use crate::state::State;
 
-/// A former guest on this node.
+/// The stored remains of a guest that has left its carrier, or whose table was dropped.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Departure {
     /// The former guest.
     pub shard: ShardId,
-    /// Its carrier.
+    /// The carrier that the guest has left.
     pub carrier: ShardId,
     /// Its last state as a guest.
     pub(super) state: State,
@@ -63,6 +63,7 @@ impl Departure {
                 return Ok(None);
             }
         }
+
         let initial = initial_state(self.shard, replicas)?;
         let state = State { epoch: Epoch(self.state.epoch.0 + 1), mark: Some(initial.mark()), ..self.state.clone() };
         let record = Record {
@@ -75,6 +76,8 @@ impl Departure {
             generation: *generation,
             tombstone: false,
         };
+
+        // One batch passes the range from the departure to the replica, so it has exactly one owner after a crash.
         let mut batch = Batch::new();
         record.delete_log(&mut batch);
         record.put(&mut batch);
@@ -89,6 +92,7 @@ impl Departure {
     pub fn erase(&self, engine: &dyn Engine) -> storage::Result<()> {
         let State { start, end, .. } = &self.state;
         engine.horizons().clear(start, end);
+
         let mut batch = Batch::new();
         for (start, end) in side::stored(start, end) {
             batch.delete_range(Family::Data, start, end);

@@ -63,7 +63,7 @@ impl Guests {
         self.ledgers.lock().values().map(|ledger| ledger.state.issued_max_ms).max().unwrap_or(0)
     }
 
-    /// Begins to apply entries.
+    /// Locks the guests for one storage batch.
     pub(crate) fn begin(&self) -> Applying<'_> {
         Applying {
             carrier: self.carrier,
@@ -83,6 +83,7 @@ impl Guests {
             let state = ledger.state.clone();
             Departure { shard: ledger.shard, carrier: self.carrier, state, leaver: None }.put(&mut batch);
         }
+
         engine.write(batch)?;
         ledgers.retain(|&shard, _| !goes(shard));
         Ok(())
@@ -147,6 +148,7 @@ impl Applying<'_> {
             self.apply_piece(piece, position, work, outcomes)?;
         }
         carrier.state.joint_at = self.joints.last;
+
         if proposal.passed.is_some() {
             // A recovery from a lost quorum has written this entry, for all guests.
             let passed = Proposal { passed: proposal.passed, ..Proposal::default() };
@@ -155,6 +157,7 @@ impl Applying<'_> {
                 ledger.apply(&passed, position, None, work, outcomes)?;
             }
         }
+
         if let Some(exchange) = &proposal.exchange {
             let advanced = advance(self.carrier, &mut carrier.state, exchange, position.1);
             if advanced.is_ok() {
@@ -162,6 +165,7 @@ impl Applying<'_> {
             }
             outcomes.push(advanced.map(|()| carrier.done()));
         }
+
         // An aborted exchange has set a later index. Removing so much of the log would cost lagging members a snapshot.
         carrier.state.divided_at = carrier.state.divided_at.min(PURGED_THROUGH);
         Ok(())
@@ -186,10 +190,12 @@ impl Applying<'_> {
             outcomes.extend(refused.map(Err));
             return Ok(());
         };
+
         self.touched.extend(ledger.open().then_some(piece.shard));
         let Piece { shard, proposal, .. } = piece;
         let is_joint = |command: &Command| matches!(command.step.as_deref(), Some(TransactionStep::Joint { .. }));
         if proposal.commands.iter().any(is_joint) {
+            // Take the guest out of the map, so that its commands can change the other guests too.
             let mut own = self.ledgers.remove(shard).expect("the guest was found above");
             let ledgers = &mut *self.ledgers;
             let touched = &mut self.touched;
@@ -199,11 +205,13 @@ impl Applying<'_> {
             self.ledgers.insert(*shard, own);
             return applied;
         }
+
         ledger.apply(proposal, position, None, work, outcomes)?;
         if proposal.commands.is_empty() {
             outcomes.push(Ok(ledger.done()));
         }
-        // Other shards may still ask for its commit records.
+
+        // A guest with commit records must stay, because other shards may still ask for them.
         if proposal.retire && ledger.state.pending.decisions().next().is_none() {
             ledger.shared.end();
             let state = ledger.state.clone();
@@ -227,6 +235,7 @@ impl Applying<'_> {
                      start the node with an empty data directory"
                 )));
             };
+
             record.entomb(&mut work.batch);
             work.recent.forget_until(state.issued_max_ms);
             let epoch = Epoch(exchange.sealed.0 + 1);
@@ -236,6 +245,7 @@ impl Applying<'_> {
             self.touched.push(shard);
             assert!(self.ledgers.insert(shard, ledger).is_none(), "{shard} joins {carrier} twice");
         }
+
         for leaver in &exchange.leaving {
             // The node has removed the guest already if its table was dropped.
             let Some(ledger) = self.ledgers.remove(&leaver.shard) else { continue };
@@ -246,6 +256,7 @@ impl Applying<'_> {
                 ledger.shared.end();
             }
         }
+
         work.events.push(ReplicaEvent::Guests);
         Ok(())
     }
@@ -257,7 +268,7 @@ impl Applying<'_> {
         }
     }
 
-    /// Publishes these states to readers. Call it when the batch is written.
+    /// Publishes the states of the touched guests to their readers. Call it when the batch is written.
     pub fn publish(mut self, engine: &dyn Engine, now: Instant) {
         for shard in &self.touched {
             if let Some(ledger) = self.ledgers.get_mut(shard) {
@@ -278,6 +289,7 @@ pub(crate) fn advance(carrier: ShardId, state: &mut State, exchange: &Exchange, 
     for leaver in &exchange.leaving {
         initial_state(leaver.shard, &leaver.replicas)?;
     }
+
     state.epoch = Epoch(exchange.sealed.0 + 1);
     state.divided_at = PURGED_THROUGH;
     Ok(())

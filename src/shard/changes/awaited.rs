@@ -6,7 +6,8 @@
 //! the request says that a reader waits. The view worker runs on the same node as the leader, so this needs no extra
 //! message.
 //!
-//! This notifies the workers of all views. From feature level 4 on, readers ask only the workers of their own view.
+//! Such a request wakes the workers of all views. From feature level 4 on, readers ask only the workers of their own
+//! view.
 
 use std::time::Duration;
 

@@ -49,6 +49,7 @@ impl Shard {
         if self.is_sealed() || self.has_left() {
             return Err(self.wrong_epoch());
         }
+
         self.enqueue(PendingKind::KeepExpired, 0, deadline).await?;
         self.state().keeps_expired_after.ok_or_else(|| self.wrong_epoch())
     }
@@ -85,7 +86,10 @@ impl Shard {
                 let actions = put.into_iter().chain([Action::Delete]);
                 write.operations.extend(actions.map(|action| Operation { key: key.clone(), action }));
             }
+
             let outcome = self.write(epoch, write, deadline).await?.body;
+
+            // Repeat with the put if the horizon has passed the expiry meanwhile.
             if !outcome.applied || has_put == needs_put() {
                 return Ok(outcome.observed);
             }
@@ -131,6 +135,7 @@ impl Shard {
         deadline: Instant,
     ) -> Result<()> {
         self.check_writable()?;
+
         let mut rest = PageRequest {
             reverse: false,
             count_only: false,

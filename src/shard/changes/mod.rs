@@ -20,8 +20,12 @@
 //! be after the position: that does no harm if nothing was written between the position and the horizon. Only a
 //! consumer that asks for [`ALL_STORED_VERSIONS`] goes without the trimmed ones.
 //!
+//! `page` has the request and its answer, and `replaced` adds the versions that recent changes have replaced.
+//! `trimming` advances the horizon. Two files serve only views: `expired` turns expiries into changes, and `awaited`
+//! tells their workers that a reader waits.
+//!
 //! Out of scope: which shards a range belongs to, and what happens to positions when shards are split or merged
-//! (`router`).
+//! (`node::router`).
 
 pub mod awaited;
 pub mod expired;
@@ -93,10 +97,12 @@ impl Shard {
             // A shard without versions has not reached that position, and could prove no age there.
             request.position = Position::BEGINNING;
         }
+
         let mut applied = self.applied();
         let began = request.position.clone();
         let subject = Subject::of(epoch, &request);
         self.prove_again_after(FOLLOWED_PROVEN);
+
         loop {
             applied.borrow_and_update();
             // Take the proof before reading the state, so that the state is at least as new as the proof says.
@@ -125,9 +131,11 @@ impl Shard {
                     (ShardChanges { changes: Vec::new(), position: request.position.clone() }, Rest::Elsewhere)
                 }
             };
+
             // Check again after reading, because versions may have been trimmed while the page was read.
             self.can_go_on(epoch, &request)?;
             request.position = page.position.clone();
+
             let has_update =
                 !page.changes.is_empty() || (request.with_progress && rest != Rest::Here && request.position != began);
             if has_update || self.clock.now() >= deadline {
@@ -137,6 +145,7 @@ impl Shard {
                     proof.filter(|(_, at)| rest == Rest::None && page.position.after >= *at).map(|(proof, _)| proof);
                 return Ok(self.served(page, as_of, proof, epoch));
             }
+
             if rest != Rest::Here {
                 // After a timeout, the next iteration returns the empty page. An error means that the replica is
                 // stopping, which the next iteration detects.
@@ -151,8 +160,8 @@ impl Shard {
         tail.hold(after, self.state().last_timestamp, self.clock.now());
     }
 
-    /// A proof that a page may state, and the position that it needs for this. While keys of the range are locked, the
-    /// proof is older than the given one.
+    /// The proof of age that a page may state, and the position that the page must reach to state it. While keys of the
+    /// range are locked, the result is older than the given proof.
     fn covered_by(&self, proof: Proof, request: &FollowRequest) -> Option<(Proof, Timestamp)> {
         let state = self.state();
         if resolved(&state, request) == state.last_timestamp {
@@ -179,6 +188,7 @@ impl Shard {
         if state.epoch != epoch || !state.owns_all(&request.start, &request.end) {
             return Err(self.wrong_epoch());
         }
+
         let gone = state.trimmed.within(&request.start, &request.end);
         let needed_after = match &request.position {
             Position { after: ALL_STORED_VERSIONS, step } => step.as_ref().map_or(gone, |step| step.upto),
@@ -203,6 +213,7 @@ impl Shard {
             let reached = resolved(&self.state(), request) >= step.upto || planted::is(Bug::ChangesOfALaggard);
             return Ok(if reached { Look::Search(step.clone()) } else { Look::Behind });
         }
+
         let mut tail = self.shared.tail.lock();
         // Under this lock, the applied state and the tail belong to the same log position.
         let state = self.state();
@@ -210,6 +221,7 @@ impl Shard {
         if newest < *after {
             return Ok(Look::Behind);
         }
+
         let now = self.clock.now();
         let known = tail.after(*after, state.last_timestamp, now, request.limits.bytes_max);
         let newest = request.until.map_or(newest, |until| until.clamp(*after, newest));
@@ -243,6 +255,7 @@ impl Shard {
                 "the position belongs to a read of the whole state, not to a search for changes; this is a fault in Trivet: report it",
             ));
         };
+
         ::metrics::counter!(metrics::CHANGE_SEARCHES).increment(1);
         let may_lose_deletion = after == ALL_STORED_VERSIONS && before != request.end;
         let positions = [began.clone(), request.position.clone()];
@@ -253,6 +266,7 @@ impl Shard {
             if may_lose_deletion {
                 check_still_stored(&*engine, &before)?;
             }
+
             for change in &mut found.changes {
                 change.replaced.take_if(|replaced| is_settled(replaced, horizon));
             }
@@ -270,12 +284,14 @@ impl Shard {
 fn check_still_stored(reader: &dyn Reader, before: &[u8]) -> Result<()> {
     let Some((key, _)) = version::split(before) else { return Ok(()) };
     let Some(end) = prefix_end(key) else { return Ok(()) };
+
     let mut cursor = reader.cursor(Family::Data, key, &end);
     cursor.seek_first();
     cursor.status()?;
     if cursor.entry().is_some() {
         return Ok(());
     }
+
     let text = "a deleted row was trimmed between two pages: discard the rows so far, and follow after version 0 again";
     Err(Error::new(Reason::CursorTrimmed, text))
 }
@@ -300,6 +316,7 @@ fn page_of(commands: &[Arc<Applied>], more: bool, newest: Timestamp, request: &F
         let in_range = |(key, _): &&(Bytes, Version)| *key >= request.start && *key < request.end;
         let mut versions: Vec<_> = command.versions.iter().filter(in_range).collect();
         versions.sort_by(|(one, _), (other, _)| other.cmp(one));
+
         for (key, version) in versions {
             page.changes.push(ChangedVersion { key: key.clone(), version: version.clone(), replaced: None });
             if page.changes.len() > limits.changes_max || bytes >= limits.bytes_max {
@@ -310,6 +327,7 @@ fn page_of(commands: &[Arc<Applied>], more: bool, newest: Timestamp, request: &F
             bytes += page.changes.last().map_or(0, ChangedVersion::bytes);
         }
     }
+
     if more && let Some(last) = commands.last() {
         page.position = Position::after(last.timestamp);
     }

@@ -17,9 +17,9 @@ pub const ALL_STORED_VERSIONS: Timestamp = Timestamp(0xFFFF);
 pub struct FollowRequest {
     /// Start of the range of encoded keys, which is within the shard.
     pub start: Bytes,
-    /// End of the range.
+    /// Exclusive end of the range.
     pub end: Bytes,
-    /// The consumer's position.
+    /// The consumer has received all changes up to this position.
     pub position: Position,
     /// Whether each change includes the version that it replaced.
     pub with_replaced: bool,
@@ -33,7 +33,7 @@ pub struct FollowRequest {
     pub with_progress: bool,
 }
 
-/// A page of changes.
+/// The answer to a [`FollowRequest`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShardChanges {
     /// The changes. Empty if only the position has advanced, or if the deadline has passed.

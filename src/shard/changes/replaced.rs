@@ -60,6 +60,7 @@ impl Recent {
         if bytes > VERSION_BYTES_MAX {
             return;
         }
+
         if self.newer_bytes + bytes > REPLACED.limit() / 2 {
             std::mem::swap(&mut self.newer, &mut self.older);
             self.newer.clear();
@@ -67,6 +68,7 @@ impl Recent {
         }
         self.newer_bytes += bytes;
         REPLACED.set_used(self.newer_bytes + self.older_bytes);
+
         // Slices would keep the larger buffers that they belong to in memory.
         let copy = replaced.map(|version| Version { value: value.map(Bytes::copy_from_slice), ..*version });
         self.newer.insert((replica, change.version.timestamp, Bytes::copy_from_slice(&change.key)), copy);
@@ -99,15 +101,18 @@ impl Replaced {
         if page.changes.is_empty() {
             return Ok(page);
         }
+
         // Only view maintenance takes turns and fills the cache, so that no client can delay it.
         let replica = self.replica;
         let is_view = request.with_progress;
         let _turn = if is_view { Some(self.turn.lock().await) } else { None };
+
         let mut filling = Filling { page, done: 0, bytes: 0, bytes_max: request.limits.bytes_max, horizon };
         filling.add_cached(replica);
         if filling.next_change().is_none() {
             return Ok(filling.page);
         }
+
         let engine = engine.clone();
         let threads = if is_view { &VIEW_THREADS } else { &CLIENT_THREADS };
         let looked_up = threads.run(move || {
@@ -122,6 +127,7 @@ impl Replaced {
             }
             Ok(filling.page)
         });
+
         looked_up.await.ok_or_else(|| {
             Error::internal(
                 "a lookup of replaced versions did not finish: the node is stopping or has failed; see its log",
@@ -134,7 +140,7 @@ impl Replaced {
 struct Filling {
     page: ShardChanges,
     done: usize,
-    /// The size of these changes.
+    /// The size of the first `done` changes.
     bytes: usize,
     bytes_max: usize,
     horizon: Timestamp,

@@ -96,6 +96,7 @@ impl Searches {
             Some(Ok(page)) => known.subject != *subject || page.position != *position,
             Some(Err(_)) => false,
         });
+
         let at = all.iter().position(|known| known.subject == *subject && known.positions.contains(position))?;
         let found = Remembered { used: now, ..all.remove(at) };
         let search = found.search.clone();
@@ -115,6 +116,7 @@ impl Searches {
         let failed =
             || Error::internal("a search for changes did not finish: the node is stopping or has failed; see its log");
         let search = async move { task.await.ok().flatten().ok_or_else(failed)? }.boxed().shared();
+
         let all = &mut self.0.lock().0;
         if all.len() >= SEARCHES_MAX {
             all.remove(0);

@@ -162,6 +162,7 @@ impl Tail {
             self.kept = None;
             return;
         }
+
         for mut command in applied {
             if command.timestamp <= kept.from {
                 continue;
@@ -169,6 +170,7 @@ impl Tail {
             command.detach();
             kept.bytes += command.bytes();
             kept.memory += command.memory();
+
             // A transaction finishes late, and may have the timestamp of another command.
             let later = kept.commands.iter().rev().take_while(|other| other.timestamp >= command.timestamp).count();
             let place = kept.commands.len() - later;
@@ -177,6 +179,7 @@ impl Tail {
                 None => kept.commands.insert(place, Arc::new(command)),
             }
         }
+
         kept.shrink_while(|kept, _| kept.bytes > TAIL_BYTES_MAX);
     }
 
@@ -218,6 +221,7 @@ impl Tail {
         if position < kept.from {
             return None;
         }
+
         let first = kept.commands.partition_point(|command| command.timestamp <= position);
         let mut bytes = 0;
         let mut found = Vec::new();

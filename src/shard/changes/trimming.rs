@@ -53,7 +53,7 @@ pub(crate) struct Pins(Mutex<HashMap<Holder, (Timestamp, Instant)>>);
 impl Pins {
     fn set(&self, holder: Holder, from: Timestamp, now: Instant) {
         let mut pins = self.0.lock();
-        // A follower never calls `bound`.
+        // A follower never calls `bound`, so its expired pins must be dropped here.
         pins.retain(|_, (_, renewed)| now.saturating_duration_since(*renewed) < PIN_LASTS);
         pins.insert(holder, (from, now));
     }
@@ -101,29 +101,34 @@ impl Shard {
         self.shared.marks.lock().retain(|mark| now.saturating_duration_since(mark.noted) < CHECKSUM_MARK_AGE_MAX);
         self.searches.forget_unused(now);
         ::metrics::gauge!(metrics::RECENT_CHANGES_BYTES).set(CHANGES.used() as f64);
+
         let state = self.state();
         // While memory is plentiful, old changes stay for consumers that ask rarely.
         if CHANGES.used() > CHANGES.limit() / 2 {
             self.shared.tail.lock().release_unneeded(state.last_timestamp, now);
         }
         self.ahead.note(&state, self.clock.wall_ms(), false);
+
         if !self.is_leader() {
             return;
         }
         if state.sealed_for.is_some() {
             return;
         }
+
         let engine = self.engine.clone();
         let start = state.start.clone();
         let end = state.end.clone();
         if let Ok(Ok(bytes)) = spawn_blocking(move || engine.bytes_in(&start, &end)).await {
             self.load.set_bytes(bytes);
         }
+
         let least_ms = if state.rounds.cut.number > 0 { CUTS_KEPT_MS } else { 0 };
         let history_ms = self.shard_queue.history_ms.load(Ordering::Relaxed).max(least_ms);
         let horizon_ms = self.clock.wall_ms().saturating_sub(history_ms);
         let horizon = Timestamp::from_millis(horizon_ms).min(state.horizon_max());
         let horizon = self.pins.bound(horizon, held, now).min(horizon_max);
+
         // For an idle shard, the last step may be shorter than the minimum. Otherwise the horizon would never pass the
         // shard's last deletions, and they would never be trimmed.
         let moved = horizon.millis() >= state.horizon.millis() + HORIZON_STEP_MS;

@@ -9,7 +9,7 @@ use crate::applying::ledger::{Ledger, Work};
 use crate::applying::outcomes::Verdict;
 
 impl Ledger {
-    /// Applies the command of a link. The command is admitted.
+    /// Applies the command of a link. The caller has admitted the command.
     pub(crate) fn apply_link(
         &mut self,
         command: &FeedCommand,
@@ -22,6 +22,7 @@ impl Ledger {
         if self.state.pending.has_locks() {
             return Ok(Err(Error::new(Reason::KeyLocked, "a transaction on the table has not ended yet; try again")));
         }
+
         match *command {
             FeedCommand::Claim { link, token, revision } => {
                 let state = &mut self.state;
@@ -38,15 +39,18 @@ impl Ledger {
         if feed.rows.iter().any(|(key, _)| !(&feed.start..&feed.end).contains(&key)) {
             return Ok(Err(Error::invalid("a key of the feed lies outside its range; nothing was changed")));
         }
+
         // Compaction may have dropped a deletion before the horizon, and the repair would then restore the row.
         let is_trimmed = feed.seen.is_some_and(|seen| seen < self.state.horizon);
         let has_foreign_mark = feed.mark.is_some_and(|mark| mark > self.state.last_timestamp);
         if is_trimmed || has_foreign_mark || !self.state.feeds.advance(feed) {
             return Ok(Ok(Outcome { applied: false, ..self.done() }));
         }
+
         let timestamp = self.advance(stamped);
         let mut versions = Vec::with_capacity(feed.rows.len());
         for (key, value, expires_ms) in feed.rows_with_expiry() {
+            // A repair must not overwrite a change that arrived after the runner had read the source.
             if let Some(seen) = feed.seen
                 && work
                     .scratch
@@ -55,11 +59,13 @@ impl Ledger {
             {
                 continue;
             }
+
             // Views and compaction rely on this: no value expires before it was written.
             let value = value.clone().filter(|_| expires_ms.is_none_or(|expiry| expiry > timestamp.millis()));
             let expires_ms = expires_ms.filter(|_| value.is_some());
             versions.push((key.clone(), Version { timestamp, value, expires_ms }));
         }
+
         let skipped = i64::try_from(feed.rows.len() - versions.len()).ok();
         self.keep(timestamp, versions, None, work)?;
         Ok(Ok(Outcome { integers: vec![skipped], ..self.done() }))

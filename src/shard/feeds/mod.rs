@@ -37,9 +37,9 @@ use crate::proposing::proposer::PendingKind;
 pub enum FeedCommand {
     /// Claims the whole shard.
     Claim {
-        /// The link.
+        /// The link whose runner becomes the only writer.
         link: LinkId,
-        /// The token of its runner.
+        /// The token of the runner. A later runner of the same link has a greater one.
         token: u64,
         /// A revision of the catalog at which the link fed the table.
         revision: Timestamp,
@@ -78,6 +78,7 @@ impl Shard {
     ) -> Result<Served<Vec<FedRange>>> {
         let Claim { link, token, ref start } = *claim;
         self.commit_for_link(epoch, FeedCommand::Claim { link, token, revision }, deadline).await?;
+
         // Further entries may have been applied since the claim.
         let state = self.state();
         if !state.owns(start) {
@@ -97,6 +98,7 @@ impl Shard {
             self.load.count(first);
             self.load.count_written(feed.rows.len());
         }
+
         let outcome = self.commit_for_link(epoch, FeedCommand::Feed(feed), deadline).await?;
         Ok(self.served_to_link(apply::fed(&outcome), epoch))
     }
@@ -105,6 +107,7 @@ impl Shard {
         self.check_writable()?;
         let unlocked = self.until(|state| !state.pending.has_locks(), deadline).await;
         unlocked.map_err(|error| if error.reason == Reason::TooStale { self.not_leader() } else { error })?;
+
         let command = Command { epoch, feed: Some(Box::new(command)), ..Command::default() };
         self.enqueue(PendingKind::Command(command.to_log()), command.bytes(), deadline).await
     }

@@ -95,6 +95,7 @@ impl Feeds {
 
     /// Gives the range of a feed its new position and mark. Returns false, and changes nothing, if the feed is refused.
     pub(super) fn advance(&mut self, feed: &Feed) -> bool {
+        // Work on a copy, because the feed is also refused if it would leave too many parts.
         let mut parts = self.parts.clone();
         let after = split_off(&mut parts, &feed.end);
         let mut within = split_off(&mut parts, &feed.start);
@@ -102,6 +103,7 @@ impl Feeds {
         if !is_at || !self.is_claimed_by(feed.link, feed.token) {
             return false;
         }
+
         for part in &mut within {
             // A slice would keep the whole log entry in memory.
             part.range.position = Bytes::copy_from_slice(&feed.to);
@@ -110,6 +112,7 @@ impl Feeds {
                 part.cut = feed.cut.unwrap_or_default();
             }
         }
+
         parts.extend(within.into_iter().chain(after));
         coalesce(&mut parts);
         let fits = parts.len() <= PARTS_MAX.max(self.parts.len());
@@ -151,6 +154,7 @@ impl Feeds {
             };
             *earlier = Feeds { parts: later.link().map(|_| unfed).into_iter().collect(), ..*later };
         }
+
         self.revision = self.revision.max(right.revision);
         self.token = self.token.max(right.token);
         self.parts.append(&mut right.parts);

@@ -70,7 +70,7 @@ impl WriteSettings {
 }
 
 impl Command {
-    /// A plain write.
+    /// A plain write with the default settings, which no fence or claim stops.
     pub fn of(epoch: Epoch, write: Write) -> Command {
         Command { epoch, write, ..Command::default() }
     }
@@ -147,11 +147,14 @@ impl Command {
     /// writes. Two writes have the same hash by chance in one of four billion cases.
     pub fn fingerprint(&self) -> u32 {
         let mut hasher = crc32fast::Hasher::new();
+
+        // Fingerprints are stored, so the tags and the order of the parts must never change.
         let mut part = |tag: u8, bytes: &[u8]| {
             hasher.update(&[tag]);
             hasher.update(&(bytes.len() as u64).to_be_bytes());
             hasher.update(bytes);
         };
+
         for condition in &self.write.conditions {
             part(1, &condition.key);
             match &condition.test {
@@ -162,6 +165,7 @@ impl Command {
                 Test::Field(_) => part(12, &condition_to_log(condition).encode_to_vec()),
             }
         }
+
         for operation in &self.write.operations {
             part(6, &operation.key);
             match &operation.action {
@@ -177,6 +181,7 @@ impl Command {
                 }
             }
         }
+
         hasher.finalize()
     }
 
@@ -189,6 +194,7 @@ impl Command {
             Some(TransactionStep::Finish { keys, .. }) => keys,
             _ => &[],
         };
+
         let view = self.view.as_ref().map_or(0, ViewCommand::bytes);
         conditions.chain(operations).chain(keys.iter().map(Bytes::len)).map(|bytes| bytes + 8).sum::<usize>()
             + view

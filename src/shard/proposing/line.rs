@@ -14,7 +14,7 @@ use crate::reads::age::Proofs;
 use crate::reads::gate::{self, Gate, Waiting};
 use crate::shared::Shared;
 
-/// The way to one replica of a Raft group. Its tasks end when it is dropped.
+/// One replica of a Raft group, with the queues of its proposer and its gate. Both tasks end when the line is dropped.
 pub(crate) struct Line {
     pub group: Group,
     /// The group's last known leader and this replica's role, cheap to read.
@@ -39,6 +39,7 @@ impl Line {
     ) -> Line {
         let (queue, queued) = mpsc::channel(proposer::LINE_COMMANDS_MAX);
         spawn(proposer::run(group.clone(), writer.clone(), clock.clone(), queued));
+
         let (gate, waiting) = mpsc::channel(gate::QUEUE_READS_MAX);
         let proofs = Arc::new(Proofs::default());
         let awaited = Arc::new(Awaited::new(clock.clone()));
@@ -51,6 +52,7 @@ impl Line {
             awaited: awaited.clone(),
         };
         spawn(gated.run(waiting));
+
         Line { status: group.watch(), group, writer, queue, gate, proofs, awaited, owner }
     }
 }

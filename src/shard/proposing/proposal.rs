@@ -44,7 +44,7 @@ pub struct Proposal {
 /// The part of a carrier's entry that concerns one guest.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Piece {
-    /// The guest.
+    /// The guest whose ledger applies the piece.
     pub shard: ShardId,
     /// The expected epoch of the guest. If the epoch differs, the piece is refused.
     pub epoch: Epoch,
@@ -105,7 +105,7 @@ impl Exchange {
 /// A guest that gets a group of its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Leaver {
-    /// The guest.
+    /// The guest, which keeps this id.
     pub shard: ShardId,
     /// The generation of the new group.
     pub generation: u32,
@@ -233,13 +233,13 @@ pub struct Split {
 /// An initial member of the group of a split's child, or of a guest that leaves its carrier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ChildReplica {
-    /// Id of the replica.
+    /// The member's id in the new group.
     pub replica: ReplicaId,
     /// Node that hosts the replica.
     pub node: NodeId,
     /// Random id of the data directory in which the replica may be created.
     pub incarnation: Incarnation,
-    /// Whether the replica votes.
+    /// False for a learner.
     pub voter: bool,
 }
 

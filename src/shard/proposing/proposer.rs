@@ -49,7 +49,7 @@ const PROPOSAL_MAX: Size = Size { commands: 1_024, bytes: 1 << 20 };
 /// The limit of one guest's piece while other guests wait. A larger single command is the only one in its piece.
 const SHARE_MAX: Size = Size { commands: 256, bytes: 256 << 10 };
 
-/// An amount of commands.
+/// A number of commands, and their approximate size in the log.
 #[derive(Clone, Copy, Debug, Default)]
 struct Size {
     commands: usize,
@@ -113,7 +113,7 @@ impl Drop for Place {
 
 /// A queued command, and where to send its outcome.
 pub struct Pending {
-    /// The shard.
+    /// Names the shard, and counts the command against the limit of its queue.
     pub place: Place,
     /// The entry to propose.
     pub kind: PendingKind,
@@ -169,6 +169,7 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
         {
             waiting.push(pending);
         }
+
         let wall = clock.stamp();
         let (mut proposal, answers) = waiting.gather(wall, clock.now());
         let canaries = std::mem::take(&mut waiting.canaries);
@@ -181,6 +182,8 @@ pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc:
             measure(&proposal);
             writer.note_crowd(answers.len());
         }
+
+        // Only one proposal is in flight. The commands that arrive during this wait form the next one.
         let outcomes = group.propose(proposal::encode(&proposal)).await;
         for canary in canaries {
             let _ = canary.send(outcomes.as_ref().map(|_| Outcome::default()).map_err(refusal));
@@ -275,6 +278,7 @@ impl Waiting {
                 let _ = answer.send(outcome);
             }
         }
+
         for pending in deferred.into_iter().rev() {
             self.queue_for(&pending.place).push_front(pending);
         }
@@ -289,11 +293,12 @@ impl Waiting {
         for _ in 0..self.turns.len() {
             let Some(&key @ (shard, guest)) = self.turns.front() else { break };
             let queue = self.queues.get_mut(&key).expect("each turn has a queue");
-            // An entry about the carrier itself concerns no guest.
+            // An entry about the carrier itself must contain no pieces of guests, so it waits for the next proposal.
             let is_own = guest.is_none() && !proposal.pieces.is_empty();
             if is_own || queue.front().is_some_and(|first| !taking.size.admits(first.bytes, PROPOSAL_MAX)) {
                 break;
             }
+
             let before = queue.len();
             let part = taking.take(queue, share);
             self.commands -= before - queue.len();
@@ -303,6 +308,7 @@ impl Waiting {
             } else {
                 self.turns.push_back(key);
             }
+
             match (part, guest) {
                 (None, _) => {}
                 (Some(part), None) => return (part, taking.answers),
@@ -337,10 +343,12 @@ impl Taking {
                 queue.pop_front();
                 continue;
             }
+
             let fits = size.admits(pending.bytes, share) && self.size.admits(pending.bytes, PROPOSAL_MAX);
             if !fits || (alone && size.commands > 0) {
                 break;
             }
+
             let Some(Pending { place, kind, bytes, since, answer }) = queue.pop_front() else { break };
             size.add(bytes);
             self.size.add(bytes);
@@ -364,6 +372,7 @@ impl Taking {
                 break;
             }
         }
+
         let (place, newest) = last?;
         let shard_queue = &place.0;
         // If this node's clock is behind the shard's last timestamp, use that timestamp. The state machine gives
@@ -371,6 +380,7 @@ impl Taking {
         // the future.
         part.stamped = self.wall.max(shard_queue.shared.state.load().last_timestamp).0;
         part.versions_carry_outcomes = shard_queue.history_ms.load(Ordering::Relaxed) >= CARRYING_HISTORY_MS_MIN;
+
         shard_queue.admission.complete(u32::try_from(size.commands).unwrap_or(u32::MAX));
         // If this proposal has space for all commands, they wait only for the disk and the followers. Refusing some would
         // not help the others.

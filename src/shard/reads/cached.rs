@@ -23,6 +23,7 @@ impl Shard {
         if state.epoch != epoch || state.sealed_for.is_some() || !state.owns(key) || is_locked || self.is_damaged() {
             return None;
         }
+
         let at = state.last_timestamp;
         let value = match mvcc::newest(&*self.engine, key, at, Tier::Cache).ok()? {
             Lookup::Found(version) if state.keeps_expired(version.expires_ms) && !version.lives_at(at.millis()) => {
@@ -32,10 +33,13 @@ impl Shard {
             Lookup::Missing => None,
             Lookup::NeedsDisk => return None,
         };
+
         // The log must record an expiry before a reader may see it.
         if value.as_ref().and_then(|value| value.expires_ms).is_some_and(|expiry| expiry <= self.clock.wall_ms()) {
             return None;
         }
+
+        // The value is valid only if the range and its history have stayed during the lookup.
         let later = self.shared.state.load();
         (!self.has_ended() && later.epoch == epoch && later.horizon <= at)
             .then(|| self.served_at(value, (ReadLevel::Linearizable, at), &state, Some(proof)))

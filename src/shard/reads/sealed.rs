@@ -26,6 +26,7 @@ impl Shard {
         if !keys.iter().all(|key| state.start <= *key && *key < state.end) {
             return Err(self.wrong_epoch());
         }
+
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
         let at = Span::Keys(keys).resolved(&state).max(state.horizon);
         let mut values = Vec::with_capacity(keys.len());
@@ -37,6 +38,7 @@ impl Shard {
             hold(bytes)?;
             values.push(value);
         }
+
         self.served_sealed(values, at, &state)
     }
 
@@ -46,6 +48,7 @@ impl Shard {
         if page.start < state.start || state.end < page.end {
             return Err(self.wrong_epoch());
         }
+
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
         let at = state.resolved_within(&page.start, &page.end).max(state.horizon);
         let (page, _) = self.scan_at(page, at, now_ms).await?;

@@ -21,11 +21,13 @@ impl Shard {
         let mark = self.wait_for_mark(name, deadline).await?;
         let clock = self.clock.clone();
         self.forget_mark(name);
+
         let read = WHOLE_SHARDS.run(move || {
             let began = clock.now();
             checksum::of_piece(&mark, &bounds).map(|sum| (sum, clock.now() - began))
         });
         let read = read.await;
+
         // The files of a replica that has ended may be removed in spite of the storage snapshot.
         Ok(read.filter(|_| !self.has_ended()).ok_or_else(|| self.ended())??)
     }
