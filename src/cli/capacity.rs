@@ -62,6 +62,7 @@ fn text(report: &CapacityResponse) -> String {
             full_in(node),
         ]);
     }
+
     let mut losses = Table::new(&["loss of", "survives", "busiest", "to copy", "why not"]);
     for loss in &report.losses {
         // Without a quorum, the load is not served and nothing is copied.
@@ -74,6 +75,7 @@ fn text(report: &CapacityResponse) -> String {
             cell(Some(loss.reasons.join("; ")).filter(|reasons| !reasons.is_empty())),
         ]);
     }
+
     format!("{text}\n{}\n{}", nodes.render(), losses.render())
 }
 
@@ -125,6 +127,7 @@ fn document(report: &CapacityResponse) -> Value {
             "failover_cores": loss.failover_cores, "copy_bytes": loss.copy_bytes, "reasons": loss.reasons,
         })
     };
+
     json!({
         "survives": report.survives, "nodes_serving": report.nodes_serving, "nodes_needed": report.nodes_needed,
         "needed_for": report.needed_for, "nodes_recommended": report.nodes_recommended, "notes": report.notes,

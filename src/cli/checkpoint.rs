@@ -45,6 +45,7 @@ impl Checkpoint {
         };
         let stored: Stored<P> = serde_json::from_slice(&text)
             .map_err(|_| format!("the checkpoint {} is damaged; {}", self.path.display(), advice()))?;
+
         // Some released builds store a longer fingerprint for an import: the same text as this build, then a space and
         // more text. Their checkpoints are valid too.
         let rest = stored.fingerprint.strip_prefix(&self.fingerprint);

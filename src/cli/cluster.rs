@@ -112,6 +112,7 @@ async fn upgrade(dry_run: bool, global: &Global) -> Ended {
     if let Some(outdated) = outdated {
         eprintln!("note: {outdated}");
     }
+
     if global.json() {
         let LevelReport { level, newest, nodes } = report;
         say!("{}", json!({"level": level.0, "newest": newest.0, "nodes": nodes, "dry_run": dry_run}));
@@ -144,6 +145,7 @@ async fn balance(args: &Balance, global: &Global) -> Ended {
         }
         sleep(WAIT_STEP).await;
     };
+
     if global.json() {
         say!("{}", render::balance_json(&seen));
     } else {
@@ -159,6 +161,7 @@ async fn set_balancing(action: PauseAction, dry_run: bool, global: &Global) -> E
     if !dry_run {
         client.admin().set_balancing(paused).await?;
     }
+
     if global.json() {
         say!("{}", render::balancing_json(paused, seen.as_ref()));
     } else {
@@ -181,6 +184,7 @@ async fn status(args: &Status, global: &Global) -> Ended {
         }
         sleep(WAIT_STEP).await;
     };
+
     if global.json() {
         say!("{}", render::status_json(&seen));
     } else {

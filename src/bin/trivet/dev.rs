@@ -40,12 +40,15 @@ pub struct Args {
 pub async fn run(args: Args, global: &Global) -> Ended {
     trivet::ops::logs::install(&args.log, trivet::ops::logs::Format::Text)
         .map_err(|error| Stop::usage(format!("--log: {error}")))?;
+
+    // Catch signals before the node starts, so that an early one cannot leave its temporary directory behind.
     let mut signals = Signals::catch_also(&[Signal::HUP])?;
     let started = match &args.data {
         Some(directory) => Cluster::start_with_data(directory).await,
         None => Cluster::start().await,
     };
     let cluster = started.map_err(|error| Stop::error(error.to_string()))?;
+
     let ended = match args.command.split_first() {
         None => {
             if global.json() {
@@ -67,7 +70,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             command.args(rest).env("TRIVET_ENDPOINTS", cluster.endpoint()).kill_on_drop(true);
             command.env("TRIVET_URL", format!("http://{}", cluster.http_address()));
             command.envs(path_with_own_directory().map(|path| ("PATH", path)));
-            // These belong to another cluster: this one is open.
+            // These credentials belong to another cluster. This one has no TLS.
             for variable in Identity::VARIABLES {
                 command.env_remove(variable);
             }
@@ -87,6 +90,8 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             }
         }
     };
+
+    // Stop the node first, because `exit` runs no destructors.
     cluster.stop().await;
     match ended? {
         Some(status) if !status.success() => std::process::exit(code(status)),

@@ -1,4 +1,4 @@
-//! Writes definitions as a file has them, for `--export` and for the lines of a plan.
+//! Formats definitions in the syntax of the file, for `--export` and for the lines of a plan.
 
 use serde_json::{Map, Value, json};
 use trivet_backup::is_leftover;
@@ -36,6 +36,7 @@ pub fn file(objects: &[CatalogObject]) -> String {
         let kind = object.kind();
         let name = &object.name;
         let mut fields = fields(kind, &object.definition);
+
         match kind {
             ObjectKind::Setting => {
                 text += if text.is_empty() { "[settings]\n" } else { "" };
@@ -50,6 +51,7 @@ pub fn file(objects: &[CatalogObject]) -> String {
             }
             _ => {}
         }
+
         text += &format!("\n[{}s.{}]\n", kind.noun(), toml_key(name));
         text.extend(fields.iter().map(|(field, value)| format!("{field} = {}\n", toml(value))));
     }
@@ -84,6 +86,7 @@ fn with_units(fields: Map<String, Value>) -> Map<String, Value> {
         if let Value::Object(inner) = value {
             return (field, with_units(inner).into());
         }
+
         let Some(number) = value.as_u64() else { return (field, value) };
         let (name, text) = match (field.strip_suffix("_ms"), field.strip_suffix("_per_mille")) {
             (Some("until"), _) if parse_time_ms(&show_time_ms(number)) == Ok(number) => ("until", show_time_ms(number)),

@@ -73,7 +73,7 @@ pub struct Row {
 struct RowFields {
     table: Name,
     key: String,
-    /// Its numbers are rounded, so a row takes its value from the syntax tree.
+    /// Only required here. Its numbers are rounded, so a row takes its value from the syntax tree.
     #[serde(rename = "value")]
     _rounded: toml::Value,
 }
@@ -112,7 +112,7 @@ enum Partitioning {
     Range,
 }
 
-/// A role as the file and the canonical definition have it.
+/// A role, in the form that the file and the canonical definition share.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a section such as [roles.shop]")]
 pub struct RoleFields {
@@ -153,6 +153,7 @@ impl Declared {
         // A string of several lines must not depend on the system that saved the file.
         let text = text.replace("\r\n", "\n");
         let read: Sections = toml::from_str(&text).map_err(|error| explain_toml(&text, &error))?;
+
         let mut file = Declared { text, ..Declared::default() };
         file.tables = file.each(read.tables, named("table", table))?;
         file.views = file.each(read.views, named("view", view))?;
@@ -160,6 +161,7 @@ impl Declared {
         file.links = file.each(read.links, |name, link| link.check(name).map(|()| link))?;
         file.rules = file.each(read.rules, |name, fields| rule(name, fields, now_ms))?;
         read.settings.into_iter().try_for_each(|(key, value)| file.add_setting(key, value))?;
+
         if let Some(name) = file.views.keys().find(|name| file.tables.contains_key(*name)) {
             return Err(file.at(name, format!("{name} is both a table and a view: rename one")));
         }
@@ -255,6 +257,7 @@ fn table(name: &str, fields: TableFields) -> Result<Table> {
     if fields.shards == Some(0) {
         return Err(Error::invalid("`shards` is at least 1: omit it to let the cluster decide"));
     }
+
     let partitioning = match fields.partitioning {
         Partitioning::Hash => v1::Partitioning::Hash,
         Partitioning::Range => v1::Partitioning::Range,
@@ -271,6 +274,7 @@ fn table(name: &str, fields: TableFields) -> Result<Table> {
         read_replica_zone: fields.read_replica_zone.filter(|zone| !zone.is_empty()),
         ..Default::default()
     };
+
     let ttl = parse_ttl(fields.ttl.as_deref().unwrap_or("never")).map_err(Error::invalid)?;
     Ok(Table { new: NewTable::decode(request, &Limits::default())?, ttl_ms: ttl.0.map(|ttl| ttl.as_millis() as u64) })
 }
@@ -279,9 +283,11 @@ fn view(name: &str, mut fields: toml::Table) -> Result<View> {
     check_name(name)?;
     let replication = voters(fields.remove("replication").map(|number| number.as_integer().unwrap_or(0)))?;
     let history_ms = history_ms(fields.remove("history").as_ref().map(text_of).as_deref())?;
+
     if fields.insert("name".to_owned(), name.into()).is_some_and(|own| own.as_str() != Some(name)) {
         return Err(Error::invalid("`name` differs from the name of the section: remove it"));
     }
+
     let read = Definition::deserialize(json_of(&fields.into())).map_err(|error| Error::invalid(error.to_string()))?;
     Ok(View { definition: Definition::parse_without_expressions(&read.to_json())?, replication, history_ms })
 }
@@ -295,6 +301,7 @@ fn rule(name: &str, mut fields: toml::Table, now_ms: u64) -> Result<WrittenRule>
     let later_state = fields.remove("afterwards");
     let has_share = fields.contains_key("share") || fields.contains_key("share_per_mille");
     let lasts = fields.get("until").map(text_of).filter(|text| parse_duration(text).is_ok());
+
     let until = |text: &str| match parse_duration(text) {
         Ok(lasts) => Ok(now_ms.saturating_add(lasts.as_millis() as u64)),
         Err(_) => parse_time_ms(text).map_err(|why| format!("{why}, or write a duration such as 2h")),

@@ -33,6 +33,7 @@ pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
             ),
         }
     }
+
     for name in dropped {
         let expected = vec![plan.change(ObjectKind::Link, &name, None)];
         let request = Request::ChangeLink(ChangeLinkRequest { name, action: LinkAction::Drop.into() });
@@ -41,8 +42,10 @@ pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
     Ok(())
 }
 
-/// Whether the plan alters a link. If it loses a table that the file gives to another link or lets expire, it must free
-/// that table first, and so is dropped.
+/// Whether the plan alters a link instead of dropping it and creating it again.
+///
+/// A link that gives up a table is dropped if an earlier step needs that table: to give it a time to live, or to let a
+/// link with a smaller name feed it.
 fn changes_in_place(plan: &Plan<'_>, name: &str, old: &Link, new: &Link) -> bool {
     let mut freed = old.table_names().filter(|table| old.is_source() && new.table_names().all(|kept| kept != *table));
     let is_needed = |table: &str| {
@@ -60,6 +63,7 @@ pub async fn refuse_used_folders(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()
     if new.is_empty() || !plan.steps.iter().any(|step| matches!(step.request(), Some(Request::ChangeLink(_)))) {
         return Ok(());
     }
+
     for LinkReport { name, row, .. } in admin.links().await? {
         if plan.object(ObjectKind::Link, &name).is_some() || !row.kind.is_some_and(ConnectionKind::has_folders) {
             continue;
@@ -82,6 +86,7 @@ pub async fn warn_of_stops(plan: &mut Plan<'_>, admin: &Admin) {
     if kept.is_empty() {
         return;
     }
+
     let reports = admin.links().await.unwrap_or_else(|error| {
         plan.warnings.push(format!("cannot check whether the links run ({error}); see `trivet link list`"));
         Vec::new()
@@ -103,6 +108,7 @@ pub fn creations(plan: &mut Plan<'_>) -> Ended<()> {
         if old.is_some_and(|old| normal(name, old) == normal(name, link) || !changes_in_place(plan, name, old, link)) {
             continue;
         }
+
         let has_new_fields = !link.tables.is_empty() || link.to.batch_rows.is_some();
         if let Err(error) =
             plan.options.level.require(if has_new_fields { Level::LINK_CHANGES } else { Level::LINKS }, "links")

@@ -93,9 +93,11 @@ struct RunReport<'a> {
 pub async fn run(args: Args, global: &Global) -> Ended {
     let global = &Global { output: if args.json { Output::Json } else { global.output }, ..global.clone() };
     let Some(path) = &args.file else { return print_export(global).await };
+
     let now_ms = Clock::system().wall_ms();
     let file = Declared::parse(&files::read_text(path, FILE_BYTES_MAX)?, now_ms);
     let file = file.map_err(|why| Stop::error(why).about(path.display()))?;
+
     let client = global.connect().await?;
     let options = Options { prune: args.prune, switches: args.switches, level: client.level(), now_ms };
     let list = client.admin().objects().await?;
@@ -124,12 +126,14 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     } else if is_blocked {
         return summarize(&plan, 0, "nothing done", global).map(|()| Exit::Error);
     }
+
     let runs = !args.dry_run && !args.propose;
     if runs && !args.yes && plan.steps.iter().any(|step| step.destroys) {
         preview(&plan, &format!("{number}; nothing done"), Exit::Usage, global)?;
         return Err(Stop::usage("a step causes a loss; add --yes to confirm"));
     }
 
+    // Check all steps before the first one runs, so that a refusal does not leave the file half applied.
     let untouched =
         |stop: Stop| Stop { message: format!("{}\nsteps done: 0 of {}", stop.message, plan.steps.len()), ..stop };
     let mut checked = match refusals.by_rights.or(refusals.by_rules) {
@@ -181,6 +185,7 @@ async fn make_plan<'a>(
     if file.is_empty() {
         plan.warnings.push("the file declares nothing".to_owned());
     }
+
     settings::settings(&mut plan, &admin).await?;
     links::drops(&mut plan)?;
     links::refuse_used_folders(&mut plan, &admin).await?;
@@ -191,12 +196,15 @@ async fn make_plan<'a>(
     links::creations(&mut plan)?;
     let unread = rows::rows(&mut plan, client, global).await?;
     tables::prune_views(&mut plan);
+
+    // Rows that could not be read come after the grants, and before the caller can lose a right.
     rules::rules(&mut plan, &admin).await?;
     roles::prune_roles(&mut plan, &admin).await?;
     roles::grants(&mut plan)?;
     rows::unread_rows(&mut plan, unread)?;
     roles::revokes(&mut plan, caller)?;
     rehearsal::refuse_mirrored(&mut plan, client).await;
+
     if plan.steps.is_empty() && plan.obstacles.is_empty() {
         pending::find(&mut plan, &admin).await;
     }
@@ -210,6 +218,7 @@ fn check_access(file: &Declared, list: &ListObjectsResponse) -> Ended<()> {
     if let Some(role) = role.filter(|_| !list.tls) {
         return Err(Stop::error(file.at(role, "roles need TLS: start the nodes with --tls DIR, or remove the roles")));
     }
+
     for (name, kind, right) in [(role, ObjectKind::Role, "users"), (setting, ObjectKind::Setting, "monitor")] {
         if let Some(name) = name.filter(|_| list.hidden.contains(&kind.into())) {
             let why =

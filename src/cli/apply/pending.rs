@@ -16,7 +16,7 @@ use super::plan::Plan;
 
 /// How long a run waits for views that are being built. So a check right after a small change passes.
 const BUILD_WAIT_MAX: Duration = Duration::from_secs(10);
-/// The time between two looks at such a view.
+/// The poll interval of that wait.
 const WAIT_STEP: Duration = Duration::from_millis(250);
 /// Number of views that are described at the same time.
 const VIEWS_AT_ONCE: usize = 16;

@@ -151,6 +151,7 @@ impl<'a> Plan<'a> {
                 self.objects.remove(&key);
                 continue;
             }
+
             let object = self.objects.entry(key).or_default();
             object.definition.clone_from(&change.after);
             if matches!(request, Request::DropTable(_)) {
@@ -158,10 +159,11 @@ impl<'a> Plan<'a> {
                 object.id = 0;
             }
         }
+
         self.push(Action::Catalog(Box::new(v1::Step { expected, request: Some(request) })))
     }
 
-    /// Adds any step.
+    /// Adds a step without recording its effect on the objects.
     pub fn push(&mut self, action: Action) -> &mut Step {
         let index = self.steps.len();
         self.steps.push(Step { action, costs: Vec::new(), destroys: false });

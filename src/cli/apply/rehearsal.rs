@@ -1,4 +1,4 @@
-//! Has the cluster check a plan before any step runs, so that a file is rarely applied in part.
+//! Lets the cluster check a plan before any step runs, so that a file is rarely applied in part.
 //!
 //! Tables depend on the nodes and the feature level, links on the runners and on other links, and all steps on approvals.
 
@@ -22,6 +22,7 @@ pub async fn refuse_mirrored(plan: &mut Plan<'_>, client: &Client) {
             || matches!(step.request(), Some(Request::CreateTable(_) | Request::CreateView(_) | Request::DropTable(_)))
     };
     let titles: Vec<String> = plan.steps.iter().filter(is_mirrored).map(show::title).collect();
+
     if !titles.is_empty()
         && let Some(role) = pair::role(client).await.filter(|&role| role != MirrorRole::Primary)
     {
@@ -37,6 +38,8 @@ pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
     // The tables that earlier steps free from the link that feeds them, and those that they prepare for a link.
     let mut freed = Vec::new();
     let mut prepared = Vec::new();
+
+    // A dry run does not see the effects of earlier steps, so its request must account for them.
     for step in steps {
         let Some(v1::Step { expected, mut request }) = step.of_catalog().cloned() else { continue };
         match &mut request {
@@ -68,6 +71,7 @@ pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
             }
             _ => continue,
         }
+
         // Another run may just have created the table. The conditions of the step decide about that.
         if let Err(error) = client.admin().run_step(&v1::Step { expected: Vec::new(), request }).await
             && error.reason != Reason::TableExists

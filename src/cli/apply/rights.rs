@@ -46,6 +46,7 @@ pub fn check(steps: &[Step], mut rights: CallerRights, mut rules: RowRules<'_>) 
         }
     }
 
+    // A run repeats refused rows at the end, so only the final rules and roles decide about them.
     let mut by_rules = None;
     for step in refused_rows {
         let with_advice = |error| {

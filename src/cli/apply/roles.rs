@@ -21,6 +21,7 @@ pub fn grants(plan: &mut Plan<'_>) -> Ended<()> {
             add(plan, name, Some(desired), AccessChange::CreateRole(info(desired)));
             continue;
         };
+
         let granted = without(desired, &old);
         if !granted.is_empty() {
             match Policy::default().changed(PolicyChange::CreateRole(name.clone(), [&old[..], &granted].concat()), 0) {
@@ -41,10 +42,12 @@ pub fn revokes(plan: &mut Plan<'_>, caller: &CallerRights) -> Ended<()> {
         all.push((place.get_ref(), desired, without(&old, desired)));
     }
     all.retain(|(_, _, revoked)| !revoked.is_empty());
+
     all.sort_by_key(|(name, _, revoked)| {
         let loses_users = revoked.iter().any(|grant| grant.allow.contains(&Right::Users));
         loses_users.then(|| caller.has_role(name))
     });
+
     for (name, desired, revoked) in all {
         let info = RoleInfo { name: name.clone(), grants: revoked.iter().map(Into::into).collect() };
         add(plan, name, Some(desired), AccessChange::Revoke(info));
@@ -58,9 +61,11 @@ pub async fn prune_roles(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     if names.is_empty() {
         return Ok(());
     }
+
     let all = admin.access().await?;
     let users = all.users.iter().map(|user| (&user.name, &user.roles));
     let holders = users.chain(all.tokens.iter().map(|token| (&token.name, &token.roles)));
+
     for name in names {
         if let Some((holder, _)) = holders.clone().find(|(_, roles)| roles.contains(&name)) {
             plan.obstacles

@@ -29,6 +29,7 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
         limits.check(write).await.map_err(|stop| Stop::error(plan.file.at(&row.table, stop.message)))?;
         by_table.entry(row.table.get_ref()).or_default().push(row);
     }
+
     let links = links::stored(plan)?;
     let mut unread = Vec::new();
     for (table, rows) in by_table {
@@ -38,6 +39,7 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
         {
             plan.refuse(&rows[0].table, format!("the link {name} feeds {table}: change the rows in its source"));
         }
+
         // A table that the plan creates has no id yet.
         let stored = if plan.object(ObjectKind::Table, table).is_some_and(|table| table.id != 0) {
             let keys: Vec<Bytes> = rows.iter().map(|row| row.key.clone().into()).collect();
@@ -51,6 +53,7 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
         } else {
             vec![None; rows.len()]
         };
+
         for (row, old) in rows.into_iter().zip(stored) {
             if old.as_ref().is_none_or(|old| !row.equals(&old.value)) {
                 plan.push(Action::Row { table: table.to_owned(), key: row.key.clone(), old, value: row.text().into() });
@@ -68,6 +71,7 @@ pub fn unread_rows(plan: &mut Plan<'_>, unread: Vec<(Row, Error)>) -> Ended<()> 
             let stop = Stop::from(error).about(plan.file.at(&row.table, subject));
             return Err(Stop { message: format!("{}\n{REFUSAL_ADVICE}", stop.message), ..stop });
         }
+
         plan.warn(&row.table, format!("{subject} ({error}); a run compares it after it has changed rules and roles"));
         plan.push(Action::UnreadRow(row));
     }

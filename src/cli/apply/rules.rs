@@ -1,8 +1,8 @@
 //! Plans the step for the rules. All rules change in one step, because the rules of a plan must exist together.
 //!
-//! Operators turn rules during incidents, and a routine run must not turn them back. So an existing rule stays on or off,
-//! and keeps a share or an end that the file does not state, unless the command has `--switches`. A feature without a
-//! rule is on, so `--prune` alone also keeps the rules that hold a feature off.
+//! Operators switch rules on and off during incidents, and a routine run must not undo that. So an existing rule stays
+//! on or off, and keeps a share or an end that the file does not state, unless the command has `--switches`. A feature
+//! without a rule is on, so `--prune` alone also keeps the rules that hold a feature off.
 
 use std::collections::BTreeMap;
 
@@ -26,6 +26,7 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     for name in plan.names(ObjectKind::Rule) {
         all.extend(plan.read(ObjectKind::Rule, name)?.map(|rule| (name.clone(), rule)));
     }
+
     let mut expected = Vec::new();
     let mut definitions = Map::new();
     for (place, written) in &plan.file.rules {
@@ -48,10 +49,12 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
                 plan.refuse(place, format!("the rule {name} has another `afterwards`: change its `until` too"));
             }
         }
+
         if old != Some(&rule) {
             if let Err(error) = rule.require_level(name, plan.options.level) {
                 plan.refuse(place, error.message);
             }
+
             let mut definition = rule_definition(&rule);
             let lasts = written.lasts.as_deref().filter(|_| old.is_none_or(|old| old.until_ms != rule.until_ms));
             if let (Some(lasts), Some(fields)) = (lasts, definition.as_object_mut()) {
@@ -59,6 +62,7 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
                 fields.shift_remove("until_ms");
                 fields.insert("until".into(), lasts.into());
             }
+
             expected.push(plan.change(ObjectKind::Rule, name, Some(&definition)));
             if let Some(afterwards) = afterwards {
                 definition["afterwards"] = json!(afterwards);
@@ -80,6 +84,7 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     expected.extend(drop.iter().map(|name| plan.change(ObjectKind::Rule, name, None)));
     all.retain(|name, _| !drop.contains(name));
     check_together(plan, &all);
+
     if !expected.is_empty() {
         let drops = !drop.is_empty();
         let request =
@@ -95,7 +100,7 @@ pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     Ok(())
 }
 
-/// The rules among `omitted` whose drop would turn a feature or another rule, each with that effect.
+/// The rules among `omitted` whose drop would switch a feature or another rule, each with a description of that effect.
 async fn switching_drops(omitted: &[String], admin: &Admin, now_ms: u64) -> Ended<BTreeMap<String, String>> {
     let mut effects = BTreeMap::new();
     if omitted.is_empty() {
@@ -135,6 +140,7 @@ fn with_switches(plan: &mut Plan<'_>, place: &Name, written: &WrittenRule, old: 
     if plan.options.switches {
         return stated;
     }
+
     let kept = Rule {
         on: old.on,
         off_until_ms: old.off_until_ms,
@@ -142,6 +148,7 @@ fn with_switches(plan: &mut Plan<'_>, place: &Name, written: &WrittenRule, old: 
         share_per_mille: if written.has_share { stated.share_per_mille } else { old.share_per_mille },
         ..stated.clone()
     };
+
     let is_turned = (kept.on, kept.off_until_ms) != (stated.on, stated.off_until_ms);
     let differences = [
         is_turned.then_some(if kept.is_on(now_ms) { "stays on" } else { "stays off" }),
@@ -159,6 +166,7 @@ fn warn_if_idle(plan: &mut Plan<'_>, place: &Name, rule: &Rule) {
     if let Some(until_ms) = rule.until_ms.filter(|_| rule.has_ended(plan.options.now_ms)) {
         plan.warn(place, format!("the rule {place} ended at {}, so it has no effect", show_time_ms(until_ms)));
     }
+
     let tables =
         rule.matches.table.iter().chain(&rule.except.table).chain(rule.auto_off.iter().map(|auto| &auto.table));
     for table in tables.filter(|table| !table.ends_with('*') && !is_internal(table)) {

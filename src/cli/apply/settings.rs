@@ -17,6 +17,8 @@ pub async fn settings(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     let differs = |(key, value): &(String, String)| expect(key, value) != plan.keep(ObjectKind::Setting, key);
     let set = file.settings.iter().map(|(key, value)| (key.to_string(), value.clone())).filter(differs).collect();
     let mut change = SettingsChange { set, reset: plan.pruned(ObjectKind::Setting, &file.settings), dry_run: true };
+
+    // The dry run returns the values in their canonical form, which may turn out to equal the stored ones.
     if !change.set.is_empty() {
         match admin.change_settings(&change).await {
             Ok(normal) => {
@@ -28,6 +30,7 @@ pub async fn settings(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
             Err(error) => return Err(locate(error, plan, admin).await),
         }
     }
+
     let mut expected: Vec<_> = change.set.iter().map(|(key, value)| expect(key, value)).collect();
     expected.extend(change.reset.iter().map(|key| plan.change(ObjectKind::Setting, key, None)));
     if !expected.is_empty() {

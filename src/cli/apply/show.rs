@@ -18,7 +18,7 @@ struct Change {
     after: ExactJson,
 }
 
-/// A step for programs.
+/// A step in the JSON output.
 #[derive(Serialize)]
 pub struct StepReport<'a> {
     changes: Vec<Change>,
@@ -35,6 +35,7 @@ fn changes(step: &Step) -> Vec<Change> {
         let shown = document.unwrap_or_else(|| ExactJson::Plain(show(value).into()));
         ExactJson::Object(vec![("value".to_owned(), shown)])
     };
+
     match &step.action {
         Action::UnreadRow(row) => {
             let name = format!("{} {}", row.table, row.key);
@@ -84,6 +85,7 @@ pub fn text(step: &Step) -> String {
             text.extend(differing.map(|(field, value)| format!("  {sign} {field} = {}\n", value.to_toml())));
         }
     }
+
     if !step.costs.is_empty() {
         text += &format!("  {}: {}\n", if step.destroys { "loss" } else { "cost" }, step.costs.join("; "));
     }
@@ -104,7 +106,7 @@ fn shown_fields(object: &ExactJson) -> Vec<(String, &ExactJson)> {
     shown
 }
 
-/// Describes a step for programs.
+/// Describes a step for the JSON output.
 pub fn report(step: &Step) -> StepReport<'_> {
     StepReport { changes: changes(step), costs: &step.costs, needs_yes: step.destroys }
 }

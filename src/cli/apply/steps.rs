@@ -29,6 +29,7 @@ pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Glo
     let mut left: VecDeque<&Step> = steps.iter().collect();
     let mut client = client.clone();
     let mut retries = if steps.iter().any(Step::changes_access) { RETRIES_MAX } else { 0 };
+
     while let Some(step) = left.pop_front() {
         let Err(error) = send(&step.action, &client).await else {
             *done += 1;
@@ -37,13 +38,14 @@ pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Glo
             }
             continue;
         };
+
         let is_refused_row = step.of_catalog().is_none() && is_refusal(&error);
         if is_refused_row && left.iter().any(|later| later.changes_access()) {
             left.push_back(step);
         } else if is_refused_row && retries > 0 {
             retries -= 1;
             sleep(RETRY_PAUSE).await;
-            // A client refuses calls by the rules that it knows.
+            // A client refuses calls by its cached rules, so use a new one.
             client = global.connect().await?;
             left.push_front(step);
         } else {
@@ -53,6 +55,7 @@ pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Glo
             return Err(Stop { message, ..stop });
         }
     }
+
     for step in steps {
         if let Some(Request::CreateLink(link)) = step.request() {
             check_start(&link.name, global).await?;
@@ -79,6 +82,8 @@ async fn send(action: &Action, client: &Client) -> Result<()> {
 async fn put(client: &Client, table: &str, key: &str, old: Option<&Versioned>, value: &Bytes) -> Result<()> {
     let table = client.table(table);
     let test = old.map_or(Test::Absent, |old| Test::Version(old.timestamp));
+
+    // Another run of the same file may have written the value first, which is no conflict.
     if table.compare_and_swap(key.to_owned(), test, Some(value.clone())).await?.body.applied
         || table.get(key.to_owned()).await?.body.is_some_and(|row| row.value == value)
     {

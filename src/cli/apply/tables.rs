@@ -24,6 +24,7 @@ pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
         let name = &new.name;
         let desired = table_definition(new, *ttl_ms);
         let voters = new.replication.unwrap_or(REPLICATION_DEFAULT);
+
         match plan.read::<Value>(ObjectKind::Table, name)? {
             None if plan.object(ObjectKind::View, name).is_some() => {
                 plan.refuse(place, format!("{name} is a view: drop it first, or choose another name"));
@@ -69,6 +70,7 @@ pub async fn warn_of_zones(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     if zones.is_empty() {
         return Ok(());
     }
+
     let nodes = admin.topology().await?.nodes;
     for (place, zone) in zones {
         if !nodes.iter().any(|node| node.zone == *zone) {
@@ -87,10 +89,13 @@ pub async fn views(plan: &mut Plan<'_>, client: &Client) -> Ended<()> {
             create_view(plan, place, view, &desired, false);
             continue;
         };
+
         let with_settings = |old: &Value| view_definition(&old.to_string(), view.replication, view.history_ms);
         let object = plan.object(ObjectKind::View, name).cloned().unwrap_or_default();
         let mut is_replaced = !object.replaced.is_empty();
         let mut is_paused = object.paused;
+
+        // A replacement inherits the settings of the view that serves, so alter that view first.
         if !derives_alike(&old, &view.definition) || old != with_settings(&old) {
             if is_replaced {
                 // A new replacement begins paused only if the view that serves is paused.
@@ -112,6 +117,7 @@ pub async fn views(plan: &mut Plan<'_>, client: &Client) -> Ended<()> {
                 note_risks(plan, place, &object, &view.definition, client).await;
             }
         }
+
         if is_paused && is_replaced {
             let next = name_of_next(name);
             plan.warn(
@@ -140,7 +146,8 @@ fn initial(voters: u32) -> u32 {
     if voters == REPLICATION_DEFAULT { 0 } else { voters }
 }
 
-/// Adds the step for other settings of a table or view, if they differ. `request` has those that only tables have.
+/// Adds the step that alters the settings of a table or view, if they differ. The caller has filled `request` with the
+/// settings that views lack.
 fn alter(
     plan: &mut Plan<'_>,
     kind: ObjectKind,
@@ -151,6 +158,7 @@ fn alter(
     if old == new {
         return Ok(());
     }
+
     let number = |definition: &Value, field: &str| definition[field].as_u64().unwrap_or(0) as u32;
     let old_ms = history_ms(old["history"].as_str())?;
     let new_ms = history_ms(new["history"].as_str())?;
@@ -158,12 +166,14 @@ fn alter(
     request.history_ms = Some(new_ms);
     let shards = text::count(plan.object(kind, &request.name).map_or(0, |object| object.shards), "shard");
     let step = plan.add(vec![plan.change(kind, &request.name, Some(new))], Request::AlterTable(request));
+
     if ["replication", "read_replicas"].iter().any(|field| number(new, field) > number(old, field)) {
         step.causes(format!("copies {shards} to further nodes"));
     }
     if number(new, "replication") < number(old, "replication") {
         step.loses("with fewer voters, the loss of a node can stop a shard");
     }
+
     let ttl = |table: &Value| table["ttl"].as_str().and_then(|ttl| time::parse_duration(ttl).ok());
     if ttl(new).is_some_and(|new| ttl(old).is_none_or(|old| new < old)) {
         step.loses("rows that are written from now on expire sooner");
@@ -186,6 +196,7 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
     if plan.object(ObjectKind::Table, name).is_some() {
         return plan.refuse(place, format!("{name} is a table: choose another name for the view"));
     }
+
     let checked = definition.check_level(plan.options.level).and_then(|()| definition.check_functions(Edition::NEWEST));
     let edition = Edition::of_level(plan.options.level);
     let stored = checked
@@ -197,6 +208,7 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
         plan.refuse(place, format!("view {name}: {}", error.message));
     }
     definition.remarks(&[], edition).into_iter().for_each(|warning| plan.warn(place, warning));
+
     let sources = definition.source_tables();
     let mut expected = vec![plan.change(ObjectKind::View, name, Some(desired))];
     expected.extend(sources.iter().map(|source| plan.need_table(place, source)));
@@ -207,6 +219,7 @@ fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, 
         dry_run: false,
         replace,
     };
+
     let empty = sources.iter().find(|source| replace && plan.creates_table(source));
     let step = plan.add(expected, Request::CreateView(request));
     step.causes(format!("reads all rows of {}", read_tables(definition, edition).join(", ")));

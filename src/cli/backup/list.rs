@@ -22,9 +22,11 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     for note in backups.notes() {
         eprintln!("note: {note}");
     }
+
     if global.json() {
         return global.say_rows(backups.iter().map(Backup::summary).collect()).map(|()| Exit::Ok);
     }
+
     let mut table = render::Table::new(&["as of", "content", "rows", "size", "tables"]);
     for backup in backups.iter() {
         let manifest = &backup.manifest;

@@ -111,7 +111,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     exit(&restored.failed_views)
 }
 
-/// How a restore ends that has restored all rows, but not these views.
+/// The exit code of a restore that has written all rows: success, unless a view has failed.
 pub fn exit(failed_views: &[String]) -> Ended {
     match failed_views {
         [] => Ok(Exit::Ok),
@@ -164,6 +164,7 @@ fn say_result(plan: &RestorePlan<'_>, restored: &Restored, seconds: f64) -> Ende
     let tables = text::count(plan.tables.len(), "table");
     let rows = text::count(restored.rows, "row");
     say!("restored {tables}{views} as of {}: {rows} in {seconds:.1} s", time::show_time_ms(plan.time_ms));
+
     if restored.expired > 0 {
         say!("left out {} whose time to live has ended", text::count(restored.expired, "row"));
     }
@@ -173,6 +174,7 @@ fn say_result(plan: &RestorePlan<'_>, restored: &Restored, seconds: f64) -> Ende
     if let Some(access) = plan.extras.access_summary() {
         say!("restored {access}");
     }
+
     if plan.names().any(|names| names.former.is_some()) {
         say!("the former data is still there, and backups contain it until you remove it with:");
     }

@@ -54,6 +54,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
         keep: args.keep,
         users: args.users,
     };
+
     let mut stopped = stop_signal()?;
     let place = Place::create(args.at.name()?, args.at.credentials())?;
     let client = tokio::select! {

@@ -50,6 +50,7 @@ pub async fn run(args: &Args, global: &Global, start_cluster: StartCluster) -> E
     let Verification { files, rows, limits, mut damage, is_newest_undamaged } =
         verify(&reader, &backups, &meter).await?;
     if !damage.is_empty() {
+        // Damage to an older backup need not affect the newest one, so still try to restore that.
         if args.restore && is_newest_undamaged {
             let drilled = async { drill(&reader, &backups, &meter, start_cluster(limits).await?).await };
             match drilled.await {
@@ -62,9 +63,11 @@ pub async fn run(args: &Args, global: &Global, start_cluster: StartCluster) -> E
         }
         return Err(Stop { exit: Exit::Mismatch, message: damage.join("\n") });
     }
+
     let restored =
         if args.restore { Some(drill(&reader, &backups, &meter, start_cluster(limits).await?).await?) } else { None };
     drop(meter);
+
     let count = backups.iter().count();
     if global.json() {
         let restored = restored.as_ref().map(|restored| restored.rows);

@@ -68,6 +68,7 @@ impl File {
         let line: Line =
             serde_json::from_str(line).map_err(|error| format!("neither a condition nor an operation: {error}"))?;
         let (name, part) = line.parse(as_hex)?;
+
         let name = match (self.form, name, &part) {
             (Form::Batch, None, Part::Condition(_) | Part::Operation(_)) => String::new(),
             (Form::Batch, ..) => return Err("a batch has one table and no jobs: use `trivet transact`".to_owned()),
@@ -75,6 +76,7 @@ impl File {
             (Form::Transaction, None, Part::Job(_)) => return Err("a job needs \"queue\"".to_owned()),
             (Form::Transaction, None, _) => return Err("the line needs \"table\"".to_owned()),
         };
+
         Ok(match part {
             Part::Condition(condition) => {
                 self.transaction.conditions.push((name, condition));
@@ -111,6 +113,7 @@ impl File {
         let numbered = self.transaction.operations.iter().zip(&self.lines[self.transaction.conditions.len()..]);
         let suspects = numbered.filter(|((_, operation), _)| is_suspect(&operation.action));
         let suspects: Vec<String> = suspects.map(|(_, line)| line.to_string()).collect();
+
         let mut stop = Stop::from(error);
         if (1..=SUSPECTS_MAX).contains(&suspects.len()) {
             stop.message += &format!("; see line {}", suspects.join(" or "));
@@ -126,6 +129,7 @@ impl File {
         let conditions = self.transaction.conditions.len();
         let failed = self.transaction.failed(outcome);
         let cause = outcome.observed.as_ref().and_then(|observed| self.cause(observed));
+
         if global.json() {
             let mut json = render::outcome_json(answer);
             if let Some((line, _)) = cause {
@@ -166,10 +170,12 @@ impl File {
                 }
             },
         };
+
         let place = if table.is_empty() { String::new() } else { format!(" in {table}") };
         // An operation sees the effects of the operations before it, which are never stored.
         let mut earlier = operations.iter().take((observed.condition as usize).saturating_sub(conditions.len()));
         let is_staged = earlier.any(|(name, operation)| name == table && operation.key == *key);
+
         let shown = |value: &[u8]| text::show_within(value, Some(VALUE_WIDTH));
         let state = match &observed.current {
             None if is_staged => "would be absent after the earlier lines".to_owned(),

@@ -16,7 +16,7 @@ use crate::common::{text, time};
 /// JSON as it is written, so that numbers keep their digits.
 type Json = Box<RawValue>;
 
-/// What a line says.
+/// The parsed content of a line.
 pub enum Part {
     /// A line with `if`.
     Condition(Condition),
@@ -134,6 +134,7 @@ impl Line {
         let [key] = given[..] else {
             return Err("expected exactly one of if, put, delete, increment, patch, expire, rollback, job".to_owned());
         };
+
         let key = key.clone();
         let (name, part) = if self.job.is_some() {
             (self.queue.take(), Part::Job(self.new_job(key, as_hex)?))
@@ -144,6 +145,7 @@ impl Line {
             let operation = Operation { key: text::argument(&key, as_hex)?, action: self.action(as_hex)? };
             (self.table.take(), Part::Operation(operation))
         };
+
         if self.has_unused_field() {
             return Err("the line has a field that does not belong to its operation or condition".to_owned());
         }
@@ -189,6 +191,7 @@ impl Line {
             };
             return Ok(Test::Field(Box::new(FieldTest { path, comparison, operand })));
         }
+
         match (self.version.take(), self.value.take(), absent, present) {
             (Some(version), None, None, None) => Ok(Test::Version(version.timestamp()?)),
             (None, Some(json), None, None) => Ok(Test::Value(value(&json, as_hex)?)),
@@ -235,6 +238,7 @@ impl Line {
         let set = set.0.into_iter().map(|(path, json)| (path, FieldEdit::Set(compact(&json))));
         let remove = self.remove.take().unwrap_or_default().into_iter().map(|path| (path, FieldEdit::Remove));
         let add = add.0.into_iter().map(|(path, number)| (path, FieldEdit::Add(number.get().to_owned())));
+
         let changes: Vec<_> = remove.chain(set).chain(add).map(|(path, edit)| FieldChange { path, edit }).collect();
         if changes.is_empty() { Err("patch needs a field in set, remove or add".to_owned()) } else { Ok(changes) }
     }

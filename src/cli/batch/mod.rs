@@ -53,6 +53,7 @@ pub struct Args {
 pub async fn run(args: Args, global: &Global) -> Ended {
     let file = File::read(&args.file, Form::Batch, args.hex)?;
     let write = file.write();
+
     if args.dry_run {
         let conditions = text::count(write.conditions.len(), "condition");
         let operations = text::count(write.operations.len(), "operation");
@@ -60,6 +61,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         say!("{conditions}, {operations}; nothing sent (--dry-run)");
         return Ok(Exit::Ok);
     }
+
     let answer = global.connect().await?.table(&*args.table).batch(write).await.map_err(|error| file.explain(error))?;
     file.report(&answer, global)
 }

@@ -70,9 +70,12 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     for (queue, job) in &file.jobs {
         jobs.push((client.queue(queue)?, job.clone()));
     }
+
+    // The command chooses the id itself, so that it can print the id if the outcome is unknown.
     let fresh = || Id { issued_ms: Clock::system().wall_ms(), name: format!("{:016x}", random_u64()) };
     let id = args.request_id.unwrap_or_else(fresh);
     let transaction = Transaction { request: Some(id.request()), ..file.transaction.clone() };
+
     let answer = client.commit_with_jobs(transaction, &jobs).await.map_err(|error| {
         let is_open = error.kind().leaves_open();
         let mut stop = file.explain(error);

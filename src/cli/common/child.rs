@@ -43,6 +43,7 @@ impl Supervised {
         while expiry.at() <= Clock::system().now() {
             expiry.renewed().await;
         }
+
         let spawn = || {
             let (ours, theirs) = std::os::unix::net::UnixStream::pair()?;
             // This path also works after an upgrade has replaced the binary.
@@ -54,6 +55,7 @@ impl Supervised {
             Ok::<_, std::io::Error>((Link::new(ours)?, prepare(&mut command).process_group(0).spawn()?))
         };
         let (link, supervisor) = spawn().map_err(|error| format!("cannot start a process: {error}"))?;
+
         let mut supervised = Supervised { supervisor, link, expiry, group: None };
         supervised.send_expiry().await;
         Ok(supervised)

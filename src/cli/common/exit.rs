@@ -8,9 +8,9 @@ use trivet_base::types::{Error, Kind, MissingCredential, Reason};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Exit {
-    /// Success.
+    /// The command has done its work.
     Ok = 0,
-    /// Failed.
+    /// A failure that has no code of its own.
     Error = 1,
     /// Invalid command line.
     Usage = 2,
@@ -22,7 +22,7 @@ pub enum Exit {
     Unhealthy = 5,
     /// Verification found a mismatch: data that was read back or compared is wrong.
     Mismatch = 6,
-    /// Not permitted.
+    /// A right or an approval is missing, a rule refuses the call, or the table is read-only.
     Denied = 7,
 }
 
@@ -45,7 +45,7 @@ pub fn abort_on_panic() {
 /// Why a command did not succeed: a message for people and an exit code for scripts.
 #[derive(Debug)]
 pub struct Stop {
-    /// The exit code.
+    /// The code with which the process ends. It is `Ok` after a closed pipe.
     pub exit: Exit,
     /// One sentence; empty if the output already says everything.
     pub message: String,
@@ -86,6 +86,7 @@ impl From<Error> for Stop {
                 Exit::Unavailable
             }
         };
+
         // Nodes answer programs in any language, so only the command line names its flags.
         let advice = match MissingCredential::behind(&error) {
             Some(MissingCredential::Tls) => " (give --ca FILE)",

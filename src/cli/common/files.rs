@@ -28,6 +28,7 @@ pub fn read_bytes(path: &Path, bytes_max: usize) -> Ended<Vec<u8>> {
         File::open(path).and_then(|file| file.take(limit).read_to_end(&mut bytes))
     };
     read.map_err(|error| Stop::error(format!("cannot read {}: {error}", name(path))))?;
+
     if bytes.len() > bytes_max {
         return Err(Stop::error(format!("{} is too long: this command reads at most {bytes_max} bytes", name(path))));
     }
@@ -59,12 +60,14 @@ pub fn write(path: &Path, text: &str, mode: u32) -> Ended<()> {
         let directory = path.parent().unwrap_or(Path::new("."));
         std::fs::create_dir_all(directory)?;
         let file = tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(directory)?;
+
         // Only root may give a file away. It does so when it renews the key of a node.
         if let Ok(old) = std::fs::metadata(path)
             && std::os::unix::fs::fchown(file.as_file(), Some(old.uid()), Some(old.gid())).is_ok()
         {
             file.as_file().set_permissions(Permissions::from_mode(mode | (old.mode() & GROUP_READS)))?;
         }
+
         replace_file_through(file.as_file(), file.path(), path, text.as_bytes(), Survives::PowerLoss)
     };
     replace().map_err(|error| Stop::error(format!("cannot write {}: {error}", path.display())))

@@ -15,7 +15,7 @@ use super::time;
 /// Endpoints of the local cluster that `cluster/up` starts.
 const ENDPOINTS_DEFAULT: &str = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403";
 
-/// The default of `--deadline`, and the one of work that can wait.
+/// The default of `--deadline`, and its replacement for bulk work.
 const DEADLINE_DEFAULT: Duration = Duration::from_secs(5);
 const BULK_DEADLINE: Duration = Duration::from_secs(60);
 
@@ -138,6 +138,7 @@ impl Global {
         // Admin calls take longer than data calls, so `--deadline` can only raise their default deadline.
         let options = Options { admin_deadline: options.admin_deadline.max(self.deadline), tls, token, ..options };
         let endpoints: Vec<String> = self.endpoints.iter().filter(|endpoint| !endpoint.is_empty()).cloned().collect();
+
         let clock = Clock::system();
         let quiet = self.deadline.min(QUIET_MAX);
         let connect = async |timeout| {
@@ -147,10 +148,12 @@ impl Global {
                 self.on_behalf_of.as_ref().map_or_else(|| client.clone(), |user| client.on_behalf_of(&**user)),
             )
         };
+
         let error = match connect(quiet).await {
             Err(error) if error.reason == Reason::NotReady && self.deadline > quiet => error,
             connected => return Ok(connected?),
         };
+
         // The nodes may still be starting, so keep trying. Print a message, so that the user can abort if the endpoints
         // are wrong.
         let rest = self.deadline - quiet;

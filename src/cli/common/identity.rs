@@ -52,17 +52,19 @@ impl Identity {
         given.or_else(|| Some(self.cert.as_ref()?.join(CA_FILE)))
     }
 
-    /// The TLS of the connections.
+    /// The TLS settings of the connections; `None` without `--ca` and `--cert`.
     pub fn tls(&self) -> Ended<Option<Tls>> {
         let tls = self.ca_file().map(|ca| Tls::new(&ca, self.cert.as_deref(), &Identity::node_name()));
         tls.transpose().map_err(|error| Stop::usage(error.message))
     }
 
-    /// The token of the calls.
+    /// The token that the calls carry: from `--token-file`, else from `TRIVET_TOKEN`, else from the last login. A
+    /// certificate takes precedence over a login.
     pub fn token(&self) -> Ended<Option<AccessToken>> {
         if let Some(file) = self.token_file.as_ref().filter(|_| self.read.get().is_none()) {
             let _ = self.read.set(AccessToken::new(&files::read(file)?)?);
         }
+
         match (self.read.get(), env::var("TRIVET_TOKEN").unwrap_or_default()) {
             (Some(token), _) => Ok(Some(token.clone())),
             (None, text) if !text.is_empty() => Ok(Some(AccessToken::new(&text)?)),
@@ -86,6 +88,7 @@ impl Identity {
     pub(crate) fn login_file(&self) -> Ended<PathBuf> {
         let ca = self.ca_file().ok_or_else(|| Stop::usage("a login needs TLS: give --ca FILE"))?;
         let name = certificates(&ca)?.iter().fold(Sha256::new(), Sha256::chain_update).finalize();
+
         let directory = |variable| env::var_os(variable).map(PathBuf::from).filter(|path| path.is_absolute());
         let home = directory("XDG_CONFIG_HOME").or_else(|| Some(directory("HOME")?.join(".config")));
         let home = home.ok_or_else(|| Stop::error("there is no place for the token: set HOME"))?;

@@ -57,8 +57,9 @@ impl Cli {
     /// Runs the command, and prints its error on the standard error if it fails.
     pub fn run(self) -> Exit {
         let Cli { global, verb } = self;
-        // A node that runs in this process needs a thread that does not wait for the command.
+        // A node in this process needs a second thread, so that it runs while the command blocks.
         let with_node = std::thread::available_parallelism().map_or(2, usize::from).max(2);
+
         let ended = match verb {
             Verb::Serve(flags) => serve::run(&flags),
             Verb::Client(verb) => {
@@ -71,6 +72,7 @@ impl Cli {
             Verb::Man(args) => completions::write_manual(&args, Cli::command()),
             Verb::Version(Version {}) => version(&global),
         };
+
         ended.unwrap_or_else(|stop| {
             if !stop.message.is_empty() {
                 eprintln!("trivet: {}", stop.message);

@@ -99,9 +99,11 @@ pub struct Apply {
 
 /// Runs a `debug` subcommand.
 pub fn run(verb: Verb, global: &Global) -> Ended {
+    // Planning can work from files alone, so it may run on a machine that cannot run a node.
     if !matches!(verb, Verb::Recover(Recover::Plan(_))) {
         trivet::server::check_processor().map_err(|error| Stop::error(error.to_string()))?;
     }
+
     match verb {
         Verb::Recover(Recover::Collect(args)) => {
             global.say_document(&collected(&args.data)?.to_json())?;
@@ -131,11 +133,13 @@ fn plan(args: &Planned, global: &Global) -> Ended {
     for data in &args.data {
         survivors.push(collected(data)?);
     }
+
     let lost: BTreeSet<NodeId> = args.lost.iter().copied().map(NodeId).collect();
     let plan = Plan::make(&survivors, &lost, Clock::system().wall_ms(), random_u64())?;
     if let Some(path) = &args.save {
         std::fs::write(path, plan.to_json()).map_err(|error| Stop::error(error.to_string()).about(path.display()))?;
     }
+
     if global.json() {
         global.say_document(&plan.to_json())?;
         return Ok(Exit::Ok);
@@ -152,6 +156,7 @@ fn apply(args: &Apply, global: &Global) -> Ended {
     let engine = recover::open(&args.data)?;
     let node = Collected::from_store(&*engine)?.node;
     let applied = recover::apply(&*engine, &plan, Clock::system().wall_ms(), !args.accepted)?;
+
     if global.json() {
         let changes: &[recover::ReplicaChange] = match &applied {
             Applied::Before => &[],

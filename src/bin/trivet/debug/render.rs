@@ -20,16 +20,18 @@ fn shards(count: usize) -> String {
     if count == 1 { "1 shard".to_owned() } else { format!("{count} shards") }
 }
 
-/// The report of a plan.
+/// Describes the shards that are gone, recovered and unchanged, and then the next steps.
 pub fn recovery_plan(plan: &Plan) -> String {
     let of = |fate: Fate| plan.shards.iter().filter(move |shard| shard.fate == fate).collect::<Vec<_>>();
     let healthy = of(Fate::Healthy);
     let recovered = of(Fate::Recovered);
     let gone = of(Fate::Gone);
+
     let lost = nodes(plan.recovery.lost.iter().map(|lost| lost.node.0));
     let here = nodes(plan.nodes.iter().map(|node| node.node.0));
     let s = if plan.nodes.len() == 1 { "s" } else { "" };
     let mut text = format!("cluster {}: {here} survive{s}, {lost} lost for good\n\n", plan.cluster);
+
     if !gone.is_empty() {
         text += &format!(
             "GONE: no replica of {} survives. What {} held cannot be recovered, and that part of the table is not served until\n\
@@ -45,6 +47,7 @@ pub fn recovery_plan(plan: &Plan) -> String {
         text += &table.render();
         text.push('\n');
     }
+
     text += &format!(
         "{} lost {} majority and would continue from one replica each. Writes acknowledged up to its NEWEST WRITE are there;\n\
          later ones may be lost. UNCERTAIN counts log entries that may not have been committed; they take effect.\n\n",
@@ -66,6 +69,7 @@ pub fn recovery_plan(plan: &Plan) -> String {
     }
     text += &table.render();
     text.push('\n');
+
     if recovered.iter().any(|shard| shard.shard == ShardId::SYSTEM) {
         text += "Shard 0 is the catalog: tables, splits and moves after its newest write are lost.\n";
     }
@@ -85,6 +89,7 @@ pub fn recovery_plan(plan: &Plan) -> String {
         if healthy.len() == 1 { "has" } else { "have" },
         if healthy.len() == 1 { "is" } else { "are" },
     );
+
     text += &format!(
         "\nNothing has been changed. To continue, apply the plan on {here}, then start the surviving nodes.\n"
     );
@@ -106,6 +111,7 @@ fn recovered_row(shard: &PlannedShard) -> Vec<String> {
             format!("n{}: {behind}", rest.node.0)
         })
         .collect();
+
     vec![
         shard.shard.0.to_string(),
         shard.table.clone(),
@@ -123,11 +129,13 @@ pub fn recovery_applied(node: NodeId, applied: &Applied, dry_run: bool) -> Strin
     let Applied::Now(changes) = applied else {
         return format!("the plan was already applied on node {}; nothing changed\n", node.0);
     };
+
     let mut text = String::new();
     for change in changes {
         let what = if change.heir { "becomes its only replica" } else { "starts empty and will receive all data" };
         text += &format!("  shard {}: {}, formerly {}, {what}\n", change.shard.0, change.to, change.from);
     }
+
     if dry_run {
         format!("would change on node {}:\n{text}  the recovery is recorded\nnothing has been changed\n", node.0)
     } else {
