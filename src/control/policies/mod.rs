@@ -2,7 +2,7 @@
 
 pub mod access;
 pub mod approvals;
-pub mod rules;
-pub mod switches;
 pub mod quotas;
+pub mod rules;
 pub mod settings;
+pub mod switches;

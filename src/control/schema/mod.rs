@@ -1,9 +1,9 @@
 //! Creates, changes, describes and drops tables and views.
 
-pub mod tables;
 pub mod alter;
-pub mod views;
-pub mod view_samples;
 pub mod documents;
 pub mod editions;
 pub mod holds;
+pub mod tables;
+pub mod view_samples;
+pub mod views;

@@ -1,8 +1,8 @@
 //! Describes, splits, merges and moves single shards.
 
-pub mod shards;
-pub mod splits;
+pub mod copies;
+pub mod guests;
 pub mod merges;
 pub mod moves;
-pub mod guests;
-pub mod copies;
+pub mod shards;
+pub mod splits;

@@ -1,7 +1,7 @@
 //! Splits and merges shards, and finds the key at which a split halves their bytes or their load.
 
-pub mod splitting;
+pub mod load;
 pub mod merging;
 pub mod middle;
-pub mod load;
 pub mod sample;
+pub mod splitting;
