@@ -74,6 +74,7 @@ impl Applier {
         let (applied, membership) = position(machine.mark())?;
         let progress = watch::Sender::new(applied.map_or(0, |id| id.index + 1));
         let receiver = progress.subscribe();
+
         let cutter = machine.cutter();
         let machine = Mutex::new(Some(machine));
         let applier = Applier { shard, machine, cutter, engine, log: log.into(), applied, membership, progress };
@@ -111,6 +112,7 @@ impl Applier {
             responders.push((entry.id, responder));
         }
 
+        // The state machine may end its batch after any entry, so it needs the mark for any number of entries.
         loop {
             let position_after = |count: usize| {
                 let id = responders[count - 1].0;
@@ -121,6 +123,7 @@ impl Applier {
                 let (id, membership) = position_after(count);
                 codec::encode_mark(Some(&id), membership)
             };
+
             let machine = self.machine.get_mut().as_mut().expect("the machine is absent only during an installation");
             let outcomes = machine.apply_some(&entries, &mark_after).map_err(io_error)?;
             let count = outcomes.len();
@@ -137,6 +140,7 @@ impl Applier {
                     responder.send(outcomes);
                 }
             }
+
             entries.drain(..count);
             if entries.is_empty() {
                 return Ok(());
@@ -163,6 +167,7 @@ impl RaftStateMachine<TypeConfig> for Applier {
         S: Stream<Item = Result<EntryResponder<TypeConfig>, io::Error>> + Unpin + OptionalSend,
     {
         while let Some(first) = entries.next().await {
+            // Wait only for the first entry of a batch, and add those that are ready.
             let first = first?;
             let mut bytes = size(&first);
             let mut run = vec![first];
@@ -181,6 +186,7 @@ impl RaftStateMachine<TypeConfig> for Applier {
                     None => break,
                 }
             }
+
             self.apply_run(run).await?;
             if !more {
                 break;
@@ -202,6 +208,7 @@ impl RaftStateMachine<TypeConfig> for Applier {
         if let Some(log) = &self.log {
             log.barrier().await?;
         }
+
         let mut machine = self.machine.get_mut().take().expect("only one installation at a time");
         let name = snapshot.name.clone();
         let summary = snapshot.summary.clone();
@@ -212,9 +219,12 @@ impl RaftStateMachine<TypeConfig> for Applier {
         })
         .await
         .map_err(io_error)?;
+
+        // Put the state machine back even if the installation has failed.
         let mark = machine.mark();
         *self.machine.get_mut() = Some(machine);
         result.map_err(io_error)?;
+
         let (applied, membership) = position(mark).map_err(io_error)?;
         if applied != meta.last_log_id {
             return Err(io_error(format!(
@@ -222,6 +232,7 @@ impl RaftStateMachine<TypeConfig> for Applier {
                 self.shard
             )));
         }
+
         self.moved_to(applied, membership);
         Ok(())
     }
@@ -232,9 +243,11 @@ impl RaftStateMachine<TypeConfig> for Applier {
         if self.applied.is_none() {
             return Ok(None);
         }
+
         let name = format!("cut-{}-{:016x}", self.shard, runtime::random_u64());
         let directory = self.engine.staging().join(&name);
         let cut = self.cutter.cut(&directory).map_err(io_error)?;
+
         let (last_log_id, last_membership) = position(Some(cut.mark().clone())).map_err(io_error)?;
         let meta = SnapshotMeta { last_log_id, last_membership };
         Ok(Some(Snapshot { meta, snapshot: SnapshotFiles::cut(name, directory, cut) }))
@@ -301,6 +314,7 @@ impl SnapshotFiles {
     fn collect(&mut self) -> storage::Result<Vec<PathBuf>> {
         let cut = self.take_cut()?;
         let Some(staged) = &mut self.staged else { return Ok(Vec::new()) };
+
         if let Some(mut cut) = cut {
             while let Some(file) = cut.next_file()? {
                 staged.push(file);

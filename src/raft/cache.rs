@@ -71,6 +71,7 @@ impl Cache {
         if written == 0 || self.bytes <= bytes_max {
             return;
         }
+
         while self.bytes > bytes_max && self.entries.front().is_some_and(|first| first.id.index <= written) {
             self.bytes -= self.entries.pop_front().as_ref().map_or(0, memory);
         }
@@ -84,6 +85,7 @@ impl Cache {
         debug_assert!(start >= first);
         let skip = usize::try_from(start - first).unwrap_or(usize::MAX);
         let count = usize::try_from(end.saturating_sub(start)).unwrap_or(usize::MAX);
+
         let mut bytes = 0;
         (self.entries.iter().skip(skip).take(count))
             .take_while(|entry| {
@@ -154,6 +156,7 @@ impl Sizes {
             self.base = bytes;
             self.steps.pop_front();
         }
+
         if all {
             self.steps.clear();
             self.base = self.total;

@@ -22,9 +22,8 @@ pub enum CodecError {
     /// Not a protobuf message of this type.
     #[error("{what} cannot be decoded: {error}")]
     Decode {
-        /// The expected message.
+        /// The name of the expected message, such as "a vote".
         what: &'static str,
-        /// The cause.
         error: prost::DecodeError,
     },
     /// A required field is missing.
@@ -33,9 +32,8 @@ pub enum CodecError {
     /// The fields contradict one another.
     #[error("{what} is invalid: {why}")]
     Invalid {
-        /// The message.
+        /// The name of the message, such as "the membership".
         what: &'static str,
-        /// The contradiction.
         why: String,
     },
 }
@@ -83,6 +81,7 @@ fn membership_from_proto(membership: proto::Membership) -> Result<Membership> {
         membership.configs.into_iter().map(|config| config.voters.into_iter().collect()).collect();
     let members: BTreeMap<u64, NodeId> =
         membership.members.into_iter().map(|member| (member.replica, NodeId(member.node))).collect();
+
     if configs.is_empty() && members.is_empty() {
         return Ok(Membership::default());
     }
@@ -196,6 +195,7 @@ pub fn decode_confirmation(bytes: Bytes) -> Option<Vote> {
 /// Decodes an append request and the index of the last entry that all members hold.
 pub fn decode_append(bytes: Bytes) -> Result<(AppendRequest, u64)> {
     let message: proto::AppendRequest = decode("an append request", bytes)?;
+
     // In the log's cache, a slice would keep the whole network buffer in memory, with the messages of other groups.
     let copies = message.entries.iter().map(|entry| Bytes::copy_from_slice(entry));
     let request = AppendRequest {

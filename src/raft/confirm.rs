@@ -98,6 +98,8 @@ impl Group {
         if runtime::timeout(round.wait, &mut direct).await == Some(true) {
             return Ok(round.index);
         }
+
+        // A voter has refused or is late. Race the round against openraft, and ask all voters in the next round.
         if let Some(leadership) = &mut *self.inner.confirmer.leadership.lock() {
             leadership.rounds_left = 0;
         }
@@ -120,6 +122,7 @@ impl Group {
             Ok(linearizer) => return Ok(linearizer.read_log_id().index()),
             Err(error) => error,
         };
+
         // A leader without a quorum must stop sending, or followers of older releases would never elect another one.
         *self.inner.confirmer.leadership.lock() = None;
         Err(match error {
@@ -136,11 +139,13 @@ impl Group {
         // Read first, so that any change during this call makes the result outdated.
         let revision = self.inner.log.promises().revision();
         let index_min = self.ask_openraft().await?;
+
         let state = self.inner.raft.with_raft_state(|state| {
             let members = state.membership_state.effective();
             let is_committed = members.log_id() == state.membership_state.committed().log_id();
             (*state.vote_ref(), members.membership().clone(), is_committed)
         });
+
         let me = self.replica().0;
         if let Ok((vote, members, true)) = state.await
             && let [voters] = &members.get_joint_config()[..]
@@ -169,9 +174,11 @@ impl Group {
         let committed = if planted::is(Bug::IndexFromApplied) { self.applied() } else { promises.committed() };
         let mut leadership = self.inner.confirmer.leadership.lock();
         let leadership = leadership.as_mut().filter(|leadership| leadership.revision == promises.revision())?;
+
         let needed = leadership.voters.len().div_ceil(2);
         let asked = if leadership.rounds_left == 0 { leadership.voters.len() } else { needed };
         leadership.rounds_left = leadership.rounds_left.checked_sub(1).unwrap_or(ROUNDS_WITH_SAME_VOTERS_MAX);
+
         Some(Round {
             index: committed.max(leadership.index_min),
             request: leadership.request.clone(),
@@ -187,11 +194,13 @@ impl Group {
         let group = self.shard();
         let from = self.replica();
         let sent = clock.now();
+
         let mut responses = FuturesUnordered::new();
         for &(to, node) in &round.asked {
             let request = Outgoing { group, from, to, kind: Kind::Append, payload: round.request.clone() };
             responses.push(transport.send(node, request).map(move |response| (to, response)));
         }
+
         let mut accepting = Vec::new();
         while accepting.len() < round.needed {
             let Some((voter, response)) = responses.next().await else { return false };
@@ -201,6 +210,8 @@ impl Group {
                 accepting.push(voter);
             }
         }
+
+        // The next rounds go only to the voters that responded first.
         if let Some(leadership) = &mut *leadership.lock() {
             leadership.voters.sort_by_key(|(voter, _)| !accepting.contains(voter));
             leadership.round_trip = clock.now() - sent;

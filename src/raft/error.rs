@@ -22,7 +22,7 @@ pub enum ProposeError {
     /// The proposal is in no log and will never be. Propose it to the leader.
     #[error("this replica does not lead; nothing was proposed")]
     NotLeader {
-        /// The current leader.
+        /// The current leader, if this replica knows it.
         leader: LeaderHint,
     },
     /// This replica appended the proposal to its log and then lost the leadership. The proposal may or may not be
@@ -40,7 +40,7 @@ pub enum ReadError {
     /// Send the read to the leader.
     #[error("this replica does not lead")]
     NotLeader {
-        /// The current leader.
+        /// The current leader, if this replica knows it.
         leader: LeaderHint,
     },
     /// No quorum responded in time.
@@ -57,7 +57,7 @@ pub enum ChangeError {
     /// Send the request to the leader. Nothing has changed.
     #[error("this replica does not lead; no member was changed")]
     NotLeader {
-        /// The current leader.
+        /// The current leader, if this replica knows it.
         leader: LeaderHint,
     },
     /// Another change is in progress, or was made since the caller read the members. This call has changed nothing.
@@ -82,7 +82,7 @@ pub enum TransferError {
     /// Send the request to the leader.
     #[error("this replica does not lead")]
     NotLeader {
-        /// The current leader.
+        /// The current leader, if this replica knows it.
         leader: LeaderHint,
     },
     /// Only a voter can lead.

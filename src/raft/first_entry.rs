@@ -25,9 +25,11 @@ pub fn write_first_entry(
     if StoppedReplica::read(engine, group, None, drop)?.last.is_some() {
         return Ok(());
     }
+
     let members: BTreeMap<u64, NodeId> = members.iter().map(|(replica, &node)| (replica.0, node)).collect();
     let id = LogId::new(LeaderId { term: 0, node_id: replica.0 }, 0);
     let entry = LogEntry { id, payload: Payload::Membership(Membership::from(members)), encoded: None };
+
     let mut batch = Batch::new();
     batch.put(Family::Log, log_keys::entry(group, 0), codec::encode_entry(&entry));
     engine.write(batch)?;

@@ -22,6 +22,7 @@ pub fn check(bytes: &[u8]) {
     same(&bytes, |bytes| codec::decode_vote_request(bytes, Some(Vote::new(1, 1))), codec::encode_vote_request);
     same(&bytes, codec::decode_vote_response, codec::encode_vote_response);
     same(&bytes, codec::decode_transfer, codec::encode_transfer);
+
     entry(&bytes);
     append(&bytes);
     answer(&bytes);
@@ -65,6 +66,7 @@ fn append(bytes: &Bytes) {
     let carries = read.as_ref().is_ok_and(|(request, _)| !request.entries.is_empty());
     assert_eq!(carries_entries(Kind::Append, bytes), carries);
     assert!(!carries_entries(Kind::Vote, bytes));
+
     let Ok((request, held)) = read else { return };
     let facts =
         |request: &AppendRequest| (request.vote, request.prev_log_id, request.leader_commit, request.entries.clone());

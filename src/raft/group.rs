@@ -85,9 +85,11 @@ impl Group {
         if planted::is(Bug::LeaderRestore) {
             log.repeat_term_of(options.replica);
         }
+
         let cutter = machine.cutter();
         let (applier, applied) = Applier::open(options.shard, machine, engine, log.clone())
             .map_err(|error| GroupError::Start(error.to_string()))?;
+
         let Options { shard, replica, timers, .. } = options;
         let behind = Behind::default();
         let confirmer = Confirmer::new(transport.clone(), clock.clone());
@@ -96,11 +98,13 @@ impl Group {
         let raft = Raft::new(options.replica.0, config, network, log.clone(), applier)
             .await
             .map_err(|error| GroupError::Start(error.to_string()))?;
+
         // Wait for openraft's first report, which contains the recovered state. Until then, openraft reports the state
         // of an empty replica.
         let mut report = raft.metrics();
         report.changed().await.map_err(|_| GroupError::Start("openraft stopped immediately".to_owned()))?;
         let status = watch::Sender::new(status_of(&options, &raft.metrics().borrow_watched()));
+
         let inner = Arc::new(Inner {
             options,
             raft,
@@ -124,7 +128,7 @@ impl Group {
         self.inner.options.shard
     }
 
-    /// This replica.
+    /// The id by which the other members address this replica.
     pub fn replica(&self) -> ReplicaId {
         self.inner.options.replica
     }
@@ -198,6 +202,7 @@ impl Group {
         if metrics.running_state.is_err() {
             return false;
         }
+
         match metrics.state {
             ServerState::Leader => {
                 let alone = metrics.membership_config.voter_ids().count() <= 1;
@@ -232,12 +237,14 @@ impl Group {
             let _ = answer.send(Err(format!("a message from {from} for {to} reached {}", self.replica())));
             return;
         }
+
         let empty = self.inner.options.begins_with_snapshot && *self.inner.applied.borrow() == 0;
         if empty && receive::contains_first_entries(kind, &payload) {
             // The leader repeats the request until it has purged the start of its log. Then it sends a snapshot.
             let _ = answer.send(Err(format!("{to} needs a snapshot before its first log entry")));
             return;
         }
+
         receive::dispatch(&self.inner, kind, payload, answer);
     }
 
@@ -253,6 +260,7 @@ impl Group {
         if header.group != self.shard().0 || header.to_replica != self.replica().0 {
             return Err(SnapshotError::Refused("it is for another replica".to_owned()));
         }
+
         let refused = |error: codec::CodecError| SnapshotError::Refused(error.to_string());
         let vote = codec::vote_from_proto(header.vote).map_err(refused)?;
         let mark = header.mark.ok_or_else(|| SnapshotError::Refused("its log position is missing".to_owned()))?;
@@ -260,6 +268,7 @@ impl Group {
         let Some(last) = applied else {
             return Err(SnapshotError::Refused("its log position is empty".to_owned()));
         };
+
         // openraft panics on a snapshot that fails one of the next two checks. No leader sends such a snapshot, but a
         // misdirected or forged message may contain one.
         if last.leader_id > vote.leader_id {
@@ -269,6 +278,8 @@ impl Group {
         if committed.is_some_and(|committed| last > committed && last.index <= committed.index) {
             return Err(SnapshotError::Refused("it contradicts an entry that is committed here".to_owned()));
         }
+
+        // The state machine must check the snapshot now: openraft cannot refuse it later.
         let cutter = self.inner.cutter.clone();
         let summary = header.summary;
         let may = runtime::spawn_blocking(move || cutter.may_install(&summary)).await;
@@ -278,6 +289,7 @@ impl Group {
             Ok(Err(error)) => return Err(SnapshotError::Refused(error.to_string())),
             Err(_) => return Err(SnapshotError::Stopped),
         }
+
         let meta = SnapshotMeta { last_log_id: Some(last), last_membership };
         let snapshot = Snapshot { meta, snapshot: files };
         match self.inner.raft.install_full_snapshot(vote, snapshot).await {
@@ -323,11 +335,13 @@ impl Group {
             // its caller may then delete the replica's data.
             while applied.changed().await.is_ok() {}
         });
+
         if runtime::timeout(STOP_GRACE, &mut ended).await.is_none() {
             // The state machine is probably waiting for a log writer that has stopped. End that wait.
             self.inner.log.close();
             ended.await;
         }
+
         let tasks = std::mem::take(&mut *self.inner.tasks.lock());
         for task in tasks {
             let _ = task.await;
@@ -351,6 +365,7 @@ fn check_log_owner(engine: &dyn Engine, options: &Options) -> Result<(), GroupEr
         return Ok(());
     };
     let record = proto::ReplicaRecord::decode(bytes).map_err(|error| start(&error))?;
+
     if record.tombstone {
         return Err(GroupError::Start(format!(
             "{} of {} was destroyed on this node, and its id must not be used again",
@@ -379,6 +394,7 @@ pub(super) fn status_of(options: &Options, metrics: &Metrics) -> Status {
         let members = if voter_ids.contains(&replica) { &mut voters } else { &mut learners };
         members.insert(ReplicaId(replica), node);
     }
+
     let failure = match &metrics.running_state {
         Ok(()) | Err(Fatal::Stopped) => None,
         Err(fatal) => Some(fatal.to_string()),
@@ -391,6 +407,7 @@ pub(super) fn status_of(options: &Options, metrics: &Metrics) -> Status {
         ServerState::Learner => GroupRole::Learner,
         ServerState::Shutdown => GroupRole::Stopped,
     };
+
     let leader = metrics.current_leader.and_then(|leader| Some((ReplicaId(leader), *membership.get_node(&leader)?)));
     let matched = metrics.replication.iter().flatten();
     Status {

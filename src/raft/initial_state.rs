@@ -33,6 +33,7 @@ impl InitialState {
         if voters.is_empty() {
             return Err(format!("{shard} cannot be created without voters"));
         }
+
         let members: BTreeMap<u64, NodeId> = members.iter().map(|(replica, &node)| (replica.0, node)).collect();
         let membership = Membership::new(vec![voters], members).map_err(|error| error.to_string())?;
         Ok(InitialState { shard, at, membership: StoredMembership::new(Some(at), membership) })

@@ -27,6 +27,8 @@ pub fn spawn(inner: &Arc<Inner>) -> Task<()> {
         let mut server = inner.raft.server_metrics();
         let mut trimming: OptionFuture<BoxFuture<'_, ()>> = None.into();
         let mut idle = true;
+
+        // A trim is one branch of the loop, so a slow trim does not delay the status.
         loop {
             tokio::select! {
                 changed = server.changed() => {
@@ -64,6 +66,7 @@ fn publish(inner: &Inner, server: &ServerMetrics) {
     report.current_leader = server.current_leader;
     report.membership_config = server.membership_config.clone();
     let now = status_of(&inner.options, &report);
+
     inner.status.send_if_modified(|status| {
         if status.is_leader() != now.is_leader() || status.leader != now.leader {
             ::metrics::counter!(metrics::LEADER_CHANGES).increment(1);
@@ -74,6 +77,7 @@ fn publish(inner: &Inner, server: &ServerMetrics) {
                 leader = ?now.leader, "leadership changed"
             );
         }
+
         let changed = *status != now;
         *status = now;
         changed
@@ -95,6 +99,7 @@ pub async fn trim(inner: &Inner, all: bool) {
         let report = metrics.borrow_watched();
         (report.last_applied.map(|id| id.index), held_by_all(&report))
     };
+
     // Followers learn this index with the next append request.
     held.into_iter().for_each(|index| inner.log.note_held(index));
     if let Some(upto) = applied.and_then(|applied| inner.log.purgeable(applied, all)) {
@@ -108,6 +113,7 @@ pub async fn purge(inner: &Inner, upto: u64) {
     if inner.raft.trigger().snapshot().await.is_err() {
         return;
     }
+
     // Wait for a snapshot that covers the entry at `upto`. A snapshot that was already being built may be of an older
     // state.
     let covered = runtime::timeout(SNAPSHOT_TIMEOUT, async {

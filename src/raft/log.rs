@@ -105,11 +105,13 @@ impl LogStore {
             Lookup::Found(bytes) => Ok(Some(bytes)),
             Lookup::Missing | Lookup::NeedsDisk => Ok::<_, storage::Error>(None),
         };
+
         let vote = stored(log_keys::vote(group))?.map(codec::decode_vote).transpose().map_err(corrupt)?;
         let purged = stored(log_keys::purged(group))?.map(codec::decode_log_id).transpose().map_err(corrupt)?;
         let newest = newest_entry(&*engine, group).map_err(|error| storage::Error::corruption(error.to_string()))?;
         // Entries at or before the purged one do not belong to the log any more.
         let last = newest.map(|entry| entry.id).filter(|id| id.index >= after(purged)).or(purged);
+
         let written = writer.written(group);
         let state = State {
             vote,
@@ -133,6 +135,7 @@ impl LogStore {
             promises: Promises::new(vote),
             closed: CancellationToken::new(),
         };
+
         let log = LogStore { shared: Arc::new(shared) };
         log.estimate_sizes().map_err(|error| storage::Error::corruption(error.to_string()))?;
         Ok(log)
@@ -144,15 +147,17 @@ impl LogStore {
         if first >= end {
             return Ok(());
         }
+
         let sample = self.read_stored(end.saturating_sub(SAMPLE_ENTRIES).max(first), end, READ_BYTES_MAX)?;
         let bytes: usize = sample.iter().map(|entry| entry.encoded.as_ref().map_or(0, Bytes::len)).sum();
         let average = (bytes / sample.len().max(1)) as u64;
+
         let mut state = self.shared.state.lock();
         (first..end).for_each(|index| state.sizes.push(index, average));
         Ok(())
     }
 
-    /// What the replica may have told others.
+    /// The vote and the commit index that other replicas or clients may have seen.
     pub fn promises(&self) -> &Promises {
         &self.shared.promises
     }
@@ -198,6 +203,7 @@ impl LogStore {
         let bounds = &self.shared.bounds;
         let mut state = self.shared.state.lock();
         state.notified = false;
+
         let held = state.sizes.purgeable(bounds.held_keep_bytes, applied.min(self.held()));
         let factor = if all { 1 } else { self.shared.factor.load(Ordering::Relaxed) };
         let any = (all || state.sizes.bytes() > bounds.bytes_max.saturating_mul(factor))
@@ -213,6 +219,7 @@ impl LogStore {
             // The written index of an empty log is 0 too, so it does not show whether entry 0 is written.
             return self.barrier().await;
         }
+
         let closed = pin!(self.shared.closed.cancelled());
         match futures::future::select(pin!(self.shared.written.wait(index)), closed).await {
             Either::Left(_) => Ok(()),
@@ -256,6 +263,7 @@ impl LogStore {
 
     /// Reads the existing entries of `[start, end)`, up to about `bytes_max` bytes.
     async fn read(&self, start: u64, end: u64, bytes_max: usize) -> io::Result<Vec<LogEntry>> {
+        // Entries from `boundary` on come from the cache. Take them now, before they can be evicted.
         let (start, end, boundary, cached) = {
             let state = self.shared.state.lock();
             let start = start.max(after(state.purged));
@@ -263,20 +271,24 @@ impl LogStore {
             if start >= end {
                 return Ok(Vec::new());
             }
+
             let boundary = state.cache.first().unwrap_or(end).min(end);
             let cached =
                 if boundary < end { state.cache.read(start.max(boundary), end, bytes_max) } else { Vec::new() };
             (start, end, boundary, cached)
         };
+
         if start >= boundary {
             ::metrics::counter!(metrics::CACHE_READS).increment(1);
             return Ok(cached);
         }
+
         ::metrics::counter!(metrics::DISK_READS).increment(1);
         let log = self.clone();
         let mut entries = runtime::spawn_blocking(move || log.read_stored(start, boundary.min(end), bytes_max))
             .await
             .map_err(io_error)??;
+
         // Add the cached entries only if there is no gap before them. If storage returned nothing, there is no gap: the
         // requested entries were purged since this read began, or the log begins later.
         if entries.last().is_none_or(|last| last.id.index + 1 == boundary) {
@@ -305,6 +317,7 @@ impl LogStore {
         let (from, to) = log_keys::entries_range(self.shared.group, start, end);
         let mut cursor = self.shared.engine.cursor(Family::Log, &from, &to);
         cursor.seek_first();
+
         let mut entries = Vec::<LogEntry>::new();
         let mut bytes = 0;
         while let Some((_, value)) = cursor.entry() {
@@ -319,6 +332,7 @@ impl LogStore {
             entries.push(entry);
             cursor.next();
         }
+
         cursor.status().map_err(io_error)?;
         Ok(entries)
     }
@@ -341,6 +355,7 @@ fn encoded(mut entry: LogEntry) -> (LogEntry, Bytes) {
         let bytes = bytes.clone();
         return (entry, bytes);
     }
+
     let bytes = codec::encode_entry(&entry);
     if let Payload::Normal(command) = &mut entry.payload {
         // The payload is the last field of the message.
@@ -384,6 +399,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
     ) -> impl Stream<Item = Result<LogEntry, io::Error>> + OptionalSend {
         let (start, end) = bounds(&range);
         let log = self.clone();
+
         futures::stream::unfold(Some(start), move |next| {
             let log = log.clone();
             async move {
@@ -449,6 +465,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
                 appended.push((entry.id.index, bytes));
                 state.cache.push(entry);
             }
+
             state.evict_to(CACHE_BYTES_MAX);
             let LogBounds { bytes_max, held_bytes_max, .. } = self.shared.bounds;
             if !state.notified && state.sizes.bytes() > bytes_max.min(held_bytes_max) {
@@ -456,6 +473,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
                 self.shared.full.notify_one();
             }
         }
+
         ::metrics::counter!(metrics::ENTRIES_APPENDED).increment(appended.len() as u64);
         self.submit(
             LogChange::Append(appended),
@@ -471,10 +489,12 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             if from >= after(state.last) {
                 return Ok(());
             }
+
             state.last = last.max(state.purged);
             state.cache.truncate(from);
             state.sizes.truncate(from);
         }
+
         // As soon as this is queued, `written` no longer counts the removed entries.
         self.submit(LogChange::Truncate { from }, None);
         Ok(())
@@ -486,12 +506,14 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             if state.purged >= Some(upto) {
                 return Ok(());
             }
+
             state.purged = Some(upto);
             state.last = state.last.max(Some(upto));
             state.cache.purge(upto.index);
             let empty = state.last == Some(upto);
             state.sizes.purge(upto.index, empty);
         }
+
         self.submit(LogChange::Purge { upto: upto.index, state: codec::encode_log_id(&upto) }, None);
         Ok(())
     }

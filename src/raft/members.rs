@@ -116,6 +116,7 @@ impl Group {
                 | ChangeMembershipError::NodeMetadataChanged(_) => ChangeError::Invalid(error.to_string()),
             },
         };
+
         match self.members().await {
             Ok((now, _)) if now == at => definite,
             // Only the first step can be invalid, so this call has changed nothing. The members differ because of
@@ -136,8 +137,11 @@ impl Group {
         if to == self.replica() {
             return Ok(());
         }
+
+        // The new revision ends the direct confirmations of this leadership.
         self.inner.raft.trigger().transfer_leader(to.0).await.map_err(|_| TransferError::Stopped)?;
         self.inner.log.promises().revise();
+
         let timers = self.inner.options.timers;
         // The target waits up to `election_min` for the last entries. If the target does not campaign by then, another
         // voter does within `election_max`.
@@ -174,12 +178,14 @@ impl Group {
             })
             .await;
         let (vote, last_log, members) = known.map_err(|_| GroupError::Stopped)?;
+
         // `gone` may also be a candidate for which this replica has voted (an uncommitted vote). The candidate may have
         // died before it became leader, or before it announced that.
         let waits_for_it = vote.leader_id.node_id == gone.0 && gone != self.replica();
         if !waits_for_it || !members.voter_ids().any(|voter| voter == self.replica().0) {
             return Ok(false);
         }
+
         self.inner.behind.forget();
         // openraft waits until the log is durable up to this position under the given vote. If the vote is uncommitted,
         // no entry was written under it, so there is no position to wait for. The vote itself is durable, and so are
@@ -218,12 +224,14 @@ impl Group {
         if to == self.replica() {
             return Ok(());
         }
+
         let next = |index: Option<u64>| index.map_or(0, |index| index + 1);
         let matched = replication.get(&to.0).copied().flatten().map(|id| id.index);
         let behind = next(metrics.last_log_index).saturating_sub(next(matched));
         if behind > TRANSFER_LAG_MAX {
             return Err(TransferError::Lagging { behind });
         }
+
         let acknowledged = heartbeat.get(&to.0).copied().flatten();
         let timeout = self.inner.options.timers.election_min;
         match acknowledged {

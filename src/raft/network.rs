@@ -2,7 +2,8 @@
 //!
 //! Append requests to one replica are pipelined. Up to a window of them are in flight, and their responses are
 //! processed in request order, which the transport keeps. openraft sets no deadline for such a stream, so this module
-//! sets a timeout for each response. Otherwise a link that silently loses messages would stop replication forever.
+//! sets a timeout for each response. Otherwise a connection that silently loses messages would stop replication
+//! forever.
 //!
 //! An append request without entries only announces the commit index, and the next request with entries announces it
 //! too. So an empty request waits (`commit_delay`), and is dropped if a request with entries follows. Because of this,
@@ -153,7 +154,7 @@ impl Peer {
     /// Timeout for the response to an append request.
     fn append_timeout(&self) -> Duration {
         match self.traffic {
-            // Longer than any healthy sync of a log, and short enough to detect a broken link.
+            // Longer than any healthy sync of a log, and short enough to detect a broken connection.
             Traffic::Log => 2 * self.network.timers.election_max,
             // openraft sends no other heartbeat meanwhile, so a longer wait would turn one lost message into an election.
             Traffic::Heartbeats => self.network.timers.heartbeat,
@@ -194,6 +195,7 @@ impl NetVote<TypeConfig> for Peer {
     async fn vote(&mut self, request: VoteRequest, option: RPCOption) -> Result<VoteResponse, RpcError> {
         let answer = self.ask(Kind::Vote, codec::encode_vote_request(&request), option.hard_ttl()).await?;
         let answer = codec::decode_vote_response(answer).map_err(bad_answer)?;
+
         if planted::is(Bug::LeaderRestore) && answer.vote.leader_id == request.vote.leader_id {
             return Ok(VoteResponse::new(request.vote, request.last_log_id, true));
         }
@@ -218,6 +220,7 @@ impl NetTransferLeader<TypeConfig> for Peer {
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
         let answer = self.ask(Kind::Transfer, codec::encode_transfer(&request), option.hard_ttl()).await?;
         let answer = codec::decode_vote_response(answer).map_err(bad_answer)?;
+
         Ok(if answer.vote_granted {
             Ok(())
         } else if answer.vote == *request.from_leader() {
@@ -251,6 +254,7 @@ impl NetSnapshot<TypeConfig> for Peer {
             snapshot_id: files.name.clone(),
             summary: files.summary.clone(),
         };
+
         let opened = runtime::spawn_blocking(move || {
             let cut = files.take_cut();
             (files, cut)
@@ -258,6 +262,7 @@ impl NetSnapshot<TypeConfig> for Peer {
         let (files, cut) = opened.await.map_err(|error| unreachable(error.to_string()))?;
         let cut = cut.map_err(|error| unreachable(error.to_string()))?;
         let cut = cut.ok_or_else(|| unreachable("the snapshot has no data to send".to_owned()))?;
+
         tracing::info!(group = %self.network.group, to = %self.to, node = %self.node, "sending a snapshot");
         let sending = pin!(self.network.transport.send_snapshot(self.node, header, cut));
         let result = match futures::future::select(sending, pin!(cancel)).await {
@@ -267,6 +272,8 @@ impl NetSnapshot<TypeConfig> for Peer {
             },
             Either::Right((closed, _)) => return Err(StreamingError::Closed(closed)),
         };
+
+        // Dropping the files deletes their directory, which blocks on the disk.
         let _ = runtime::spawn_blocking(move || drop(files)).await;
         let vote = result.inspect_err(|error| {
             tracing::warn!(group = %self.network.group, to = %self.to, %error, "sending a snapshot failed; the leader will try again");
@@ -343,6 +350,8 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
                 Poll::Pending => break,
             }
         }
+
+        // Send the delayed commit index if it is due, or if no further request can carry it.
         if let Some((_, timer)) = &mut self.commit_notice
             && (self.input.is_none() || timer.poll_unpin(context).is_ready())
             && let Some((request, _)) = self.commit_notice.take()
@@ -366,10 +375,13 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
     fn send(&mut self, request: AppendRequest) {
         let previous = request.prev_log_id;
         let last = codec::last_of(&request);
+
+        // Record the commit index before the follower can see it: direct confirmations rely on that.
         self.peer.network.log.promises().note_committed(request.leader_commit);
         let payload = codec::encode_append(&request, self.peer.network.log.held());
         let bytes = payload.len();
         let answer = self.peer.send(Kind::Append, payload);
+
         self.bytes += bytes;
         self.in_flight.push_back(InFlight { previous, last, bytes, answer });
         if self.deadline.is_none() {
@@ -414,6 +426,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
         if this.ended {
             return Poll::Ready(None);
         }
+
         this.fill(context);
         let Some(oldest) = this.in_flight.front_mut() else {
             return if this.input.is_none() { Poll::Ready(None) } else { Poll::Pending };
@@ -428,6 +441,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
             }
             return Poll::Pending;
         };
+
         let InFlight { previous, last, bytes, .. } =
             this.in_flight.pop_front().expect("the queue was just found not to be empty");
         this.bytes -= bytes;
@@ -435,13 +449,14 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
         let answer = answer.unwrap_or(Err(TransportError::Closed)).map_err(rpc_error);
         let appended =
             answer.and_then(|payload| codec::decode_append_response(payload, previous, last).map_err(bad_answer));
+
         // If the follower did not accept the whole request, the requests sent after it cannot succeed either.
         if !matches!(&appended, Ok(Ok(matched)) if *matched == last) {
             this.end();
         }
 
-        // The follower has accepted the entry before this request, so it has processed the two out of order. A node does
-        // that with requests that wait for the start of their replica. openraft would conclude that an entry is lost.
+        // A conflict after a match means that the follower has processed two requests out of order, which can happen
+        // while its replica starts. Report a network error, or openraft would conclude that an entry is lost.
         if this.has_matched && matches!(appended, Ok(Err(AppendError::Conflict { .. }))) {
             let cause = NetworkError::from_string("the follower received the requests out of order");
             return Poll::Ready(Some(Err(RPCError::Network(cause))));

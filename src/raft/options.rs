@@ -87,7 +87,7 @@ pub struct Options {
     pub replica: ReplicaId,
     /// The node of this replica.
     pub node: NodeId,
-    /// The timers.
+    /// Heartbeat interval and election timeouts, equal on all replicas of the group.
     pub timers: Timers,
     /// When to trim the log, and how much of it to keep.
     pub log: LogBounds,
@@ -138,6 +138,7 @@ impl Options {
             enable_leader_restore: Some(planted::is(Bug::LeaderRestore)),
             ..Config::default()
         };
+
         let config =
             config.validate().map_err(|error| GroupError::Start(format!("the timers are invalid: {error}")))?;
         Ok(Arc::new(config))

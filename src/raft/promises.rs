@@ -1,4 +1,4 @@
-//! What a replica may have told others: its vote, and a commit index. [`confirm`](super::confirm) reads both without
+//! The vote and the commit index that a replica may have sent to others. [`confirm`](super::confirm) reads both without
 //! waiting for openraft's core.
 //!
 //! Each value changes here *before* another replica or a client can learn of the change. The log reports a vote before

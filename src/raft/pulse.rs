@@ -59,11 +59,13 @@ pub fn spawn(inner: &Arc<Inner>, clock: &Clock) -> Task<()> {
         let beat = inner.options.timers.heartbeat;
         let mut silent_beats = SILENT_BEATS_MAX;
         let mut next = clock.now() + until_slot(beat, random_u64() % SLOTS, clock.wall_ms());
+
         loop {
             let stopped = status.wait_for(|status| status.part == GroupRole::Stopped);
             if runtime::timeout_at(next, stopped).await.is_some() {
                 return;
             }
+
             // Advance by whole intervals, so that the groups of a slot stay together. Beats that were missed are
             // skipped.
             while next <= clock.now() {

@@ -31,6 +31,7 @@ pub fn dispatch(inner: &Inner, kind: Kind, payload: Bytes, answer: oneshot::Send
         let _ = answer.send(Ok(codec::encode_append_response(&Ok(None), None)));
         return;
     }
+
     let handler = match handler(inner, kind, payload) {
         Ok(handler) => handler,
         Err(error) => {
@@ -38,6 +39,7 @@ pub fn dispatch(inner: &Inner, kind: Kind, payload: Bytes, answer: oneshot::Send
             return;
         }
     };
+
     // Without `unconstrained`, tokio's cooperative scheduling could make this poll return before the message is queued.
     let mut handler = tokio::task::unconstrained(handler);
     match handler.poll_unpin(&mut Context::from_waker(futures::task::noop_waker_ref())) {

@@ -77,12 +77,14 @@ impl StoppedReplica {
             Lookup::Found(bytes) => Ok(Some(bytes)),
             Lookup::Missing | Lookup::NeedsDisk => Ok::<_, storage::Error>(None),
         };
+
         let vote = stored(log_keys::vote(group))?.map(codec::decode_vote).transpose().map_err(corrupt)?;
         let purged = stored(log_keys::purged(group))?.map(codec::decode_log_id).transpose().map_err(corrupt)?;
         let (applied, mut membership) = match mark.filter(|mark| !mark.is_empty()) {
             Some(mark) => codec::decode_mark(mark).map_err(corrupt)?,
             None => (None, StoredMembership::default()),
         };
+
         let mut last = purged;
         let from = applied.max(purged).map_or(0, |id| id.index + 1);
         let first = purged.map_or(0, |id| id.index + 1);
@@ -92,6 +94,7 @@ impl StoppedReplica {
         if let Some((_, value)) = cursor.entry() {
             last = Some(codec::decode_entry(Bytes::copy_from_slice(value)).map_err(corrupt)?.id);
         }
+
         // The mark contains the members at the applied position. Later entries may change them.
         cursor.seek(&log_keys::entry(group, from));
         while let Some((_, value)) = cursor.entry() {
@@ -109,6 +112,7 @@ impl StoppedReplica {
             cursor.next();
         }
         cursor.status()?;
+
         let membership = membership.membership();
         let replicas = |config: &BTreeSet<u64>| config.iter().copied().map(ReplicaId).collect::<BTreeSet<_>>();
         Ok(StoppedReplica {
@@ -139,6 +143,8 @@ impl StoppedReplica {
     /// must store the new id in the replica's record (`ReplicaRecord`).
     pub fn take_over(&self, group: ShardId, new_id: ReplicaId, node: NodeId, payloads: Vec<Bytes>, batch: &mut Batch) {
         let last = self.last.expect("only a replica that holds something can continue a group");
+
+        // The new entries must follow the applied position without a gap, so finish the interrupted trim.
         if self.ahead_of_log {
             let applied = self.applied.expect("a state ahead of the log has an applied position");
             let leader = LeaderId { term: applied.term, node_id: applied.leader.0 };
@@ -146,11 +152,13 @@ impl StoppedReplica {
             batch.delete_range(Family::Log, start, end);
             batch.put(Family::Raft, log_keys::purged(group), codec::encode_log_id(&LogId::new(leader, applied.index)));
         }
+
         let term = self.voted_in.max(last.term) + 1;
         let leader = LeaderId { term, node_id: new_id.0 };
         let voters = BTreeSet::from([new_id.0]);
         let members =
             Membership::new(vec![voters], BTreeMap::from([(new_id.0, node)])).expect("one voter is a valid membership");
+
         let payloads = payloads.into_iter().map(|payload| Payload::Normal(Command(payload)));
         for (at, payload) in (last.index + 1..).zip([Payload::Membership(members)].into_iter().chain(payloads)) {
             let entry = LogEntry { id: LogId::new(leader, at), payload, encoded: None };

@@ -41,7 +41,7 @@ impl Kind {
 /// A frame to another replica of the group.
 #[derive(Clone, Debug)]
 pub struct Outgoing {
-    /// The group.
+    /// The shard whose Raft group both replicas belong to.
     pub group: ShardId,
     /// The sending replica.
     pub from: ReplicaId,
@@ -49,7 +49,7 @@ pub struct Outgoing {
     pub to: ReplicaId,
     /// Type of the message.
     pub kind: Kind,
-    /// The message.
+    /// The message as protobuf. `kind` determines its type.
     pub payload: Bytes,
 }
 

@@ -32,7 +32,7 @@ openraft::declare_raft_types!(
 pub type LeaderId = leader_id_adv::LeaderId<u64, u64>;
 /// Term, leader and index of a log entry.
 pub type LogId = alias::LogIdOf<TypeConfig>;
-/// A vote.
+/// The candidate that a replica has voted for. It is *committed* once a majority has granted it.
 pub type Vote = alias::VoteOf<TypeConfig>;
 /// Voters and learners.
 pub type Membership = openraft::Membership<u64, NodeId>;
@@ -50,11 +50,11 @@ pub type Metrics = openraft::RaftMetrics<TypeConfig>;
 pub type ServerMetrics = openraft::metrics::RaftServerMetrics<TypeConfig>;
 /// A snapshot with its data.
 pub type Snapshot = openraft::Snapshot<LeaderId, Membership, SnapshotFiles>;
-/// An append request.
+/// A leader's entries and commit index for one follower. A heartbeat has no entries.
 pub type AppendRequest = openraft::raft::AppendEntriesRequest<TypeConfig>;
 /// Response to an append request: the log id up to which the logs match, or the reason for the refusal.
 pub type AppendResponse = openraft::raft::AppendResult<TypeConfig>;
-/// A vote request.
+/// A candidate's request for a vote or a pre-vote, with the end of its log.
 pub type VoteRequest = openraft::raft::VoteRequest<TypeConfig>;
 /// Response to a vote request.
 pub type VoteResponse = openraft::raft::VoteResponse<TypeConfig>;
