@@ -78,6 +78,7 @@ fn number(text: &str, decimal: Decimal) -> Result<Option<Cow<'_, str>>, Unclear>
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return Ok(is_whole(text).then_some(Cow::Borrowed(text)));
     }
+
     let read = |mark| Reading::of(text, mark);
     let found = match decimal {
         Decimal::Known(Mark::Point) => read('.'),
@@ -112,6 +113,7 @@ impl<'a> Reading<'a> {
         if !fraction.is_none_or(is_fraction) || (!exponent.is_empty() && whole.len() != 1) {
             return None;
         }
+
         let plain = ungroup(whole)?;
         let grouped = plain.len() != whole.len();
         // Phone numbers and codes can contain spaces, too. So digits with spaces between them are a number only if they
@@ -119,12 +121,14 @@ impl<'a> Reading<'a> {
         if grouped && fraction.is_none() && !whole.contains(['.', ',']) {
             return None;
         }
+
         let number: Cow<'a, str> = match fraction {
             None if exponent.is_empty() => Some(format!("{sign}{plain}")).filter(|number| is_whole(number))?.into(),
             _ if !grouped && mark == '.' => Cow::Borrowed(text),
             None => format!("{sign}{plain}{exponent}").into(),
             Some(fraction) => format!("{sign}{plain}.{fraction}{exponent}").into(),
         };
+
         ((fraction.is_none() && exponent.is_empty()) || comes_back(&number))
             .then_some(Reading { number, only_grouped: grouped && fraction.is_none() })
     }
@@ -146,10 +150,12 @@ fn ungroup(whole: &str) -> Option<Cow<'_, str>> {
         None => return (is_digits(whole) && (whole.len() == 1 || !whole.starts_with('0'))).then_some(whole.into()),
         Some(at) => whole[at..].chars().next()?,
     };
+
     // The thousands separators are point, comma, spaces (non-breaking ones in France) and apostrophes (Switzerland).
     if !matches!(mark, '.' | ',' | ' ' | '\u{a0}' | '\u{202f}' | '\'' | '\u{2019}') {
         return None;
     }
+
     let groups: Vec<&str> = whole.split(mark).collect();
     let fits = (1..=3).contains(&groups[0].len()) && !groups[0].starts_with('0');
     let fits = fits && groups.iter().all(|group| is_digits(group)) && groups[1..].iter().all(|group| group.len() == 3);
@@ -170,6 +176,7 @@ fn comes_back(number: &str) -> bool {
         let digits: String = digits.map(char::from).collect();
         digits.trim_start_matches('0').trim_end_matches('0').to_owned()
     };
+
     let Some(double) = number.parse::<f64>().ok().filter(|double| double.is_finite()) else { return false };
     let digits = significant(number);
     (digits.is_empty() || double != 0.0)

@@ -59,6 +59,7 @@ impl Encoding {
             let number = ["cp", "ibm", "oem", "dos"].iter().find_map(|prefix| name.strip_prefix(prefix));
             DECODING_TABLE_CP_MAP.get(&number?.trim_start_matches('-').parse::<u16>().ok()?).map(Encoding::Oem)
         };
+
         standard.map(Encoding::Standard).or_else(oem).ok_or_else(|| {
             format!(
                 "'{name}' is not a known encoding: common ones are utf-8, utf-16le, windows-1252 (Excel in Western Europe \
@@ -99,10 +100,13 @@ impl Text {
         } else {
             Box::new(raw)
         };
+
+        // Check the type after the decompression, because a gzipped file can also contain a workbook.
         let (head, rest) = begin(plain).map_err(|error| format!("line 1: {}", describe_error(&error)))?;
         if let Some((_, what)) = NO_TEXT.iter().find(|(magic, _)| head.starts_with(magic)) {
             return Err(format!("the file is {what}"));
         }
+
         let marked = encoding_rs::Encoding::for_bom(&head).map(|(marked, _)| marked);
         // UTF-16 without a byte-order mark is recognised if it starts with Latin text, because every other byte is then
         // zero.
@@ -111,6 +115,7 @@ impl Text {
             [0, 1..=255, 0, 1..=255] => UTF_16BE,
             _ => UTF_8,
         };
+
         let (decode, misfit) = match (marked, encoding) {
             (Some(marked), _) => (Decode::Standard(marked.new_decoder_with_bom_removal()), Some(DAMAGED)),
             (None, Some(Encoding::Standard(named))) => {
@@ -163,6 +168,7 @@ impl Text {
                 self.decode_more();
             }
         }
+
         match &self.trouble {
             Some(trouble) if self.at == self.buffer.len() => Err(trouble.clone()),
             _ => Ok(&self.buffer[self.at..]),
@@ -185,6 +191,7 @@ impl Text {
                 return;
             }
         };
+
         let last = encoded.is_empty();
         let begin = self.buffer.len();
         let (taken, fits) = match &mut self.decode {
@@ -205,6 +212,7 @@ impl Text {
             }
         };
         self.source.consume(taken);
+
         self.beyond_ascii |= !self.buffer[begin..].is_ascii();
         if !fits {
             self.ended = true;

@@ -61,6 +61,7 @@ fn row(document: &[u8], shape: &Shape, line: u64, tables: &mut Vec<String>) -> R
             describe_error(json, &error)
         )
     })?;
+
     let row = match &shape.key {
         None => exported(&fields, line, tables),
         Some(template) => template.key(|name| key_field(&fields, name, line)).map(|key| {
@@ -77,6 +78,7 @@ fn key_field<'a>(fields: &Fields<'a>, name: &str, line: u64) -> Result<Cow<'a, s
         if name == LINE_FIELD {
             return Ok(line.to_string().into());
         }
+
         let mut names = fields.keys().map(String::as_str).collect::<Vec<_>>().join(", ");
         if names.is_empty() {
             names.push_str("no fields");
@@ -84,6 +86,7 @@ fn key_field<'a>(fields: &Fields<'a>, name: &str, line: u64) -> Result<Cow<'a, s
         let names = text::show_within(names.as_bytes(), Some(NAMES_WIDTH));
         return Err(format!("the field '{name}' of the key is missing; the document has {names}"));
     };
+
     match value.get().as_bytes().first() {
         Some(b'"') => {
             serde_json::from_str(value.get()).map(Cow::Owned).map_err(|error| describe_error(value.get(), &error))
@@ -126,6 +129,7 @@ fn exported(fields: &Fields<'_>, line: u64, tables: &mut Vec<String>) -> Result<
              keys with --key"
         )),
     };
+
     let mut expires_ms = quoted("expires").map(|time| time::parse_time_ms(&time)).transpose()?;
     if is_change {
         expires_ms = expires_ms.or_else(|| fields.get("expires_ms")?.get().parse().ok());

@@ -36,9 +36,9 @@ pub struct Header {
     pub separator: u8,
     /// Whether every separator is followed by a space.
     pub spaced: bool,
-    /// The columns.
+    /// One entry for each field of a record.
     pub columns: Vec<Column>,
-    /// The decimal mark.
+    /// If the first rows leave it unknown, a later row can still set it.
     pub decimal: Decimal,
     /// Whether the first record is the header.
     pub in_file: bool,
@@ -67,6 +67,8 @@ impl Header {
         {
             return Ok(header);
         }
+
+        // Any other layout needs more rows, although reading them may block on a pipe.
         let head = text.head(|_| false).to_vec();
         if let Some(trouble) = text.trouble().filter(|_| !has_line(&head)) {
             return Err(format!("line {}: {trouble}", lines.line));
@@ -94,6 +96,7 @@ impl Header {
         if let (true, Some(error)) = (layouts.is_empty(), &failure) {
             return Err(error.clone());
         }
+
         let wanted = wanted(shape);
         if wanted.is_empty() {
             // Every separator fits, so the one that gives the most columns comes first.
@@ -106,6 +109,7 @@ impl Header {
         // If no separator gives the required columns, report the first parse error, if there was one: a wrong quote is
         // the likely cause.
         let found = found.map_err(|error| failure.unwrap_or(error))?;
+
         let Found { at, columns, note } = found;
         let (separator, records) = &layouts[at];
         let in_file = shape.columns.is_none();
@@ -114,6 +118,7 @@ impl Header {
             None if *separator == ',' || shape.key.is_none() => Decimal::Separated,
             None => decimal_of(&records[usize::from(in_file)..], &columns, shape)?,
         };
+
         let first = String::from_utf8_lossy(head);
         let first = first.trim_start().lines().next().unwrap_or_default();
         let spaced = first.contains(*separator)
@@ -141,6 +146,7 @@ fn records(head: &[u8], separator: char, lines: Lines) -> Result<Vec<Record>, St
     let mut record = csv::StringRecord::new();
     let mut found = Vec::new();
     let cut_off = head.len() >= HEAD_BYTES;
+
     loop {
         match reader.read_record(&mut record) {
             Ok(true) if record.iter().all(|field| field.trim().is_empty()) => {}
@@ -206,12 +212,14 @@ fn with_header(layouts: &[(char, Vec<Record>)], wanted: &[Vec<String>], shape: &
             }
         }
     }
+
     // No separator gives the required columns. The message shows the header as split by the separator that gives the
     // most fields.
     let fields = |records: &[Record]| records[0].fields.len();
     let (_, records) = layouts.iter().rev().max_by_key(|(_, records)| fields(records)).ok_or("no separator")?;
     let header = &records[0];
     let names: Vec<&str> = header.fields.iter().map(|name| name.trim()).filter(|name| !name.is_empty()).collect();
+
     let below = layouts.iter().flat_map(|(_, records)| records.iter().take(SEARCHED_RECORDS));
     let below =
         below.filter(|record| missing(&record.fields, wanted, same_letters).is_none()).map(|record| record.line).min();
@@ -227,6 +235,7 @@ fn with_header(layouts: &[(char, Vec<Record>)], wanted: &[Vec<String>], shape: &
                 .to_owned()
         }
     };
+
     Err(format!(
         "line {}: the header has no column '{}'; it has {}; {advice}",
         header.line,
@@ -242,6 +251,7 @@ fn with_names(layouts: &[(char, Vec<Record>)], names: &[String], wanted: &[Vec<S
         return Err(format!("--columns does not contain the required column '{name}'"));
     }
     let columns = columns(names, Column::Skipped).map_err(|error| format!("--columns {error}"))?;
+
     let fits =
         |(_, records): &(char, Vec<Record>)| records.first().is_none_or(|record| record.fields.len() == names.len());
     match layouts.iter().position(fits) {
@@ -262,6 +272,7 @@ fn columns(names: &[String], nameless: Column) -> Result<Vec<Column>, String> {
             return Err(format!("has two columns named '{name}', {} and {}", before + 1, at + 1));
         }
     }
+
     let column = |name: &String| if name.is_empty() { nameless.clone() } else { Column::Named(name.clone()) };
     Ok(names.iter().map(column).collect())
 }
@@ -277,6 +288,7 @@ fn follow_letter_case(names: &mut [String], wanted: &[Vec<String>]) -> String {
             None => {}
         }
     }
+
     let names = text::show_within(names.join(", ").as_bytes(), Some(NAMES_WIDTH));
     format!("the letter case of the header differs from the command line; the fields of the documents are {names}")
 }
@@ -295,6 +307,7 @@ fn decimal_of(rows: &[Record], columns: &[Column], shape: &Shape) -> Result<Deci
             }
         }
     }
+
     match seen {
         [Some((_, point_line, point)), Some((_, comma_line, comma))] => Err(format!(
             "line {comma_line}: column '{comma}' has a decimal comma, but column '{point}' has a decimal point on line {point_line}; choose --decimal comma or --decimal point: values with the other mark stay text"

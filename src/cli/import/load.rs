@@ -110,7 +110,9 @@ impl Load<'_> {
         let mut waiting: Option<Row> = None;
         let mut at_end = false;
         let mut shards = HashSet::new();
+
         loop {
+            // Start writes up to the limit. After a failure, only the writes in flight are finished.
             while failure.is_none() && !at_end && in_flight.len() < flight.limit() {
                 let row = match waiting.take() {
                     Some(row) => row,
@@ -137,6 +139,7 @@ impl Load<'_> {
                         }
                     },
                 };
+
                 // A row whose key is already being written must wait, so that the last row in the file wins.
                 if !keys.insert(row.key.clone()) {
                     waiting = Some(row);
@@ -149,6 +152,7 @@ impl Load<'_> {
                     (number, digest, line, key, result)
                 });
             }
+
             let Some((number, digest, line, key, result)) = in_flight.next().await else { break };
             keys.remove(&key);
             let now = self.clock.now();
@@ -168,16 +172,19 @@ impl Load<'_> {
                     failure.get_or_insert_with(|| Stop::from(error).about(format!("{}: line {line}", source.name)));
                 }
             }
+
             if now - saved >= CHECKPOINT_EVERY {
                 saved = now;
                 self.save(&done, from)?;
                 source.bar.set_message(text::count(done.upto, "row"));
             }
         }
+
         let Some(mut stop) = failure else {
             self.check_table().await?;
             return Ok(Loaded::All { rows: number, expired });
         };
+
         if done.upto > 0 {
             self.save(&done, from)?;
             let next = if self.checkpoint.is_some() { "; run the same command again to continue" } else { "" };

@@ -107,9 +107,11 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     if args.dry_run {
         return dry_run(&args.file, shape, global).await;
     }
+
     let again = can_be_read_again(&args.file)?;
     let checkpoint = checkpoint_of(&args, again);
     let stored = checkpoint.as_ref().map(Checkpoint::load::<Stored>).transpose().map_err(Stop::error)?.flatten();
+
     let client = global.connect_for_bulk().await?;
     let descriptor = client.admin().table(&args.table).await?.table;
     let id = descriptor.id;
@@ -139,6 +141,8 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
         checkpoint: checkpoint.as_ref(),
         clock: clock.clone(),
     };
+
+    // The second round, if there is one, starts at the beginning and cannot find changed rows.
     let (rows, expired, findings) = loop {
         let mut source = Source::open(&args.file, shape.clone(), progress(&args.file, again)?)?;
         let loaded = load.run(&mut source, &from).await;
@@ -174,6 +178,7 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
              `trivet order import FILE` reserves them",
         );
     }
+
     if global.json() {
         let seconds = (seconds * 1e3).round() / 1e3;
         say!(
@@ -261,6 +266,7 @@ async fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
     let mut shown = Vec::new();
     let mut keys = SeenKeys::default();
     let mut limits = DryRun::new(global);
+
     while let Some(row) = rows.next() {
         let row = row.map_err(about)?;
         let put = Operation { key: row.key.clone(), action: Action::Put { value: row.value.clone(), ttl_ms: None } };
@@ -273,6 +279,7 @@ async fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
             shown.push(row);
         }
     }
+
     let repeated = Findings { notes: rows.notes(), repeats: keys.repeats() }.report(&shape);
     if global.json() {
         say!("{}", json!({"rows": count, "repeated": repeated, "value_bytes_max": longest}));
@@ -294,6 +301,7 @@ fn progress(file: &Path, sized: bool) -> Ended<ProgressBar> {
     if !sized {
         return Ok(ProgressBar::new_spinner());
     }
+
     let length = std::fs::metadata(file)?.len();
     let bar = ProgressBar::with_draw_target(Some(length), ProgressDrawTarget::stderr());
     let style = ProgressStyle::with_template("{bar:40} {percent:>3} %  {msg}  {elapsed}, {eta} to go");
@@ -317,6 +325,7 @@ impl Source {
         let read_bytes = Arc::new(AtomicU64::new(0));
         let mut rows =
             Rows::open(file, shape, read_bytes.clone()).map_err(|error| Stop::error(format!("{name}: {error}")))?;
+
         let (sender, chunks) = mpsc::channel(CHUNKS_AHEAD);
         let thread = spawn_blocking(move || {
             let mut keys = SeenKeys::default();
@@ -334,6 +343,7 @@ impl Source {
                         break;
                     }
                 }
+
                 let last = chunk.len() < CHUNK_ROWS;
                 if !chunk.is_empty() && sender.blocking_send(chunk).is_err() {
                     return Findings::default();

@@ -95,6 +95,7 @@ impl Records {
                  text is written twice, within quotes"
             )
         };
+
         loop {
             let bytes = self.text.fill().map_err(|error| format!("line {}: {error}", self.lines.line))?;
             if bytes.is_empty() {
@@ -105,6 +106,7 @@ impl Records {
                     return Ok(false);
                 }
             }
+
             let mut taken = 0;
             let mut ended = bytes.is_empty();
             for &byte in bytes {
@@ -117,11 +119,13 @@ impl Records {
                     ended = true;
                     break;
                 }
+
                 if self.record.is_empty() && blanks == 0 {
                     self.record_line = self.lines.line;
                 }
                 let before = self.lines.line;
                 self.lines.pass(byte);
+
                 if place == FieldState::Quoted {
                     if byte == b'"' {
                         place = FieldState::Closed;
@@ -131,6 +135,8 @@ impl Records {
                     self.record.push(byte);
                     continue;
                 }
+
+                // Spaces at the edges of a field are only counted. The next byte shows whether they belong to its text.
                 match byte {
                     b' ' if self.separator != b' ' && matches!(place, FieldState::Begin | FieldState::Closed) => {
                         blanks += 1;
@@ -164,6 +170,7 @@ impl Records {
                 self.record.push(byte);
             }
             self.text.consume(taken);
+
             if ended {
                 if place == FieldState::Begin && !self.spaced {
                     self.record.resize(self.record.len() + blanks, b' ');
@@ -187,6 +194,7 @@ impl Read for Records {
             self.record.clear();
             return Ok(0);
         }
+
         let length = buffer.len().min(self.record.len() - self.taken);
         buffer[..length].copy_from_slice(&self.record[self.taken..self.taken + length]);
         self.taken += length;
@@ -204,9 +212,11 @@ pub fn pass_line(text: &mut Text, lines: &mut Lines) -> Result<bool, String> {
         if taken == 0 {
             return Ok(any);
         }
+
         any = true;
         bytes[..taken].iter().for_each(|&byte| lines.pass(byte));
         text.consume(taken);
+
         if end.is_some() {
             if lines.after_return && text.head(|head| !head.is_empty()).first() == Some(&b'\n') {
                 lines.pass(b'\n');

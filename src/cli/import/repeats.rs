@@ -14,7 +14,7 @@ pub struct SeenKeys(io::Result<Sorter>);
 /// The rows that repeat a key.
 #[derive(Debug, Default)]
 pub struct Repeats {
-    /// Their number.
+    /// The number of such rows. The first row with each key does not count.
     pub rows: u64,
     /// Names the first one, such as "'a' on lines 2 and 7".
     pub example: String,

@@ -83,9 +83,9 @@ impl Shape {
 pub struct Row {
     /// The line on which the row starts, counted from 1.
     pub line: u64,
-    /// Key to write.
+    /// Made from the template of `--key`, or taken from an export.
     pub key: Bytes,
-    /// Value to write.
+    /// A JSON document, or any bytes from an export.
     pub value: Bytes,
     /// When the row expires, in milliseconds since 1970.
     pub expires_ms: Option<u64>,
@@ -119,6 +119,7 @@ impl Rows {
                 return Err(format!("--skip-lines {} skips the whole file", shape.skip_lines));
             }
         }
+
         let format = shape.format.unwrap_or_else(|| {
             let head = text.head(|head| !head.trim_ascii_start().is_empty());
             match head.trim_ascii_start().first() {
@@ -127,6 +128,7 @@ impl Rows {
                 _ => Format::Csv,
             }
         });
+
         let source = match format {
             Format::Csv => Source::Table(Box::new(Table::open(text, &shape, lines)?)),
             Format::Jsonl => Source::Documents(Box::new(Documents::new(text, lines, shape.wrapper))),
@@ -140,6 +142,7 @@ impl Rows {
         if self.ended {
             return None;
         }
+
         let next = match &mut self.source {
             Source::Table(table) => table.next(&self.shape),
             Source::Documents(documents) => documents.next(&self.shape),

@@ -16,17 +16,17 @@ const RUNS_OF_LEVEL_MAX: usize = 32;
 /// A row. Entries with the same key are sorted by their lines.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Entry {
-    /// The sort key.
+    /// Compared byte by byte.
     pub key: Box<[u8]>,
-    /// The line of the file.
+    /// The line on which the row starts, counted from 1.
     pub line: u64,
-    /// The content.
+    /// Empty if the caller only looks for repeated keys.
     pub value: Box<[u8]>,
 }
 
 type Run = Box<dyn Iterator<Item = io::Result<Entry>> + Send>;
 
-/// Collects entries.
+/// Collects entries, and returns them in order.
 pub struct Sorter {
     entries: Vec<Entry>,
     bytes: usize,
@@ -41,7 +41,7 @@ impl Sorter {
         Sorter { entries: Vec::new(), bytes: 0, bytes_max, levels: Vec::new() }
     }
 
-    /// Adds an entry.
+    /// Adds an entry. Writes a run if the entries in memory exceed their limit.
     pub fn add(&mut self, entry: Entry) -> io::Result<()> {
         self.bytes += size_of::<Entry>() + entry.key.len() + entry.value.len();
         self.entries.push(entry);
@@ -86,6 +86,7 @@ fn merge(mut runs: Vec<Run>) -> io::Result<impl Iterator<Item = io::Result<Entry
     for (index, run) in runs.iter_mut().enumerate() {
         heads.extend(run.next().transpose()?.map(|entry| Reverse((entry, index))));
     }
+
     Ok(std::iter::from_fn(move || {
         let Reverse((entry, index)) = heads.pop()?;
         match runs[index].next() {

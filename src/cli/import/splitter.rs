@@ -69,6 +69,7 @@ impl JsonSplitter {
                     None => Ok(None),
                 };
             }
+
             let mut taken = 0;
             let mut is_found = false;
             for &byte in bytes {
@@ -123,6 +124,7 @@ impl JsonSplitter {
             if bytes.is_empty() {
                 return Ok(true);
             }
+
             let mut taken = 0;
             let mut ended = false;
             for &byte in bytes {
@@ -139,6 +141,7 @@ impl JsonSplitter {
                     escaped = byte == b'\\' && !escaped;
                     continue;
                 }
+
                 match byte {
                     b'"' => quoted = true,
                     b'{' | b'[' => depth += 1,
@@ -152,6 +155,7 @@ impl JsonSplitter {
                     break;
                 }
             }
+
             self.document.extend_from_slice(&bytes[..taken]);
             self.text.consume(taken);
             if ended || self.document.len() > self.bytes_max {

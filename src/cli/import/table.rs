@@ -44,6 +44,7 @@ impl Table {
             pass_line(&mut text, &mut lines)?;
         }
         let header = Header::read(&mut text, shape, shape.separator.or(named), lines)?;
+
         let tallies = header.columns.iter().map(|column| {
             let name = if let Column::Named(name) = column { name.clone() } else { String::new() };
             Tally {
@@ -54,6 +55,7 @@ impl Table {
             }
         });
         let tallies = tallies.collect();
+
         let mut reader = reader(Records::new(text, header.separator, header.spaced, lines));
         let mut record = csv::StringRecord::new();
         // The header is the first record that is not blank.
@@ -93,6 +95,7 @@ impl Table {
                 columns.len()
             ));
         }
+
         let has_value = |(column, field): (&Column, &str)| *column == Column::Nameless && !field.trim().is_empty();
         let nameless = columns.iter().zip(&self.record).position(has_value);
         if let Some(at) = nameless {
@@ -102,6 +105,7 @@ impl Table {
                 at + 1
             ));
         }
+
         match &shape.key {
             Some(template) => {
                 let (document, keys) = self.document(line, |name| template.fields().any(|field| field == name))?;
@@ -135,12 +139,15 @@ impl Table {
                     )
                 })?
             };
+
+            // The first number that shows a decimal mark decides for the rest of the file.
             if self.header.decimal == Decimal::Unknown
                 && let Some(mark) = matches!(cell, Cell::Number(_)).then(|| shown_mark(plain)).flatten()
             {
                 self.header.decimal = Decimal::Known(mark);
             }
             tally.add(&cell, line);
+
             if document.len() > 1 {
                 document.push(',');
             }
@@ -152,6 +159,7 @@ impl Table {
                 Cell::Number(number) => document.push_str(number),
                 Cell::Text(text) => document.push_str(&serde_json::Value::from(*text).to_string()),
             }
+
             if in_key(&tally.name) {
                 let value = match cell {
                     Cell::Null => String::new(),
@@ -162,6 +170,7 @@ impl Table {
                 keys.push((&*tally.name, value));
             }
         }
+
         document.push('}');
         Ok((document, keys))
     }
@@ -177,6 +186,7 @@ impl Table {
             Some(text) => Ok(Bytes::copy_from_slice(text::unguarded(text).as_bytes())),
             None => text::unhex(field(&format!("{name}_hex")).unwrap_or_default()),
         };
+
         let expires = field("expires").filter(|time| !time.is_empty());
         let expires_ms = expires.map(|time| time::parse_time_ms(&text::unguarded(time))).transpose()?;
         Ok(Row { line, key: bytes("key")?, value: bytes("value")?, expires_ms })
@@ -197,6 +207,7 @@ impl Table {
                 tally.name
             )
         }));
+
         if mixed.len() > MIXED_NAMED_MAX {
             notes.push(format!(
                 "text is also mixed with numbers or booleans in another {}",

@@ -75,6 +75,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let debit = args.debit.unwrap_or_default();
     let jobs = args.jobs.iter().map(job).collect();
     let checkout = Checkout { order, fields, debit, pay_within: args.pay_within, jobs };
+
     let result = super::connect(global).await?.checkout(&checkout).await;
     let Answer { header, body } = super::with_request(result, &checkout.order.request_id)?;
     let (cause, details) = match body {
@@ -90,6 +91,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             (format!("the balance is too low: {debit} wanted, {balance} left"), json!({"low_balance": available}))
         }
     };
+
     if global.json() {
         say!("{details}");
     }
@@ -121,6 +123,7 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
         if args.once && handled.is_empty() {
             return Ok(exit);
         }
+
         for (order_id, expired) in handled {
             let shown = text::show(order_id.as_bytes());
             let (result, said) = match expired {

@@ -113,6 +113,7 @@ impl Create {
         if !self.item_fields.is_empty() && self.item_fields.len() != self.items.len() {
             return Err(Stop::usage("give --item-fields once for each --item; write {} for an item without fields"));
         }
+
         let mut fields = self.fields.into_fields()?;
         for (index, of_item) in self.item_fields.into_iter().enumerate() {
             fields = fields.with_item(index, of_item);
@@ -289,6 +290,7 @@ async fn setup(args: Setup, global: &Global) -> Ended {
         archived_stats: args.archived_stats,
     };
     let made = schema::set_up(&global.connect().await?, &params).await?;
+
     if global.json() {
         say!("{}", render::set_up_json(&made));
     } else {
@@ -347,6 +349,7 @@ async fn transition(args: Transition, global: &Global) -> Ended {
     let step = Move { to: args.to, who, note, request_id: id.clone() };
     let params = TransitionParams { order_id: args.order, step, if_version };
     let answer = with_request(connect(global).await?.transition(&params).await, &id)?;
+
     if global.json() {
         say!("{}", render::moved_json(&answer)?);
     } else {
@@ -371,6 +374,7 @@ async fn archive(args: Archive, global: &Global) -> Ended {
         if left == 0 {
             break;
         }
+
         params.limit = u32::try_from(left).unwrap_or(ARCHIVE_LIMIT_MAX).min(ARCHIVE_LIMIT_MAX);
         let done = orders.archive(&params).await.map_err(|error| {
             // The orders archived before the error stay archived, so the message says how many there are.
@@ -381,6 +385,7 @@ async fn archive(args: Archive, global: &Global) -> Ended {
                 stop.about(format!("after archiving {} orders", all.order_ids.len()))
             }
         })?;
+
         let done = done.body;
         all.examined += done.examined;
         all.order_ids.extend(done.order_ids);
@@ -388,11 +393,13 @@ async fn archive(args: Archive, global: &Global) -> Ended {
         all.changed += done.changed;
         all.unreadable += done.unreadable;
         all.page_token = done.page_token;
+
         params.page_token.clone_from(&all.page_token);
         if params.page_token.is_none() {
             break;
         }
     }
+
     if global.json() {
         say!("{}", render::archived_json(&all, args.dry_run));
     } else {

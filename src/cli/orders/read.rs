@@ -161,6 +161,7 @@ pub async fn list(args: List, global: &Global) -> Ended {
         level: args.freshness.level,
         ..ListParams::default()
     };
+
     let mut shown = 0;
     let mut unreadable = 0;
     loop {
@@ -171,6 +172,7 @@ pub async fn list(args: List, global: &Global) -> Ended {
         } else {
             say_text!("{}", render::listed(&answer, shown == 0));
         }
+
         shown += answer.body.orders.len() as u64;
         unreadable += answer.body.unreadable;
         params.page_token.clone_from(&answer.body.page_token);
@@ -185,6 +187,7 @@ pub async fn list(args: List, global: &Global) -> Ended {
             break;
         }
     }
+
     if unreadable > 0 {
         eprintln!(
             "skipped {} with missing or invalid fields: `trivet scan {ORDERS_BY_USER} --tag USER` shows the rows; \
@@ -205,6 +208,7 @@ pub async fn stats(args: Stats, global: &Global) -> Ended {
     } else {
         connect_for_view(global, &args.freshness, &[USER_STATS]).await?.totals(user, level).await?
     };
+
     if global.json() {
         say!("{}", render::stats_json(&answer));
     } else {

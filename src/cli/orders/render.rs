@@ -156,6 +156,7 @@ pub fn order(answer: &Answer<Found>) -> String {
         let name = if index == 0 { "items" } else { "" };
         row(name, format!("{} x {}{price}{own}", item.quantity, shown(&item.product_id)));
     }
+
     row("key", shown(&order.business_key));
     if !fields.is_empty() {
         row("fields", shown(&fields.to_string()));
@@ -275,6 +276,7 @@ pub fn archived(done: &Archived, dry_run: bool) -> String {
         true => format!("would archive {orders} of {examined} examined (--dry-run; nothing done)\n"),
         false => format!("archived {orders} of {examined} examined\n"),
     };
+
     let mut note = |count: u32, what: &str| {
         if count > 0 {
             said.push_str(&format!("  {count} {what}\n"));
@@ -300,6 +302,7 @@ pub fn product_json(answer: &Answer<Product>) -> Ended<String> {
         version: String,
         header: Value,
     }
+
     let product = &answer.body;
     let raw = |part: &Option<String>| -> Ended<Option<Box<RawValue>>> {
         part.clone().map(RawValue::from_string).transpose().map_err(|error| Stop::error(error.to_string()))

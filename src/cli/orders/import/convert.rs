@@ -19,7 +19,7 @@ const LINES_APART_MAX_MS: u64 = 3_600_000;
 
 /// Converts the records of one file.
 pub struct Converter {
-    /// The options.
+    /// Where each field gets its value.
     pub mapping: Mapping,
     is_csv: bool,
     /// CSV columns whose ids stay as they are written.
@@ -159,6 +159,7 @@ impl Converter {
         let mut stored = Object::default();
         stored.add_text("product_id", &self.required(item.part, "product_id", |value| self.id(value))?.0);
         stored.add("quantity", item.quantity.0.abs());
+
         if let Some((price, value)) = item.price {
             let is_discount = price.sign() == -price_sign;
             if !is_discount {
@@ -300,6 +301,7 @@ impl Converter {
             if self.mapping.omitted.contains(column) || origins.any(|origin| origin.column.as_ref() == Some(column)) {
                 continue;
             }
+
             let mut name = column.clone();
             while part.origins.contains_key(&name)
                 || object.has(&name)
@@ -338,6 +340,7 @@ impl Converter {
         let mut values = self.values(part, field).into_iter();
         let Some(first) = values.next() else { return Ok(None) };
         let agreed = read(first)?;
+
         for other in values.filter(|other| other.json != first.json) {
             if read(other)? != agreed {
                 let remedy = match field {

@@ -96,6 +96,8 @@ impl Mapping {
                 taken.push(column);
             }
         }
+
+        // A field without an option reads the column of its own name, unless that column is taken or omitted.
         for field in ORDER_FIELDS.into_iter().chain(ITEM_FIELDS) {
             let origin = mapping.origin(field);
             if !origin.is_mapped && !taken.iter().any(|column| column == field) {
@@ -107,6 +109,7 @@ impl Mapping {
             let status = Status::parse(&name).map_err(|error| format!("--status {word}={name}: {}", error.message))?;
             mapping.statuses.insert(status_word(&word), status);
         }
+
         for (field, value) in pairs("--default", &default)? {
             let json = match (&*field, &*value) {
                 ("order_id" | "business_key", _) => return Err(format!("each order needs its own {field}: use --map")),
@@ -140,6 +143,7 @@ impl Mapping {
                 shape.optional_text.extend(origin.column.clone());
             }
         }
+
         // A misspelled name would store the column that was to be left out.
         shape.mapped.extend_from_slice(&self.omitted);
         shape.optional_text.extend(self.omitted.iter().filter(|column| !self.uses(column)).cloned());

@@ -106,6 +106,8 @@ impl Group {
         if self.bytes < GROUP_BYTES_MAX {
             return;
         }
+
+        // Go backwards, so that a removal does not shift the remaining indexes.
         let mut limits = DryRun::new(global);
         for index in (0..self.orders.len()).rev() {
             let id = &self.orders[index].order().order_id;
@@ -140,10 +142,12 @@ impl Reader {
                     }
                     Err(why) => group.rejections.push(why),
                 }
+
                 let count = group.orders.len() + group.rejections.len();
                 let is_full = count >= IMPORT_DOCUMENTS_MAX || group.bytes >= GROUP_BYTES_MAX;
                 !is_full || sender.blocking_send(std::mem::take(&mut group)).is_ok()
             })?;
+
             // The receiver is gone only if the import has failed.
             let _ = sender.blocking_send(group);
             Ok(notes)
@@ -182,6 +186,7 @@ pub async fn run(args: Import, global: &Global) -> Ended {
             let stop = Stop::from(error);
             Stop { message: format!("{}; run the same command again to import the rest", stop.message), ..stop }
         })?;
+
         group.rejections.iter().for_each(|why| report.reject(why));
         for ((line, checked), outcome) in group.lines.into_iter().zip(&group.orders).zip(outcomes) {
             report.add(line, checked.order(), outcome);
@@ -212,6 +217,7 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
     let mut business_keys = SeenKeys::default();
     let mut samples = Vec::new();
     let mut items = 0;
+
     while let Some(mut group) = reader.groups.recv().await {
         group.reject_too_large(global).await;
         group.rejections.iter().for_each(|why| report.reject(why));
@@ -235,6 +241,7 @@ async fn dry_run(args: &Import, global: &Global) -> Ended {
             eprintln!("warning: an import would leave out {orders} with a repeated {field}, first {}", repeats.example);
         }
     }
+
     if global.json() {
         say!("{}", json!({"orders": report.written, "items": items, "rejected": report.rejected}));
     } else {

@@ -78,6 +78,7 @@ impl Exact {
             Some(Rounding::HalfEven) if twice_rest == HUNDREDTH => hundredths % 2 == 1,
             _ => twice_rest >= HUNDREDTH,
         };
+
         let amount = u64::try_from(hundredths + i128::from(rounds_up)).ok().and_then(Amount::of_hundredths);
         amount.ok_or_else(|| "is too large for an amount: check the column".to_owned())
     }

@@ -28,7 +28,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// An empty report.
+    /// `shows_all` removes the limit on the number of orders that are shown.
     pub fn new(shows_all: bool) -> Report {
         let progress = if std::io::stderr().is_terminal() { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         let shown_max = if shows_all { u64::MAX } else { SHOWN_MAX };
@@ -42,6 +42,7 @@ impl Report {
             Imported::Present => self.present += 1,
             Imported::Rejected(why) => self.reject(&format!("line {line}: {why}")),
         }
+
         if !outcome.differences.is_empty() {
             self.different += 1;
             let fields = text::show(outcome.differences.join(", ").as_bytes()).to_string();
@@ -82,6 +83,7 @@ impl Report {
             eprintln!("note: only the first {SHOWN_MAX} orders are shown; --all-errors shows all");
         }
         notes.iter().for_each(|note| eprintln!("note: {note}"));
+
         if self.ancient > 0 {
             eprintln!(
                 "warning: created_ms or updated_ms lies before 1980 in {}: check that they are milliseconds since 1970 \

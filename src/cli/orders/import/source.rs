@@ -108,6 +108,7 @@ impl Source {
         {
             return Ok(valid);
         }
+
         let mut record = Record::parse(&row.value, row.line)?;
         if record.fields.len() == 1
             && let Some(wrapped) = record.fields.get("order").copied()
