@@ -26,7 +26,7 @@ pub const VALUE_WIDTH: usize = 100;
 /// Printed with an answer that `--or-older` has allowed.
 const OLDER: &str = "trivet: the cluster cannot answer at the read level; this answer may be older";
 
-/// Tells the reader of several pages how old they are. It writes to the standard error, because rows have no header.
+/// Reports how old the pages of a scan are. It writes to the standard error, because rows have no header.
 #[derive(Default)]
 pub struct PageAges {
     is_degraded: bool,
@@ -127,15 +127,18 @@ pub async fn get(args: Get, global: &Global) -> Ended {
             Answer { header, body: Refreshed::Unchanged } => return unchanged(&key, known, header, global),
         },
     };
+
     if global.json() {
         say!("{}", render::get_json(&key, &answer));
     } else if answer.header.degraded {
         eprintln!("{OLDER}");
     }
+
     let Some(found) = &answer.body else {
         let message = if global.json() { String::new() } else { missing(&table, &key).await };
         return Err(Stop { exit: Exit::NotFound, message });
     };
+
     if args.raw {
         io::stdout().write_all(&found.value)?;
     } else if !global.json() {
@@ -203,6 +206,7 @@ pub async fn put(args: Put, global: &Global) -> Ended {
         (Some(value), None) => text::argument(value, args.hex).map_err(Stop::usage)?,
         (None, None) => return Err(Stop::usage("a value is missing")),
     };
+
     let ttl_ms = args.ttl.map(|ttl| ttl.as_millis() as u64);
     write(&args.table, Operation { key, action: Action::Put { value, ttl_ms } }, "version", global).await
 }
@@ -239,6 +243,7 @@ async fn del_all(table: &Table, prefix: Bytes, global: &Global) -> Ended {
         let keys = stream::iter(page.body.rows).map(|row| table.delete(row.key));
         deleted += keys.buffer_unordered(DELETIONS_MAX).try_fold(0, async |count, _| Ok(count + 1)).await?;
     }
+
     if global.json() {
         say!("{}", serde_json::json!({"deleted": deleted}));
     } else {
@@ -306,9 +311,11 @@ pub async fn cas(args: Cas, global: &Global) -> Ended {
         Some(value) => Action::Put { value: text::argument(value, args.hex).map_err(Stop::usage)?, ttl_ms },
         None => Action::Delete,
     };
+
     let condition = Condition { key: key.clone(), test: test.clone() };
     let write = Batch { request: None, conditions: vec![condition], operations: vec![Operation { key, action }] };
     let answer = global.connect().await?.table(&*args.table).batch(write).await?;
+
     match &answer.body.observed {
         Some(observed) if !global.json() => {
             say!("not swapped: {}", difference(&test, observed.current.as_ref()));
@@ -321,6 +328,7 @@ pub async fn cas(args: Cas, global: &Global) -> Ended {
 /// Says how a key differs from what `cas` has expected.
 fn difference(test: &Test, current: Option<&Versioned>) -> String {
     let Some(current) = current else { return "the key does not exist".to_owned() };
+
     let shown = |value: &[u8]| text::show_within(value, Some(VALUE_WIDTH));
     let value = shown(&current.value);
     let version = current.timestamp;
@@ -369,6 +377,7 @@ pub async fn incr(args: Incr, global: &Global) -> Ended {
     if answer.body.applied || global.json() {
         return show(&answer, "", global);
     }
+
     let current = answer.body.observed.as_ref().and_then(|observed| observed.current.as_ref());
     let held = current.map_or("absent".to_owned(), |current| text::show(&current.value));
     let beyond = match (args.min, args.max) {

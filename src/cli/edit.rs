@@ -72,6 +72,7 @@ pub(crate) fn parse_path(path: &str) -> Result<String, String> {
     let has_brackets = bracketed.any(|(index, _)| is_digits(index) || is_negative(index));
     // An escaped dot does not end a step.
     let has_negative = path.replace(r"\\", "_").replace(r"\.", "_").split('.').any(is_negative);
+
     if has_brackets || has_negative {
         let advice = "a list index follows a dot and counts from 0, such as items.0; for a field that has this name, \
                       use a JSON line of `trivet batch`";
@@ -95,6 +96,7 @@ fn checked(path: &str, edit: FieldEdit) -> Result<FieldChange, String> {
     if path.ends_with(['+', '-', ':']) {
         return Err("expected only = after the field, such as --add stock=-1".to_owned());
     }
+
     let change = FieldChange { path: parse_path(path.trim())?, edit };
     document::check_change(&change).map_err(|error| error.message)?;
     Ok(change)
@@ -104,6 +106,7 @@ fn parse_comparison(text: &str) -> Result<FieldTest, String> {
     let (path, rest) = text.split_at(text.find(['=', '!', '<', '>']).unwrap_or(text.len()));
     let found = OPERATORS.iter().find_map(|&(operator, comparison)| Some((comparison, rest.strip_prefix(operator)?)));
     let (comparison, operand) = found.ok_or("expected a field, an operator and a JSON value, such as 'stock>=2'")?;
+
     let test = FieldTest { path: parse_path(path.trim())?, comparison, operand: operand.trim().to_owned().into() };
     document::check_test(&test).map_err(|error| error.message)?;
     Ok(test)
@@ -116,6 +119,7 @@ fn describe(test: &Test) -> String {
         Test::Version(version) => return format!("version {version}"),
         _ => return "a condition".to_owned(),
     };
+
     let path = text::show(field.path.as_bytes());
     match OPERATORS.iter().find(|(_, comparison)| *comparison == field.comparison) {
         Some((operator, _)) => format!("{path} {operator} {}", text::show(&field.operand)),
@@ -129,6 +133,7 @@ pub async fn patch(args: Patch, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
     let removals = args.remove.into_iter().map(|path| FieldChange { path, edit: FieldEdit::Remove });
     let changes = removals.chain(args.set).chain(args.add).collect();
+
     let mut fields = args.comparisons;
     for (paths, comparison) in [(args.if_present, Comparison::Present), (args.if_absent, Comparison::Absent)] {
         fields.extend(paths.into_iter().map(|path| FieldTest { path, comparison, operand: Default::default() }));
@@ -136,10 +141,12 @@ pub async fn patch(args: Patch, global: &Global) -> Ended {
     let fields = fields.into_iter().map(|field| Test::Field(Box::new(field)));
     // With this condition, an absent key is an outcome. Otherwise it has the same error as a value that is no document.
     let tests: Vec<Test> = fields.chain(args.expect_version.map(Test::Version)).chain([Test::Present]).collect();
+
     let answer = global.connect().await?.table(&*args.table).patch(key, changes, tests.clone()).await?;
     let Some(observed) = answer.body.observed.as_ref().filter(|_| !global.json()) else {
         return show(&answer, "patched, version", global);
     };
+
     match (&observed.current, tests.get(observed.condition as usize)) {
         (Some(current), Some(test)) => {
             let value = text::show_within(&current.value, Some(VALUE_WIDTH));
@@ -197,6 +204,7 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
         say!("not applied: the key does not exist");
         return Ok(Exit::NotFound);
     }
+
     let said = match args.ttl.0 {
         Some(ttl) => format!("expires in {}, version", time::show_duration_ms(ttl.as_millis() as u64)),
         None => "never expires, version".to_owned(),

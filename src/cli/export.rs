@@ -105,6 +105,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     if layout.format == Format::Jsonl && (args.hex || !args.fields.is_empty()) {
         return Err(Stop::usage("--fields and --hex only work with --format csv"));
     }
+
     let bounds = args.prefix.as_ref().map_or(ScanBounds::All, |prefix| ScanBounds::Prefix(prefix.clone().into()));
     let level = args.as_of.map_or(ReadLevel::Linearizable, ReadLevel::AsOf);
     let client = global.connect_for_bulk().await?;
@@ -124,10 +125,12 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         }
     };
     bar.finish_and_clear();
+
     if unsaid > 0 {
         let rows = text::count(unsaid, "row");
         eprintln!("note: the time to live of {rows} is not in the output; export with --format jsonl to include it");
     }
+
     let rows = sink.rows;
     sink.finish()?;
     if let Some(file) = &args.file {
@@ -148,6 +151,8 @@ async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut Sink, bar: 
     let mut unsaid = 0;
     loop {
         let (rows, next) = reader.page(sink.cursor.take()).await?;
+
+        // Rows with a time to live need the column `expires`. After the header, only a file can start again to get it.
         let ending = rows.iter().filter(|row| row.expires_ms.is_some()).count() as u64;
         if ending > 0 && !sink.expires && layout.format == Format::Csv {
             if layout.fields.is_empty() && headless {
@@ -158,6 +163,7 @@ async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut Sink, bar: 
                 unsaid += ending;
             }
         }
+
         let mut text = Vec::new();
         if headless && !rows.is_empty() {
             text = layout.header(sink.expires)?;
@@ -177,6 +183,7 @@ async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut Sink, bar: 
         }
         sink.cursor = Some(cursor);
     }
+
     if headless {
         sink.write(&layout.header(sink.expires)?)?;
     }
@@ -212,6 +219,7 @@ impl Layout {
             into.push(b'\n');
             return Ok(());
         }
+
         let value = row.value.as_deref().unwrap_or_default();
         let plain = |bytes: &[u8]| -> Ended<String> {
             if self.hex {
@@ -224,6 +232,7 @@ impl Layout {
                 ))
             })
         };
+
         let mut cells = vec![plain(&row.key)?];
         if self.fields.is_empty() {
             cells.push(plain(value)?);
@@ -238,6 +247,7 @@ impl Layout {
         if expires {
             cells.push(row.expires_ms.map(time::show_time_ms).unwrap_or_default());
         }
+
         let cells: Vec<_> = cells.iter().map(|cell| text::guarded(cell)).collect();
         csv_line(cells.iter().map(|cell| &**cell), into)
     }
@@ -247,6 +257,7 @@ impl Layout {
         let document: &RawValue = serde_json::from_slice(value)?;
         let fields: BTreeMap<String, &RawValue> =
             if document.get().starts_with('{') { serde_json::from_str(document.get())? } else { BTreeMap::new() };
+
         let cell = |field: &String| match field_at(&fields, field).map(RawValue::get) {
             None | Some("null") => Ok(String::new()),
             Some(text) if text.starts_with('"') => serde_json::from_str(text),
@@ -291,6 +302,7 @@ impl Sink {
         let Some(path) = &args.file else {
             return Ok(Sink { out: Out::Standard, checkpoint: None, rows: 0, cursor: None, expires: false });
         };
+
         let mut name = path.file_name().unwrap_or_default().to_owned();
         name.push(format!(".{}.export", args.table));
         let fingerprint = format!("export {} {layout:?} {:?} {:?}", args.table, args.prefix, args.as_of);
@@ -298,6 +310,7 @@ impl Sink {
         if args.force {
             checkpoint.remove().map_err(Stop::error)?;
         }
+
         let resumed = checkpoint.load::<Position>().map_err(Stop::error)?;
         let expires = resumed.as_ref().is_some_and(|position| position.expires);
         let (file, rows, cursor) = match resumed {
@@ -309,6 +322,7 @@ impl Sink {
             }
             None => (create(path, args.force)?, 0, None),
         };
+
         let file = BufWriter::new(file);
         let gzipped = path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("gz"));
         let out = if gzipped { Out::Gzip(GzEncoder::new(file, Compression::default())) } else { Out::Plain(file) };
@@ -348,6 +362,8 @@ impl Sink {
                 out.get_mut().get_mut()
             }
         };
+
+        // The rows must be on disk before a checkpoint counts them.
         file.sync_data()?;
         let position = Position {
             file_bytes: file.metadata()?.len(),
@@ -374,6 +390,8 @@ impl Sink {
                 file.get_ref().sync_data()?;
             }
         }
+
+        // Remove the checkpoint last, so that a crash before the sync can still be resumed.
         match self.checkpoint {
             Some(checkpoint) => checkpoint.remove().map_err(Stop::error),
             None => Ok(()),
@@ -389,6 +407,7 @@ fn create(path: &Path, force: bool) -> Ended<File> {
     } else {
         options.create_new(true)
     };
+
     options.open(path).map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => {
             Stop::error(format!("{} already exists; --force overwrites it", path.display()))
@@ -408,6 +427,7 @@ fn reopen(path: &Path, length: u64) -> Ended<File> {
             path.display()
         )));
     }
+
     file.set_len(length).map_err(fail)?;
     Ok(file)
 }

@@ -90,6 +90,7 @@ async fn hold(args: Run, global: &Global) -> Ended {
             end => break end?,
         }
     };
+
     match end {
         End::Exited(0) => Ok(Exit::Ok),
         End::Exited(code) => std::process::exit(code),
@@ -113,6 +114,7 @@ async fn try_to_hold(args: &Run, until: Instant, global: &Global) -> Ended<End> 
             return Err(Stop { exit: Exit::NotFound, message: format!("{}; --wait waits for it", describe(&lease)) });
         }
     };
+
     leases.hold_with_expiry(&lease, args.lease, |expiry| execute(&args.command, lease.token, expiry)).await?
 }
 
@@ -130,6 +132,7 @@ async fn execute(line: &[String], token: u64, expiry: Expiry) -> Ended<End> {
     let started =
         Supervised::start(line, expiry, |command| command.env("TRIVET_LEASE_TOKEN", token.to_string()).stdin(input));
     let mut command = started.await.map_err(Stop::error)?;
+
     loop {
         let event = tokio::select! {
             event = command.next() => event,

@@ -32,6 +32,7 @@ pub async fn list(sort: SortBy, global: &Global) -> Ended {
     let mut details: HashMap<_, _> = admin.tables().await?.into_iter().map(|table| (table.table.id, table)).collect();
     let loads = admin.table_loads().await?;
     eprint!("{}", render::missing_nodes(&loads.missing));
+
     let mut list: Vec<_> =
         loads.tables.into_iter().filter_map(|load| Some((details.remove(&load.id)?, load))).collect();
     let key = |load: &TableLoad| match sort {
@@ -44,6 +45,7 @@ pub async fn list(sort: SortBy, global: &Global) -> Ended {
         SortBy::Requests => (Some(requests(load)), None),
     };
     list.sort_by(|(_, one), (_, two)| key(two).cmp(&key(one)).then_with(|| one.name.cmp(&two.name)));
+
     if global.json() {
         let row = |(details, load): &(TableDetails, TableLoad)| {
             let mut row = render::table_json(details);

@@ -83,6 +83,7 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
     if let Some(limit) = args.limit {
         scan = scan.limit(limit);
     }
+
     let width = (!args.full && io::stdout().is_terminal()).then_some(VALUE_WIDTH);
     let mut count = 0;
     let mut ages = PageAges::default();
@@ -100,6 +101,7 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
             output::stream(&table(&rows, is_first, width))?;
         }
     }
+
     if args.count && global.json() {
         say!("{}", serde_json::json!({"count": count}));
     } else if args.count {
@@ -107,6 +109,8 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
     } else if let Some(cursor) = scan.cursor() {
         eprintln!("there may be more rows; continue with --page {}", text::hex(cursor));
     }
+
+    // Explain an empty result by its most likely cause.
     if count == 0 && scan.cursor().is_none() {
         if !args.filtering.tests.is_empty() {
             if !args.count && !global.json() {
@@ -154,6 +158,7 @@ fn row_json(row: &ViewRow, next_page: Option<&Bytes>) -> String {
     if let Some(element) = row.key.element {
         object.insert("element".to_owned(), element.into());
     }
+
     object.insert("version".to_owned(), row.timestamp.to_string().into());
     text::insert(&mut object, "value", &row.value);
     object.extend(next_page.map(|cursor| ("next_page".to_owned(), text::hex(cursor).into())));

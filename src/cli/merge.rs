@@ -45,6 +45,7 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
     let left = ShardId(args.left);
     let right = ShardId(args.right);
     let mut shard = client.admin().merge_shards(left, right, args.dry_run).await?;
+
     let mut done = false;
     if let Some(timeout) = args.wait {
         let clock = Clock::system();
@@ -67,6 +68,7 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
             sleep(WAIT_STEP).await;
         }
     }
+
     let table = table_of(client, &shard.table).await?;
     if global.json() {
         let shard = render::shard_json(table.as_ref(), &shard);

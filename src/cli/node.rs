@@ -106,12 +106,14 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             let Some(timeout) = args.wait else {
                 return want(&client, args.id, "draining", args.dry_run, global).await;
             };
+
             rights::require_monitor(&client).await?;
             if global.json() {
                 client.admin().set_node_state(NodeId(args.id), "draining", false).await?;
             } else {
                 want(&client, args.id, "draining", false, global).await?;
             }
+
             let empty = until_empty(&client, args.id, timeout, global).await;
             if global.json() {
                 // With JSON output, print one document only: the final state.
@@ -143,6 +145,7 @@ async fn want(client: &Client, id: u64, state: &str, dry_run: bool, global: &Glo
         say!("{}", serde_json::json!({"node": id, "standing": state, "dry_run": dry_run, "balance": report}));
         return Ok(Exit::Ok);
     }
+
     let would = if dry_run { "would be" } else { "is" };
     say!("node {id} {would} {state}");
     for step in &report.steps {
@@ -209,6 +212,7 @@ async fn decommission(client: &Client, args: &Decommission, global: &Global) -> 
             return Ok(Exit::Unavailable);
         }
     }
+
     client.admin().decommission(node, args.dry_run).await?;
     if global.json() {
         say!("{}", serde_json::json!({"node": args.id, "dry_run": args.dry_run, "left": !args.dry_run}));

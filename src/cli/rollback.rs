@@ -80,11 +80,13 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         (None, None, None) if args.all => ScanBounds::All,
         (None, None, None) => return Err(Stop::usage("name a key, or give --tag, --prefix or --all")),
     };
+
     let table = global.connect_for_bulk().await?.table(&*args.table);
     let rollback = table.plan_rollback(bounds, args.to).await?;
     if args.dry_run {
         return preview(rollback, global).await;
     }
+
     let report = rollback.apply().await.map_err(|error| {
         let stop = Stop::from(error);
         let advice = "some keys may be rolled back already: remove the cause, and run the same command again";
@@ -107,9 +109,11 @@ async fn one_key(table: &Table, key: Bytes, args: &Args, global: &Global) -> End
         }
         return Ok(exit);
     }
+
     let now = table.get(key.clone()).await?;
     let Answer { header, body } = past.get(key.clone()).await?;
     let Difference { then, expired, .. } = Difference::new(key.clone(), None, body, Clock::system().wall_ms());
+
     if global.json() {
         let then = render::get_json(&key, &Answer { header, body: then });
         say!("{}", json!({"now": render::get_json(&key, &now), "would_become": then, "expired": expired}));
@@ -133,6 +137,7 @@ async fn preview(mut rollback: Rollback, global: &Global) -> Ended {
         let line = if global.json() { difference_json(difference).to_string() } else { difference_line(&difference) };
         output::stream(&(line + "\n"))?;
     }
+
     if !global.json() {
         let restored = text::count(restored, "key");
         let deleted = text::count(deleted, "key");
@@ -180,6 +185,7 @@ fn show(report: &RollbackReport, global: &Global) -> Ended {
     } else {
         say!("{}", if conflicts == 0 { "nothing changed: no key differs" } else { "nothing changed" });
     }
+
     if conflicts == 0 {
         return Ok(Exit::Ok);
     }

@@ -144,6 +144,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
     };
     let create = matches!(&verb, Verb::On(On { switched, .. }) | Verb::Off(Off { switched }) if switched.create);
+
     let change = match verb {
         Verb::List(List {}) => {
             let rules = global.connect().await?.admin().rules().await?;
@@ -162,6 +163,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Off(Off { switched }) => switches(&switched, false, None),
         Verb::Drop(Drop { names }) => RulesChange { drop: names, ..RulesChange::default() },
     };
+
     let dry_run = change.dry_run;
     let applies_file = change.switches.is_empty() && change.drop.is_empty();
     let client = global.connect().await?;
@@ -169,6 +171,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         true => Vec::new(),
         false => notes(&change.switches, &client.admin().rules().await?, create, Clock::system().wall_ms())?,
     };
+
     if dry_run && applies_file && !global.json() {
         eprintln!("watching the calls of the next ten seconds");
     }
@@ -176,6 +179,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         true => client.admin().preview_rules(change).await.map(|preview| (preview.report, preview.after))?,
         false => (client.admin().apply_rules(change).await?, None),
     };
+
     if applies_file {
         notes.extend(unwatched(&client, after.as_ref().unwrap_or(&report.rules)).await);
     }
@@ -183,6 +187,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     for note in notes {
         eprintln!("{note}");
     }
+
     let now_ms = Clock::system().wall_ms();
     match (global.json(), dry_run) {
         (json, true) if !applies_file => {
@@ -208,6 +213,7 @@ async fn check(asked: Check, global: &Global) -> Ended {
     let client = global.connect().await?;
     let check = types::Check { action: action.clone(), address, key: key.unwrap_or_default(), cost, dry_run };
     let answer = client.check(check).await?;
+
     if !answer.known {
         let rules = client.admin().rules().await?.rules;
         let similar = rules.values().flat_map(|rule| &rule.matches.action).find(|known| is_mistyped(&action, known));
@@ -215,6 +221,7 @@ async fn check(asked: Check, global: &Global) -> Ended {
             similar.map_or("`trivet rule list` shows the rules".to_owned(), |known| format!("did you mean {known}?"));
         return Err(Stop { exit: Exit::NotFound, message: format!("no rule names the action {action}: {advice}") });
     }
+
     if global.json() {
         say!("{}", render::allowance_json(&answer));
     } else {
@@ -284,6 +291,7 @@ fn is_within(one: &[u8], other: &[u8], edits: usize) -> bool {
     if one.is_empty() || other.is_empty() || edits == 0 {
         return one.len().max(other.len()) <= edits;
     }
+
     let is_swap = matches!((one, other), ([a, b, ..], [c, d, ..]) if (a, b) == (d, c));
     let mut skips = [(1, 0), (0, 1), (1, 1)].into_iter().chain(is_swap.then_some((2, 2)));
     skips.any(|(here, there)| is_within(&one[here..], &other[there..], edits - 1))

@@ -158,6 +158,7 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
     if let Some(limit) = args.limit {
         scan = scan.limit(limit);
     }
+
     let mut count = 0;
     let mut ages = PageAges::default();
     while let Some(page) = scan.next_page().await? {
@@ -167,6 +168,7 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
             printer.print(&page.body.rows)?;
         }
     }
+
     if args.count {
         if global.json() {
             say!("{}", serde_json::json!({"count": count}));
@@ -212,6 +214,7 @@ pub async fn history(args: History, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
     let table = global.connect().await?.table(&*args.table);
     let mut printer = Printer::new(global, args.full, render::history_table);
+
     let mut left = args.limit.unwrap_or(u64::MAX);
     let mut before = args.before;
     let mut found = false;
@@ -226,6 +229,7 @@ pub async fn history(args: History, global: &Global) -> Ended {
             _ => break,
         };
     }
+
     if found {
         return Ok(Exit::Ok);
     }

@@ -81,11 +81,13 @@ async fn list(prefix: &str, global: &Global) -> Ended {
     if settings.is_empty() && !prefix.is_empty() {
         return Err(Stop::usage(format!("no setting begins with `{prefix}`; `trivet cluster settings` lists them")));
     }
+
     if global.json() {
         let settings: Vec<Value> = settings.iter().map(setting_json).collect();
         say!("{}", json!({"settings": settings, "silent_nodes": silent_nodes, "stale": stale}));
         return Ok(Exit::Ok);
     }
+
     let mut table = Table::new(&["key", "effective", "cluster", "configured"]);
     for Setting { key, value, nodes } in settings {
         let effective = by_node(&nodes, |one| &one.effective);
@@ -93,6 +95,7 @@ async fn list(prefix: &str, global: &Global) -> Ended {
         table.row(vec![key, effective, value.unwrap_or_else(|| "-".to_owned()), configured]);
     }
     say_text!("{}", table.render());
+
     if !silent_nodes.is_empty() {
         say!("no values from {}: check `trivet cluster status`", named(&silent_nodes));
     }
@@ -131,6 +134,7 @@ async fn change(change: &SettingsChange, global: &Global) -> Ended {
         say!("{}", json!({"changes": changes, "pending_nodes": outcome.pending_nodes, "dry_run": change.dry_run}));
         return Ok(Exit::Ok);
     }
+
     for ChangedSetting { key, before, after } in &outcome.changes {
         let [old, new] = [before, after].map(|value| value.as_deref().unwrap_or("not set"));
         say!("{key}: {}", if before == after { format!("{new} (unchanged)") } else { format!("{old} -> {new}") });

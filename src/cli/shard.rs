@@ -171,9 +171,11 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                     args.id
                 )));
             }
+
             if !args.dry_run {
                 client.admin().transfer_leader(shard, to).await?;
             }
+
             if global.json() {
                 let from = before.leader.map(|node| node.0);
                 say!("{}", serde_json::json!({"shard": args.id, "from": from, "to": args.to, "dry_run": args.dry_run}));
@@ -194,6 +196,7 @@ async fn split(args: &Split, client: &Client, global: &Global) -> Ended {
         (None, None) => SplitPoint::Middle,
     };
     let SplitReport { left, right } = client.admin().split_shard(ShardId(args.id), at, args.dry_run).await?;
+
     let table = table_of(client, &left.table).await?;
     if global.json() {
         let part = |shard| render::shard_json(table.as_ref(), shard);
@@ -217,6 +220,7 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
     let from = NodeId(args.from);
     let to = NodeId(args.to);
     let mut shard = client.admin().move_shard(id, from, to, args.dry_run).await?;
+
     let mut settled = false;
     if let Some(timeout) = args.wait {
         let clock = Clock::system();
@@ -235,6 +239,7 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
             sleep(WAIT_STEP).await;
         }
     }
+
     let table = table_of(client, &shard.table).await?;
     if global.json() {
         let shard = render::shard_json(table.as_ref(), &shard);
@@ -269,6 +274,7 @@ async fn checksum(args: &Checksum, client: &Client, global: &Global) -> Ended {
             std::iter::once(ShardId::SYSTEM).chain(shards.filter(|id| *id != ShardId::SYSTEM)).collect()
         }
     };
+
     let mut exit = Exit::Ok;
     for id in ids {
         let report = client.admin().checksum(id).await?;
@@ -277,6 +283,7 @@ async fn checksum(args: &Checksum, client: &Client, global: &Global) -> Ended {
         } else {
             say_text!("{}", render::checksum(&report));
         }
+
         // A replica that did not answer is not a mismatch, but it is not proven equal either.
         let contents: Vec<_> = report.replicas.iter().filter_map(|replica| replica.content.as_ref().ok()).collect();
         let differ = contents.windows(2).any(|pair| pair[0] != pair[1]);

@@ -78,6 +78,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let mut slow = global.connect().await?.admin().within(global.deadline).slow_report(&filter).await?;
     eprint!("{}", render::missing_nodes(&slow.missing));
     slow.groups.truncate(filter.limit as usize);
+
     match (global.json(), grouped) {
         (true, true) => global.say_rows(slow.groups.iter().map(render::slow_group_json).collect())?,
         (true, false) => global.say_rows(slow.calls.iter().map(render::slow_call_json).collect())?,

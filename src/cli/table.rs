@@ -190,6 +190,7 @@ impl Create {
             let partitioning = Partitioning::Range { group_delimiter: self.group_delimiter.clone() };
             NewTable { partitioning, ..NewTable::range(&self.name, points) }
         };
+
         Ok(NewTable {
             replication: self.replication,
             read_replicas: self.read_replicas.unwrap_or(0),
@@ -254,6 +255,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                 let text = format!("this permanently deletes all rows of {}; add --yes to confirm", args.name);
                 return Err(Stop::usage(text));
             }
+
             let details = global.connect().await?.admin().truncate_table(&args.name, args.dry_run).await?;
             if global.json() {
                 say!("{}", render::table_json(&details));
@@ -275,11 +277,13 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                     format!("this permanently deletes table {} with its {shards}; add --yes to confirm", args.name);
                 return Err(Stop::usage(text));
             }
+
             if args.accept_loss {
                 client.admin().drop_table_accepting_loss(&args.name, args.dry_run).await?;
             } else {
                 client.admin().drop_table(&args.name, args.dry_run).await?;
             }
+
             if global.json() {
                 say!(
                     "{}",
@@ -313,8 +317,10 @@ async fn rename(change: TableChange, global: &Global) -> Ended<()> {
     let views = client.admin().views().await?;
     let derived = views.iter().filter(|view| view.sources.contains(&old));
     let derived: Vec<&str> = derived.map(|view| view.table.table.name.as_str()).collect();
+
     let new = change.new_name.clone().unwrap_or_default();
     alter(&client, change, None, global).await?;
+
     // The rename has succeeded, even if the caller may not list the rules or the cluster's release has none.
     let mut rules = client.admin().rules().await.map(|set| set.rules).unwrap_or_default();
     rules.retain(|_, rule| rule.matches.covers_table(&old) && !rule.matches.covers_table(&new));
@@ -322,6 +328,7 @@ async fn rename(change: TableChange, global: &Global) -> Ended<()> {
         let names = Vec::from_iter(rules.into_keys()).join(", ");
         eprintln!("note: these rules match the name {old}, and stop applying to the renamed table: {names}");
     }
+
     if !derived.is_empty() {
         eprintln!(
             "note: these views stay with the renamed table, and ignore any new table {old}: {}",

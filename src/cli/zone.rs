@@ -117,15 +117,18 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Serve(Serve { site, options }) => (ZoneChange::Serve { site: site.into(), drill: None }, options),
         Verb::Prefer(Prefer { name, none, options }) => (ZoneChange::Prefer { zone: name.filter(|_| !none) }, options),
     };
+
     let dry_run = options.dry_run;
     let mut report = admin.change_zones(&change, dry_run).await?;
     let changed = report.changed;
     if !global.json() {
         say!("{}", headline(&change, &report, dry_run));
     }
+
     if !dry_run {
         report = until_moved(&admin.within(global.deadline), &change, report, options.wait).await;
     }
+
     let moving = report.moving();
     if global.json() {
         let zones = zones_json(&report);
@@ -139,6 +142,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     } else {
         say_text!("{}{}", table(&report), risk(&report));
     }
+
     if dry_run || moving == 0 {
         return Ok(Exit::Ok);
     }
@@ -166,6 +170,7 @@ fn is_informed(next: &ZoneReport, last: &ZoneReport, change: &ZoneChange) -> boo
     let is_out = |report: &ZoneReport, site: &Site| {
         report.evacuations.iter().any(|one| one.site == *site && one.is_active(next.now_ms))
     };
+
     let knows = match change {
         ZoneChange::Evacuate { site, .. } | ZoneChange::Serve { site, .. } => is_out(next, site) == is_out(last, site),
         ZoneChange::Prefer { zone } => next.preferred == *zone,
@@ -178,6 +183,7 @@ fn list(report: &ZoneReport, global: &Global) -> Ended {
         global.say_rows(zones_json(report))?;
         return Ok(Exit::Ok);
     }
+
     say_text!("{}", table(report));
     for evacuation in &report.evacuations {
         let by = if evacuation.drill.is_some() { " by a drill" } else { "" };
@@ -213,6 +219,7 @@ fn risk(report: &ZoneReport) -> String {
     if report.at_risk.is_empty() {
         return "no shard needs the evacuated nodes for its quorum\n".to_owned();
     }
+
     let named: Vec<String> = report.at_risk.iter().take(NAMED_MAX).map(|shard| shard.0.to_string()).collect();
     let shards = count(report.at_risk.len(), "shard");
     let more = if report.at_risk.len() > NAMED_MAX { ", …" } else { "" };
@@ -225,6 +232,7 @@ fn zones(report: &ZoneReport) -> impl Iterator<Item = (&str, &'static str, Vec<&
     for node in &report.nodes {
         zones.entry(&node.zone).or_default().push(node);
     }
+
     zones.into_iter().map(|(name, nodes)| {
         let state = match nodes.iter().filter(|node| node.evacuated).count() {
             all if all == nodes.len() => "evacuated",

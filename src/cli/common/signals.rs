@@ -24,6 +24,7 @@ impl Signals {
     pub fn catch_also(others: &[Signal]) -> Ended<Signals> {
         let ignored = ignored().unwrap_or_default();
         let others = others.iter().copied().filter(|signal| ignored & (1 << (signal.as_raw() - 1)) == 0);
+
         let mut streams = Vec::new();
         for signal in [Signal::INT, Signal::TERM].into_iter().chain(others) {
             streams.push((signal, unix::signal(SignalKind::from_raw(signal.as_raw()))?));

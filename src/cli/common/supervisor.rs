@@ -1,7 +1,7 @@
 //! The supervisor: a process between `trivet` and a command, which makes sure that the command ends with its lease.
 //!
 //! The supervisor is this binary, started with `--supervise`. It knows the time limit of the lease, so it also acts
-//! while `trivet` is suspended. It kills the command when the limit has passed, or when its link to `trivet` closes.
+//! while `trivet` is suspended. It kills the command when the limit has passed, or when its socket to `trivet` closes.
 //!
 //! It is a *subreaper*: Linux makes it the parent of every orphan among the command's descendants. So it finds them
 //! even outside the command's process group, and it has no children only when all of them have ended. After the
@@ -31,7 +31,7 @@ use trivet_base::runtime::{sleep, timeout};
 use super::exit::{Ended, Exit, Stop};
 use super::signals::{Signals, is_request_to_end};
 
-/// The first argument of a supervisor. The file descriptor of its link and the command follow.
+/// The first argument of a supervisor. The file descriptor of its socket and the command follow.
 pub(super) const ARGUMENT: &str = "--supervise";
 /// Time between SIGTERM and SIGKILL for a daemon.
 const DAEMON_TIMEOUT: Duration = Duration::from_secs(10);
@@ -100,7 +100,7 @@ impl Link {
         let _ = self.writer.write_all(line.as_bytes()).await;
     }
 
-    /// Waits for a message. `None` if the other process has closed the link. Dropping the future loses nothing.
+    /// Waits for a message. `None` if the other process has closed the socket. Dropping the future loses nothing.
     pub(super) async fn receive<T: DeserializeOwned>(&mut self) -> Option<T> {
         serde_json::from_str(&self.lines.next_line().await.ok()??).ok()
     }
@@ -115,11 +115,13 @@ pub(super) fn uptime() -> Duration {
 pub fn run_if_requested() -> Option<ExitCode> {
     let mut arguments = std::env::args_os().skip(1);
     arguments.next().filter(|first| first == ARGUMENT)?;
+
     let descriptor = arguments.next()?.to_str()?.parse::<RawFd>().ok().filter(|descriptor| *descriptor >= 0)?;
     std::fs::read_link(format!("/proc/self/fd/{descriptor}")).ok()?;
     // SAFETY: the descriptor is open, and this process has inherited it for no other use.
     let socket = unsafe { std::os::unix::net::UnixStream::from_raw_fd(descriptor) };
     let line: Vec<OsString> = arguments.collect();
+
     let run = || -> io::Result<()> {
         fcntl_setfd(&socket, FdFlags::CLOEXEC)?;
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
@@ -140,13 +142,16 @@ async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
     if uptime() >= until {
         return Ok(End::Expired);
     }
+
     let mut tree = Tree::start(line)?;
     link.send(&Report::Started(tree.first.as_raw_pid())).await;
+
     let mut killed: Option<End> = None;
     while tree.reap() {
         if uptime() >= until {
             killed.get_or_insert(End::Expired);
         }
+
         let mut pause = until.saturating_sub(uptime()).min(SLEEP_MAX);
         if killed.is_some() {
             tree.signal(Signal::KILL);
@@ -158,6 +163,8 @@ async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
             }
             pause = pause.min(SEARCH_EVERY);
         }
+
+        // Orders come first, so that a waiting renewal counts before the next check of the limit.
         tokio::select! {
             biased;
             order = link.receive::<Order>(), if killed.is_none() => match order {
@@ -172,6 +179,7 @@ async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
             () = sleep(pause) => {}
         }
     }
+
     // The command may have sent a signal just before it ended.
     for _ in 0..LATE_SIGNALS_MAX {
         let Some(signal) = timeout(DELIVERY_TIMEOUT, signals.next()).await else { break };
@@ -198,11 +206,13 @@ impl Tree {
     fn start(line: &[OsString]) -> Ended<Tree> {
         let (program, arguments) = line.split_first().ok_or_else(|| Stop::usage("a command is missing"))?;
         process::set_child_subreaper(Some(process::getpid())).map_err(io::Error::from)?;
+
         let mut command = Command::new(program);
         command.args(arguments).process_group(0);
         // If `trivet` and the supervisor are killed together, Linux still kills the first process.
         // SAFETY: the closure makes one system call, and neither allocates nor locks.
         unsafe { command.pre_exec(|| Ok(process::set_parent_process_death_signal(Some(Signal::KILL))?)) };
+
         let first = command.spawn().map(|child| Pid::from_child(&child));
         let first = first.map_err(|error| Stop::error(format!("cannot run {}: {error}", program.display())))?;
         Ok(Tree { first, code: None, ending: None, signalled: HashSet::new(), daemons_until: None })
@@ -250,6 +260,7 @@ impl Tree {
         let children = children();
         let session = process::getsid(None).ok();
         let only_daemons = !children.is_empty() && children.iter().all(|child| child.session != session);
+
         match self.daemons_until {
             None if only_daemons => {
                 self.daemons_until = Some(uptime() + DAEMON_TIMEOUT);

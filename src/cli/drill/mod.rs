@@ -109,12 +109,14 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     }
     let limits = Limits { errors_percent: max_errors, latency: max_latency };
     let plan = Plan { id: random_u64(), site, duration, observe, expiry, limits };
+
     let client = global.connect().await?;
     let admin = client.admin();
     let target = preview::check(&admin, &plan, global.deadline).await?;
     if !global.json() {
         say_text!("{}", report::preview(&plan, &target));
     }
+
     if dry_run {
         match global.json() {
             true => say!("{}", report::json(&plan, &target, None)),
@@ -133,10 +135,12 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             print(line);
         }
     };
+
     let mut signals = Signals::catch_also(&[rustix::process::Signal::HUP])?;
     show(report::header());
     let drill = Drill::new(&admin, &plan, target.iter().map(|node| node.id).collect());
     let outcome = drill.run(&mut signals, |phase, tally| show(report::line(phase, tally))).await;
+
     if global.json() {
         print(report::json(&plan, &target, Some(&outcome)).to_string());
     } else if outcome.stopped.is_none() {

@@ -28,7 +28,7 @@ const RENEWALS: u32 = 4;
 /// Problems that transfers and moves cause for a moment. The probes show whether they matter.
 const TRANSIENT: [ProblemCode; 3] = [ProblemCode::NoLeader, ProblemCode::ReplicaJoining, ProblemCode::ReplicaLags];
 
-/// What the operator has asked for.
+/// The target, the durations and the limits of a drill.
 pub struct Plan {
     /// Marks the evacuation as this drill's.
     pub id: u64,
@@ -101,6 +101,7 @@ impl<'a> Drill<'a> {
             return Outcome { phases, handover: None, stopped: Some(stop) };
         }
 
+        // The phase ends only between two renewals, because its end cancels `hold`.
         self.until.set(None);
         let measured = async {
             let result = self.measure(&mut meter, signals).await;
@@ -113,6 +114,7 @@ impl<'a> Drill<'a> {
         };
         finish("during", &mut meter);
 
+        // End the evacuation even if the last phase has failed.
         self.until.set(None);
         let after = async {
             if self.interrupted.get() {
@@ -123,6 +125,7 @@ impl<'a> Drill<'a> {
             result
         };
         let (released, after) = tokio::join!(self.release(), after);
+
         let state = match &released {
             Ok(zones) if zones.nodes_of(site).any(|node| node.evacuated) => "stays out: see `trivet zone list`",
             Ok(_) => "is back in service",
@@ -155,6 +158,7 @@ impl<'a> Drill<'a> {
         let began = self.clock.now();
         let mut first = ShardId::SYSTEM;
         let mut has_covered_all = false;
+
         loop {
             let report = self.admin.probe(first).await?;
             let recent = meter.add(self.clock.now() - began, &report.nodes);
@@ -164,6 +168,7 @@ impl<'a> Drill<'a> {
             if let Some(excess) = self.plan.limits.exceeded_by(&recent) {
                 return Err(unhealthy(excess));
             }
+
             has_covered_all |= report.next.is_none();
             if has_covered_all && self.until.get().is_some_and(|until| self.clock.now() >= until) {
                 return self.require_no_errors().await;
@@ -179,9 +184,12 @@ impl<'a> Drill<'a> {
         let began = self.clock.now();
         let since_ms = self.renew().await?;
         let mut renewed = began;
+
         loop {
             let zones = self.admin.zones().await?;
             self.require_alone(&zones)?;
+
+            // Never renew an evacuation that has ended, because the renewal would begin a new one.
             let mut found = self.evacuated_since(&zones);
             let now = self.clock.now();
             if found == since_ms && now - renewed >= self.plan.expiry / RENEWALS {
@@ -191,6 +199,7 @@ impl<'a> Drill<'a> {
             if found.is_none() || found != since_ms {
                 return Err(unhealthy("an operator has ended the evacuation, or it has expired".to_owned()));
             }
+
             if self.handover.get().is_none() {
                 if zones.nodes_of(&self.plan.site).all(|node| node.alive && node.leaders == 0) {
                     self.handover.set(Some(now - began));
@@ -199,6 +208,7 @@ impl<'a> Drill<'a> {
                     return Err(unhealthy("the target has not transferred its leaderships within 60 s".to_owned()));
                 }
             }
+
             self.require_no_errors().await?;
             sleep(WATCH_PAUSE).await;
         }

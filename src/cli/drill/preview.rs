@@ -1,4 +1,5 @@
-//! Decides whether a drill may begin: the cluster is healthy, whole, and would survive the real loss of the target.
+//! Decides whether a drill may begin: the cluster is healthy, has no evacuation, and would survive the loss of the
+//! target.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -27,11 +28,13 @@ pub async fn check(admin: &Admin, plan: &Plan, timeout: Duration) -> Ended<Vec<Z
         }
         sleep(WAIT_STEP).await;
     }
+
     let zones = admin.zones().await?;
     if let Some(other) = zones.evacuations.first() {
         let advice = if other.drill.is_some() { "wait for that drill" } else { "run `trivet zone serve` first" };
         return Err(unhealthy(format!("{} is already out of service: {advice}", other.site)));
     }
+
     let at_risk = admin.change_zones(&plan.evacuation(), true).await?.at_risk;
     if let Some(first) = at_risk.first() {
         let advice = advice(admin, &plan.site, &zones.nodes, *first).await?;

@@ -66,6 +66,7 @@ pub fn json(plan: &Plan, target: &[ZoneNode], outcome: Option<&Outcome>) -> Valu
         "for_ms": millis(plan.duration), "max_errors_percent": plan.limits.errors_percent,
         "max_latency_ms": millis(plan.limits.latency), "dry_run": outcome.is_none(),
     });
+
     let Some(Outcome { phases, handover, stopped }) = outcome else { return document };
     document["passed"] = json!(stopped.is_none());
     document["stopped"] = json!(stopped.as_ref().map(|stop| &stop.message));

@@ -10,10 +10,10 @@ use trivet_base::limits::Health;
 use trivet_base::types::NodeId;
 use trivet_wire::admin::NodeProbes;
 
-/// The limits apply to the reports of this time.
+/// The limits apply to the reports that are at most this old.
 const WINDOW: Duration = Duration::from_secs(5);
 
-/// The measurements of some time.
+/// The measurements of one report, one window or one phase.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
     /// The calls of clients to all nodes.
@@ -61,6 +61,7 @@ impl Limits {
                 return Some(format!("{faults} of {calls} {what} failed, more than --max-errors allows"));
             }
         }
+
         let times = [("a probe", tally.slowest_probe_us), ("the mean client call", mean_us(tally.calls).unwrap_or(0))];
         let (what, us) = times.into_iter().find(|(_, us)| Duration::from_micros(*us) > self.latency)?;
         Some(format!("{what} took {}, more than --max-latency allows", show_us(us)))
@@ -92,11 +93,13 @@ impl Meter {
             let calls = increase(last, calls).unwrap_or(calls);
             new.calls.add(calls);
             new.calls_to_target += if self.target.contains(&node) { calls.calls } else { 0 };
+
             for probe in probes {
                 new.probes.add(Health { calls: 1, faults: probe.failure.is_some().into(), micros: probe.took_us });
                 new.slowest_probe_us = new.slowest_probe_us.max(probe.took_us);
             }
         }
+
         self.phase = self.phase.plus(&new);
         self.recent.retain(|(arrived, _)| *arrived + WINDOW > at);
         self.recent.push_back((at, new));

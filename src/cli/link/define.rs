@@ -119,6 +119,7 @@ pub async fn check(args: Check, global: &Global) -> Ended {
     };
     let links = read::<AmongOthers>(file)?;
     let connections = Connections::read(&args.connections)?;
+
     let mut rows = Vec::new();
     let mut exit = Exit::Ok;
     for (name, link) in &links {
@@ -137,6 +138,7 @@ pub async fn check(args: Check, global: &Global) -> Ended {
         }
         rows.push(json!({"name": name, "error": error, "notes": notes}));
     }
+
     if global.json() {
         global.say_rows(rows)?;
     }
@@ -217,6 +219,7 @@ async fn rehearse(links: &BTreeMap<String, Link>, change: LinkChange, admin: &Ad
         if existing.iter().any(|old| old.name == *name && old.row.link == *link) {
             continue;
         }
+
         let mut request = match change {
             LinkChange::Create => CreateLinkRequest::of(name, link),
             LinkChange::Alter => CreateLinkRequest::altering(name, link),
@@ -243,6 +246,7 @@ fn parse<T: DeserializeOwned + Into<Definitions>>(text: &str) -> Result<BTreeMap
             links.len()
         ));
     }
+
     links.iter().try_for_each(|(name, link)| link.check(name)).map_err(|error| error.message)?;
     Ok(links)
 }
@@ -252,6 +256,7 @@ pub fn explain_toml(text: &str, error: &toml::de::Error) -> String {
     // The library would repeat the line and the value, which may be a URL with a password.
     let before = text.bytes().take(error.span().map_or(0, |span| span.start));
     let line = 1 + before.filter(|byte| *byte == b'\n').count();
+
     match error.message().rsplit_once(", expected ") {
         Some(("unknown field `connection`", expected)) if expected.contains("`connections`") => {
             format!("line {line}: `from` takes a list: write `connections = [\"NAME\"]` in place of `connection`")

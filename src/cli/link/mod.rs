@@ -1,5 +1,6 @@
-//! The subcommands of `trivet link`: `define` checks, creates and alters links, `steer` pauses and resumes them, `verify` compares them
-//! with their databases, `watch` waits for their runner, `show` prints them, and `runner` runs them.
+//! The subcommands of `trivet link`: `define` checks, creates and alters links, `steer` pauses and resumes them,
+//! `verify` compares them with their databases, `watch` waits for their runner, `show` prints them, and `runner` runs
+//! them.
 
 mod define;
 mod runner;

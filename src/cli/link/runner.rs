@@ -55,6 +55,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     // The logs of other crates can contain URLs.
     let log = tracing_subscriber::fmt().with_env_filter("trivet_link=info").with_ansi(false).with_target(false);
     let _ = log.with_writer(|| ErrorWriter).try_init();
+
     let connections = Connections::read(&args.connections)?;
     let mut signals = Signals::catch()?;
     let mut end = pin!(async {
@@ -63,10 +64,13 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             () = end_of_input(args.until_stdin_closes) => {}
         }
     });
+
+    // The wait for the cluster has no limit, so a signal must be able to end it.
     let client = tokio::select! {
         client = connect(global) => client?,
         () = &mut end => return Ok(Exit::Ok),
     };
+
     let name = args.name.unwrap_or_else(default_holder);
     let runner = Runner { client, name, file: args.connections, clock: Clock::system() };
     tokio::select! {

@@ -26,6 +26,7 @@ pub async fn list(global: &Global) -> Ended {
         let mut table = Table::new(&COLUMNS);
         links.iter().for_each(|link| table.row(cells(link).into()));
         say_text!("{}", table.render());
+
         for link in &links {
             if let Some(error) = &link.status.error {
                 say!("{}: {error}", link.name);
@@ -45,12 +46,14 @@ pub async fn describe(name: &str, global: &Global) -> Ended {
         say!("{}", to_json(&link));
         return Ok(Exit::Ok);
     }
+
     let mut table = Table::new(&[]);
     for (label, cell) in COLUMNS.into_iter().zip(cells(&link)).chain(details(&link)) {
         for (index, line) in cell.split('\n').enumerate() {
             table.row(vec![if index == 0 { label } else { "" }.to_owned(), line.to_owned()]);
         }
     }
+
     let definition = toml::to_string(&Definitions { links: [(link.name, link.row.link)].into() });
     say_text!("{}\n{}", table.render(), definition.map_err(|error| Stop::error(error.to_string()))?);
     Ok(Exit::Ok)
@@ -60,6 +63,7 @@ pub async fn describe(name: &str, global: &Global) -> Ended {
 pub async fn dead_letters(name: &str, global: &Global) -> Ended {
     let client = global.connect().await?;
     let letters = trivet_link::dead_letters(&client, find(&client, name).await?.row.id).await?;
+
     if global.json() {
         global.say_rows(letters.into_iter().map(letter_json).collect())?;
     } else if letters.is_empty() {
@@ -104,6 +108,7 @@ fn details(link: &LinkReport) -> impl Iterator<Item = (&'static str, String)> {
     });
     let repaired = (row.link.is_source() && row.link.sql_tables().is_some() || status.mismatches > 0)
         .then(|| status.mismatches.to_string());
+
     let lines = |lines: Vec<String>| Some(lines.join("\n")).filter(|text| !text.is_empty());
     let details = [
         ("copying", lines(status.copies.iter().map(copy).collect())),

@@ -67,6 +67,7 @@ pub async fn drop(Drop { name, yes }: Drop, global: &Global) -> Ended {
             "the link {name} loses its position and its dead letters; add --yes to confirm"
         )));
     }
+
     let client = global.connect().await?;
     // An operator must be able to drop a link whose status is unavailable.
     let found = find(&client, &name).await;
@@ -74,12 +75,14 @@ pub async fn drop(Drop { name, yes }: Drop, global: &Global) -> Ended {
     if found.is_err() {
         eprintln!("trivet: the link could not be read; if PostgreSQL was its source, check `pg_replication_slots`");
     }
+
     let slots = found.map(|link| slots(&link.row)).unwrap_or_default();
     if global.json() {
         let slots: Vec<_> = slots.iter().map(|(server, slot)| json!({"connection": server, "slot": slot})).collect();
         say!("{}", json!({"dropped": name, "slots": slots}));
         return Ok(Exit::Ok);
     }
+
     say!("dropped link {name}");
     if !slots.is_empty() {
         say!("its runner removes the replication slots; if no runner is running or reaches a server, run there:");
@@ -105,6 +108,7 @@ pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
         has_definition && (link.state() != LinkState::Starting || link.status.error.is_some())
     };
     let Ok(link) = watch.until("started", has_started).await else { return Ok(()) };
+
     match (link.state(), &link.status.error) {
         (LinkState::Stopped, _) if link.status.keep_from == Timestamp::ZERO => return refuse_stop(&link),
         (LinkState::Stopped, Some(error)) => eprintln!("trivet: link {name} has stopped: {error}"),
@@ -126,12 +130,15 @@ pub async fn wait(args: Args, global: &Global) -> Ended {
 /// Runs `link pause`, `resume`, `sweep` and `retry`.
 pub async fn request(args: Args, action: LinkAction, global: &Global) -> Ended {
     let watch = Watch::new(args.name.clone(), args.timeout, global).await?;
+
+    // A link that has lost its position may stop again right after it has resumed. Wait briefly to report that.
     let may_stop = action == LinkAction::Resume && watch.read().await?.status.cause() == Some(LinkCause::PositionLost);
     let mut link = watch.perform(action).await?;
     if may_stop {
         let brief = Watch::new(args.name, START_MAX, global).await?;
         link = brief.until("started", |link| link.state() == LinkState::Stopped).await.unwrap_or(link);
     }
+
     if action == LinkAction::Retry {
         if link.status.bad_rows > 0 {
             // A corrected row arrives as a change.
@@ -142,6 +149,7 @@ pub async fn request(args: Args, action: LinkAction, global: &Global) -> Ended {
     if action != LinkAction::Pause {
         refuse_stop(&link)?;
     }
+
     let result = match action {
         LinkAction::Pause => "is paused",
         LinkAction::Sweep if link.row.link.is_source() => "copies all rows again",

@@ -36,6 +36,7 @@ pub struct Args {
 pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended {
     let watch = Watch::new(name.clone(), timeout, global).await?;
     let (mut link, mut found) = compare(&watch).await?;
+
     let mut before_repair = None;
     if repair && (found.differences() > 0 || link.status.bad_rows > 0) {
         if !global.json() {
@@ -47,6 +48,7 @@ pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended
         before_repair = Some(found);
         (link, found) = compare(&watch).await?;
     }
+
     if global.json() {
         let mut object = show::to_json(&link);
         object["before_repair"] = json!(before_repair);
@@ -57,6 +59,7 @@ pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended
     if let Some(hint) = show::collisions(&link) {
         eprintln!("trivet: link {name}: {hint}");
     }
+
     refuse_dead_letters(&link)?;
     if found.differences() == 0 {
         return Ok(Exit::Ok);
@@ -74,6 +77,7 @@ pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended
 async fn compare(watch: &Watch) -> Ended<(LinkReport, Verification)> {
     let (before, goal) = (watch.read().await?, "compared its rows");
     watch.request(LinkAction::Verify).await?;
+
     let result = |link: &LinkReport| {
         link.status.verification.clone().filter(|found| found.request > before.row.requests.verifies)
     };
@@ -82,6 +86,7 @@ async fn compare(watch: &Watch) -> Ended<(LinkReport, Verification)> {
         result(link).is_some() || is_halted(link) || is_replaced(link) || link.status_age_ms > ABANDONED_MS
     };
     let link = watch.until(goal, has_ended).await?;
+
     if is_replaced(&link) {
         return Err(Stop::error(format!("link {} was dropped and created again: repeat the command", link.name)));
     }

@@ -74,10 +74,12 @@ impl Watch {
                     (stop, obstacle)
                 }
             };
+
             let now = self.clock.now();
             if stop.exit != Exit::Unavailable || now >= self.deadline {
                 return Err(stop);
             }
+
             match obstacle {
                 None => quiet_since = now,
                 Some(why) if why != explained && now >= quiet_since + EXPLAIN_EVERY => {

@@ -56,6 +56,8 @@ pub async fn create(Create { connection, hold, timeout }: Create, global: &Globa
     let was_paired = client.admin().mirror().await?.is_some_and(|report| report.row.peer.is_some());
     client.admin().create_mirror(&connection, show::millis(hold)).await.map_err(refusal)?;
     let watch = Watch::new(client).await?;
+
+    // An existing pair proves nothing about the connection. Only new rows or cuts show that it works.
     if was_paired {
         let mut advances = later_cut(&watch.first);
         let copies = |it: &MirrorReport| it.state() == MirrorState::Copying && it.status.rows > watch.first.status.rows;
@@ -63,6 +65,7 @@ pub async fn create(Create { connection, hold, timeout }: Create, global: &Globa
             watch.while_running("reached the primary", watch.deadline(timeout), |it| copies(it) || advances(it));
         works.await.map_err(|stop| stop.about("this cluster is a mirror already"))?;
     }
+
     let has_answer = |report: &MirrorReport| report.row.peer.is_some() || has_stopped(report) || needs_approval(report);
     let report = match watch.until("reached the primary", watch.deadline(timeout), has_answer).await {
         Ok(report) if report.row.peer.is_some() => report,
@@ -74,6 +77,7 @@ pub async fn create(Create { connection, hold, timeout }: Create, global: &Globa
         Ok(report) => undo(&watch, Stop::error(report.status.error.unwrap_or_default())).await?,
         Err(stop) => undo(&watch, stop).await?,
     };
+
     let text = format!("this cluster is now the mirror of {connection}; `trivet mirror wait` waits for the copy");
     show::print(&report, &text, &[], global)
 }
@@ -120,6 +124,7 @@ pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended 
         let message = "this cluster has no mirror and is none, so there is nothing to drop".into();
         return Err(Stop { message, ..no_mirror().into() });
     }
+
     let watch = Watch::new(client).await?;
     let admin = watch.client.admin();
     let row = &watch.first.row;
@@ -132,6 +137,7 @@ pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended 
              `trivet mirror drop --force` here",
         ));
     }
+
     if !yes {
         let effect =
             if discard { "all mirrored tables of this cluster are deleted" } else { "no more writes are copied" };
@@ -140,8 +146,10 @@ pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended 
     if discard && !force {
         require_other_copy(&watch).await?;
     }
+
     let dropped = if discard { admin.discard_mirror(row).await } else { admin.drop_mirror(row, force).await };
     dropped.map_err(refusal)?;
+
     if global.json() {
         say!("{}", json!({"dropped": true, "discarded": discard}));
     } else {

@@ -60,6 +60,7 @@ pub async fn fence(Fence { undo, yes }: Fence, global: &Global) -> Ended {
     } else if row.role.reads_at_cut() {
         return Err(wrong_cluster(row, "the old primary"));
     }
+
     if !yes {
         let effect = match (undo, row.peer_may_write) {
             (true, _) => "if the mirror was promoted meanwhile, both clusters will accept writes",
@@ -68,6 +69,7 @@ pub async fn fence(Fence { undo, yes }: Fence, global: &Global) -> Ended {
         };
         return Err(Stop::usage(format!("{effect}; add --yes to confirm")));
     }
+
     let text = if undo {
         watch.change(MirrorChange::Unfence).await?;
         "this cluster is the primary again, and accepts writes"
@@ -85,6 +87,7 @@ pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> En
     if row.peer_may_write || row.role == MirrorRole::Promoting {
         return Err(wrong_cluster(row, "the old primary"));
     }
+
     let peer = match connections {
         Some(file) => Some(connect_peer(&file, row).await?),
         None => None,
@@ -92,6 +95,7 @@ pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> En
     if peer.is_none() && row.superseded && !row.rejoining {
         check_peer(&watch).await?;
     }
+
     let Rejoined { term, already, saved, undone: rolled_back, has_cut, warnings } =
         takeover::rejoin(&watch.client, peer.as_ref(), &save).await.map_err(refusal)?;
     if already && saved.is_none() {
@@ -100,6 +104,7 @@ pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> En
     for warning in &warnings {
         eprintln!("trivet: {warning}");
     }
+
     let file = save.display().to_string();
     let mut totals = json!(saved);
     let mut lines = String::new();
@@ -126,6 +131,7 @@ async fn check_peer(watch: &Watch) -> Ended<()> {
         }
     };
     let is_new = watch.first.standby.is_some() && timeout(CHECK_MAX, next_check).await.is_some();
+
     let report = watch.read().await?;
     if let Some(advice) = without_peer(&report) {
         return Err(Stop::error(advice));
@@ -143,6 +149,7 @@ async fn connect_peer(file: &Path, row: &MirrorRow) -> Ended<Client> {
     let connections = Connections::read(file)?;
     let mut names: Vec<String> = connections.offer().clusters.into_keys().collect();
     names.sort_by_key(|name| row.connection.as_ref() != Some(name));
+
     let mut failure = None;
     for name in names {
         match connections.connect(&name).await {
@@ -151,6 +158,7 @@ async fn connect_peer(file: &Path, row: &MirrorRow) -> Ended<Client> {
             Err(error) => failure = failure.or(Some(Stop::from(error).about(format!("connection {name}")))),
         }
     }
+
     let missing = || Stop::error(format!("{} has no connection to the other cluster: add one", file.display()));
     Err(failure.unwrap_or_else(missing))
 }

@@ -53,6 +53,7 @@ fn lines(report: &MirrorReport) -> impl Iterator<Item = (&'static str, String)> 
     let has_mirror = !row.superseded && !row.peer_may_write;
     let is_silent = has_mirror && report.state() == MirrorState::NotRunning;
     let copied = || format!("{}; {} so far", status.copying.join(", "), text::count(status.rows, "row"));
+
     let lines = [
         ("role", Some(format!("{}, term {}", row.role.as_str(), row.term))),
         ("writes", Some(if row.is_primary() { "accepted" } else { "refused" }.to_owned())),
@@ -130,6 +131,7 @@ fn to_json(report: &MirrorReport) -> Value {
         json!({"source": source.to_string(), "local": local, "time": moment(source)})
     };
     let took_over = row.cut.as_ref().filter(|_| matches!(row.role, MirrorRole::Primary | MirrorRole::HandingOver));
+
     json!({
         "role": row.role, "term": row.term, "accepts_writes": row.is_primary(),
         "cluster": report.cluster.to_string(), "peer": row.peer.map(|peer| peer.to_string()),

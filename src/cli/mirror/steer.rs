@@ -44,6 +44,8 @@ pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
     let watch = Watch::connect(global).await?;
     let row = &watch.first.row;
     let deadline = watch.deadline(timeout);
+
+    // Only the primary can name its newest version. On the mirror, a cut that begins later covers that version.
     let report = if row.role == MirrorRole::Mirror {
         watch.while_running("caught up", deadline, later_cut(&watch.first)).await?
     } else if row.role == MirrorRole::Promoting || row.superseded || row.discarding {
@@ -82,12 +84,14 @@ async fn dropped_tables(watch: &Watch, names: &[String]) -> Ended<BTreeSet<Table
         let is_dropped = |it: &MirrorReport| {
             it.status.dropped.contains(name) || was_empty(it) || watch.first.row.drops.contains(&id)
         };
+
         // While another drop stops the mirror, a request without drops only makes the runner look again.
         let now = watch.read().await?;
         let looks_again = !is_dropped(&now) && now.status.cause() == Some(MirrorCause::TablesDropped);
         if looks_again {
             watch.change(MirrorChange::Resume { number: now.row.resumes + 1, drops: BTreeSet::new() }).await?;
         }
+
         let has_looked = |it: &MirrorReport| looks_again && it.row.resumes > now.row.resumes && has_stopped(it);
         let mut follows = later_cut(&watch.first);
         match watch

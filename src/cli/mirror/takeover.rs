@@ -67,6 +67,7 @@ pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global
     if cancel {
         return cancel_switch(&watch, global).await;
     }
+
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
     watch.require_rights(MirrorChange::RequestSwitch(0)).await?;
     let deadline = watch.deadline(timeout);
@@ -165,6 +166,7 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
         watch.require(&[MirrorRole::Mirror, MirrorRole::Promoting], "the mirror")?;
     }
     watch.require_rights(MirrorChange::Promote).await?;
+
     if is_preview {
         preview(&watch, global).await?;
         return if dry_run {
@@ -173,6 +175,7 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
             Err(Stop::usage("nothing was changed; add --accept-loss to confirm"))
         };
     }
+
     if watch.first.cut.is_some() || row.peer_may_write {
         eprintln!("trivet: after a promotion, {TWO_PRIMARIES}");
     }
@@ -180,6 +183,7 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
     for warning in &promoted.warnings {
         eprintln!("trivet: {warning}");
     }
+
     let text = format!(
         "{}this cluster is now the primary, in term {}, with all writes up to {}\n{AFTERWARDS}",
         undone(&promoted.undone),
@@ -198,6 +202,7 @@ async fn preview(watch: &Watch, global: &Global) -> Ended {
             "the mirror has no cut yet, so its tables are incomplete: wait with `trivet mirror wait`",
         ));
     };
+
     let advice = if answers { format!("\nthe primary answers: {WITHOUT_LOSS}") } else { String::new() };
     let text = format!(
         "the last cut has all writes up to {}, {} ago\n\

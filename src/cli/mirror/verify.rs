@@ -32,8 +32,10 @@ pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
     let watch = Watch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
     watch.require_rights(MirrorChange::Verify(0)).await?;
+
     let deadline = watch.deadline(timeout);
     let (mut report, mut found) = compare(&watch, &watch.first, deadline).await?;
+
     let mut before_repair = None;
     if repair && found.differences > 0 {
         if !global.json() {
@@ -44,6 +46,7 @@ pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
         let swept = watch.while_running("repaired its rows", deadline, |it| it.status.sweeps >= sweep).await?;
         (report, found) = compare(&watch, &swept, deadline).await?;
     }
+
     show::print(&report, &with_examples(&found), &[("before_repair", before_repair.into())], global)?;
     if found.differences == 0 {
         return Ok(Exit::Ok);
@@ -64,6 +67,7 @@ async fn compare(watch: &Watch, before: &MirrorReport, deadline: Instant) -> End
     let request = watch.change(MirrorChange::Verify(before.row.verifies + 1)).await?.verifies;
     let is_answered = |it: &MirrorReport| it.status.verification.as_ref().is_some_and(|it| it.request >= request);
     let report = watch.while_running("compared its rows", deadline, is_answered).await?;
+
     let found = report.status.verification.clone().expect("the wait ends with a result");
     if let Some(error) = &found.error {
         let message = format!("the comparison did not finish: {error}; repeat the command");

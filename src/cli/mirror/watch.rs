@@ -24,9 +24,9 @@ const TIMEOUT_MAX: Duration = Duration::from_secs(7 * 86_400);
 
 /// A cluster that is part of a pair.
 pub struct Watch {
-    /// A client of the cluster.
+    /// A client of the cluster that `--endpoints` names.
     pub client: Client,
-    /// The clock.
+    /// Measures the deadlines of the command.
     pub clock: Clock,
     /// The report at the start of the command.
     pub first: MirrorReport,
@@ -121,11 +121,13 @@ impl Watch {
                 Err(stop) if stop.exit == Exit::Unavailable => Some(stop.message),
                 Err(stop) => return Err(stop),
             };
+
             let now = self.clock.now();
             if now >= deadline.min(running + ABANDONED) {
                 let why = obstacle.unwrap_or_else(|| "try a longer --timeout".into());
                 return Err(Stop { exit: Exit::Unavailable, message: format!("the mirror has not {goal}: {why}") });
             }
+
             match obstacle {
                 None => quiet_since = now,
                 Some(why) if why != explained && now >= quiet_since + EXPLAIN_EVERY => {

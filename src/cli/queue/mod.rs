@@ -194,6 +194,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             client.queue(&queue)?.renew(&Receipt::new(key, token), lease).await?
         }
     };
+
     if global.json() {
         say!("{}", render::job_json(&job));
         return Ok(Exit::Ok);
@@ -208,6 +209,7 @@ async fn put(queue: &Queue, args: Put, global: &Global) -> Ended {
         // One byte more than the limit, so that the queue refuses a longer input.
         std::io::stdin().lock().take(BODY_BYTES_MAX as u64 + 1).read_to_end(&mut body)?;
     }
+
     let job = NewJob::new(&*args.key, body).after(args.after).attempts(args.attempts).priority(args.priority);
     let created = if args.replace { queue.replace(job).await.map(|_| true)? } else { queue.put(job).await? };
     match (global.json(), created) {
@@ -226,11 +228,13 @@ async fn count(client: &Client, only: Option<String>, global: &Global) -> Ended 
             tables.iter().filter_map(|table| queue::queue_of_table(&table.table.name).map(str::to_owned)).collect()
         }
     };
+
     let mut queues = Vec::new();
     for name in names {
         let counts = client.queue(&name)?.count(None).await?;
         queues.push((name, counts));
     }
+
     if global.json() {
         global.say_rows(queues.iter().map(|(name, counts)| render::counts_json(name, counts)).collect())?;
     } else {
@@ -246,6 +250,7 @@ async fn dead(queue: &Queue, limit: usize, global: &Global) -> Ended {
         all.jobs.extend(page.jobs);
         all.next = page.next;
     }
+
     if all.next.is_some() {
         eprintln!("trivet: the queue may have more dead letters; raise --limit to see them");
     }
@@ -265,11 +270,13 @@ async fn revive_all(queue: &Queue, global: &Global) -> Ended {
                 Err(error) => return Err(error.into()),
             }
         }
+
         after = page.next;
         if after.is_none() {
             break;
         }
     }
+
     if global.json() {
         say!("{}", json!({"revived": revived}));
     } else {

@@ -18,6 +18,7 @@ pub fn jobs(jobs: &[Job]) -> String {
     if has_priorities {
         columns.insert(PRIORITY_COLUMN, "priority");
     }
+
     let mut table = Table::new(&columns);
     for job in jobs {
         let mut cells = vec![

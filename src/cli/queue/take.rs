@@ -13,7 +13,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
 
-/// How often `--follow` looks at its unused credit while it waits for jobs to use it.
+/// How often `--follow` checks its unused credit while it waits for jobs to use it.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// Leases due jobs and prints them. Exits with 3 if no job is due, or if the queue does not exist.
@@ -51,6 +51,7 @@ pub async fn run(client: &Client, args: Args, global: &Global) -> Ended {
     if args.follow {
         return follow(&queue, &args, global).await;
     }
+
     let jobs = queue.take(&Take { limit: args.limit, lease: args.lease, wait: args.wait }).await?;
     if jobs.is_empty() {
         let message = match queue.exists().await {
@@ -94,11 +95,13 @@ async fn grant_for_lines(credit: &Credit) -> Ended<()> {
         let mut ends = std::io::stdin().lock().bytes().map_while(Result::ok).filter(|byte| *byte == b'\n');
         ends.try_for_each(|_| sender.blocking_send(()))
     });
+
     while lines.recv().await.is_some() {
         while credit.grant(1).is_err() {
             sleep(LOOK_EVERY).await;
         }
     }
+
     while credit.unused() > 0 {
         sleep(LOOK_EVERY).await;
     }

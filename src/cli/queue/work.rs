@@ -61,11 +61,13 @@ pub async fn run(client: &Client, args: Args) -> Ended {
     let warnings =
         tracing_subscriber::fmt().with_env_filter("trivet_client::queue=warn").with_ansi(false).with_target(false);
     let _ = warnings.with_writer(|| ErrorWriter).try_init();
+
     let queue = client.queue(&args.queue)?.existing();
     if queue.exists().await == Ok(false) {
         let next = if args.until_empty { ", so there is no job" } else { " yet; waiting for its first job" };
         eprintln!("trivet: there is no queue {}{next}", args.queue);
     }
+
     let mut signals = Signals::catch_also(&[Signal::HUP])?;
     let work =
         Work { concurrency: args.concurrency, lease: args.lease, retry_after: args.retry_after, ..Work::default() };
@@ -86,6 +88,8 @@ pub async fn run(client: &Client, args: Args) -> Ended {
         eprintln!("trivet: job {}, attempt {}/{}: {why}", job.key, job.attempts, job.attempts_max);
         Handled::Failed(why)
     };
+
+    // The first signal lets the running jobs finish. The second one ends this future, which kills them.
     let killed = async {
         tokio::select! {
             _ = signals.next() => {}
@@ -95,6 +99,7 @@ pub async fn run(client: &Client, args: Args) -> Ended {
         // A terminal that closes may send SIGHUP twice.
         while signals.next().await == Signal::HUP {}
     };
+
     tokio::select! {
         worked = queue.work_with_expiry(&work, &handle) => worked?,
         () = killed => return Err(Stop::error("killed the running commands; their jobs return when their leases end")),
@@ -112,6 +117,8 @@ async fn execute(args: &Args, job: &Job, expiry: Expiry, work: &Work) -> End {
         Ok(command) => command,
         Err(why) => return End::NotStarted(why),
     };
+
+    // Write the body while waiting for the end, so that the timeout also covers a command that does not read.
     let input = command.input();
     let write_body = async move {
         if let Some(mut input) = input {

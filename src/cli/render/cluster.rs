@@ -101,6 +101,7 @@ pub fn upgrade(report: &LevelReport, dry_run: bool) -> String {
         return format!("the cluster is at {level}, the newest one that all nodes know\n");
     }
     assert!(dry_run, "a level that is available was activated");
+
     let nodes = text::count(nodes, "node");
     let mut text = format!("{nodes} asked; the cluster is at {level}, and {newest} is available\n");
     for level in (level.0 + 1..=newest.0).map(Level) {
@@ -213,6 +214,7 @@ pub fn shard(of: Option<&TableDescriptor>, shard: &ShardDetails) -> String {
     let mut table = Table::new(&[]);
     let mut line = |name: &str, value: String| table.row(vec![name.to_owned(), value]);
     line("shard", shard.id.0.to_string());
+
     let (name, owns) = match of {
         Some(table) => (table.name.clone(), owned(table, shard)),
         None if shard.table == TableId::CARRIERS => ("(carrier)".to_owned(), "the log of its guests".to_owned()),
@@ -223,6 +225,7 @@ pub fn shard(of: Option<&TableDescriptor>, shard: &ShardDetails) -> String {
     if let Some(carrier) = shard.carrier {
         line("carrier", carrier.0.to_string());
     }
+
     line("epoch", shard.epoch.0.to_string());
     line("leader", or_dash(shard.leader));
     line("term", or_dash(shard.term));
@@ -236,6 +239,7 @@ pub fn shard(of: Option<&TableDescriptor>, shard: &ShardDetails) -> String {
             None => "-".to_owned(),
         },
     );
+
     for replica in &shard.replicas {
         let part = if replica.voter { "voter" } else { "learner" };
         line("replica", format!("{} on {}, {part}", replica.id, replica.node));
@@ -255,6 +259,7 @@ pub fn checksum(report: &ChecksumReport) -> String {
         };
         table.row(vec![replica.replica.to_string(), replica.node.to_string(), applied, versions, checksum]);
     }
+
     let verdict =
         if report.equal { "all replicas have the same content" } else { "the replicas DIFFER or did not all answer" };
     format!("shard {}: {verdict}\n{}", report.shard.0, table.render())
@@ -316,6 +321,7 @@ pub fn balance(report: &BalanceReport) -> String {
         (false, true) => "balanced",
         (false, false) => "being balanced",
     };
+
     let mut table = Table::new(&["node", "state", "replicas", "share", "leads", "share", "requests/s", "share"]);
     for node in &report.nodes {
         let state = if node.lost { "LOST" } else { &node.standing };
@@ -330,6 +336,7 @@ pub fn balance(report: &BalanceReport) -> String {
             format!("{:.0}", node.load_fair),
         ]);
     }
+
     let mut text = format!("the cluster is {verdict}; {} changing\n", text::count(report.moving.len(), "shard"));
     for step in &report.steps {
         text.push_str(&format!("  next: {step}\n"));
@@ -355,6 +362,7 @@ pub fn balancing(paused: bool, dry_run: Option<&BalanceReport>) -> String {
         }
         .to_owned();
     };
+
     match (paused, report.paused) {
         (true, true) => "nothing would change: balancing is paused\n".to_owned(),
         (false, false) => "nothing would change: balancing is not paused\n".to_owned(),
@@ -393,6 +401,7 @@ pub fn balance_json(report: &BalanceReport) -> Value {
             })
         })
         .collect();
+
     json!({
         "paused": report.paused, "settled": report.settled, "moving": shards, "steps": report.steps,
         "stuck": report.stuck, "nodes": nodes,
@@ -413,6 +422,7 @@ pub fn status(status: &ClusterStatus) -> String {
         text::count(shards, "shard"),
         or_dash(status.system.as_ref().and_then(|shard| shard.leader)),
     );
+
     text.push_str(&findings(status));
     text.push('\n');
     text.push_str(&nodes(&status.nodes));

@@ -67,6 +67,7 @@ pub fn outcome_json(answer: &Answer<Outcome>) -> Value {
     if outcome.integers.iter().any(Option::is_some) {
         object.insert("integers".to_owned(), json!(outcome.integers));
     }
+
     if let Some(observed) = &outcome.observed {
         let mut seen = Map::new();
         seen.insert("condition".to_owned(), observed.condition.into());
@@ -76,6 +77,7 @@ pub fn outcome_json(answer: &Answer<Outcome>) -> Value {
         }
         object.insert("observed".to_owned(), seen.into());
     }
+
     object.insert("header".to_owned(), header_json(&answer.header));
     object.into()
 }
@@ -123,6 +125,7 @@ pub fn change_json(change: &Change, previous: bool) -> Value {
     if let Some(expires_ms) = change.expires_ms {
         object.insert("expires".to_owned(), show_time_ms(expires_ms).into());
     }
+
     if previous {
         let before = change.previous.as_ref().map(|before| {
             let mut object = Map::new();

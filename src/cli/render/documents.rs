@@ -18,6 +18,7 @@ pub fn lines(view: &ViewDetails) -> String {
     if !found.unfit.is_empty() {
         said.push_str(&format!("  {}\n{}", count(found), reasons(found, "    ")));
     }
+
     if found.unfit_until_rebuilt > 0 {
         said.push_str(&format!(
             "  {} of them would be accepted by the current rules; to use these, run \
@@ -32,6 +33,7 @@ pub fn lines(view: &ViewDetails) -> String {
             text::count(found.changed_by_rebuild, "document")
         ));
     }
+
     said.extend(found.mismatches().into_iter().map(|warning| format!("  WARNING: {warning}\n")));
     said
 }
@@ -65,6 +67,7 @@ pub fn line(view: &ViewDetails) -> Option<String> {
         let reasons: Vec<String> = reasons.map(|bad| format!("{} ({})", bad.why, bad.documents)).collect();
         said.push(format!("{}: {}", count(found), reasons.join(", ")));
     }
+
     said.extend(found.mismatches().into_iter().map(|warning| format!("WARNING: {warning}")));
     said.extend(found.remarks.iter().map(|remark| format!("WARNING: {}", text::show(remark.as_bytes()))));
     (!said.is_empty()).then(|| format!("{}: {}\n", view.table.table.name, said.join("; ")))
@@ -93,6 +96,7 @@ pub fn json(found: &ViewDocuments) -> Value {
         .lacking
         .iter()
         .map(|lacking| json!({"table": lacking.table, "field": lacking.field, "nearest": lacking.nearest}));
+
     json!({
         "looked_at": found.documents,
         "complete": found.complete,

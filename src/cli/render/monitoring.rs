@@ -20,6 +20,7 @@ pub(super) fn findings(status: &ClusterStatus) -> String {
         let uncoded = sentences.iter().filter(|sentence| !coded.contains(sentence));
         uncoded.map(|sentence| format!("  {label}: {sentence}\n")).collect()
     };
+
     // A node of an older release sends its problems without codes.
     let mut text = plain("problem", &status.problems);
     let mut shown = BTreeSet::new();
@@ -44,6 +45,7 @@ pub fn slow_calls(report: &SlowReport) -> String {
     if report.calls.is_empty() {
         return NO_SLOW_CALLS.to_owned();
     }
+
     let measured = ["time", "took", "node", "method", "table", "shard", "waited for", "result", "problem", "trace"];
     let mut table = Table::new(&[&measured[..], &["caller", "user", "key"]].concat());
     for SlowEntry { call, details, hidden, .. } in &report.calls {
@@ -66,6 +68,7 @@ pub fn slow_calls(report: &SlowReport) -> String {
             detail(details.key.clone().map(|key| key + &more)),
         ]);
     }
+
     let mut text = table.render();
     if report.matching as usize > report.calls.len() {
         text += &format!("\nthe newest {} of {} calls; --group counts all\n", report.calls.len(), report.matching);
@@ -81,6 +84,7 @@ pub fn slow_groups(groups: &[SlowGroup]) -> String {
     if groups.is_empty() {
         return NO_SLOW_CALLS.to_owned();
     }
+
     let mut table = Table::new(&["method", "table", "cause", "calls", "failed", "worst", "mean", "last", "problem"]);
     for group in groups {
         table.row(vec![

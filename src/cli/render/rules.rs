@@ -14,10 +14,12 @@ pub fn rules(set: &RuleSet, now_ms: u64) -> String {
     if set.rules.is_empty() {
         return "there are no rules\n".to_owned();
     }
+
     let mut table = Table::new(&["rule", "state", "calls", "effect"]);
     for (name, rule) in &set.rules {
         table.row(vec![name.clone(), state(&rule.at(now_ms), now_ms), calls(rule), effect(rule)]);
     }
+
     let reasons = set.rules.iter().filter(|(_, rule)| rule.planned.is_none() && !rule.has_ended(now_ms));
     let reasons = reasons.filter_map(|(name, rule)| Some(format!("{name}: {}\n", rule.reason()?)));
     std::iter::once(table.render()).chain(reasons).collect()
@@ -37,6 +39,7 @@ pub fn allowance(answer: &Allowance) -> String {
     let (Some(limit), Some(remaining)) = (answer.limit, answer.remaining) else {
         return if answer.allowed { "allowed".to_owned() } else { format!("refused by the rule {rule}") };
     };
+
     let left = format!("{remaining} left of {limit} (rule {rule})");
     match answer.retry_after {
         _ if answer.allowed => format!("allowed: {left}"),
@@ -68,6 +71,7 @@ pub fn forecasts(forecasts: &[RuleForecast]) -> String {
     if forecasts.is_empty() {
         return "the rules are valid and have no effect on calls; nothing changed (--dry-run)\n".to_owned();
     }
+
     let mut table = Table::new(&["rule", "calls", "refused", "share"]);
     for forecast in forecasts {
         let RuleForecast { name, calls, refused } = forecast;
@@ -98,6 +102,7 @@ fn state(rule: &Rule, now_ms: u64) -> String {
     if let Some(until) = rule.off_until_ms.filter(|until| *until > now_ms) {
         return format!("off until {}", show_time_ms(until / 1_000 * 1_000));
     }
+
     let mut text = if rule.on { "on" } else { "off" }.to_owned();
     if rule.share_per_mille < 1_000 {
         text.push_str(&format!(" for {}%", f64::from(rule.share_per_mille) / 10.0));
@@ -111,6 +116,7 @@ fn state(rule: &Rule, now_ms: u64) -> String {
     if let Some(until) = rule.until_ms {
         text.push_str(&format!(" until {}", show_time_ms(until / 1_000 * 1_000)));
     }
+
     match rule.afterwards.as_ref().filter(|_| rule.on) {
         Some(next) if next.on => format!("{text}, then as before"),
         Some(_) => format!("{text}, then off"),
@@ -136,6 +142,7 @@ fn lists(matches: &Matches) -> String {
     // The stored form names the lists and their values.
     let Ok(Value::Object(lists)) = serde_json::to_value(matches) else { return String::new() };
     let lists = lists.into_iter().filter(|(name, _)| name != "verb" || matches.action.is_empty());
+
     let list = |(name, values): (String, Value)| {
         let values = values.as_array().cloned().unwrap_or_default();
         let shown = values.iter().take(VALUES_SHOWN).map(|value| value.as_str().unwrap_or_default().to_owned());
@@ -166,6 +173,7 @@ fn effect(rule: &Rule) -> String {
     if let Some(text) = rule.plan.as_ref().map(plan).or_else(|| rule.auto_off.as_ref().map(auto_off)) {
         return text;
     }
+
     let mut effects = Vec::new();
     if rule.refuse {
         effects.push("refuse".to_owned());
@@ -183,6 +191,7 @@ fn effect(rule: &Rule) -> String {
     if rule.fallback {
         effects.push("older answers".to_owned());
     }
+
     if effects.is_empty() {
         return "switch".to_owned();
     }

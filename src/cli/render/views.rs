@@ -58,6 +58,7 @@ pub fn views(list: &[ViewDetails]) -> String {
             show_duration_ms(view.table.table.history_ms),
         ]);
     }
+
     let odd: String = list.iter().filter_map(documents::line).collect();
     if odd.is_empty() { table.render() } else { format!("{}\n{odd}", table.render()) }
 }
@@ -90,6 +91,7 @@ fn lags(view: &ViewDetails) -> String {
     if lags.is_empty() {
         return "  up to date: it has applied every change that its sources had at the time of the check\n".to_owned();
     }
+
     let mut said = String::new();
     for lag in lags {
         said.push_str(&match lag.building {
@@ -100,6 +102,7 @@ fn lags(view: &ViewDetails) -> String {
             said.push_str(&format!("  STOPPED at {}\n", bad_document(document)));
         }
     }
+
     if lags.iter().any(|lag| !lag.stopped_at.is_empty()) {
         said.push_str("  it continues automatically once these documents are corrected or deleted\n");
     }
@@ -119,6 +122,7 @@ pub fn view_progress(view: &ViewDetails) -> String {
         lags.map(|lag| lag.table.as_str()).collect::<Vec<_>>().join(", ")
     };
     let stops = view.lags.iter().flatten().find_map(|lag| lag.stopped_at.first());
+
     let does = match (view.state, &view.lags, stops) {
         (ViewState::Paused, ..) => format!("maintenance is paused; `trivet view resume {name}` resumes it"),
         (_, None, _) => "starting".to_owned(),
@@ -194,12 +198,14 @@ pub fn verification(name: &str, findings: &[Finding], left: Option<&[Finding]>) 
             format!("{rows} in {shards}; {differing} differed, and {left} DIFFER after the repair; run it again")
         }
     };
+
     let mut table = Table::new(&["shard", "rows", "missing", "invented", "other", "repaired"]);
     for Finding { shard, check } in findings {
         let numbers = [check.rows, check.missing, check.invented, check.other, check.repaired];
         table.row([shard.0].into_iter().chain(numbers).map(|number| number.to_string()).collect());
     }
     let mut said = format!("view {name}: {verdict}\n\n{}", table.render());
+
     let samples: Vec<_> = findings.iter().flat_map(|finding| &finding.check.samples).collect();
     if !samples.is_empty() {
         let mut table = Table::new(&["difference", "key"]);
@@ -212,6 +218,7 @@ pub fn verification(name: &str, findings: &[Finding], left: Option<&[Finding]>) 
             said.push_str(&format!("and {more} more\n"));
         }
     }
+
     said.push_str(&bad_documents(findings));
     said
 }
@@ -222,6 +229,7 @@ fn bad_documents(findings: &[Finding]) -> String {
     if bad == 0 {
         return String::new();
     }
+
     let documents = text::count(bad, "document");
     let are = if bad == 1 { "is" } else { "are" };
     let mut table = Table::new(&["document", "source", "reason"]);
@@ -230,6 +238,7 @@ fn bad_documents(findings: &[Finding]) -> String {
     for document in &samples {
         table.row(vec![text::show(&document.key), document.table.clone(), document.why.clone()]);
     }
+
     let mut said = format!("\n{documents} in its sources {are} bad and left out of the view:\n\n{}", table.render());
     let more = bad.saturating_sub(samples.len() as u64);
     if more > 0 {

@@ -86,6 +86,7 @@ pub async fn approve(args: Approve, global: &Global) -> Ended {
         show(global, &admin.plan(&args.id).await?)?;
         return Err(Stop::usage("read the steps, then add --yes to approve them"));
     }
+
     let plan = admin.approve(&args.id).await?;
     show(global, &plan)?;
     if !global.json() {
@@ -101,6 +102,7 @@ pub(super) async fn set(mode: Option<Mode>, global: &Global) -> Ended {
         Some(on) => admin.set_approvals(on).await.map(|()| on)?,
         None => admin.plans().await?.on,
     };
+
     if global.json() {
         say!("{}", json!({ "approvals": on }));
     } else {
@@ -138,6 +140,7 @@ fn show(global: &Global, plan: &PlanInfo) -> Ended {
         say!("{plan}");
         return Ok(Exit::Ok);
     }
+
     say!("plan {id} of {proposer} is {state}; it expires at {expires}");
     if !approvers.is_empty() {
         say!("approved by {}", approvers.join(", "));

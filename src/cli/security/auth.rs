@@ -82,6 +82,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 async fn callers(last: Duration, global: &Global) -> Ended {
     let mut found = global.connect().await?.admin().callers().await?;
     found.callers.retain(|caller| Duration::from_millis(caller.idle_ms) <= last);
+
     found
         .without_tls
         .iter()
@@ -92,6 +93,7 @@ async fn callers(last: Duration, global: &Global) -> Ended {
         say!("all callers use TLS and have an identity");
         return Ok(Exit::Ok);
     }
+
     let rows = found.callers.into_iter().map(|one| {
         [
             one.address.into(),

@@ -113,6 +113,7 @@ pub fn run(verb: Verb, global: &Global) -> Ended {
             let mut params = parameters(&format!("Trivet authority {:08x}", random_u64() as u32), Vec::new(), expires)?;
             params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
             params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+
             let key = new_key()?;
             files::write(&out.join(CA_KEY_FILE), &key.serialize_pem(), PRIVATE)?;
             files::write(&out.join(CA_FILE), &params.self_signed(&key)?.pem(), PUBLIC)?;
@@ -162,6 +163,7 @@ impl Issue {
         if !self.force {
             refuse_existing(&self.out, [CERTIFICATE_FILE, KEY_FILE], "add --force to replace it")?;
         }
+
         let key_file = ca.with_file_name(CA_KEY_FILE);
         let ca_key = KeyPair::from_pem(&files::read(&key_file)?)
             .map_err(|_| Stop::error(format!("{} holds no unencrypted private key in PKCS #8", key_file.display())))?;
@@ -172,19 +174,25 @@ impl Issue {
         let authority = certificates(&ca)?.into_iter().find(has_key);
         let authority =
             authority.ok_or_else(|| Stop::error(format!("{CA_KEY_FILE} does not belong to {}", ca.display())))?;
+
+        // A certificate must not outlive its authority.
         params.not_after = params.not_after.min(parsed(&authority)?.validity().not_after.to_datetime());
         if params.not_after < params.not_before + BACKDATED {
             return Err(Stop::error(format!("{} has expired: create a new authority", ca.display())));
         }
+
         params.is_ca = IsCa::ExplicitNoCa;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.use_authority_key_identifier_extension = true;
         let key = new_key()?;
         let certificate = params.signed_by(&key, &Issuer::from_ca_cert_der(&authority, ca_key)?)?;
+
+        // Verify before any file is replaced, because a running node loads the new files by itself.
         verify(certificate.der(), &authority, (params.not_before + BACKDATED).unix_timestamp())?;
         files::write(&self.out.join(CA_FILE), &(files::read(&ca)? + "\n"), PUBLIC)?;
         files::write(&self.out.join(KEY_FILE), &key.serialize_pem(), PRIVATE)?;
         files::write(&self.out.join(CERTIFICATE_FILE), &certificate.pem(), PUBLIC)?;
+
         let out = self.out.display();
         let until = shown(params.not_after.unix_timestamp());
         report(global, &format!("wrote {CA_FILE}, {CERTIFICATE_FILE} and {KEY_FILE} to {out}, valid until {until}"))
@@ -201,6 +209,7 @@ fn verify(certificate: &CertificateDer<'_>, authority: &CertificateDer<'static>,
              issue the certificate with the authority's own tools, or create an authority with `trivet cert ca`",
         ));
     }
+
     let flawed = |error: rustls::Error| refusal(&format!("the new certificate {}", flaw(&error)));
     let mut roots = RootCertStore::empty();
     roots.add(authority.clone()).map_err(flawed)?;
@@ -219,6 +228,7 @@ fn refuse_existing(directory: &Path, names: [&str; 2], remedy: &str) -> Ended<()
 fn show(path: &Path, global: &Global) -> Ended {
     let inside: Vec<_> =
         [CERTIFICATE_FILE, CA_FILE].iter().map(|name| path.join(name)).filter(|file| file.exists()).collect();
+
     let mut rows = Vec::new();
     for file in if inside.is_empty() { vec![path.to_owned()] } else { inside } {
         for der in certificates(&file)? {

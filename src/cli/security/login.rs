@@ -35,9 +35,11 @@ pub async fn login(Login { user, password_file, new_password }: Login, global: &
     let file = global.identity.login_file()?;
     let password = files::password(password_file.as_deref(), "Password: ")?;
     let new_password = new_password.map(|file| files::new_password(file.as_deref())).transpose()?;
+
     let request = LoginRequest { user: user.clone(), password, new_password };
     let issued = client::login(&global.endpoints, tls, request, global.deadline).await?;
     files::write(&file, &issued.token, files::PRIVATE)?;
+
     if global.identity.token()? != global.identity.last_login()? {
         eprintln!("trivet: commands use this login only without TRIVET_TOKEN, TRIVET_CERT, --token-file and --cert");
     }
@@ -51,6 +53,8 @@ pub async fn logout(global: &Global) -> Ended {
     if token.is_none() {
         return report(global, "no user is logged in");
     }
+
+    // Remove the token first, so that it leaves this machine even if the cluster is unavailable.
     std::fs::remove_file(file)?;
     let options = Options { tls: global.identity.tls()?, token, deadline: global.deadline, ..Options::default() };
     let revoked = async { Client::connect(&global.endpoints, options).await?.admin().logout().await };

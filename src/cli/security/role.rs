@@ -51,6 +51,7 @@ impl Grants {
         if let Some(right) = self.allow.iter().find(|right| right.is_for_tables() && self.table.is_empty()) {
             return Err(Stop::usage(format!("the right '{right}' needs --table; '*' means all tables")));
         }
+
         let grant = |tables| GrantInfo {
             tables,
             prefix: self.prefix.clone().unwrap_or_default(),

@@ -44,6 +44,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             let asked = AccessChange::CreateToken(NewToken { name: name.clone(), roles: role, lasts_ms });
             let issued = global.connect().await?.admin().change_access(asked).await?;
             let issued = issued.ok_or_else(|| Stop::error("the node has sent no token: revoke it and try again"))?;
+
             if global.json() {
                 let expires = issued.expires_ms.map(show_time_ms);
                 say!("{}", serde_json::json!({ "name": name, "token": issued.token, "expires": expires }));

@@ -65,6 +65,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         let password = (asks || file.is_some()).then(|| new_password(file.as_deref())).transpose();
         password.map(|password| UserChange { name: name.into(), roles, password })
     };
+
     let (asked, done, name) = match verb {
         Verb::Create { name, role, password_file, no_password } => {
             (AccessChange::CreateUser(user(&name, role, !no_password, password_file)?), "created", name)

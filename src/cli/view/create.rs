@@ -101,6 +101,7 @@ pub async fn create(args: &Create, global: &Global) -> Ended {
         replace: args.replace,
         ..NewView::of(&definition)
     };
+
     let mut printed = Warnings::default();
     if args.replace {
         check_replacement(&client, &request, args.yes, &mut printed).await?;
@@ -122,6 +123,7 @@ async fn dry_run(client: &Client, request: NewView, rows_max: u64, mut printed: 
     if let Ok(view) = &planned {
         printed.print_remarks(view);
     }
+
     let sample = Sample::read(client, &definition, rows_max).await;
     printed.print(sample.as_ref().map(Sample::remarks).unwrap_or_default());
     match (&planned, &sample) {
@@ -130,12 +132,14 @@ async fn dry_run(client: &Client, request: NewView, rows_max: u64, mut printed: 
         (Err(error), Ok(_)) => eprintln!("warning: you can preview this view, but not create it: {error}"),
         (Err(_), Err(error)) => return Err(error.clone().into()),
     }
+
     if global.json() {
         let mut said = planned.as_ref().map_or_else(|_| serde_json::json!({}), render::view_json);
         said["preview"] = sample.as_ref().map_or(serde_json::Value::Null, Sample::json);
         say!("{said}");
         return Ok(Exit::Ok);
     }
+
     // The sample reports on the documents.
     let planned = planned.map(|view| ViewDetails { documents: None, ..view });
     let plan = planned.map(|view| format!("would create (--dry-run; nothing done) {}", render::view(&view)));
@@ -203,6 +207,7 @@ async fn build(
         view = wait_until_ready(client, view, timeout, global.deadline).await?;
         printed.print_remarks(&view);
     }
+
     if global.json() {
         say!("{}", render::view_json(&view));
     } else {
@@ -213,6 +218,7 @@ async fn build(
             say!("\nthe view is being built; `trivet view describe {name}` shows the progress");
         }
     }
+
     let waited_in_vain = wait.is_some() && view.state != ViewState::Ready;
     Ok(if waited_in_vain { Exit::Unavailable } else { Exit::Ok })
 }
@@ -241,6 +247,7 @@ async fn wait_until_ready(
             }
         }
     }
+
     spinner.finish_and_clear();
     Ok(view)
 }

@@ -150,6 +150,7 @@ async fn set_paused(name: &str, action: PauseAction, dry_run: bool, global: &Glo
         true => client.admin().view(name).await?,
         false => client.admin().pause_view(name, action == PauseAction::Pause).await?,
     };
+
     if global.json() {
         let mut said = render::view_json(&view);
         said["dry_run"] = dry_run.into();
@@ -164,6 +165,7 @@ async fn drop(args: &Drop, global: &Global) -> Ended {
     let client = global.connect().await?;
     let details = table_of_view(&client, &args.name).await?;
     client.admin().drop_table(&args.name, args.dry_run).await?;
+
     if global.json() {
         say!("{}", serde_json::json!({"dropped": args.name, "id": details.table.id.0, "dry_run": args.dry_run}));
     } else if args.dry_run {

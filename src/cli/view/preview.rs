@@ -58,12 +58,14 @@ impl Sample {
             }
             complete &= read <= rows_max;
         }
+
         let mut rows = Vec::new();
         while rows.len() < ROWS_SHOWN
             && let Some(row) = preview.next_row()?
         {
             rows.push(row);
         }
+
         let censuses = preview.censuses();
         let lacking = definition.lacking(&Vec::from_iter(&censuses))?;
         let documents = ViewDocuments { complete, ..findings(&definition, edition, &censuses, lacking) };
@@ -112,6 +114,7 @@ impl Sample {
         if self.rows.is_empty() {
             return said + "these documents give no rows\n";
         }
+
         said.push_str(match (self.documents.complete, self.kind) {
             (true, _) => "\nthe first rows of the view:\n",
             (false, Kind::Rekeyed) => "\nthe first rows from this sample (--sample reads more):\n",
@@ -132,6 +135,7 @@ impl Sample {
             text::insert(&mut row, "value", value);
             Value::from(row)
         });
+
         let mut said = json!({"rows": rows.collect::<Vec<_>>(), "documents": render::documents_json(&self.documents)});
         if let Some(cost) = &self.cost {
             said["cost"] = json!(cost);
@@ -163,6 +167,7 @@ fn findings(
             found.left_out.push(source.table.clone());
         }
     }
+
     found.unfit.sort_by_key(|bad| std::cmp::Reverse(bad.documents));
     for (source, field, nearest) in lacking {
         found.lacking.push(LackingField { table: definition.sources[source].table.clone(), field, nearest });

@@ -61,11 +61,13 @@ pub async fn verify(args: &Verify, global: &Global) -> Ended {
     };
     bar.finish_and_clear();
     let left = left.transpose()?;
+
     if global.json() {
         say!("{}", render::verification_json(&args.name, &findings, left.as_deref()));
     } else {
         say_text!("{}", render::verification(&args.name, &findings, left.as_deref()));
     }
+
     // The result of the comparison is valid without the state, so an error here does not fail the command.
     if client.admin().view(&args.name).await.is_ok_and(|view| view.state == ViewState::Paused) {
         eprintln!(
@@ -74,6 +76,7 @@ pub async fn verify(args: &Verify, global: &Global) -> Ended {
             args.name
         );
     }
+
     let differ = left.as_ref().unwrap_or(&findings).iter().any(|finding| finding.check.differing() > 0);
     Ok(if differ { Exit::Mismatch } else { Exit::Ok })
 }
@@ -83,12 +86,15 @@ async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec
     let admin = client.admin().within(VERIFY_TIME);
     let mut seen: Vec<(ShardId, Epoch)> = Vec::new();
     let mut findings: Vec<Finding> = Vec::new();
+
     for _ in 0..ROUNDS_MAX {
         let shards = table_of_view(client, &args.name).await?.shards;
         let new: Vec<_> = shards.iter().filter(|shard| !seen.contains(&(shard.id, shard.epoch))).collect();
         if new.is_empty() {
             return Ok(findings);
         }
+
+        // Only the first round asks for the whole view. Later rounds have only the shards that have changed.
         bar.set_length((seen.len() + new.len()) as u64);
         let mut results =
             if seen.is_empty() && new.len() > 1 { compare_at_once(client, args, bar).await? } else { BTreeMap::new() };
@@ -115,6 +121,7 @@ async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec
             bar.inc(1);
         }
     }
+
     let text = format!("the shards of {} kept changing during the comparison; try again", args.name);
     Err(Error::new(Reason::Conflict, text).into())
 }
@@ -146,6 +153,7 @@ async fn look_again(client: &Client, args: &Verify, findings: &[Finding], bar: &
     shards.sort_unstable();
     shards.dedup();
     bar.set_length(bar.position() + shards.len() as u64);
+
     let mut left = Vec::with_capacity(shards.len());
     for shard in shards {
         bar.set_message(format!("shard {} again", shard.0));

@@ -82,6 +82,7 @@ async fn run(program: &str, arguments: &[String], lines: &str) -> Ended<()> {
         // A command need not read its input.
         let _ = input.write_all(lines.as_bytes()).await;
     }
+
     match child::code(command.wait().await?) {
         0 => Ok(()),
         code => Err(Stop::error(format!("{program} has exited with {code}; the watch stops before these changes"))),

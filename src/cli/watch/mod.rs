@@ -104,6 +104,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     if args.transactions {
         return whole::run(args, global).await;
     }
+
     let bounds = args.bounds.decode().map_err(Stop::usage)?;
     let fingerprint = format!("watch {} {bounds:?}", args.table);
     let checkpoint = args.checkpoint.clone().map(|path| Checkpoint::new(path, fingerprint));
@@ -112,6 +113,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         None => args.resume.clone(),
     };
     let given = stored.as_deref().map(Position::parse).transpose().map_err(Stop::usage)?;
+
     let client = global.connect().await?;
     let mut changes = client.table(&*args.table).changes(bounds);
     if args.previous {
@@ -125,6 +127,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         // Small pages keep a position within a page short.
         changes = changes.page(left);
     }
+
     let mut position = match (given, args.after) {
         (Some(position), _) => position,
         (None, Some(after)) => Position::at(Start::After(after)),
@@ -141,21 +144,26 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Start::Cursor(cursor) => changes.resume(cursor).follow(),
         Start::After(version) => changes.after(version).follow(),
     };
+
     let consumer = Consumer::new(&args.command, checkpoint.is_some())?;
     warn_of_fetches(&client, &args.table).await;
     let format = Format::of(&args, global);
     let mut reported_late = false;
     let mut is_saved = stored.is_some();
+
     while left > 0 {
         let page = followed.next_page().await?;
         if !std::mem::replace(&mut is_saved, true) {
             // The cluster has accepted the start. If the first page is not delivered, the next run must begin there.
             save(&position)?;
         }
+
+        // Deliver before saving: an interruption may repeat a page, but never skips one.
         let new = position.advance(page.body, left);
         left -= new.len();
         consumer.deliver(&lines(&new, format)).await?;
         save(&position)?;
+
         let late = page.header.age.is_none_or(|age| age > AGE_REPORTED);
         if late != reported_late && new.is_empty() && io::stderr().is_terminal() {
             eprintln!(

@@ -62,6 +62,8 @@ impl Position {
             repeated = old;
             changes = new;
         }
+
+        // The cursor may advance only if the whole page is delivered.
         if changes.len() > limit {
             changes.truncate(limit);
             self.delivered.extend(changes.iter().map(digest));

@@ -24,6 +24,7 @@ pub(super) async fn run(args: Args, global: &Global) -> Ended {
     if args.bounds.decode().map_err(Stop::usage)? != ScanBounds::All {
         return Err(Stop::usage("--transactions follows whole tables: leave out the bounds of the keys"));
     }
+
     let mut tables: Vec<&str> = args.table.split(',').collect();
     tables.sort_unstable();
     let checkpoint = args.checkpoint.clone().map(|path| Checkpoint::new(path, format!("transactions {tables:?}")));
@@ -33,10 +34,12 @@ pub(super) async fn run(args: Args, global: &Global) -> Ended {
         Some(checkpoint) => checkpoint.save(&SavedVersion { after }).map_err(Stop::error),
         None => Ok(()),
     };
+
     let followed = global.connect().await?.follow_transactions(&tables, saved.or(args.after)).await?;
     let mut followed = if args.previous { followed.with_previous() } else { followed };
     let consumer = Consumer::new(&args.command, checkpoint.is_some())?;
     let format = Format::of(&args, global);
+
     let mut left = args.limit.map_or(usize::MAX, |limit| usize::try_from(limit).unwrap_or(usize::MAX));
     let mut unsaved_start = saved.is_none().then(|| followed.position());
     while left > 0 {
@@ -45,6 +48,8 @@ pub(super) async fn run(args: Args, global: &Global) -> Ended {
             // The cluster has accepted the start. If the first page is not delivered, the next run must begin there.
             save(start.to_string())?;
         }
+
+        // Deliver before saving: an interruption may repeat a page, but never skips one.
         let (shown, rest) = page.groups.split_at(left.min(page.groups.len()));
         left -= shown.len();
         consumer.deliver(&shown.iter().map(|group| lines(group, format)).collect::<String>()).await?;
@@ -65,6 +70,7 @@ fn lines(ChangeGroup { version, changes }: &ChangeGroup, Format { previous, widt
         let changes: Vec<_> = changes.iter().map(change).collect();
         return format!("{}\n", json!({"version": version.to_string(), "time": time, "changes": changes}));
     }
+
     let table_width = changes.iter().map(|(table, _)| table.len()).max().unwrap_or(0);
     let mut lines = format!("{time}  version {version}\n");
     for (table, change) in changes {
