@@ -39,6 +39,7 @@ impl<'a> Checker<'a> {
             Ok(chain) => chain,
             Err(error) => return Ok(Some(error.to_string())),
         };
+
         for (backup, entry) in chain {
             if let Some(fault) = self.files(&backup.name, entry.files.iter().collect()).await? {
                 return Ok(Some(fault));
@@ -54,6 +55,8 @@ impl<'a> Checker<'a> {
             if !self.listings.contains_key(folder) {
                 self.listings.insert(folder.to_owned(), place.files(folder).await?);
             }
+
+            // The manifest is written last, so a newer file was replaced after the backup.
             let listing = &self.listings[folder];
             let completed_ms = listing.get(MANIFEST).map_or(u64::MAX, |manifest| manifest.written_ms);
             let is_unchanged = |file: &File| {
@@ -63,6 +66,7 @@ impl<'a> Checker<'a> {
             };
             files.retain(|file| !is_unchanged(file));
         }
+
         let reads: Vec<_> = files.into_iter().map(|file| rows::checked(place, folder, file)).collect();
         let mut reads = stream::iter(reads).buffered(READS_MAX);
         while let Some(read) = reads.next().await {

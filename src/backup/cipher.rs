@@ -49,6 +49,7 @@ pub fn parse_public_keys(texts: &[String]) -> Result<Vec<PublicKey>> {
         })
     };
     let keys = texts.iter().map(parse).collect::<Result<Vec<_>>>()?;
+
     let hybrid = keys.iter().filter(|key| matches!(key, PublicKey::Hybrid(_))).count();
     if hybrid != 0 && hybrid != keys.len() {
         return Err(BackupError::new(
@@ -73,6 +74,7 @@ pub fn encrypt(keys: &[PublicKey], plain: &[u8]) -> Result<Vec<u8>> {
     let failed = |error: String| BackupError::new(Cause::Internal, format!("cannot encrypt: {error}"));
     let keys = keys.iter().map(PublicKey::recipient);
     let encryptor = Encryptor::with_recipients(keys).map_err(|error| failed(error.to_string()))?;
+
     let mut out = encryptor.wrap_output(Vec::with_capacity(plain.len())).map_err(|error| failed(error.to_string()))?;
     out.write_all(plain)?;
     Ok(out.finish()?)
@@ -110,6 +112,7 @@ impl PrivateKeys {
                 "is encrypted: give the file of the private key with --key",
             ));
         }
+
         let damaged = |error: String| BackupError::new(Cause::Damaged, format!("cannot be decrypted: {error}"));
         let decryptor = Decryptor::new_buffered(content).map_err(|error| damaged(error.to_string()))?;
         let keys = self.0.iter().map(|key| key.as_ref() as &dyn Identity);

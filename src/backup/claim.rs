@@ -57,7 +57,7 @@ pub struct Claim<'a> {
 }
 
 impl Process {
-    /// This process.
+    /// The running process. In a simulation, all processes look the same.
     pub fn this() -> Process {
         if simulation::active() {
             return Process::default();
@@ -87,6 +87,7 @@ impl Process {
         if is_silent(saved_ms, now_ms) || self.has_ended() {
             return Ok(());
         }
+
         Err(BackupError::new(
             Cause::Busy,
             format!(
@@ -101,7 +102,8 @@ impl Process {
     }
 }
 
-/// A time far in the future counts too, so that a wrong clock cannot block a place.
+/// Whether the last sign of life is too old. A time far in the future counts too, so that a wrong clock cannot block a
+/// place.
 fn is_silent(saved_ms: u64, now_ms: u64) -> bool {
     Duration::from_millis(now_ms.abs_diff(saved_ms)) > SILENT_MAX
 }
@@ -118,10 +120,13 @@ impl<'a> Claim<'a> {
                 renewed_ms: AtomicU64::new(0),
                 lapsed: AtomicBool::new(false),
             };
+
             // The first check keeps a late process from disturbing one that is just acquiring its claim.
             claim.check_alone().await?;
             claim.write().await?;
             let Err(error) = claim.check_alone().await else { return Ok(claim) };
+
+            // Both processes may withdraw. The random pause lets one of them come first in the next attempt.
             claim.release().await;
             if attempts == ATTEMPTS_MAX {
                 return Err(error);
@@ -162,6 +167,7 @@ impl<'a> Claim<'a> {
             else {
                 continue;
             };
+
             writer.check_gone(self.place, saved_ms, self.clock.wall_ms())?;
             end(self.place, name).await;
         }
@@ -191,6 +197,7 @@ impl<'a> Claim<'a> {
     }
 }
 
+/// Ends a claim. In a place that forbids deleting, it empties the file.
 async fn end(place: &Place, name: &str) {
     if place.remove(name).await.is_err() {
         let _ = place.write(name, Vec::new()).await;

@@ -57,9 +57,9 @@ pub struct Run<'a> {
     pub place: &'a Place,
     /// The claim to the place.
     pub claim: &'a Claim<'a>,
-    /// Shows the progress.
+    /// Receives the notes and the current activity.
     pub meter: &'a Meter,
-    /// The clock.
+    /// Times the pauses, and dates the saved progress.
     pub clock: Clock,
     /// The folder of the backup.
     pub name: String,
@@ -105,6 +105,7 @@ pub async fn beside<T, F: Future<Output = ()>>(
         let _running = running;
         work.await
     };
+
     let tasks = async {
         while timeout(every, &mut ended).await.is_none() {
             task().await;
@@ -134,6 +135,7 @@ impl Run<'_> {
         self.hold.begin(needed, self.meter).await;
         self.place.create_folder(&self.name).await?;
         self.save().await?;
+
         // A failure to save only makes the next run repeat more.
         let save = || self.save().map(drop);
         let work = beside(Box::pin(self.parts()), SAVE_EVERY, &save);
@@ -153,6 +155,8 @@ impl Run<'_> {
             self.place.write(&format!("{}/{}", self.name, file.name), content).await?;
             manifest.extras.insert((*kind).to_owned(), file);
         }
+
+        // The manifest commits the backup, so it is written after all other files.
         self.publish(&manifest).await?;
 
         self.meter.set("the backup is complete; waiting for the catalog to record it".to_owned());
@@ -163,6 +167,7 @@ impl Run<'_> {
     /// Writes the manifest if all its files are there, and removes the files that it does not list.
     async fn publish(&self, manifest: &Manifest) -> Result<()> {
         self.claim.confirm().await?;
+
         let name = &self.name;
         let stored = self.place.files(&self.name).await?;
         let listed: BTreeSet<&str> = manifest.files().map(|file| file.name.as_str()).collect();
@@ -173,6 +178,7 @@ impl Run<'_> {
                 format!("another process has changed {name} in {place}: run the backup again"),
             ));
         }
+
         manifest::complete(self.place, name, manifest).await?;
         Progress::remove(self.place, name).await;
         for file in stored.keys().filter(|file| file.ends_with(".zst") && !listed.contains(file.as_str())) {
@@ -206,6 +212,7 @@ impl Run<'_> {
             if done {
                 continue;
             }
+
             let unhex = |hex: &str| text::unhex(hex).map_err(BackupError::internal);
             let details = &self.tables[table];
             let cursor = cursor.as_deref().map(unhex).transpose()?;
@@ -228,6 +235,7 @@ impl Run<'_> {
         progress.parts[part].done = true;
         progress.parts.extend(Part::rows(at, &self.tables[at]));
         let table = &mut progress.manifest.tables[at];
+
         self.meter.note(&format!(
             "the history of {0} no longer reaches back to its last backup, so this backup contains all rows of {0}; back \
              up more often, or use --hold",
@@ -259,6 +267,7 @@ impl Run<'_> {
             let (mut rows, next) = reader.page(position).await.map_err(|error| failure(error, name))?;
             // After a merge, a page can contain rows beyond the end of the part. They belong to the next part.
             rows.truncate(rows.partition_point(|row| &layout.encode(&row.key)[..] < end));
+
             self.show(details, rows.len());
             for row in rows {
                 assert!(row.timestamp <= self.version, "a scan returns no row that is newer than its version");
@@ -289,6 +298,7 @@ impl Run<'_> {
             let changes = changes.every(wait).page(PAGE_ROWS);
             cursor.map_or(changes.clone().after(after), |cursor| changes.resume(cursor)).follow()
         };
+
         let mut pace = Pace::new(self.clock.now());
         let mut followed = follow(cursor, pace.wait);
         let mut file = Writer::new().map_err(BackupError::from)?;
@@ -307,6 +317,7 @@ impl Run<'_> {
                 }
                 decoded => decoded.map_err(|error| failure(error, name))?,
             };
+
             page.changes.retain(|change| change.timestamp <= self.version);
             if planted::is(Bug::BackupWithoutDeletions) {
                 page.changes.retain(|change| change.value.is_some());
@@ -317,14 +328,18 @@ impl Run<'_> {
                 bytes += key.len() + value.as_ref().map_or(0, Bytes::len);
                 file.add(Row { key, timestamp, value, expires_ms }).map_err(BackupError::from)?;
             }
+
+            // The part is complete once every range of the table has reached the version of the backup.
             ranges.retain(|range| !range.position.as_ref().is_some_and(|at| at.covers(self.version)));
             if ranges.is_empty() {
                 break;
             }
+
             if bytes >= REST_BYTES_MIN {
                 self.rest(began).await;
             }
             self.store_if_full(part, &mut file, &page.cursor).await?;
+
             match pace.after_page(ranges != behind, self.clock.now()) {
                 Next::Continue => {}
                 Next::WaitLonger => followed = follow(Some(page.cursor), pace.wait),
@@ -353,6 +368,7 @@ impl Run<'_> {
         self.meter.set(format!("backing up {}: {} so far", details.table.name, text::count(rows, "row")));
     }
 
+    /// Stores a full file and begins the next one. An interrupted backup continues at `cursor`.
     async fn store_if_full(&self, part: usize, file: &mut Writer, cursor: &[u8]) -> Result<()> {
         if !file.is_full() {
             return Ok(());
@@ -402,6 +418,7 @@ impl Pace {
             self.advanced = now;
             self.changed = now;
         }
+
         if now - self.advanced >= PAGE_TIMEOUT {
             return Next::GiveUp;
         }

@@ -40,6 +40,7 @@ impl<'a> Survey<'a> {
             let Ok(chain) = self.backups.chain(backup, &table.name) else { return Ok(false) };
             files.extend(chain.into_iter().flat_map(|(link, entry)| entry.files.iter().map(move |file| (link, file))));
         }
+
         for (link, file) in files {
             if !self.is_undamaged(link, file).await? {
                 return Ok(false);
@@ -52,12 +53,14 @@ impl<'a> Survey<'a> {
         if let Some(&known) = self.files.get(&(backup.name.as_str(), file.name.as_str())) {
             return Ok(known);
         }
+
         self.meter.set(format!("looking for an undamaged backup: checking {}", backup.name));
         let is_undamaged = match self.reader.check(backup, file).await {
             Ok(()) => true,
             Err(error) if error.cause == Cause::Damaged => false,
             Err(error) => return Err(error),
         };
+
         self.record(backup, file, is_undamaged);
         Ok(is_undamaged)
     }
@@ -68,6 +71,8 @@ impl<'a> Survey<'a> {
         let backups = self.backups;
         let damaged = backups.damaged().iter().filter(|damaged| !damaged.is_newer);
         let mut affected: BTreeSet<&str> = damaged.map(|damaged| damaged.name.as_str()).collect();
+
+        // The oldest backup comes first, so one pass follows the damage along each chain.
         for backup in backups.iter() {
             let continues_one = backup.continued().any(|name| affected.contains(name));
             if continues_one || !self.is_restorable(backup, |_| true, |_| true).await? {

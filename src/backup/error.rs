@@ -39,7 +39,7 @@ pub enum Cause {
 /// A failed backup or restore. Its text names the cause and the next step.
 #[derive(Clone, Debug)]
 pub struct BackupError {
-    /// The cause.
+    /// The kind of failure, on which a program can decide.
     pub cause: Cause,
     /// The text before the description.
     context: String,

@@ -27,15 +27,15 @@ pub type Rules = BTreeMap<String, Rule>;
 pub struct Access {
     /// The roles, without the built-in ones.
     pub roles: BTreeMap<String, Role>,
-    /// The users.
+    /// The users, as the cluster exports them.
     pub users: BTreeMap<String, User>,
-    /// The tokens.
+    /// The tokens of programs.
     pub tokens: BTreeMap<String, Token>,
     /// Patterns of the tables whose writes the audit log records.
     pub audited: Vec<String>,
 }
 
-/// Reads the parts from the cluster, with `users` all of them. Returns the kind and the content of each file.
+/// Reads the rules from the cluster, and with `users` also [`Access`]. Returns the kind and the content of each file.
 pub async fn collect(client: &Client, users: bool) -> Result<Vec<(&'static str, Vec<u8>)>> {
     let mut files = vec![(RULES, encode(&rules_of(client).await?)?.into_bytes())];
     if users {

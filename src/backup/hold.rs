@@ -15,7 +15,7 @@ use crate::seal::checksum;
 
 /// How long the hold of a running backup lasts after its last renewal.
 const RUNNING: Duration = Duration::from_secs(15 * 60);
-/// How often it is renewed.
+/// How often a running backup renews its hold.
 pub const RENEW_EVERY: Duration = Duration::from_secs(60);
 /// How long a request waits for a catalog that has not answered the last one.
 const SILENT_CATALOG_TIMEOUT: Duration = Duration::from_secs(2);
@@ -80,6 +80,7 @@ impl<'a> Hold<'a> {
     pub async fn finish(&self, version: Timestamp) {
         // Without a hold, the next backup works too, but may contain all rows.
         let _ = self.set(self.place.canonical(), version, self.next.unwrap_or_default()).await;
+
         // 0.3.0 names a hold as the user wrote the place. That hold would become overdue.
         if self.place.shown() != self.place.canonical() {
             let _ = self.set(self.place.shown(), version, Duration::ZERO).await;
@@ -87,7 +88,7 @@ impl<'a> Hold<'a> {
     }
 }
 
-/// The name of the hold for a place. A long name is cut, and stays unique by its checksum.
+/// The name of the hold for a place. A long name is truncated, and stays unique by its checksum.
 fn name_of(place: &str) -> String {
     if place.len() <= NAME_BYTES_MAX {
         return place.to_owned();

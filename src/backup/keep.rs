@@ -83,6 +83,7 @@ pub async fn remove_obsolete(
 ) -> Result<()> {
     let backups = Backups::load(place).await?;
     let names = obsolete(&backups, tables, keep, now_ms);
+
     let is_kept = |name: &str| !names.contains(&name);
     assert!(backups.newest().is_none_or(|newest| is_kept(&newest.name)), "the newest backup stays");
     for backup in backups.iter().filter(|backup| is_kept(&backup.name)) {
@@ -95,6 +96,7 @@ pub async fn remove_obsolete(
         place.remove(&format!("{name}/{MANIFEST}")).await?;
         place.remove_folder(name).await?;
     }
+
     if !names.is_empty() {
         let count = text::count(names.len(), "backup");
         let keep = show_duration_ms(millis(keep));

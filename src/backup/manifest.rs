@@ -72,7 +72,7 @@ pub struct Manifest {
     /// The fingerprints of the public keys with which the files are encrypted.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub keys: BTreeSet<String>,
-    /// The tables.
+    /// The tables with their files. The parts of an unfinished backup refer to them by index.
     pub tables: Vec<Table>,
     /// The views. A backup contains their definitions, and no rows.
     pub views: Vec<View>,
@@ -84,7 +84,7 @@ pub struct Manifest {
 /// A table in a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Table {
-    /// The table's name.
+    /// The table's name at the version of the backup.
     pub name: String,
     /// The table's id. A table that was dropped and created again has another one.
     pub id: u32,
@@ -137,9 +137,9 @@ pub struct File {
 /// A view in a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct View {
-    /// The view's name.
+    /// The view's name in the catalog. For an unfinished replacement, the definition has another one.
     pub name: String,
-    /// The view's definition.
+    /// The JSON from which a restore creates the view.
     pub definition: serde_json::Value,
     /// Voters per shard.
     pub replication: u32,
@@ -202,7 +202,7 @@ pub struct Backup {
     pub name: String,
     /// The version whose state it contains.
     pub version: Timestamp,
-    /// Its manifest.
+    /// The list of its tables, views and files.
     pub manifest: Manifest,
 }
 
@@ -304,6 +304,7 @@ impl Backups {
             (name, stored)
         };
         let mut folders = stream::iter(place.top().await?.folders).map(read).buffered(READS_MAX);
+
         let mut readable = Vec::new();
         let mut damaged = Vec::new();
         let mut unfinished = Vec::new();
@@ -384,6 +385,7 @@ impl Backups {
         notes.extend(self.unfinished().iter().map(|name| {
             format!("{name} has no manifest: its backup is running, was interrupted, or has lost this file")
         }));
+
         let gaps: BTreeSet<&str> =
             self.iter().flat_map(Backup::continued).filter(|name| self.named(name).is_none()).collect();
         notes.extend(gaps.into_iter().map(|name| {
@@ -427,6 +429,7 @@ impl Backups {
         let names = self.index.keys().chain(self.damaged.iter().map(|damaged| &damaged.name)).chain(&self.unfinished);
         let times: BTreeSet<u64> = names.filter_map(|name| folder_time_ms(name)).collect();
         let last_ms = times.range(..now_ms.max(version.millis()) + FUTURE_MS_MAX).next_back().copied().unwrap_or(0);
+
         let mut time_ms = if version.millis() > last_ms { version.millis() } else { now_ms.max(last_ms + 1) };
         while times.contains(&time_ms) {
             time_ms += 1;
@@ -440,6 +443,7 @@ impl Backups {
         let absent = || BackupError::new(Cause::Refused, format!("the backup {} has no table '{name}'", last.name));
         let mut link = (last, last.table(name).ok_or_else(absent)?);
         let mut chain = vec![link];
+
         while let Some(before) = &link.1.continues {
             let (later, table) = link;
             // A backup continues only older ones, so the loop ends.
@@ -450,6 +454,7 @@ impl Backups {
             link = found.ok_or_else(|| self.missing(name, before))?;
             chain.push(link);
         }
+
         chain.reverse();
         Ok(chain)
     }
@@ -485,13 +490,17 @@ pub fn decode(name: &str, content: &[u8]) -> Result<Backup, Fault> {
         sequence: Option<IgnoredAny>,
         checksum: Option<IgnoredAny>,
     }
+
     let damaged = |why: &str| Fault::Damaged(why.to_owned());
     // The text of the error can quote a string of any length.
     let invalid = |error: serde_json::Error| Fault::Damaged(format!("invalid JSON in line {}", error.line()));
+
     let seal = seal::check(content);
     if seal == Seal::Wrong {
         return Err(damaged("its SHA-256 differs"));
     }
+
+    // The format is checked first, because a newer manifest may not decode as a `Manifest`.
     let Head { format, sequence, checksum } = serde_json::from_slice(content).map_err(invalid)?;
     if format > FORMAT {
         return Err(Fault::Newer(format));
@@ -500,6 +509,7 @@ pub fn decode(name: &str, content: &[u8]) -> Result<Backup, Fault> {
     if seal == Seal::Absent && (sequence.is_some() || checksum.is_some()) {
         return Err(damaged("it does not end with its checksum"));
     }
+
     let manifest: Manifest = serde_json::from_slice(content).map_err(invalid)?;
     let version = time::parse_version(&manifest.version).map_err(|_| damaged("its version is not a number"))?;
     if seal == Seal::Absent && manifest.time != time::show_time_ms(version.millis()) {

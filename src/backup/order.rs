@@ -21,14 +21,18 @@ const APART_MS_MIN: u64 = 10;
 pub fn sorted(all: Vec<Backup>, written_ms: &HashMap<String, u64>) -> Vec<Backup> {
     let (mut numbered, others): (Vec<_>, Vec<_>) = all.into_iter().partition(Backup::is_numbered);
     numbered.sort_by_cached_key(|backup| (backup.manifest.sequence, backup.time_ms()));
+
     let others = by_file_times(by_content(others), written_ms);
     let index: HashMap<String, usize> = others.iter().enumerate().map(|(at, it)| (it.name.clone(), at)).collect();
     let mut others: Vec<Option<Backup>> = others.into_iter().map(Some).collect();
+
+    // A numbered backup names the unnumbered ones that came before it.
     let mut all = Vec::new();
     for backup in numbered {
         all.extend(backup.manifest.follows.iter().filter_map(|name| others[*index.get(name)?].take()));
         all.push(backup);
     }
+
     // No numbered backup has seen the rest, so 0.3.0 has taken them later.
     all.extend(others.into_iter().flatten());
     all
@@ -42,6 +46,7 @@ fn version_key(backup: &Backup) -> (u64, usize, &str) {
 /// Sorts by version, except that a table that was emptied comes after all backups of the table that it replaced.
 fn by_content(mut all: Vec<Backup>) -> Vec<Backup> {
     all.sort_by(|one, other| version_key(one).cmp(&version_key(other)));
+
     // For each name of a table in a cluster: the last backup with each of its ids.
     let mut last: HashMap<(&str, &str), BTreeMap<u32, usize>> = HashMap::new();
     for (at, backup) in all.iter().enumerate() {
@@ -49,7 +54,9 @@ fn by_content(mut all: Vec<Backup>) -> Vec<Backup> {
             last.entry((&backup.manifest.cluster, &table.name)).or_default().insert(table.id, at);
         }
     }
-    // Each backup gets the index of the one after which it belongs, or its own.
+
+    // Each backup gets a sort key: the index of the backup after which it belongs (or its own), whether it has moved,
+    // and its own index.
     let mut anchors: HashMap<String, (usize, bool, usize)> = HashMap::new();
     for (at, backup) in all.iter().enumerate() {
         let mut anchor = at;
@@ -64,9 +71,11 @@ fn by_content(mut all: Vec<Backup>) -> Vec<Backup> {
             };
             anchor = anchor.max(earlier.unwrap_or(0));
         }
+
         let follows_moved = backup.continued().any(|name| anchors.get(name).is_some_and(|it| it.0 == anchor && it.1));
         anchors.insert(backup.name.clone(), (anchor, anchor != at || follows_moved, at));
     }
+
     all.sort_by_key(|backup| anchors[&backup.name]);
     all
 }
@@ -76,6 +85,7 @@ fn by_file_times(mut all: Vec<Backup>, written_ms: &HashMap<String, u64>) -> Vec
     let written = |backup: &Backup| written_ms.get(&backup.name).copied().unwrap_or(0);
     let mut timed: Vec<&Backup> = all.iter().collect();
     timed.sort_by_key(|backup| written(backup));
+
     let newest_ms = all.iter().map(|backup| backup.version.millis()).max().unwrap_or(0);
     let is_early = timed.first().is_some_and(|first| written(first) <= newest_ms + ORIGINAL_WITHIN_MS);
     // Buckets keep only whole seconds, so equal times are no sign of a copy.

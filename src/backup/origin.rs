@@ -120,6 +120,7 @@ impl<'a> Origin<'a> {
                 moment.version = self.client.snapshot(&names).await?;
                 reported_time_ms(&report)?
             };
+
             moment.primary_ms = Some(primary_ms);
             moment.mirror_since_ms = Some(report.row.since_ms);
             moment.notes.extend(lag_note(&report, primary_ms));

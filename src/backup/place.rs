@@ -39,7 +39,7 @@ pub struct Place {
 
 /// A file that was read.
 pub struct Stored {
-    /// The content.
+    /// The whole file, still compressed and encrypted.
     pub content: Bytes,
     /// When the file was written, in milliseconds since 1970.
     pub written_ms: u64,
@@ -129,6 +129,7 @@ impl Place {
                 (files, canonical)
             }
         };
+
         Ok(Place { files, shown: name.into(), canonical: canonical.into() })
     }
 
@@ -207,6 +208,7 @@ impl Place {
     pub async fn top(&self) -> Result<Top> {
         let listed = self.files.top().await;
         let listed = listed.map_err(|error| self.error("list", "the backups", &error))?;
+
         let mut folders: Vec<String> =
             listed.common_prefixes.iter().filter_map(|path| path.filename().map(str::to_owned)).collect();
         folders.sort_unstable();

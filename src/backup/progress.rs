@@ -123,6 +123,7 @@ impl Progress {
             Err(error) if error.cause == Cause::Damaged => return Ok(Found::Unusable),
             Err(error) => return Err(error),
         };
+
         match (seal::check(&content), serde_json::from_slice::<Progress>(&content)) {
             (Seal::Correct, Ok(progress))
                 if progress.parts.iter().all(|it| it.table < progress.manifest.tables.len()) =>
@@ -134,7 +135,7 @@ impl Progress {
         }
     }
 
-    /// Saves the progress.
+    /// Replaces the file `progress.json`, and records this process as its writer.
     pub async fn save(self, place: &Place, name: &str, now_ms: u64) -> Result<()> {
         let content = seal::encode(&Progress { writer: Process::this(), saved_ms: now_ms, ..self })?;
         place.write(&format!("{name}/{PROGRESS}"), content).await

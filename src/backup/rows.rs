@@ -38,7 +38,7 @@ impl Writer {
         Ok(Writer { out: zstd::Encoder::new(Vec::new(), LEVEL)?, buffer: Vec::new(), bytes: 0, rows: 0 })
     }
 
-    /// Adds a row.
+    /// Appends a row, or a deletion if it has no value.
     pub fn add(&mut self, row: Row) -> std::io::Result<()> {
         let Row { key, timestamp, value, expires_ms } = row;
         self.buffer.clear();
@@ -87,6 +87,7 @@ pub async fn checked(place: &Place, folder: &str, file: &File) -> Result<Bytes> 
         stored => stored,
     };
     let content = stored?.ok_or_else(|| damaged(place, folder, file, &format!("is missing: {remedy}")))?.content;
+
     let hashed = content.clone();
     let found = spawn_blocking(move || checksum(&hashed)).await.map_err(BackupError::internal)?;
     if found != file.sha256 {
@@ -159,6 +160,7 @@ fn rows_of(mut rest: Bytes, file: &File, newest: Timestamp) -> Result<Vec<Row>, 
         }
         rows.push(Row { key, timestamp: Timestamp(version), value, expires_ms });
     }
+
     if !rest.is_empty() || rows.len() as u64 != file.rows {
         return Err(format!("it does not have exactly {}", text::count(file.rows, "row")));
     }

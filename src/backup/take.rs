@@ -146,6 +146,7 @@ impl Taker<'_> {
         for name in selection.existing.iter().filter(|name| self.options.tables.is_empty() && is_staging(name)) {
             self.meter.note(&format!("{name} is left out, because its restore has not finished"));
         }
+
         let mut backups = Backups::load(self.place).await?;
         for damaged in backups.damaged() {
             self.meter.note(&damaged.message);
@@ -154,6 +155,7 @@ impl Taker<'_> {
         if let Some(newest) = backups.newest() {
             Progress::remove(self.place, &newest.name).await;
         }
+
         let mut unfinished = self.unfinished(&backups, &selection).await?;
         let mut full = self.options.full;
         for _ in 0..ATTEMPTS_MAX {
@@ -162,6 +164,7 @@ impl Taker<'_> {
                 Some(unfinished) => unfinished,
                 None => self.begin(&backups, &mut selection, full).await?,
             };
+
             let began = progress.manifest.clone();
             let started_ms = self.clock.wall_ms();
             match self.copy(name.clone(), progress, &selection).await {
@@ -177,6 +180,9 @@ impl Taker<'_> {
                 Err(Failure::Outdated(error)) => {
                     self.abandon(&name).await;
                     selection = self.select().await?;
+
+                    // If a new backup fails although its tables are the same, their history is too short. Another
+                    // attempt would fail too.
                     if !is_continued && selection.matches(&began) {
                         return Err(error);
                     }
@@ -186,6 +192,7 @@ impl Taker<'_> {
             }
             backups = Backups::load(self.place).await?;
         }
+
         Err(BackupError::new(
             Cause::Conflict,
             "tables were dropped, renamed or truncated during each attempt: run the backup again later",
@@ -200,6 +207,7 @@ impl Taker<'_> {
         let mut all = admin.tables().await?;
         // The positions of links are useless without the links, and their short history would limit `restore --as-of`.
         all.retain(|details| details.table.name != LINKS_TABLE || !names.is_empty());
+
         // A mirror is read at its cut, at which its own tables and those that it is still copying may not exist.
         let mut after_cut: Vec<TableDetails> = Vec::new();
         if let Some(cut) = self.origin.cut().await?.filter(|_| names.is_empty()) {
@@ -209,6 +217,7 @@ impl Taker<'_> {
         }
         let is_in_cut = |name: &String| after_cut.iter().all(|details| details.table.name != *name);
         let wanted = |name: &String| wanted(name) && is_in_cut(name);
+
         let existing: Vec<String> = all.iter().map(|details| details.table.name.clone()).collect();
         if let Some(name) = names.iter().find(|name| !existing.contains(name)) {
             return Err(BackupError::new(Cause::NotFound, format!("there is no table or view '{name}'")));
@@ -216,6 +225,7 @@ impl Taker<'_> {
         if all.is_empty() {
             return Err(BackupError::new(Cause::NotFound, "the cluster has no tables to back up"));
         }
+
         let has_views = all.iter().any(|details| details.table.view.is_some());
         let found = if has_views { admin.views().await? } else { Vec::new() };
         let next: BTreeSet<String> = found.iter().map(|view| name_of_next(&view.table.table.name)).collect();
@@ -241,6 +251,7 @@ impl Taker<'_> {
                 format!("{name} has not replaced its view yet: back up that view instead"),
             ));
         }
+
         let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
         let tables = all.into_iter().filter(|details| is_stored(details) && wanted(&details.table.name)).collect();
         Ok(Selection { tables, views, replacements, existing })
@@ -259,6 +270,7 @@ impl Taker<'_> {
                 Found::Unusable => None,
                 Found::Usable(progress) => Some(*progress),
             };
+
             // A folder that a backup continues was complete, and has lost its manifest.
             if backups.iter().flat_map(Backup::continued).any(|needed| needed == name) {
                 continue;
@@ -269,6 +281,7 @@ impl Taker<'_> {
                 let _ = self.place.remove_folder(name).await;
                 continue;
             };
+
             if let Some(why) = self.obstacle(name, &progress, backups, selection).await? {
                 self.meter.note(&format!("the interrupted backup starts again, because {why}"));
                 self.abandon(name).await;
@@ -296,6 +309,7 @@ impl Taker<'_> {
         if manifest.cluster != self.client.cluster().to_string() || !selection.matches(manifest) {
             return Ok(Some("it had other tables".to_owned()));
         }
+
         let mut checker = Checker::new(self.place, self.meter);
         for table in &manifest.tables {
             let Some(base) = &table.continues else { continue };
@@ -326,6 +340,7 @@ impl Taker<'_> {
             own.rfind(|backup| backup.table(&details.table.name).is_some_and(is_same))
         };
         let mut bases: Vec<Option<&Backup>> = tables.iter().map(newest).collect();
+
         let is_too_old =
             |keep| keep::is_chain_too_old(backups, bases.iter().flatten().copied(), keep, self.clock.wall_ms());
         if self.options.keep.is_some_and(is_too_old) {
@@ -335,6 +350,7 @@ impl Taker<'_> {
             );
             return Ok(vec![None; tables.len()]);
         }
+
         let mut checker = Checker::new(self.place, self.meter);
         let mut faults = Vec::new();
         for (details, base) in tables.iter().zip(&mut bases) {
@@ -349,6 +365,7 @@ impl Taker<'_> {
                 *base = None;
             }
         }
+
         // One lost folder breaks the chains of all tables, so only the first fault is shown.
         if let Some(((name, fault), rest)) = faults.split_first() {
             let others = if rest.is_empty() {

@@ -30,6 +30,7 @@ async fn advise<'a>(backups: &'a Backups, survey: &mut Survey<'a>, lines: &mut V
         // Any folder may belong to the chain of a backup that this release cannot read.
         return Ok(false);
     }
+
     let affected = survey.affected_folders().await?;
     let newest = backups.newest().filter(|newest| backups.damaged_after(newest).next().is_none());
     let first = match newest {
@@ -41,6 +42,7 @@ async fn advise<'a>(backups: &'a Backups, survey: &mut Survey<'a>, lines: &mut V
          their undamaged tables go with them: {}",
         Vec::from_iter(affected).join(" ")
     ));
+
     let Some(newest) = newest else { return Ok(false) };
     let is_undamaged = survey.is_restorable(newest, |_| true, |_| true).await?;
     let state = if is_undamaged { "is undamaged" } else { "cannot be restored completely" };
@@ -48,7 +50,7 @@ async fn advise<'a>(backups: &'a Backups, survey: &mut Survey<'a>, lines: &mut V
     Ok(is_undamaged)
 }
 
-/// The content of the backups.
+/// The result of [`verify`]: the size of the backups, and their damage.
 #[derive(Debug, Default)]
 pub struct Verification {
     /// Number of files of rows.
@@ -74,6 +76,8 @@ async fn check<'a>(
     if backups.newest().is_none() && damage.is_empty() {
         return Err(none_in(&reader.place));
     }
+
+    // Damage is collected, and gives `false`. Any other error ends the check.
     let mut record = |result: Result<()>| match result {
         Err(error) if error.cause == Cause::Damaged => {
             let message = error.to_string();
@@ -84,6 +88,7 @@ async fn check<'a>(
         }
         other => other.map(|()| true),
     };
+
     let mut checked = Verification::default();
     for (at, backup) in backups.iter().enumerate() {
         for table in &backup.manifest.tables {
@@ -104,6 +109,7 @@ async fn check<'a>(
                 survey.record(backup, file, is_undamaged);
             }
         }
+
         for (kind, file) in &backup.manifest.extras {
             let is_undamaged = record(if file.encrypted && reader.keys.is_empty() {
                 reader.check(backup, file).await

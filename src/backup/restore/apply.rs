@@ -38,7 +38,7 @@ pub struct Restored {
 }
 
 impl Restore<'_> {
-    /// Executes a plan.
+    /// Executes a plan that [`Self::prepare`] has returned.
     pub fn apply<'a>(&'a self, plan: &'a RestorePlan<'_>) -> BoxFuture<'a, Result<Restored>> {
         Box::pin(self.fill_and_publish(plan))
     }
@@ -48,6 +48,7 @@ impl Restore<'_> {
 
         let mut restored =
             Restored { failed_views: plan.failed_views.clone(), notes: plan.notes.clone(), ..Restored::default() };
+
         // Programs may be reading the former views, so those serve until the new ones are built. Without former views,
         // the tables need not wait.
         let replaces = plan.names().any(|names| names.former.is_some());
@@ -56,16 +57,20 @@ impl Restore<'_> {
             if replaces {
                 restored.failed_views.extend(self.wait_for_views(plan, |names| &names.staging).await?);
             }
+
+            // A view that the plan lacks would keep following a replaced table.
             if let Some(view) = plan.views_to_move(self).await?.first() {
                 return Err(BackupError::new(
                     Cause::Conflict,
                     format!("the view {} was created meanwhile", view.table.table.name),
                 ));
             }
+
             self.meter.set("restoring rules and users".to_owned());
             plan.extras.apply(self.client).await?;
             self.publish(plan, &ids).await
         };
+
         staged.await.map_err(|error| {
             let advice = if plan.names().all(|names| names.staging != names.name) {
                 "run the same command again: the restore continues where it stopped"
@@ -74,6 +79,7 @@ impl Restore<'_> {
             };
             error.advise(format!("\n{advice}"))
         })?;
+
         if !replaces {
             let waited = self.wait_for_views(plan, |names| &names.name).await;
             restored
@@ -90,6 +96,7 @@ impl Restore<'_> {
         if !ids.is_empty() {
             self.meter.milestone("continuing an interrupted restore");
         }
+
         for table in &plan.tables {
             let Names { name, staging, begun, .. } = &table.names;
             if begun.is_none() {
@@ -104,6 +111,7 @@ impl Restore<'_> {
                 altered.map_err(|error| BackupError::from(error).about(name))?;
             }
         }
+
         for view in plan.views.iter().filter(|view| view.names.begun.is_none()) {
             let Names { name, staging, .. } = &view.names;
             let request = plan.new_view(view);
@@ -138,6 +146,7 @@ impl Restore<'_> {
         if renamings.is_empty() {
             return Ok(());
         }
+
         self.meter.set("renaming the restored tables".to_owned());
         let admin = self.client.admin();
         match admin.rename_tables(&renamings).await {
@@ -147,6 +156,7 @@ impl Restore<'_> {
             }
             renamed => return Ok(renamed?),
         }
+
         // Views come first. So after an interruption, no view in use follows a table that has lost its name.
         for Renaming { name: table, new_name, .. } in renamings {
             admin.alter_table(TableChange { table, new_name: Some(new_name), ..TableChange::default() }).await?;
@@ -182,6 +192,7 @@ impl Restore<'_> {
                              the document, and the view continues"
                         )));
                     }
+
                     match view.state {
                         ViewState::Ready => return Ok(None),
                         ViewState::Paused => {
@@ -195,6 +206,7 @@ impl Restore<'_> {
             }
             sleep(VIEW_STEP).await;
         }
+
         let message = format!("the view {name} is still being built: `trivet view describe {current}` says why");
         Err(BackupError::new(Cause::Stalled, message))
     }

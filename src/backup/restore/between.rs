@@ -32,6 +32,7 @@ pub fn check_table(state: &State<'_>, source: &Source<'_>) -> Result<Vec<String>
         Known::Unknown(next) => (next, "the next backup starts a new chain with all its rows".to_owned()),
         Known::Gone(next) => (next, fate(source, next)),
     };
+
     let later = match (&source.later_name, next.table(name)) {
         (None, None) => String::new(),
         _ => format!(" or --as-of {}", time_of(next)),
@@ -71,7 +72,7 @@ fn check_own_history(state: &State<'_>, source: &Source<'_>) -> Result<()> {
     Err(BackupError::new(Cause::Refused, text))
 }
 
-/// Does for the backups of version 0.4.0 what their manifests cannot: they do not record the role of their cluster.
+/// Checks a moment between backups of version 0.4.0, whose manifests do not record the role of their cluster.
 /// Fails if a later backup or the cluster itself knows that it was a mirror. Otherwise returns a note.
 pub async fn check_unrecorded_role(
     job: &Restore<'_>,
@@ -159,6 +160,7 @@ pub async fn rules_note(job: &Restore<'_>, state: &State<'_>) -> Option<String> 
     let Ok(later) = read(state.next?).await else {
         return Some("the rules are those of the earlier backup; those of the next one cannot be read".to_owned());
     };
+
     let earlier = read(state.base).await.ok()??;
     let later = later?;
     let all = earlier.keys().chain(later.keys());
@@ -171,6 +173,7 @@ pub async fn check_new_tables(job: &Restore<'_>, state: &State<'_>, request: &Re
     let (Some(next), Some(moment)) = (state.next, request.as_of) else { return Ok(()) };
     let is_missed =
         |name: &String| request.tables.is_empty() && state.is_absent(name) && !request.without.contains(name);
+
     for table in next.manifest.tables.iter().filter(|table| is_missed(&table.name)) {
         let name = &table.name;
         job.meter.set(format!("finding out when {name} was created"));

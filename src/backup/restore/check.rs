@@ -33,6 +33,7 @@ impl Restore<'_> {
             self.check_right_to_write(table, &rights).await?;
             plan.notes.extend(self.check_rows(table, limits.as_ref()).await?);
         }
+
         self.check_writes(plan, request).await?;
         self.check_approvals(plan).await
     }
@@ -44,6 +45,7 @@ impl Restore<'_> {
             Err(error) if error.reason() == Some(Reason::PermissionDenied) => return Ok(()),
             rules => rules?,
         };
+
         let now_ms = Clock::system().wall_ms();
         let class = request.call_class.unwrap_or(Class::Bulk);
         let user = request.end_user.as_deref();
@@ -55,6 +57,7 @@ impl Restore<'_> {
                 table.rows > 0 && anywhere.concerns(name, &call, now_ms)
             };
             let Some(PlannedTable { names, .. }) = plan.tables.iter().find(is_refused) else { continue };
+
             let staging = &names.staging;
             let advice = format!("`trivet rule off {name}` turns it off");
             // An interrupted restore may have written all rows, and then restored this rule.
@@ -77,6 +80,7 @@ impl Restore<'_> {
                     .await
                     .map_err(|error| BackupError::from(error).about("--replace"))?;
             }
+
             let Err(error) = self.check_rename(&names.staging, &names.name).await else { continue };
             match error.reason {
                 Reason::UnknownTable | Reason::TableExists => {}
@@ -85,6 +89,7 @@ impl Restore<'_> {
                 _ => return Err(BackupError::from(error).about(&names.name)),
             }
         }
+
         if let Some(Error { message, .. }) = refusal {
             plan.notes.push(format!("this restore cannot rename tables, so it cannot be continued either: {message}"));
             let views = plan.views.iter_mut().map(|view| &mut view.names);
@@ -114,6 +119,7 @@ impl Restore<'_> {
             Err(error) if error.reason == Reason::NotEnoughNodes => {}
             checked => return checked.map(|_| None).map_err(failed),
         }
+
         let fewer = NewTable { replication: None, read_replicas: 0, read_replica_zone: None, ..table.settings.clone() };
         admin.create_table_with_ttl(request(&fewer), table.default_ttl).await.map_err(failed)?;
         table.settings = fewer;
@@ -153,11 +159,13 @@ impl Restore<'_> {
         let mut doubt = None;
         let name = &table.names.original;
         let assumed = limits.copied().unwrap_or_default();
+
         while let Some(file) = rows.next_file("checking").await? {
             let file = file.into_iter().filter(|row| !rows.has_expired(row));
             for row in file {
                 count += 1;
                 let Some(excess) = excess(&row, &assumed) else { continue };
+
                 let key = text::show_within(&row.key, Some(KEY_SHOWN_MAX));
                 if limits.is_some() {
                     let advice = format!("raise this setting on all nodes, or leave {name} out");
@@ -171,6 +179,7 @@ impl Restore<'_> {
                 ));
             }
         }
+
         table.rows = count;
         Ok(doubt)
     }

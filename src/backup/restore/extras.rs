@@ -1,4 +1,4 @@
-//! Restores rules and switches, and roles, users and tokens. Those that only the cluster has always stay.
+//! Restores rules and switches, and roles, users and tokens. A restore never removes one that the backup lacks.
 
 use trivet_base::access::{Policy, PolicyChange};
 use trivet_base::runtime::Clock;
@@ -19,7 +19,7 @@ use crate::manifest::Backup;
 pub struct Extras {
     /// The rules that the cluster lacks or that are replaced.
     pub rules: Rules,
-    /// Turns those of them that a plan of the cluster would keep in another state.
+    /// Turns restored rules on or off where an emergency plan of the cluster would keep them in another state.
     switches: Vec<RuleSwitch>,
     /// The roles, users, tokens and audited tables that the cluster lacks, each with its kind and name.
     access: Vec<(&'static str, String, Creation)>,
@@ -44,6 +44,7 @@ impl Extras {
     ) -> Result<Extras> {
         let mut planned = Extras::default();
         let is_whole = request.tables.is_empty();
+
         if request.has_rules() {
             // Without the key, the rows cannot be restored either.
             let lacks_key = job.reader.keys.is_empty() && !backup.manifest.keys.is_empty();
@@ -62,6 +63,7 @@ impl Extras {
                 ));
             }
         }
+
         if request.users {
             let message = "this backup has no users: only `trivet backup --users` includes them".to_owned();
             let stored =
@@ -93,12 +95,15 @@ impl Extras {
             let creation = Creation::Import(AccessEntry::Token((name.clone(), token.clone()).into()));
             all.push(("token", name.clone(), PolicyChange::CreateToken(name, token), creation));
         }
+
+        // A change replaces the whole list of audited tables, so each one repeats the earlier patterns.
         let mut patterns = policy.settings.audited.clone();
         for pattern in stored.audited.into_iter().filter(|pattern| !policy.settings.audited.contains(pattern)) {
             patterns.push(pattern.clone());
             let creation = Creation::Change(AccessChange::Audit(AuditedTables { patterns: patterns.clone() }));
             all.push(("audit pattern", pattern, PolicyChange::Audit(patterns.clone()), creation));
         }
+
         for (kind, name, change, creation) in all {
             // Only logins depend on the time.
             match policy.changed(change, 0) {
@@ -147,6 +152,7 @@ impl Extras {
         if let Some(change) = self.rules_change()? {
             admin.apply_rules(change).await.map_err(|error| BackupError::from(error).about("the rules"))?;
         }
+
         for (kind, name, creation) in &self.access {
             let created = match creation.clone() {
                 Creation::Change(change) => admin.change_access(change).await.map(drop),
@@ -158,6 +164,7 @@ impl Extras {
     }
 }
 
+/// Returns the rules to restore and their switches, after a dry run in the cluster.
 async fn plan_rules(
     job: &Restore<'_>,
     backup: &Backup,
@@ -168,6 +175,7 @@ async fn plan_rules(
         notes.push("an older release took this backup, so it has no rules and switches: apply them again".to_owned());
         return Ok((Rules::new(), Vec::new()));
     };
+
     let now_ms = Clock::system().wall_ms();
     let saved = as_decided(saved, now_ms)?;
     let existing = as_decided(extras::rules_of(job.client).await?, now_ms)?;
@@ -175,6 +183,7 @@ async fn plan_rules(
     for (name, _) in existing.iter().filter(stays_on) {
         notes.push(format!("the plan {name} is not in the backup and stays on: `trivet rule off {name}` ends it"));
     }
+
     let mut rules = saved.clone();
     rules.retain(|name, rule| existing.get(name) != Some(&*rule));
     let differing: Vec<&str> = existing.keys().filter(|name| rules.contains_key(*name)).map(String::as_str).collect();
@@ -182,6 +191,7 @@ async fn plan_rules(
         notes.push(format!("rules that differ from the backup, and stay as they are: {}", differing.join(", ")));
         rules.retain(|name, _| !existing.contains_key(name));
     }
+
     if !rules.is_empty() {
         rules.iter().try_for_each(|(name, rule)| rule.check(name))?;
         // A dry run of rules with effects takes ten seconds. Plain switches check the right and the number at once.
@@ -189,6 +199,7 @@ async fn plan_rules(
         let change = RulesChange { definitions: extras::encode(&switches)?, dry_run: true, ..RulesChange::default() };
         job.client.admin().apply_rules(change).await?;
     }
+
     let switches = switches(&rules, &saved, &existing, now_ms);
     Ok((rules, switches))
 }

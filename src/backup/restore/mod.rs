@@ -58,7 +58,7 @@ pub struct RestoreRequest {
     pub shards: Option<u32>,
     /// Whether to replace existing tables, views and rules.
     pub replace: bool,
-    /// Whether to restore the rules although `tables` selects.
+    /// Whether to restore the rules even if `tables` is not empty.
     pub rules: bool,
     /// Whether to leave out the rules.
     pub no_rules: bool,
@@ -79,11 +79,11 @@ impl RestoreRequest {
 
 /// A restore from one place into one cluster.
 pub struct Restore<'a> {
-    /// The cluster.
+    /// The client of the cluster that receives the tables.
     pub client: &'a Client,
-    /// The backups.
+    /// Reads and decrypts the files of the backups.
     pub reader: &'a BackupReader,
-    /// Shows the progress.
+    /// Receives the notes and the current activity.
     pub meter: &'a Meter,
 }
 
@@ -121,6 +121,7 @@ impl Restore<'_> {
             is_named && request.without.iter().all(|left_out| left_out != name)
         };
         let has_extra = |kind: &str| (kind == RULES && request.has_rules()) || (kind == USERS && request.users);
+
         let mut survey = Survey::new(self.reader, backups, self.meter);
         for backup in backups.iter().rev() {
             let has =
@@ -138,11 +139,13 @@ impl Restore<'_> {
         self.meter.set("planning the restore".to_owned());
         let mut state = state::State::at(backups, &self.reader.place, request)?;
         request.tables.iter().for_each(|(name, _)| state.include_later_view(name));
+
         let mut plan = RestorePlan::new(self, backups, &state, request).await?;
         plan.extras = Extras::plan(self, state.base, request, &mut plan.notes).await?;
         if request.has_rules() {
             plan.notes.extend(between::rules_note(self, &state).await);
         }
+
         self.check(&mut plan, request).await?;
         Ok(plan)
     }
@@ -163,6 +166,7 @@ impl Restore<'_> {
         for table in &plan.tables {
             self.compare(table).await?;
         }
+
         extras.apply(self.client).await?;
         let found = super::extras::rules_of(self.client).await?;
         let now_ms = Clock::system().wall_ms();

@@ -43,9 +43,9 @@ type Existing = BTreeMap<String, TableDescriptor>;
 pub struct RestorePlan<'a> {
     /// The time of the restored state, in milliseconds since 1970.
     pub time_ms: u64,
-    /// The tables.
+    /// The selected tables, in the order in which they are filled.
     pub tables: Vec<PlannedTable<'a>>,
-    /// The views.
+    /// The selected views, and the cluster's own views of the replaced tables.
     pub views: Vec<PlannedView>,
     /// The rules and users.
     pub extras: Extras,
@@ -76,7 +76,7 @@ pub struct Names {
 
 /// A table of a plan.
 pub struct PlannedTable<'a> {
-    /// The names.
+    /// The table's names before, during and after the restore.
     pub names: Names,
     /// The request that creates the table, without its name.
     pub settings: NewTable,
@@ -94,7 +94,7 @@ pub struct PlannedTable<'a> {
 
 /// A view of a plan.
 pub struct PlannedView {
-    /// The names.
+    /// The view's names before, during and after the restore.
     pub names: Names,
     /// The view. Its definition uses the names that the sources have after the restore.
     pub(super) view: View,
@@ -107,13 +107,14 @@ impl Names {
         let id = |name: &str| existing.get(name).map(|table| table.id);
         let begun = id(&staging);
         let former = id(name);
+
         // A table that was restored from another cluster can have the name with this id already.
         let mut asides = (u64::from(former.map_or(0, |id| id.0))..).map(|n| suffixed(name, &format!("{REPLACED}{n}")));
         let aside = asides.find(|aside| !existing.contains_key(aside)).expect("few names are taken");
         Names { original: original.to_owned(), name: name.to_owned(), begun, former, aside, staging }
     }
 
-    /// How the former table or view gives up its name.
+    /// The renaming that frees the name. `None` if no table or view has it.
     pub fn aside(&self) -> Option<Renaming> {
         Some(Renaming {
             name: self.name.clone(),
@@ -146,7 +147,7 @@ pub fn is_kept(name: &str) -> bool {
     KEPT.iter().any(|(kept, _)| name == *kept)
 }
 
-/// A name with a suffix. A long name is cut.
+/// A name with a suffix. A long name is truncated.
 fn suffixed(name: &str, suffix: &str) -> String {
     name.chars().take(TABLE_NAME_BYTES_MAX - suffix.len()).chain(suffix.chars()).collect()
 }
@@ -162,10 +163,12 @@ impl<'a> RestorePlan<'a> {
         check_names(backups, state, request)?;
         let listed = job.client.admin().tables().await?;
         let existing: Existing = listed.into_iter().map(|known| (known.table.name.clone(), known.table)).collect();
+
         let mut plan = RestorePlan { time_ms: state.time_ms, ..RestorePlan::default() };
         for name in backups.unfinished().iter().filter(|name| request.as_of.is_none() && **name > state.base.name) {
             plan.notes.push(format!("the newer folder {name} is not used: it is unfinished, or its manifest was lost"));
         }
+
         for source in &state.tables {
             let is_meant = |name: &str| state.table(name).is_some_and(|meant| meant.name == source.name);
             let Some(name) = new_name(request, &source.name, is_meant) else { continue };
@@ -174,6 +177,7 @@ impl<'a> RestorePlan<'a> {
                 plan.notes.push(format!("{name} is left out, because {why}"));
                 continue;
             }
+
             plan.notes.extend(between::check_table(state, source)?);
             if state.base.manifest.incomplete.contains(&source.name) {
                 plan.notes.push(format!("{name} may lack rows, because its link had not finished copying"));
@@ -198,12 +202,16 @@ impl<'a> RestorePlan<'a> {
                 rows: 0,
             });
         }
+
         between::check_new_tables(job, state, request).await?;
         if let Some(moment) = request.as_of {
             plan.notes.extend(between::check_unrecorded_role(job, backups, state, moment).await?);
         }
+
         plan.add_views(state, request, &existing)?;
         plan.check_free(request, &existing)?;
+
+        // The cluster's other views of a replaced table are created again, over the restored table.
         for view in plan.views_to_move(job).await? {
             let table = view.table.table;
             let definition = serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
@@ -215,6 +223,7 @@ impl<'a> RestorePlan<'a> {
                 &existing,
             );
         }
+
         plan.choose_editions(job).await?;
         plan.note_left_out(state, request, &existing);
         Ok(plan)
@@ -264,6 +273,7 @@ impl<'a> RestorePlan<'a> {
         if replaced.is_empty() {
             return Ok(Vec::new());
         }
+
         let mut views = job.client.admin().views().await?;
         views.retain(|view| {
             let name = &view.table.table.name;
@@ -274,7 +284,8 @@ impl<'a> RestorePlan<'a> {
         Ok(views)
     }
 
-    /// Leaves an edition only to those views that must and can be created with older rules.
+    /// Keeps the edition of a view only if it is an older one and the cluster can create it. Other views get the
+    /// default.
     async fn choose_editions(&mut self, job: &Restore<'_>) -> Result<()> {
         let admin = job.client.admin();
         let can_choose = job.client.level() >= Level::RESTORED_EDITIONS;
@@ -334,6 +345,7 @@ impl<'a> RestorePlan<'a> {
                 self.notes.push(format!("the view {name} is left out: {advice}"));
                 continue;
             }
+
             let restored: BTreeMap<&str, &str> =
                 self.tables.iter().map(|table| (table.names.original.as_str(), table.names.name.as_str())).collect();
             let is_restored = |source: &str| restored.contains_key(source);
@@ -344,6 +356,7 @@ impl<'a> RestorePlan<'a> {
                 let exists = existing.get(source).is_some_and(|table| table.view.is_none());
                 is_restored(source) || (exists && (may_use_existing || !is_left_out(source)))
             };
+
             let unusable = tables_of_view(&view.definition).find(|source| !is_usable(source));
             match unusable {
                 Some(source) if is_named => {
@@ -385,6 +398,7 @@ impl<'a> RestorePlan<'a> {
                 ),
             ));
         }
+
         for Names { name, .. } in taken {
             let is_view = self.views.iter().any(|view| view.names.name == *name);
             if existing.get(name).is_some_and(|table| table.view.is_some() != is_view) {
@@ -398,6 +412,7 @@ impl<'a> RestorePlan<'a> {
         Ok(())
     }
 
+    /// Adds notes about the tables and views that the restore does not touch.
     fn note_left_out(&mut self, state: &State<'_>, request: &RestoreRequest, existing: &Existing) {
         if request.tables.is_empty() {
             let unexpected = state.absent.iter().filter(|(name, _)| !request.without.contains(name));
@@ -417,6 +432,7 @@ impl<'a> RestorePlan<'a> {
                 self.notes.push(format!("views that are left out, because --table lacks them: {}", views.join(", ")));
             }
         }
+
         let is_other = |name: &&String| is_staging(name) && self.names().all(|names| names.staging != **name);
         let others: Vec<&str> = existing.keys().filter(is_other).map(String::as_str).collect();
         if !others.is_empty() {
@@ -436,6 +452,7 @@ fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
             None => format!("table {name}"),
         })
         .collect();
+
     if kept.len() > KEPT_SHOWN_MAX {
         let more = kept.len() - KEPT_SHOWN_MAX;
         kept.truncate(KEPT_SHOWN_MAX);
@@ -469,9 +486,11 @@ fn check_names(backups: &Backups, state: &State<'_>, request: &RestoreRequest) -
             BackupError::new(Cause::NotFound, message)
         })
     };
+
     for name in request.without.iter().filter(|name| !state.is_absent(name)) {
         own_name(name)?;
     }
+
     let mut new_by_own = BTreeMap::new();
     let mut own_by_new = BTreeMap::new();
     for (name, new) in &request.tables {
@@ -503,6 +522,7 @@ pub fn new_table(settings: &Settings, shards: Option<u32>) -> Result<NewTable> {
             NewTable::range("", points.collect::<Result<_, _>>().map_err(BackupError::internal)?)
         }
     };
+
     Ok(NewTable {
         partitioning: settings.partitioning.clone(),
         replication: asked_voters(settings.replication),

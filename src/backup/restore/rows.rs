@@ -66,11 +66,12 @@ impl<'a> Rows<'a> {
         Ok(Rows { job, table, files, done: 0, changed, clock: Clock::system() })
     }
 
-    /// The current rows in the next file, also those that have expired since. `doing` is shown as the progress.
+    /// The current rows in the next file, also those that have expired since. `doing` is the verb for the progress.
     pub async fn next_file(&mut self, doing: &str) -> Result<Option<Vec<Row>>> {
         let Some(&(backup, file)) = self.files.get(self.done) else { return Ok(None) };
         self.done += 1;
         self.job.meter.set(format!("{doing} {}: file {} of {}", self.table.names.name, self.done, self.files.len()));
+
         let mut rows = self.job.reader.rows(backup, file).await?;
         rows.retain(|row| {
             let is_newest = match self.changed.get_mut(&row.key) {
@@ -102,6 +103,7 @@ impl Restore<'_> {
                 file.retain(|row| row.expires_ms.is_none_or(|end| end > now_ms));
             }
             restored.expired += (all - file.len()) as u64;
+
             // The row that lives longest is written after all others of its file. So it shows that the file is done.
             let Some(last) = (0..file.len()).max_by_key(|&at| file[at].expires_ms.unwrap_or(u64::MAX)) else {
                 continue;
@@ -110,6 +112,7 @@ impl Restore<'_> {
                 restored.rows += file.len() as u64;
                 continue;
             }
+
             let last = file.swap_remove(last);
             for rows in [file, vec![last]] {
                 let put = |row: Row| writer.put(row.key, row.value.unwrap_or_default(), row.expires_ms);
@@ -132,6 +135,7 @@ impl Restore<'_> {
             |how: String| BackupError::new(Cause::Damaged, format!("{name} differs after the restore: {how}"));
         let target = self.client.table(name).within(CALL_TIMEOUT);
         let clock = Clock::system();
+
         let mut rows = Rows::of(self, table).await?;
         let mut present = 0;
         while let Some(file) = rows.next_file("comparing").await? {
@@ -152,6 +156,7 @@ impl Restore<'_> {
                 }
             }
         }
+
         // Rows may have expired meanwhile, so the count may be lower.
         match target.count(ScanBounds::All).await?.saturating_sub(present) {
             0 => Ok(()),

@@ -1,4 +1,4 @@
-//! The state in which rules are restored: what operators had decided, without what has passed since.
+//! The state in which rules are restored: the decisions of operators, without automatic or expired changes.
 
 use std::time::Duration;
 
@@ -7,8 +7,8 @@ use trivet_wire::admin::RuleSwitch;
 
 use crate::extras::Rules;
 
-/// The rules without the plans whose time is over, and without the verdicts of `auto_off`, which judges anew. Quotas
-/// measure anew too.
+/// The rules as operators have set them. Expired emergency plans end. The verdicts of `auto_off` and the usage of
+/// quotas are cleared, because the cluster measures them again.
 pub fn as_decided(mut rules: Rules, now_ms: u64) -> Result<Rules> {
     settle_plans(&rules.clone(), &mut rules, now_ms)?;
     for rule in rules.values_mut() {
@@ -32,6 +32,7 @@ pub fn switches(restored: &Rules, saved: &Rules, existing: &Rules, now_ms: u64) 
             None => old.planned.is_some() && is_overruled(name, rule),
         })
     };
+
     let switch = |(name, rule): (&String, &Rule)| {
         let lasts = rule.off_until_ms.and_then(|until| until.checked_sub(now_ms)).map(Duration::from_millis);
         RuleSwitch { name: name.clone(), on: rule.is_on(now_ms), share_per_mille: None, lasts }

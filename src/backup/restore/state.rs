@@ -24,7 +24,7 @@ pub struct State<'a> {
     pub base: &'a Backup,
     /// The first backup after the moment. `None` if the moment is that of `base`.
     pub next: Option<&'a Backup>,
-    /// The tables.
+    /// The tables that existed at the moment, as far as the backups show.
     pub tables: Vec<Source<'a>>,
     /// The views. Their definitions use the names of `tables`.
     pub views: Vec<View>,
@@ -36,7 +36,7 @@ pub struct State<'a> {
 
 /// A table at a moment.
 pub struct Source<'a> {
-    /// The table's name.
+    /// The table's name in its last backup up to the moment.
     pub name: String,
     /// The table's name in the next backup, if it was renamed.
     pub later_name: Option<String>,
@@ -90,6 +90,7 @@ impl<'a> State<'a> {
         let Some(moment) = request.as_of else {
             return refuse_damaged().map(|()| State::of(newest, &all[..all.len() - 1]));
         };
+
         // A time means the last version of its millisecond. If it is the time of a backup, it means this backup.
         let is_time = !request.as_of_is_version && moment.counter() == u16::MAX;
         if let Some(at) = all.iter().rposition(|backup| is_time && backup.time_ms() == moment.millis()) {
@@ -111,6 +112,7 @@ impl<'a> State<'a> {
             );
             return Err(BackupError::new(Cause::NotFound, message));
         };
+
         match all[..at].last() {
             _ if all[at].version == moment && !has_other_time(all[at]) => Ok(State::of(all[at], &all[..at])),
             Some(_) => Ok(State::between(&all[..at], &all[at..], moment)),
@@ -133,6 +135,7 @@ impl<'a> State<'a> {
                 absent.push((name.clone(), why));
             }
         }
+
         let tables = backup.manifest.tables.iter().map(source).collect();
         let views = backup.manifest.views.clone();
         State { time_ms: backup.time_ms(), base: backup, next: None, tables, views, later_views: Vec::new(), absent }
@@ -142,6 +145,8 @@ impl<'a> State<'a> {
     fn between(earlier: &[&'a Backup], later: &[&'a Backup], moment: Timestamp) -> State<'a> {
         let before = earlier[earlier.len() - 1];
         let next = later[0];
+
+        // The changes of a table are in the first later backup that contains it, which need not be the next one.
         let mut tables: Vec<Source<'a>> = Vec::new();
         for table in &before.manifest.tables {
             let found = later.iter().find_map(|&backup| Some((backup, same(before, table, backup)?)));
@@ -157,6 +162,8 @@ impl<'a> State<'a> {
             let later_name = found.map(|(_, entry)| entry.name.clone()).filter(|name| *name != table.name);
             tables.push(Source { later_name, settings: &table.settings, ..source });
         }
+
+        // A table that `before` lacks can be restored only if it continues an older backup.
         let mut absent = Vec::new();
         let time = time_of(next);
         let is_new = |table: &&Table| before.table(&table.name).is_none() && same(next, table, before).is_none();
@@ -170,6 +177,7 @@ impl<'a> State<'a> {
                 absent.push((name.clone(), why));
             }
         }
+
         let renamed: BTreeMap<&str, &str> =
             tables.iter().filter_map(|table| Some((table.later_name.as_deref()?, table.name.as_str()))).collect();
         let views = before.manifest.views.clone();
@@ -180,6 +188,7 @@ impl<'a> State<'a> {
             let why = format!("the view {name} is left out: its first backup is later; --table {name} restores it");
             absent.push((name.clone(), why));
         }
+
         State { time_ms: moment.millis(), base: before, next: Some(next), tables, views, later_views, absent }
     }
 
