@@ -24,7 +24,7 @@ type Response = http::Response<Body>;
 /// A service that refuses calls for other clusters.
 #[derive(Clone)]
 pub struct Addressed<S> {
-    /// The service.
+    /// Receives the calls that pass.
     pub service: S,
     /// The node that serves the calls. Its cluster is the only one accepted. `None` in tests without a node.
     pub node: Option<Arc<Node>>,

@@ -129,6 +129,7 @@ impl Edge {
     {
         let started = self.clock().now();
         let by = started + timeout;
+
         let result = async {
             let _place = self.admit_administration()?;
             let Some((_, control)) = self.entry_point().node() else {
@@ -138,6 +139,7 @@ impl Edge {
             timeout_at(by, work(control)).await.unwrap_or_else(too_late)
         }
         .await;
+
         self.answered(Method::Administration, started);
         result.map(|answer| Response::new(answer.into())).map_err(|error| {
             self.meters().failed(&error);

@@ -39,10 +39,12 @@ impl apply_server::Apply for Apply {
         let (metadata, extensions, asked) = request.into_parts();
         let visible = Visible::to(&extensions);
         let size_limit = SizeLimit::of(&extensions, true, self.0.limits());
+
         let list = async |control: &Control| {
             let mut objects = control.objects().await?;
             objects.retain(|it| (it.kind, &it.name) > (asked.after_kind, &asked.after_name) && visible.object(it));
             let (objects, more) = first_items(objects, size_limit, "")?;
+
             let kinds = [ObjectKind::Setting, ObjectKind::Table, ObjectKind::View, ObjectKind::Role, ObjectKind::Link];
             let hidden = kinds.into_iter().filter(|&kind| !visible.all_objects(kind)).map(Into::into).collect();
             Ok(v1::ListObjectsResponse { objects, more, hidden, tls: Caller::permit(&extensions).is_some() })
@@ -56,6 +58,7 @@ impl apply_server::Apply for Apply {
         let conditions = Conditions::of(&expected).map_err(|error| to_status(&error))?;
         let conditions = conditions.for_mirror(asked.mirror.map(LinkId));
         let edition = asked.view_edition.map(Edition::from);
+
         let call = Request::from_parts(metadata.clone(), extensions, ());
         if let Err(refusal) = conditions.guard(self.pass_on(call, change, edition)).await {
             // The request may be a repetition, which fails because its first copy has succeeded.

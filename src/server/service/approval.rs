@@ -24,7 +24,7 @@ use super::guard::steps::step_of;
 use super::inbound::Shape;
 use super::parts::Caller;
 
-/// Maximum number of characters of a title, before they are escaped. The details of a step are never cut.
+/// Maximum number of characters of a title, before they are escaped. The details of a step are never shortened.
 const TITLE_MAX: usize = 200;
 
 type Answered<A> = Result<Response<A>, Status>;
@@ -102,6 +102,8 @@ impl Call {
         if asked.steps.len() > PLAN_STEPS_MAX {
             return Err(Error::invalid(format!("a plan has at most {PLAN_STEPS_MAX} steps: propose it in parts")));
         }
+
+        // The plan leaves out the requests that need no approval.
         let mut steps = Vec::new();
         for proposed in &asked.steps {
             steps.extend(step_of(&proposed.method, &proposed.request, self.now_ms())?.map(|(step, _)| step));
@@ -109,10 +111,12 @@ impl Call {
         if steps.is_empty() && !asked.check_only {
             return Err(Error::invalid("no step needs approval: make the change without a proposal"));
         }
+
         self.permit.check(|caller| require_rights(caller, &self.node.directory(), &steps))?;
         if asked.check_only {
             return plans::require_approved(&self.node, &self.permit, steps).map(|()| v1::PlanInfo::default());
         }
+
         let id = plans::propose(&self.node, &self.permit, steps).await?;
         let directory = self.node.directory();
         whole(&directory.plan(&id, self.now_ms())?, &directory)
@@ -139,8 +143,10 @@ impl Call {
                 Err(Error::new(Reason::PermissionDenied, "tokens and certificates cannot approve: run `trivet login`"))
             }
         })?;
+
         let changed = change_plans(&self.node, PlanChange::Approve { id: id.to_owned(), user }).await;
         changed.inspect_err(|error| self.permit.deny(error, serde_json::Value::Null))?;
+
         let directory = self.node.directory();
         let approved = directory.plan(id, self.now_ms())?;
         self.permit.note("approved", record_of(&approved));
@@ -180,6 +186,7 @@ fn outline(current: &CurrentPlan<'_>, steps_max: usize) -> v1::PlanInfo {
         };
         v1::PlanStepInfo { title, details: Vec::new(), used: progress.used.contains(&at) }
     });
+
     v1::PlanInfo {
         id: (*id).to_owned(),
         hash: plan.hash.clone(),
@@ -196,6 +203,7 @@ fn outline(current: &CurrentPlan<'_>, steps_max: usize) -> v1::PlanInfo {
 /// A plan with all fields of all steps, and the effects of those that can still run.
 fn whole(current: &CurrentPlan<'_>, directory: &Directory) -> Result<v1::PlanInfo> {
     let mut info = outline(current, usize::MAX);
+
     let is_open = current.state().is_open();
     let mut changed = BTreeSet::<&String>::new();
     for (shown, step) in info.steps.iter_mut().zip(&current.plan.steps) {

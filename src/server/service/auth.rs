@@ -46,6 +46,7 @@ impl auth_server::Auth for Auth {
         let Some(permit) = Caller::permit(request.extensions()) else {
             return Ok(Response::new(v1::WhoAmIResponse { name: "anonymous".into(), address, ..Default::default() }));
         };
+
         let enforced = permit.keeper().enforces();
         let node = self.0.entry_point().node();
         let roles = node.map(|(node, _)| node.directory().policy().roles.clone()).unwrap_or_default();

@@ -94,6 +94,7 @@ impl<S> Readable<S> {
                 at += passing;
                 continue;
             }
+
             match missing(&bytes[at..]) {
                 Missing::Nothing(length) => {
                     read_frame(&mut bytes[at..at + length]);
@@ -124,6 +125,7 @@ fn missing(frame: &[u8]) -> Missing {
     let Some(&[high, middle, low, kind, ..]) = frame.first_chunk::<FRAME_HEAD_BYTES>() else {
         return Missing::Bytes(FRAME_HEAD_BYTES - frame.len());
     };
+
     let length = FRAME_HEAD_BYTES + u32::from_be_bytes([0, high, middle, low]) as usize;
     if kind != HEADERS || length > FRAME_HEAD_BYTES + HEADERS_BYTES_MAX {
         Missing::NoHeaders(length)
@@ -140,6 +142,7 @@ fn read_frame(frame: &mut [u8]) {
     let padding = usize::from(flags & PADDED != 0);
     let before = FRAME_HEAD_BYTES + padding + if flags & PRIORITY != 0 { 5 } else { 0 };
     let Some(block) = frame.get_mut(before..) else { return };
+
     if let Some((value, huffman)) = authority(block) {
         let value = &mut block[value];
         if huffman { swap_codes(value) } else { swap_characters(value) }
@@ -151,6 +154,8 @@ fn read_frame(frame: &mut [u8]) {
 fn authority(block: &[u8]) -> Option<(Range<usize>, bool)> {
     let mut at = 0;
     while at < block.len() {
+        // The first bits select the form: an indexed field, a literal that enters the table, a new size of the table,
+        // or another literal.
         let (prefix, literal) = match block[at] {
             0x80.. => (7, false),
             0x40.. => (6, true),
@@ -161,6 +166,7 @@ fn authority(block: &[u8]) -> Option<(Range<usize>, bool)> {
         if !literal {
             continue;
         }
+
         let named = match index {
             0 => {
                 let (name, huffman) = string(block, &mut at)?;
@@ -184,6 +190,7 @@ fn number(block: &[u8], at: &mut usize, prefix: u32) -> Option<usize> {
     if number < full {
         return Some(number);
     }
+
     for shift in [0, 7, 14] {
         let byte = usize::from(*block.get(*at)?);
         *at += 1;
@@ -248,6 +255,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let this = &mut *self;
         loop {
+            // A buffered frame goes to the reader before any later bytes.
             if let Some(given) = this.given {
                 let rest = &this.held[given..];
                 let now = rest.len().min(buffer.remaining());
@@ -258,6 +266,8 @@ impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
                 }
                 return Poll::Ready(Ok(()));
             }
+
+            // Usually nothing is buffered, and the bytes are corrected in the reader's own buffer.
             if this.held.is_empty() {
                 let before = buffer.filled().len();
                 ready!(Pin::new(&mut this.stream).poll_read(cx, buffer))?;
@@ -269,6 +279,9 @@ impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
                 }
                 continue;
             }
+
+            // A frame is incomplete. Read only its missing bytes, so that the buffer never holds a part of the next
+            // one.
             assert!(
                 this.passing == 0 && this.held.len() <= FRAME_HEAD_BYTES + HEADERS_BYTES_MAX,
                 "{} bytes of a frame are buffered while {} bytes must pass unchanged",

@@ -62,6 +62,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Coalescing<S> {
             cx.waker().wake_by_ref();
             return Poll::Pending;
         }
+
         let written = ready!(Pin::new(&mut self.stream).poll_write_vectored(cx, slices));
         self.has_yielded = false;
         self.has_written = true;

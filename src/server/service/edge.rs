@@ -21,7 +21,7 @@ use super::processor::Processor;
 /// Maximum number of calls in progress on all connections together, unless `overload.calls_max` lowers it. It limits
 /// their memory. Overload is noticed much earlier ([`Processor`], `pipeline`).
 pub const CALLS_MAX: usize = trivet_node::Tuning::CALLS_MAX;
-/// Further places for administrative calls, so that an operator can raise a limit that clients have reached.
+/// Further slots for administrative calls, so that an operator can raise a limit that clients have reached.
 const ADMINISTRATION_PLACES: usize = 1_024;
 /// Suggested wait for callers that were refused because of too many calls.
 const OVERLOADED_RETRY_AFTER: Duration = Duration::from_millis(100);
@@ -49,7 +49,7 @@ struct Shared {
 
 trivet_base::thread_safe!(Shared: entry_point, limits, budget, relayed, answers, attempts, clock, stopping, in_flight, idle, meters, processor);
 
-/// One of the places for calls in progress. Dropping it frees the place.
+/// Counts one call as in progress until it is dropped.
 pub struct CallSlot<'a> {
     shared: &'a Shared,
 }
@@ -111,12 +111,12 @@ impl Edge {
         &self.shared.attempts
     }
 
-    /// The clock.
+    /// The node's clock, to which all deadlines of calls refer.
     pub fn clock(&self) -> &Clock {
         &self.shared.clock
     }
 
-    /// The metrics.
+    /// The handles of the metrics that every call updates.
     pub fn meters(&self) -> &Meters {
         &self.shared.meters
     }
@@ -142,6 +142,7 @@ impl Edge {
         let Some(directory) = directory.filter(|known| !known.zones().evacuations.is_empty()) else {
             return Vec::new();
         };
+
         let now_ms = self.shared.clock.wall_ms();
         directory.nodes().filter(|row| directory.evacuation_of(row.id, now_ms).is_some()).map(|row| row.id.0).collect()
     }
@@ -159,7 +160,7 @@ impl Edge {
         &self.shared.stopping
     }
 
-    /// Reserves a place for one call. If no place is free, or the node is stopping, returns the error for the caller.
+    /// Reserves a slot for one call. If no slot is free, or the node is stopping, returns the error for the caller.
     pub fn admit(&self) -> Result<CallSlot<'_>> {
         self.admit_up_to(self.calls_max())
     }
@@ -178,11 +179,13 @@ impl Edge {
         if shared.stopping.is_cancelled() {
             return Err(stopping_error());
         }
+
         if shared.in_flight.fetch_add(1, Ordering::AcqRel) >= calls_max {
             shared.in_flight.fetch_sub(1, Ordering::AcqRel);
             let text = format!("{calls_max} calls are in progress on this node: retry later, or use another node");
             return Err(Error::new(Reason::Overloaded, text).with_retry_after(OVERLOADED_RETRY_AFTER));
         }
+
         shared.meters.in_flight.increment(1);
         Ok(CallSlot { shared })
     }
@@ -206,6 +209,7 @@ impl Edge {
             }
             Err(error) => Err(error),
         };
+
         if let Err(error) = &result {
             self.shared.meters.failed(error);
         }
@@ -254,6 +258,7 @@ impl Edge {
             if self.shared.in_flight.load(Ordering::Acquire) == 0 {
                 return true;
             }
+
             if trivet_base::runtime::timeout_at(deadline, idle).await.is_none() {
                 return self.shared.in_flight.load(Ordering::Acquire) == 0;
             }

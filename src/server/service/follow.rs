@@ -57,6 +57,7 @@ impl Follower {
         let asked = deadline::asked(request.metadata());
         let deadline = asked.and_then(|asked| edge.clock().now().checked_add(asked));
         let permit = Caller::permit(request.extensions());
+
         let (table, question) = request.into_inner().decode(edge.limits())?;
         let request = question.clone();
         let types::Request::Changes(mut changes) = question else {
@@ -65,6 +66,7 @@ impl Follower {
         if changes.until.is_some() {
             return Err(Error::invalid("a stream of changes has no end: use `until` with ChangesPage"));
         }
+
         changes.wait = if changes.wait.is_zero() { EVERY } else { changes.wait.max(EVERY_MIN) };
         let behind = Behind { edge: edge.clone(), table: table.clone() };
         let following = Following::new(behind, edge.clock().clone(), changes);
@@ -90,6 +92,7 @@ impl Follower {
             None => next.await,
         };
         let page = page.ok_or_else(stopping_error)??;
+
         // The caller may have lost its right while the node waited for this page.
         if let Some(permit) = &self.permit {
             permit.allow(&self.table, &self.request).await?;

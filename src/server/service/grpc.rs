@@ -156,6 +156,7 @@ impl Grpc {
         let closing = CancellationToken::new();
         let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
+        // These background tasks end when the service begins to stop.
         runtime::spawn({
             let edge = edge.clone();
             async move {
@@ -177,10 +178,12 @@ impl Grpc {
             let library = library.clone();
             async move { library.edge().stopping().run_until_cancelled(orders_expiry::run(&library)).await }
         });
+
         let open = connections.clone();
         let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &open, &options));
         let routes = routes(&edge, &library, &health)?.prepare();
         let router = server().layer(arrival).add_routes(routes.clone());
+
         // The server also ends when `incoming` does, which is after the last handshake.
         let closed = closing.clone().cancelled_owned();
         let signal = async move {
@@ -192,6 +195,7 @@ impl Grpc {
                 tracing::error!(%error, "the gRPC port has closed because of an error");
             }
         });
+
         let routes = routes.into_axum_router();
         let grpc = Grpc { address, edge, connections, closing, health, library, routes, served };
         grpc.set_serving(false).await;
@@ -244,6 +248,7 @@ impl Grpc {
         self.edge.stopping().cancel();
         self.closing.cancel();
         self.library.close();
+
         let stop = self.served.abort_handle();
         let mut served = self.served;
         if runtime::timeout_at(deadline, &mut served).await.is_none() {
@@ -291,6 +296,7 @@ fn arrive(request: http::Request<Body>, connections: &Connections, options: &Grp
             path if ENDLESS_METHODS.contains(&path) => connections.note_endless_stream(&caller.peer),
             _ => {}
         }
+
         let forwarded_for = parts.headers.get_all(TrustedProxies::HEADER).iter().map(http::HeaderValue::as_bytes);
         if let Some(peer) = options.proxies.caller(&caller.peer, forwarded_for) {
             caller.peer = Arc::new(peer);
@@ -354,6 +360,7 @@ fn core_services(edge: &Edge) -> RoutesBuilder {
         .add_service(bounded!(edge, v1::zone_server::ZoneServer::new(Zones(edge.clone()))))
         .add_service(bounded!(edge, v1::settings_server::SettingsServer::new(Settings(edge.clone()))))
         .add_service(bounded!(edge, v1::rule_server::RuleServer::new(Rule::new(edge.clone()))));
+
     if let Some((node, _)) = edge.entry_point().node() {
         routes.add_service(PeerService::server(node.clone()));
     }
@@ -379,6 +386,8 @@ fn routes(edge: &Edge, library: &Library, health: &HealthReporter) -> io::Result
         .add_service(health.max_decoding_message_size(SHORT_MESSAGE_BYTES_MAX))
         .add_service(reflection_v1.max_decoding_message_size(SHORT_MESSAGE_BYTES_MAX))
         .add_service(reflection_v1alpha.max_decoding_message_size(SHORT_MESSAGE_BYTES_MAX));
+
+    // The guard wraps all routes, so no service can be added without it.
     let routes = routes.routes().into_axum_router().fallback(explain::unknown_service);
     Ok(Routes::from(match edge.entry_point().node() {
         Some((node, _)) => guarded(routes, node, edge),

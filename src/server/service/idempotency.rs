@@ -202,7 +202,7 @@ impl IdSource {
                 let text = "an Idempotency-Key does not protect a feed: give the feed a new position, or set `seen`";
                 return Err(Error::invalid(text));
             }
-            // A repeat of these changes nothing.
+            // Repeating one of these requests changes nothing.
             Request::Feed(_)
             | Request::Claim(_)
             | Request::Read(_)
@@ -210,6 +210,7 @@ impl IdSource {
             | Request::History { .. }
             | Request::Changes(_) => return Ok(()),
         };
+
         let Some(key) = &self.key else {
             id.get_or_insert_with(|| self.ids.next(edge));
             return Ok(());
@@ -240,7 +241,7 @@ pub(super) fn owner_of_key(extensions: &Extensions) -> Result<Option<String>> {
     permit.check(|caller| Ok(Some(format!("{:016x}", hash(&caller.qualified_name(), &[]) >> 64))))
 }
 
-/// The error for a request that has two names.
+/// The error for a request with both an idempotency key and a request id.
 pub(super) fn key_beside_id() -> Error {
     Error::invalid("the request has both an Idempotency-Key and a request id: send only one")
 }

@@ -22,13 +22,16 @@ impl Importance {
     /// Errors: `INVALID_REQUEST` for an unknown class, a user that is too long, or if a value is not ASCII text.
     pub fn of(metadata: &MetadataMap) -> Result<Importance> {
         let class = text(metadata, CLASS_HEADER)?.map(str::parse).transpose()?;
+
         let decoded = |user: &str| percent_decoded(user.as_bytes()).and_then(|bytes| String::from_utf8(bytes).ok());
         let invalid = || Error::invalid(format!("the metadata `{USER_HEADER}` is not percent-encoded text"));
         let user = text(metadata, USER_HEADER)?.map(|user| decoded(user).ok_or_else(invalid)).transpose()?;
         user.as_deref().map_or(Ok(()), Limits::check_user)?;
+
         let name = Timestamp::SEEN_HEADER;
         let no_version = |_| Error::invalid(format!("the metadata `{name}` must be a version, in decimal digits"));
         let seen = text(metadata, name)?.map(str::parse).transpose().map_err(no_version)?;
+
         Ok(Importance { class, user, seen: Timestamp(seen.unwrap_or_default()) })
     }
 

@@ -49,7 +49,7 @@ pub struct Messages {
 pub struct Framed(Vec<u8>);
 
 impl Framed {
-    /// Encodes a request.
+    /// Encodes a request directly behind its prefix, without a copy.
     pub fn encode(message: &impl Message) -> Result<Framed> {
         let mut framed = Framed::with_prefix(message.encoded_len())?;
         message.encode_raw(&mut framed.0);
@@ -96,7 +96,7 @@ impl InProcess {
         self.edge.answers()
     }
 
-    /// The node's clock.
+    /// The clock of the node's deadlines and versions.
     pub fn clock(&self) -> &Clock {
         self.edge.clock()
     }
@@ -137,6 +137,7 @@ impl InProcess {
         *request.headers_mut() = origin.metadata;
         request.extensions_mut().insert(Caller::of(origin.peer));
         request.extensions_mut().insert(IdSource { ids: self.ids.clone(), key });
+
         let Ok(response) = self.routes.clone().oneshot(request).await;
         check_status(response.headers())?;
         Ok(Messages { body: response.into_body(), pending: Bytes::new() })
@@ -154,6 +155,7 @@ impl Messages {
                 self.pending.advance(PREFIX_BYTES);
                 return Ok(Some(self.pending.split_to(length)));
             }
+
             let Some(frame) = self.body.frame().await else { return Ok(None) };
             let frame = frame.map_err(|error| Error::internal(format!("the response cannot be read: {error}")))?;
             match frame.into_data() {

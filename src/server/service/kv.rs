@@ -73,17 +73,20 @@ impl Kv {
         let deadline = started + deadline::granted(deadline::asked(&metadata));
         let older = question.older();
         let max_source_age = max_source_age(question.freshness());
+
         let decoded = question.decode(self.edge.limits()).and_then(|(table, question)| {
             let importance = Importance::of(&metadata)?;
             let rank = importance.rank(&self.edge, Class::of(&question));
             Ok((table, question, importance.user, rank))
         });
         let (table, mut question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
+
         let permit = Caller::permit(&extensions);
         let recheck = Recheck::of(permit.as_ref(), &question);
         let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
         let steered = self.edge.clear(permit.as_deref(), asker, &table, &question, &Context::new(deadline, rank)).await;
         let Steered { rank, fallback, attempt, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
+
         let context = Context::new(deadline, rank);
         let mut admitted = self.edge.processor().admit(rank);
         if admitted.is_ok()
@@ -92,6 +95,7 @@ impl Kv {
         {
             admitted = Err(error);
         }
+
         let subject = RowCall::of(&table, &question, asker, permit.as_deref());
         let answered = match admitted {
             Ok(_admitted) => match older {
@@ -111,6 +115,7 @@ impl Kv {
                 self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), refusal).about(&subject).await
             }
         };
+
         if let Some(attempt) = attempt {
             self.edge.attempts().finish(*attempt, &answered);
         }
@@ -118,11 +123,13 @@ impl Kv {
             self.edge.hold_back(error, rank, deadline).await;
         }
         self.edge.answered(method, started);
+
         let answered = match recheck {
             Some(recheck) => recheck.allow(&table, answered).await,
             None => answered,
         };
         let answered = answered.map_err(|error| to_status(&error))?.within_source_age(&table, max_source_age);
+
         let is_unapplied = matches!(&answered, Ok(types::Response::Written(outcome)) if !outcome.body.applied);
         let answer = answered.and_then(A::try_from).map_err(|error| self.refused(&error))?;
         size_limit.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
@@ -182,6 +189,8 @@ impl kv_server::Kv for Kv {
             Err(status) if error_of_status(&status, true).reason != Reason::NotAnInteger => return Err(status),
             Err(status) => status,
         };
+
+        // A sum below the bound also fails with `NOT_AN_INTEGER`. The current value tells the two cases apart.
         let read = Read { keys: vec![key.clone()], level: ReadLevel::Linearizable, any_replica: false };
         let context = Context::new(deadline, Rank::TOP);
         // If the read fails, its error tells the client to try again; the refusal would say that the value is no
@@ -190,6 +199,7 @@ impl kv_server::Kv for Kv {
         let types::Response::Values(values) = current.map_err(|error| self.refused(&error))? else {
             return Err(refusal);
         };
+
         let [Answer { header, body: current }] = <[_; 1]>::try_from(values).map_err(|_| refusal.clone())?;
         let outcome = BoundedIncrement { key, delta, min }.refused(current, header.as_of).ok_or(refusal)?;
         let answer = types::Response::Written(Answer { header, body: outcome });
@@ -274,6 +284,7 @@ impl kv_server::Kv for Kv {
                 return Err(to_status(&error));
             }
         };
+
         let rest = stream::try_unfold(pages, |mut pages| async move {
             match pages.is_over() {
                 true => Ok(None),
@@ -297,6 +308,7 @@ impl kv_server::Kv for Kv {
         let address = Caller::address(request.extensions());
         let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
         let mut follower = Follower::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
+
         let asker = Asker { user: importance.user.as_deref(), address };
         follower.clear(asker, importance.rank(&self.edge, Class::Normal)).await.map_err(|error| to_status(&error))?;
         // If the first page fails, the whole call fails.
@@ -314,6 +326,7 @@ impl kv_server::Kv for Kv {
         Caller::opens_stream(request.extensions());
         let caller = request.extensions().get::<Caller>().cloned();
         let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
+
         let edge = self.edge.clone();
         let body: PipelineBody = request.extensions_mut().remove().expect("`inbound` wraps every service");
         let calls = stream::TryStreamExt::map_ok(body.arrivals(), move |mut arrivals| {
@@ -380,10 +393,12 @@ impl Pages {
         let types::Request::Scan(scan) = request else {
             return Err(Error::internal("a scan request was decoded as a request of a different type"));
         };
+
         let class = if wanted.is_some() { Class::of(&types::Request::Scan(scan.clone())) } else { Class::Bulk };
         let importance = Importance::of(&metadata)?;
         let rank = importance.rank(&edge, class);
         let user = importance.user;
+
         let address = Caller::address(&extensions);
         let trace = trace_of(&metadata);
         let permit = Caller::permit(&extensions);
@@ -414,6 +429,7 @@ impl Pages {
         if self.edge.stopping().is_cancelled() {
             return Err(stopping_error());
         }
+
         let rows_max = self.edge.limits().page_rows_max;
         self.scan.rows_max = self.wanted.map_or(rows_max, |wanted| rows_max.min(wanted as usize));
         let request = types::Request::Scan(self.scan.clone());
@@ -453,10 +469,12 @@ impl Pages {
         let edge = &self.edge;
         let table = &self.table;
         let timeout = self.timeout();
+
         let work = Box::pin(async move {
             let _admitted = if is_first { Some(edge.processor().admit(rank)?) } else { None };
             edge.call(Method::Scan, table, request, timeout, rank).await
         });
+
         let now = self.edge.clock().now();
         let trace = self.trace.clone();
         let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
@@ -477,6 +495,7 @@ impl Pages {
                 Err(Error { reason: Reason::RateLimited, retry_after: Some(wait), .. }) if self.begun => wait,
                 Err(error) => return Err(error),
             };
+
             let wait = wait.max(LIMITED_WAIT_MIN);
             if self.deadline.is_some_and(|deadline| now + wait >= deadline) {
                 let text = "a rule limits these calls, and the next page would come after the deadline";

@@ -104,6 +104,7 @@ impl Library {
         let endpoints = [self.endpoint.to_string()];
         let options = Options { deadline: CONNECT_MAX, tls, ..Options::default() };
         let client = Client::connect_with(&endpoints, options, self.edge.clock().clone()).await?;
+
         if let Some((node, _)) = self.edge.entry_point().node() {
             let edge = self.edge.clone();
             client.run_inside(node.id(), Arc::new(move |call| Box::pin(serve_own_call(edge.clone(), call))));
@@ -137,22 +138,26 @@ impl Library {
             Method::CreateOrder | Method::Checkout | Method::Transition | Method::UpdateOrder => Class::Critical,
             _ => Class::Normal,
         };
+
         let mut rank = Rank::TOP;
         let result = async {
             let importance = Importance::of(&metadata)?;
             rank = importance.rank(&self.edge, default);
             let _place = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
+
             let address = Caller::address(&extensions);
             let subject = Arc::new(LibraryCall::of(importance.user.clone(), extensions.remove()));
             let call =
                 Call { library: self.clone(), importance, address, rank, effect, timeout, subject: subject.clone() };
+
             let work = std::pin::pin!(work(call));
             let work = waiting(Wait::Forward, work);
             let work = self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&*subject);
             timeout_at(started + timeout, work).await.unwrap_or_else(|| Err(effect.too_late(UNANSWERED, UNCONFIRMED)))
         }
         .await;
+
         if let Err(error) = &result {
             self.edge.hold_back(error, rank, started + timeout).await;
         }
@@ -165,14 +170,14 @@ impl Library {
 }
 
 impl Call {
-    /// The orders.
+    /// A handle to the orders, on behalf of the caller.
     pub async fn orders(&self) -> Result<Orders> {
         let Importance { class, user, .. } = &self.importance;
         let orders = self.library.connected().await?.orders.called_by(*class, user.as_deref());
         Ok(orders.called_from(self.address).within(self.timeout))
     }
 
-    /// The leases.
+    /// A handle to the leases, on behalf of the caller.
     pub async fn leases(&self) -> Result<Leases> {
         self.check_creation(LEASES_TABLE).await?;
         Ok(self.client().await?.leases().within(self.timeout))
@@ -184,7 +189,7 @@ impl Call {
         self.queue(queue).await
     }
 
-    /// A queue.
+    /// A handle to a queue, on behalf of the caller.
     pub async fn queue(&self, name: &str) -> Result<Queue> {
         let table = table_of_queue(name);
         self.check_creation(&table).await?;
@@ -195,7 +200,7 @@ impl Call {
         Ok(queue.called_from(self.address).within(self.timeout))
     }
 
-    /// The client. It has its own timeout.
+    /// The client, on behalf of the caller. Unlike the other handles, it does not have the timeout of the call.
     pub async fn client(&self) -> Result<Client> {
         let Importance { class, user, .. } = &self.importance;
         Ok(self.library.connected().await?.client.called_by(*class, user.as_deref()).called_from(self.address))

@@ -78,7 +78,8 @@ struct Switch {
     off: AtomicBool,
     reader: AtomicWaker,
     peer: Arc<Peer>,
-    /// Whether the connection had no right to stay open at the last check. If it never had one, it has no streams.
+    /// Whether the connection had no right to stay open at the last check. Only the loss of this right aborts it,
+    /// because a connection that never had the right has no streams.
     barred: AtomicBool,
     /// Whether the connection has carried a stream of a node or of a Rust client. Such streams never end by themselves.
     has_endless_stream: AtomicBool,
@@ -143,6 +144,7 @@ impl Connections {
             barred: barred.into(),
             has_endless_stream: false.into(),
         });
+
         let mut open = self.open.lock();
         let id = open.next;
         open.next += 1;
@@ -168,6 +170,7 @@ pub fn accept(
     // Passes the accepted connections to the server. The server takes them at once, so a capacity of one is enough.
     let (sender, receiver) = mpsc::channel(1);
     connections.open.lock().arrivals = Some(sender.downgrade());
+
     let strangers = Arc::new(RefusalLog { clock, logged: Mutex::new(None) });
     runtime::spawn(async move {
         let places = Arc::new(Semaphore::new(CONNECTIONS_MAX));
@@ -175,6 +178,7 @@ pub fn accept(
             let greeting = NewConnection { stream, peer, place, strangers: strangers.clone() };
             runtime::spawn(greeting.run(connections.clone(), sender.clone()));
         };
+
         let accept = async {
             loop {
                 let place = places.clone().acquire_owned().await.expect("the semaphore is never closed");
@@ -189,6 +193,7 @@ pub fn accept(
             () = connections.watch() => {}
             () = closing.cancelled() => {}
         }
+
         // Closing the socket resets the connections in its queue, so empty the queue right before.
         let Ok(listener) = listener.into_std() else { return };
         let next = || places.clone().try_acquire_owned().ok().and_then(|place| Some((listener.accept().ok()?, place)));
@@ -216,6 +221,7 @@ impl NewConnection {
         // Disables Nagle's algorithm, which delays small frames until the previous ones are acknowledged.
         let _ = self.stream.set_nodelay(true);
         show_progress(&self.stream);
+
         let mut head = [0; PREFACE.len()];
         let spoken = match runtime::timeout(PREFACE_TIMEOUT, self.stream.peek(&mut head)).await {
             None => "nothing",
@@ -230,6 +236,7 @@ impl NewConnection {
             }
             Some(Ok(count)) => language(&head[..count]),
         };
+
         if let ("tls", Some(keeper)) = (spoken, &connections.keeper) {
             match runtime::timeout(PREFACE_TIMEOUT, keeper.certificates().accept(Port::Grpc, self.stream)).await {
                 Some(Ok((stream, peer))) => drop(sender.send(Ok(connections.enter(stream, peer, self.place))).await),
@@ -240,6 +247,7 @@ impl NewConnection {
             }
             return;
         }
+
         let why = if spoken == "tls" { "this node runs without TLS" } else { "this port speaks gRPC over HTTP/2" };
         self.strangers.note(self.peer, spoken, why);
         if spoken == "http1" {

@@ -45,7 +45,7 @@ fn trace_state(metadata: &MetadataMap) -> String {
 /// The sender of a call.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum SentBy {
-    /// A client.
+    /// A client, so this node counts the call for its table.
     Client,
     /// Another node, which has forwarded the call and counts it for its table.
     Node,
@@ -72,6 +72,7 @@ impl Edge {
             Method::Changes | Method::ChangesPage | Method::QueueTake | Method::Lease => Usage::Poll,
             _ => Usage::Write,
         };
+
         let TraceContext { parent, state } = trace.into();
         let forwarded = sent_by == SentBy::Node;
         let monitor = self.entry_point().node().map(|(node, _)| node.monitor());

@@ -56,6 +56,8 @@ pub fn describe() {
     describe_counter!(REFUSED, Unit::Count, "Unary calls refused because of overload, by class.");
     describe_gauge!(QUEUE_JOBS, Unit::Count, "Jobs by state, of the queues whose first shard this node leads.");
     describe_gauge!(QUEUE_OLDEST, Unit::Seconds, "How long the oldest ready job of a queue has been due.");
+
+    // Each known value of a label starts at zero, so that an alert sees its first increase.
     for class in Class::ALL {
         counter!(REFUSED, "class" => class.as_str()).increment(0);
     }

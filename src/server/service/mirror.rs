@@ -30,6 +30,7 @@ impl mirror_server::Mirror for Mirror {
     ) -> Answered<v1::GetMirrorSchemaResponse> {
         let v1::GetMirrorSchemaRequest { known, survey } = *request.get_ref();
         let visible = Visible::to(request.extensions());
+
         let get = async |control: &Control| {
             let mut schema = visible.mirror_schema(control.mirror_schema(known).await?);
             if survey && visible.rows("*") {

@@ -23,6 +23,7 @@ impl SizeLimit {
         let (Some(level), Some(older)) = (request.level(), request.older(age)) else {
             return self.ask(edge, table, request, context).await;
         };
+
         if !at_once {
             let now = edge.clock().now();
             let half = context.deadline.saturating_duration_since(now) / 2;
@@ -31,6 +32,7 @@ impl SizeLimit {
                 return first;
             }
         }
+
         self.ask(edge, table, older, context).await.map(|response| response.degraded(level))
     }
 }

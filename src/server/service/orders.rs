@@ -36,6 +36,7 @@ impl Orders {
     {
         let (metadata, extensions, params) = request.into_parts();
         let owner = owner_of_key(&extensions);
+
         let answer = |call: Call| async move {
             call.subject.note_place(place.0.to_owned(), place.1);
             let params = W::try_from(params)?;
@@ -77,6 +78,7 @@ impl orders_server::Orders for Orders {
         mut request: Request<v1::CreateOrderRequest>,
     ) -> Result<Response<v1::CreateOrderResponse>, Status> {
         self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
+
         let fields = OwnFields::try_from(request.get_ref());
         let is_credit_note = !request.get_ref().credit.is_empty();
         let work = move |orders: orders::Orders, new: NewOrder| async move {
@@ -85,6 +87,7 @@ impl orders_server::Orders for Orders {
                 false => orders.create_with(&new, &fields?).await,
             }
         };
+
         let place = (ORDERS, Some(request.get_ref().business_key.clone()));
         self.call(Method::CreateOrder, Effect::Change, place, request, work).await
     }
@@ -159,6 +162,7 @@ impl orders_server::Orders for Orders {
     ) -> Result<Response<v1::UserStatsResponse>, Status> {
         let max = max_source_age(request.get_ref().level);
         let with_archived = request.get_ref().with_archived;
+
         let work = move |orders: orders::Orders, ReadParams { id, level }: ReadParams| async move {
             let orders = orders.max_source_age(max);
             match with_archived {
@@ -166,6 +170,7 @@ impl orders_server::Orders for Orders {
                 false => orders.totals(&id, level).await,
             }
         };
+
         let place = (if with_archived { ORDERS_BY_USER } else { USER_STATS }, Some(request.get_ref().user_id.clone()));
         self.call(Method::UserStats, Effect::None, place, request, work).await
     }

@@ -154,6 +154,7 @@ impl SizeLimit {
         let value_bytes_max = edge.limits().value_bytes_max.max(1);
         let mut together_max = (ANSWER_BYTES_MAX / value_bytes_max).max(1);
         let mut together = (self.bytes_max / value_bytes_max).clamp(1, together_max);
+
         let mut values = Vec::<Answer<_>>::new();
         let mut bytes = 0;
         while values.len() < read.keys.len() {
@@ -170,12 +171,14 @@ impl SizeLimit {
                 }
                 Err(error) => return Err(error),
             };
+
             // One response of a mirror shows one cut.
             if values.first().zip(answers.first()).is_some_and(|(first, next)| first.header.as_of != next.header.as_of)
                 && edge.entry_point().node().is_some_and(|(node, _)| node.router().answers_at_cut(table))
             {
                 break;
             }
+
             for answer in answers {
                 bytes += size(&answer);
                 if bytes > self.bytes_max && !values.is_empty() {
@@ -183,6 +186,8 @@ impl SizeLimit {
                 }
                 values.push(answer);
             }
+
+            // Most values are far below the maximum, so the groups may grow.
             together = (2 * together).min(together_max);
         }
         Ok(Response::Values(values))
@@ -193,6 +198,7 @@ impl SizeLimit {
         let Request::History { key, mut before, rows_max } = request else {
             return Err(Error::internal("a request for the history of a key has the wrong type"));
         };
+
         let mut whole = Page::default();
         let mut bytes = 0;
         loop {
@@ -201,8 +207,10 @@ impl SizeLimit {
             let Response::Page(Answer { header, body: page }) = edge.answer(table, next, context).await? else {
                 return Err(Error::internal("the response to a request for the history of a key has the wrong type"));
             };
+
             bytes += page.rows.iter().map(|row| row.value.as_ref().map_or(0, Bytes::len)).sum::<usize>();
             self.check(bytes, ASK_FOR_LESS).inspect_err(|error| edge.meters().failed(error))?;
+
             before = page.rows.last().map(|row| row.timestamp);
             let is_last = page.cursor.is_none() || before.is_none() || page.rows.len() >= rows_max;
             whole.rows.extend(page.rows);
@@ -236,10 +244,13 @@ pub fn first_items<T: Message>(mut items: Vec<T>, size_limit: SizeLimit, remedy:
         bytes > size_limit.bytes_max
     });
     let Some(fitting) = fitting else { return Ok((items, false)) };
+
     if !size_limit.partial {
         let all: usize = items.iter().map(|item| item.encoded_len() + AROUND).sum();
         size_limit.check(all, remedy)?;
     }
+
+    // A part has at least one item, so that the caller makes progress.
     let kept = fitting.max(1);
     let more = kept < items.len();
     items.truncate(kept);

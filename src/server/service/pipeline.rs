@@ -61,7 +61,7 @@ pub const BYTES_MAX: usize = 32 << 20;
 /// Once the collected answers have this size, they are sent as one message, and further answers go into the next one.
 /// At this size, the fixed cost of a message does not matter, and every client accepts it.
 pub const FLUSH_BYTES: usize = 1 << 20;
-/// Replaces [`FLUSH_BYTES`] while the budget of answers is used, so that small answers do not add up to large messages.
+/// Replaces [`FLUSH_BYTES`] while the budget of answers is exhausted, so that small answers do not add up to large messages.
 const SCARCE_FLUSH_BYTES: usize = 16 << 10;
 /// Once this many gets are answered, the stream sends them before it continues. One confirmation of leadership wakes all
 /// waiting gets. If they left in one message, client and node would take turns, and each would idle while the other works.
@@ -108,6 +108,7 @@ where
         permit: caller.and_then(|caller| caller.permit),
         edge,
     };
+
     pipeline.follow_rules();
     pipeline
 }
@@ -179,6 +180,7 @@ where
                 self.start(call, size, at);
                 continue;
             };
+
             let position = batches.iter().position(|gets| gets.accepts(&get, FLUSH_GETS)).unwrap_or_else(|| {
                 batches.push_back(Gets::new(at));
                 batches.len() - 1
@@ -216,6 +218,7 @@ where
             self.window.begin(self.edge.clock().now());
             self.probe();
         }
+
         let calls = self.calls;
         assert!(calls <= CALLS_MAX, "{calls} calls are in progress on one stream, more than {CALLS_MAX}");
         self.window.note_calls(calls);
@@ -246,6 +249,7 @@ where
             // The client may have lost its identity since it opened the stream.
             permit.inspect(|_| ())?;
         }
+
         let revision = *rules.changes().borrow();
         if revision == self.rules_sent {
             return None;
@@ -265,6 +269,7 @@ where
             self.edge.meters().turn_wait.record(shortest);
             self.edge.entry_point().note_wait(shortest);
         }
+
         if self.active || self.window.is_tight(self.calls) {
             self.probe();
         }
@@ -277,6 +282,7 @@ where
             if self.is_full() || !self.waiting.is_empty() || !self.refused.is_empty() {
                 return;
             }
+
             let Some(incoming) = &mut self.incoming else { return };
             match incoming.poll_next_unpin(cx) {
                 Poll::Ready(Some(Ok(arrivals))) => self.receive(arrivals),
@@ -309,6 +315,7 @@ where
         let mut gets = 0;
         let mut now = None;
         let bytes_max = if self.edge.answers().is_used() { SCARCE_FLUSH_BYTES } else { FLUSH_BYTES };
+
         while bytes < bytes_max
             && !self.flushing
             && let Poll::Ready(Some(finished)) = self.running.poll_next_unpin(cx)
@@ -331,6 +338,7 @@ where
                     self.may_have_new_rules = true;
                 }
             }
+
             for answer in &mut answers[known..] {
                 self.calls -= 1;
                 self.window.note_answer();
@@ -338,6 +346,7 @@ where
                     let now = *now.get_or_insert_with(|| self.edge.clock().now());
                     self.edge.meters().answered(method, now - finished.at);
                 }
+
                 let size = answer.encoded_len();
                 match SizeLimit::on_stream(false).check(size, ASK_FOR_LESS) {
                     Ok(()) => bytes += size,
@@ -347,6 +356,7 @@ where
             }
             self.flushing = gets >= FLUSH_GETS;
         }
+
         assert!(gets < 2 * FLUSH_GETS, "one message answers {gets} gets, as many as two full batches");
         self.memory.shrink_to(self.waiting_bytes + self.running_bytes);
         answers
@@ -385,9 +395,11 @@ where
             cx.waker().wake_by_ref();
             return Poll::Pending;
         }
+
         loop {
             this.poll_incoming(cx);
             let answers = this.poll_running(cx);
+
             let window = this.window.size();
             // If all calls wait for something else, no answer would tell the client that it may send more.
             let wider = window > this.announced;
@@ -402,17 +414,20 @@ where
                 let evacuated = this.edge.evacuated();
                 return Poll::Ready(Some(Ok(PipelineResponse { answers, window, rules, evacuated })));
             }
+
             if this.calls > 0 {
                 // The task is woken when a running call completes. Then it can also start calls that the limits have
                 // delayed.
                 this.poll_stop(cx);
                 return Poll::Pending;
             }
+
             // Bytes that are counted without a call would keep the stream at its limit.
             assert!(this.running_bytes == 0, "no call runs, but {} bytes count as in progress", this.running_bytes);
             if !this.waiting.is_empty() {
                 continue;
             }
+
             if this.incoming.is_none() {
                 return Poll::Ready(this.failure.take().map(Err));
             }

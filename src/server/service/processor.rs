@@ -26,7 +26,7 @@ const REFUSALS_HELD_MAX: usize = 16_384;
 /// Suggested wait before a retry.
 const RETRY_AFTER: Duration = Duration::from_millis(200);
 
-/// Guards the processor.
+/// Measures the load of the processor, and admits unary calls by their rank.
 pub struct Processor {
     clock: Clock,
     admission: Admission,
@@ -71,6 +71,7 @@ impl Processor {
         if self.quiet.load(Ordering::Relaxed) && self.quiet.swap(false, Ordering::Relaxed) {
             self.busy.notify_one();
         }
+
         if self.admission.admits(rank, || self.clock.now()) {
             return Ok(Admitted(self));
         }
@@ -87,6 +88,7 @@ impl Processor {
                 self.0.fetch_sub(1, Ordering::Relaxed);
             }
         }
+
         let before = self.refusals_held.fetch_add(1, Ordering::Relaxed);
         let _held = Held(&self.refusals_held);
         if before < REFUSALS_HELD_MAX {
@@ -108,6 +110,7 @@ impl Processor {
                 waits.record(shortest);
                 report(shortest);
             }
+
             if now.saturating_duration_since(since) >= QUIET_AFTER {
                 since = now;
                 // The next call sets this to false.

@@ -106,12 +106,16 @@ impl queue_server::Queue for Queues {
             if asked.jobs.len() > TRANSACTION_OPERATIONS_MAX {
                 return Err(Error::new(Reason::BatchTooLarge, "the transaction has too many jobs: split it"));
             }
+
+            // The guard has only admitted the caller, and the node's client has all rights. So the rights are checked
+            // here.
             if let Some(permit) = &permit {
                 for job in &asked.jobs {
                     allow_queue(permit, &job.queue, Some(&job.key)).await?;
                 }
                 permit.allow(&table, &decoded).await?;
             }
+
             let types::Request::Transact(transaction) = decoded else {
                 return Err(Error::internal("a transaction was decoded as a request of a different type"));
             };
@@ -123,6 +127,7 @@ impl queue_server::Queue for Queues {
             for job in asked.jobs {
                 jobs.push((call.job(&job.queue, &job.key).await?, new_job(job)));
             }
+
             let conditions = transaction.conditions.len() as u32;
             let answer = call.client().await?.commit_with_jobs(transaction, &jobs).await?;
             let mut response = WriteResponse::try_from(types::Response::Written(answer))?;
@@ -143,6 +148,7 @@ impl queue_server::Queue for Queues {
             let queue = call.queue(&asked.queue).await?;
             let table = table_of_queue(&asked.queue);
             let queue = if asked.existing { queue.existing() } else { queue };
+
             let jobs = while_allowed(permit, &table, Keys::ALL, self.until_stop(queue.take(&take))).await?;
             if jobs.is_empty() && asked.existing {
                 queue.require().await?;
@@ -249,6 +255,7 @@ impl leases_server::Leases for Queues {
             let leases = call.leases().await?;
             let lasts = lease(asked.lease_ms);
             let wait = wait(&call, asked.wait_ms);
+
             let acquired = self.until_stop(leases.acquire(&asked.name, &asked.holder, lasts, wait));
             Ok(match while_allowed(permit, LEASES_TABLE, Keys::Under(asked.name.as_bytes()), acquired).await? {
                 Acquired::Granted(lease) => v1::AcquireResponse { granted: true, lease: Some(lease.into()) },

@@ -31,6 +31,7 @@ pub async fn report(library: &Library) {
         sleep(pause).await;
         let led = led_queues(node);
         let begun = node.clock().now();
+
         for name in reported.difference(&led) {
             set(name, Counts::default());
         }
@@ -42,6 +43,7 @@ pub async fn report(library: &Library) {
                 set(name, counts);
             }
         }
+
         (reported, pause) = (led, ((node.clock().now() - begun) * PAUSE_FACTOR).clamp(EVERY, PAUSE_MAX));
     }
 }

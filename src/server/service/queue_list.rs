@@ -22,6 +22,7 @@ pub async fn page(call: Call, clock: &Clock, visible: Visible, asked: v1::ListRe
     if limit > PAGE_MAX {
         return Err(Error::invalid(format!("list at most {PAGE_MAX} queues at a time")));
     }
+
     // The rest of the call's time remains for the response.
     let until = clock.now() + call.timeout * 3 / 4;
     let tables = call.client().await?.admin().within(call.timeout).tables().await?;
@@ -29,9 +30,11 @@ pub async fn page(call: Call, clock: &Clock, visible: Visible, asked: v1::ListRe
     for table in tables.iter().map(|table| &table.table.name).filter(|table| visible.rows(table)) {
         names.extend(queue_of_table(table).filter(|name| Some(*name) > asked.after.as_deref()).map(str::to_owned));
     }
+
     names.sort_unstable();
     let next = (names.len() > limit).then(|| names[limit - 1].clone());
     names.truncate(limit);
+
     let count_limit = if asked.count_limit == 0 { COUNTED_DEFAULT } else { asked.count_limit };
     let counts: Vec<_> = names.into_iter().map(|name| counted(&call, name, count_limit, until).boxed()).collect();
     let queues = stream::iter(counts).buffered(COUNTS_AT_ONCE).collect::<Vec<_>>().boxed().await;

@@ -1,7 +1,8 @@
 //! `Queue.Receive`: a stream of leased jobs, one for each credit that the worker has granted.
 //!
 //! The node admits the opening of the stream like a `Take`, so overload, rules and the budget of answers can refuse it.
-//! Later they only pause the deliveries. The node leases further jobs only when the connection has accepted the previous response.
+//! Later they only pause the deliveries. The node leases further jobs only when the connection has accepted the
+//! previous response.
 //!
 //! The stream ends when the worker closes its requests, loses its rights, or reaches its deadline. When the node stops, the
 //! stream ends with NOT_READY. The leases belong to the queue, so the worker can finish its jobs through another node.
@@ -80,10 +81,12 @@ pub async fn open(
     let permit = Caller::permit(&extensions);
     let whole = deadline::asked(&metadata).map(|asked| deadline::granted_within(asked, Duration::MAX));
     let deadline = whole.and_then(|whole| edge.clock().now().checked_add(whole));
+
     let first = edge.stopping().run_until_cancelled(timeout(deadline::DEFAULT, requests.message())).await;
     let Some(first) = first.ok_or_else(|| to_status(&stopping_error()))?.transpose()?.flatten() else {
         return Err(to_status(&Error::invalid("the stream has no request: send the name of the queue first")));
     };
+
     let importance = Importance::of(&metadata);
     let address = Caller::address(&extensions);
     let recipient = Caller::recipient(&extensions);
@@ -94,16 +97,19 @@ pub async fn open(
                 allow_queue(permit, &first.queue, None).await?;
             }
             let queue = call.queue(&first.queue).await?;
+
             // The opening counts as a write, even if no job is due.
             let table = table_of_queue(&first.queue);
             let asker = Asker { user: importance.user.as_deref(), address };
             let rank = importance.rank(&edge, Class::Normal);
             let until = edge.clock().now() + call.timeout;
             edge.steer_and_wait(&table, Verb::Write, asker, rank, until).await?;
+
             let mut receiver = queue.receive(lease(first.lease_ms))?;
             receiver.credit().grant(first.credit as usize)?;
             let jobs = receiver.due().await?;
             let response = response(queue.clone(), jobs).await;
+
             let name = first.queue;
             let worker = Worker { user: importance.user, class: rank.class(), address };
             let rest =
@@ -141,10 +147,12 @@ impl Deliveries {
         if wait.is_zero() {
             return Ok(None);
         }
+
         let jobs = while_allowed(permit, &table, Keys::ALL, self.jobs(wait).boxed());
         let Some(jobs) = edge.stopping().run_until_cancelled(jobs).await.ok_or_else(stopping_error)?? else {
             return self.ended.take().transpose().map(|_| None);
         };
+
         if !jobs.is_empty() {
             edge.answered(Method::QueueTake, started);
         }
@@ -159,6 +167,7 @@ impl Deliveries {
             self.worker.is_refused(&self.edge, &table)
                 || self.edge.answers().admit_change(self.recipient.as_deref()).is_err()
         };
+
         let mut jobs = pin!(self.receiver.next_unless(wait, is_paused));
         loop {
             let request = tokio::select! {
@@ -166,6 +175,7 @@ impl Deliveries {
                 request = self.requests.message(), if self.ended.is_none() => request,
                 jobs = &mut jobs => return jobs,
             };
+
             self.ended = match request {
                 Ok(Some(request)) if request.queue.is_empty() || request.queue == self.name => {
                     credit.grant(request.credit as usize).err().map(Err)

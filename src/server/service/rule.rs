@@ -42,8 +42,10 @@ impl Rule {
         let _place = self.edge.admit()?;
         let node = self.node()?;
         let clock = self.edge.clock();
+
         let after_ms = if asked.after_time_ms == 0 { clock.wall_ms() } else { asked.after_time_ms };
         loop {
+            // Subscribe before reading the rules, so that a change in between is not missed.
             let changed = self.edge.rules_change();
             let known = node.rules().known();
             let now_ms = clock.wall_ms();
@@ -58,6 +60,7 @@ impl Rule {
                 .await
                 .ok_or_else(stopping_error)?;
         }
+
         // The revision of the catalog, unlike that of the known rules, is comparable between nodes.
         let directory = node.directory();
         let rules = directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
@@ -70,11 +73,14 @@ impl Rule {
         let mut importance = Importance::of(&metadata)?;
         Limits::check_user(&asked.user)?;
         importance.user = Some(std::mem::take(&mut asked.user)).filter(|user| !user.is_empty()).or(importance.user);
+
         let mut check = Check::try_from(asked)?;
         check.address = check.address.or(Caller::address(&extensions));
+
         let _place = self.edge.admit()?;
         let rank = importance.rank(&self.edge, Class::Normal);
         let _admitted = self.edge.processor().admit(rank)?;
+
         let deadline = started + deadline::granted(deadline::asked(&metadata));
         self.node()?.rules().check(&check, importance.user.as_deref(), rank.class(), deadline).await
     }

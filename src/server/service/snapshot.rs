@@ -24,6 +24,7 @@ pub async fn choose(edge: &Edge, tables: &[String], beyond_cut: bool, until: Ins
     {
         node.member().catch_up_with_catalog(until).await?;
     }
+
     let cut = || async move {
         match edge.entry_point().node().filter(|_| !beyond_cut) {
             Some((node, _)) => node.router().snapshot_at_cut(tables, until).await,
@@ -33,6 +34,7 @@ pub async fn choose(edge: &Edge, tables: &[String], beyond_cut: bool, until: Ins
     if let Some(version) = cut().await? {
         return Ok(version);
     }
+
     let present = snapshot::choose(&Reads { edge, beyond_cut }, tables, edge.clock(), until).await;
     // The cluster may have become a mirror meanwhile.
     cut().await?.map_or(present, Ok)
@@ -72,6 +74,7 @@ impl SnapshotReads for Reads<'_> {
                 edge.answer(&table, read.clone(), context).await?;
                 node.router().await_transactions(&table, &key, until).await?;
             }
+
             match edge.answer(&table, read, context).await? {
                 Response::Values(mut values) => values.pop().map(|value| value.header).ok_or_else(wrong_type),
                 _ => Err(wrong_type()),

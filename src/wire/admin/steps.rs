@@ -16,7 +16,7 @@ use crate::proto::v1::step::Request;
 use crate::proto::v1::{ObjectKind, Step};
 
 impl ObjectKind {
-    /// The name in messages.
+    /// The word for this kind in messages to users.
     pub fn noun(self) -> &'static str {
         match self {
             ObjectKind::Unspecified => "object",
@@ -55,6 +55,7 @@ pub fn table_definition(table: &NewTable, ttl_ms: Option<u64>) -> Value {
         Partitioning::Hash => ("hash", None),
         Partitioning::Range { group_delimiter } => ("range", group_delimiter.as_ref()),
     };
+
     let fields = [
         ("partitioning", json!(partitioning)),
         ("group_delimiter", json!(delimiter)),
@@ -76,7 +77,7 @@ pub fn view_definition(stored: &str, replication: u32, history_ms: u64) -> Value
     fields.into()
 }
 
-/// The canonical definition of a role.
+/// The canonical definition of a role. Its grants are sorted, so their order in a file does not matter.
 pub fn role_definition(grants: &[Grant]) -> Value {
     let mut sorted: Vec<&Grant> = grants.iter().collect();
     sorted.sort_by_key(|grant| (&grant.tables, &grant.prefix));
@@ -93,6 +94,7 @@ pub fn rule_definition(rule: &Rule) -> Value {
     let mut own =
         Rule { planned: None, tripped: None, overruled: false, afterwards: None, used_bytes: None, ..rule.clone() };
     own.on |= rule.tripped.is_some();
+
     if let Some(planned) = &rule.planned {
         own.on = planned.was_on;
         own.off_until_ms = planned.was_off_until_ms;

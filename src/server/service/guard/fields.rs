@@ -18,6 +18,7 @@ pub fn lines_of(step: &PlanStep) -> Result<Vec<String>> {
     let (service, name) = step.method.trim_start_matches('/').split_once('/').unwrap_or_default();
     let method = POOL.get_service_by_name(service).and_then(|service| service.methods().find(|one| one.name() == name));
     let request = method.and_then(|method| DynamicMessage::decode(method.input(), &step.request[..]).ok());
+
     let mut lines = Vec::new();
     print_message(&request.ok_or_else(unreadable)?, "", &mut lines)?;
     Ok(lines)
@@ -63,6 +64,7 @@ fn print_field(field: &FieldDescriptor, value: &Value, indent: &str, lines: &mut
         Value::U64(number) => number.to_string(),
         other => format!("{other:?}"),
     };
+
     lines.push(format!("{label} {text}"));
     Ok(())
 }

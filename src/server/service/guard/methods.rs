@@ -305,6 +305,7 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
     let Some((Decision::Message(check), message)) = call else {
         return Err(Error::invalid("the step has no request that this node knows"));
     };
+
     let record = check(scope, message)?;
     if request.mirror.is_some() {
         mirror::check_step(scope.caller, &step)?;
@@ -312,6 +313,7 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
         // Older editions do not limit the cost of an expression.
         scope.caller.require(Need::Table(Schema, "*", Keys::ALL))?;
     }
+
     for object in &step.expected {
         match object.kind() {
             v1::ObjectKind::Table | v1::ObjectKind::View => scope.sees(&object.name),
@@ -364,6 +366,7 @@ fn change_access(scope: &Scope<'_>, request: v1::AccessChange) -> Checked {
     if let AccessChange::CreateUser(user) | AccessChange::AlterUser(user) = &mut change {
         user.password = user.password.take().map(|_| "(hidden)".into());
     }
+
     match scope.changes(Users, &change)? {
         // Otherwise harmless grants could push a harmful one out of the record.
         Some(record) if record.len() > RECORDED_MAX => {

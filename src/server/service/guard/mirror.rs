@@ -21,6 +21,7 @@ pub(super) fn require_rights(caller: &Principal<'_>, change: &MirrorChange) -> R
     if is_decision || !caller.runs_mirror() {
         caller.require(Need::Cluster(Right::Cluster))?;
     }
+
     if matches!(change, Resume { drops, .. } if !drops.is_empty()) || *change == Discard {
         caller.require(Need::Table(Right::Schema, "*", Keys::ALL))?;
     }
@@ -28,6 +29,7 @@ pub(super) fn require_rights(caller: &Principal<'_>, change: &MirrorChange) -> R
         caller.require(Need::Table(Right::Write, "*", Keys::ALL))?;
         caller.require(Need::Table(Right::Schema, "*", Keys::ALL))?;
     }
+
     require_later_steps(caller, change)
 }
 

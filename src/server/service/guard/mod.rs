@@ -71,6 +71,7 @@ impl Guard {
         let Some((method, decision)) = methods::decision(request.uri().path()) else {
             return Ok(unknown_service().await.map(Body::new));
         };
+
         let authorization = request.headers_mut().remove(AUTHORIZATION);
         let caller = request.extensions_mut().get_mut::<Caller>().expect("every connection has a caller");
         let authorization = authorization.as_ref().map(|header| header.as_bytes());
@@ -100,6 +101,8 @@ impl Guard {
                 change = described.map(|described| (described, message, memory));
             }
         }
+
+        // Only a call that the audit log records can need approval.
         let Some((change, message, _memory)) = change else { return Ok(next.run(request).await) };
         let step = match Box::pin(plans::clear(&self.node, &permit, method, &message)).await? {
             Clearance::Exempt => None,
@@ -107,6 +110,7 @@ impl Guard {
             Clearance::Repeated => return Ok(empty_response()),
         };
 
+        // The audit log gets the change before it runs. If the log cannot be written, the call fails.
         let id = format!("{:016x}", random_u64());
         let shown = change.chars().take(RECORDED_MAX).collect::<String>();
         let mut record = json!({ "id": id, "request": shown, "whole": shown == change });
@@ -122,6 +126,7 @@ impl Guard {
         let error = Status::from_header_map(response.headers()).map(|status| error_of_status(&status, true));
         let outcome = error.as_ref().map_or("OK", |error| error.reason.as_str());
         permit.note("outcome", json!({ "id": id, "outcome": outcome }));
+
         if let Some(step) = step {
             Box::pin(step.finish(&self.node, error.as_ref())).await;
         }

@@ -24,18 +24,19 @@ use super::steps::{RUN_STEP, decode, step_of};
 
 /// How long a call waits for the newest catalog.
 const CATALOG_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a response waits until its step is finished. Otherwise the objects of the step show its outcome.
+/// How long a response waits for the catalog to record the outcome of its step. Without that record, the state of the
+/// step's objects shows whether it has run.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(3);
 /// Number of random bytes in the id of a plan.
 const ID_BYTES: usize = 6;
-/// The advice for a step of `trivet apply` that no open plan has.
+/// The advice if `trivet apply` sends a step that is in no open plan.
 const PROPOSE_FILE: &str = "run `trivet apply FILE --propose`";
 
 /// Why a change is not refused.
 pub(super) enum Clearance {
     /// The change needs no approval.
     Exempt,
-    /// The change is this step.
+    /// The change is a step of an approved plan, which the catalog's leader has started.
     Started(StartedStep),
     /// The call repeats a step of `trivet apply` whose result exists. It succeeds without running.
     Repeated,
@@ -65,17 +66,21 @@ pub(super) async fn clear(node: &Node, permit: &Permit, method: &str, request: &
 async fn decide(node: &Node, permit: &Permit, method: &str, request: &[u8]) -> Result<Clearance> {
     let needed = if permit.is_node() { None } else { step_of(method, request, node.clock().wall_ms()).transpose() };
     let Some(needed) = needed else { return Ok(Clearance::Exempt) };
+
     // This node may have missed that approvals were turned on.
     catch_up(node).await?;
     if !node.directory().approvals().on {
         return Ok(Clearance::Exempt);
     }
+
     if method == RUN_STEP && decode::<v1::RunStepRequest>(request)?.mirror.is_some() {
         return mirror::require_runner(permit).map(|()| Clearance::Exempt);
     }
     if method == mirror::CHANGE_MIRROR && mirror::is_harmless(&node.directory(), &decode(request)?) {
         return Ok(Clearance::Exempt);
     }
+
+    // An invalid request fails only here, because its service reports the error while approvals are off.
     let (step, summary) = needed?;
     let proposer = proposer(permit)?;
     let cause = match change_plans(node, PlanChange::Start(proposer.clone(), step.clone())).await? {
@@ -87,6 +92,8 @@ async fn decide(node: &Node, permit: &Permit, method: &str, request: &[u8]) -> R
         PlanOutcome::Unplanned(cause) => cause,
         other => return Err(unexpected(&other)),
     };
+
+    // No approved plan has this step. A file must be proposed whole; any other request becomes a plan by itself.
     let refusal = |advice: String| Err(Error::new(Reason::ApprovalRequired, format!("{cause}: {advice}")));
     if method == RUN_STEP {
         let expected = decode::<v1::RunStepRequest>(request)?.step.unwrap_or_default().expected;
@@ -95,6 +102,7 @@ async fn decide(node: &Node, permit: &Permit, method: &str, request: &[u8]) -> R
         }
         return refusal(PROPOSE_FILE.into());
     }
+
     summary.check_table(&node.directory())?;
     let others = if proposer.approvals_needed() == 1 { "another user" } else { "two users" };
     match propose(node, permit, vec![step]).await {
@@ -115,6 +123,7 @@ impl StartedStep {
         if error.is_some_and(|error| error.kind().leaves_open() || error.is_outage()) {
             return;
         }
+
         let finish = PlanChange::Finish { id: self.id.clone(), at: self.at, succeeded: error.is_none() };
         if !matches!(timeout(FINISH_TIMEOUT, change_plans(node, finish)).await, Some(Ok(_))) {
             tracing::warn!(plan = %self.id, step = self.at + 1, "cannot record the outcome of an approved step");
@@ -134,6 +143,7 @@ pub async fn propose(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> Resu
         hash.update((part.len() as u64).to_be_bytes());
         hash.update(part);
     }
+
     let id = hex(&secret_bytes::<ID_BYTES>());
     let hash = hex(&hash.finalize());
     match change_plans(node, PlanChange::Propose { id, proposer: proposer(permit)?, hash, steps }).await? {
@@ -150,6 +160,7 @@ pub fn require_approved(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> R
     let directory = node.directory();
     let now_ms = node.clock().wall_ms();
     let proposer = proposer(permit)?;
+
     let mut approved = Vec::new();
     let mut waiting = Vec::new();
     for current in directory.plans(now_ms).into_iter().filter(|current| current.plan.proposer == proposer) {
@@ -160,9 +171,12 @@ pub fn require_approved(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> R
             PlanState::Stale | PlanState::Used => {}
         }
     }
+
     // A step that no plan has comes first, because the approval of a waiting plan would not be enough.
     let lacking = steps.into_iter().filter(|step| !approved.contains(&step)).min_by_key(|step| waiting.contains(&step));
     let Some(step) = lacking else { return Ok(()) };
+
+    // A trial on the catalog cache gives the reason that the leader would give.
     let error = match change::change_plans(&directory, &PlanChange::Start(proposer, step), now_ms) {
         Ok((PlanOutcome::Unplanned(why), _)) => Error::new(Reason::ApprovalRequired, format!("{why}: {PROPOSE_FILE}")),
         Ok((other, _)) => unexpected(&other),

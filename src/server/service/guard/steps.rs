@@ -27,7 +27,7 @@ pub struct Summary {
     pub title: String,
     objects: Vec<String>,
     reads: Vec<String>,
-    /// A table, and whether the request fails unless it exists, or unless it is absent.
+    /// A table that the request needs to exist (true) or to be absent (false).
     table_must_exist: Option<(String, bool)>,
 }
 
@@ -217,6 +217,7 @@ fn apply_rules(asked: &v1::ApplyRulesRequest, now_ms: u64) -> Result<Option<Summ
     if asked.dry_run || names.is_empty() {
         return Ok(None);
     }
+
     let title = format!("change rules: {}", names.join(", "));
     let switched = asked.switches.iter().map(|switch| switch.name.clone());
     Ok(Some(Summary::new(title, names.into_iter().chain(switched).map(RowKey::Rule))))
@@ -263,6 +264,7 @@ fn change_access(asked: &mut v1::AccessChange) -> Option<Summary> {
     if let Some(AccessChange::CreateUser(user) | AccessChange::AlterUser(user)) = &mut asked.change {
         user.password = user.password.take().map(|_| SECRET.into());
     }
+
     Some(match asked.change.as_ref()? {
         AccessChange::CreateRole(role) => of_access("create", "role", &role.name),
         AccessChange::Grant(role) => of_access("grant rights to", "role", &role.name),

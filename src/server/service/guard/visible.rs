@@ -43,6 +43,7 @@ impl Visible {
         let reads_all = tables.clone().all(|table| self.rows(table));
         let is_visible = tables.all(|table| self.table(table));
         drop(tables);
+
         if let Some(found) = report.status.verification.as_mut().filter(|_| !reads_all) {
             found.examples.clear();
         }
@@ -54,6 +55,7 @@ impl Visible {
         if self.rows(LINKS_TABLE) {
             return report;
         }
+
         let status = &mut report.status;
         status.verification.iter_mut().for_each(|found| found.examples.clear());
         if !self.table("*") {

@@ -22,7 +22,8 @@ const LARGEST_MESSAGES: usize = 8;
 const RESERVE_BYTES: usize = 64 << 20;
 /// The size up to which a request is small.
 const SMALL_BYTES_MAX: usize = 64 << 10;
-/// A request up to this size is never refused. It needs less than its call, and the number of calls has a limit.
+/// A request up to this size is never refused. It needs less memory than the state of its call, and the number of calls
+/// has a limit.
 const TINY_BYTES_MAX: usize = 4 << 10;
 /// Relayed requests may hold one of this many parts of the budget. The others are for their calls and the audit log.
 const RELAY_PARTS: usize = 3;
@@ -52,7 +53,7 @@ pub struct Reservation {
 }
 
 impl RequestBudget {
-    /// An unused budget.
+    /// Creates the budget of a node, whose size follows from its limits on requests.
     pub fn new(limits: &Limits) -> Arc<RequestBudget> {
         // Every valid request must fit, also with raised limits.
         let bytes_max = (LARGEST_MESSAGES * request_bytes_max(limits)).max(2 * list_bytes_max(limits));
@@ -76,7 +77,7 @@ impl RequestBudget {
 }
 
 impl Reservation {
-    /// The reserved bytes.
+    /// The bytes that this reservation holds now.
     pub fn bytes(&self) -> usize {
         self.bytes
     }

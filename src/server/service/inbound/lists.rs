@@ -69,12 +69,12 @@ pub struct ElementCount<'a> {
 }
 
 impl<'a> ElementCount<'a> {
-    /// Begins a request.
+    /// Begins to count one request.
     pub fn new(limits: &'a Limits) -> ElementCount<'a> {
         ElementCount { limits, total: 0 }
     }
 
-    /// Counts an element, with which the lists of its message have `in_message` elements.
+    /// Counts an element. `in_message` is the number of elements in all lists of its message, including this one.
     ///
     /// Errors: `BATCH_TOO_LARGE`; `INVALID_REQUEST` for a patch.
     pub fn add(&mut self, limit: Option<ListLimit>, in_message: usize) -> Result<()> {

@@ -38,7 +38,7 @@ pub struct Metered<S, F> {
     serve: fn(S, Edge, Request) -> F,
 }
 
-/// Wraps a service.
+/// Makes the requests of a service count for the budget.
 pub fn metered<S>(service: S, edge: Edge) -> Metered<S, impl Future<Output = Result<Response, Infallible>> + Send>
 where
     S: Service<CheckedRequest, Response = Response, Error = Infallible, Future: Send> + Send,
@@ -59,6 +59,7 @@ where
         return refuse(error);
     }
 
+    // The reservation lasts until the service has answered.
     let reader = BodyReader::new(edge.clone(), body);
     let (body, _memory) = match Shape::of_single_request(parts.uri.path()) {
         Some(shape) => match single_request(reader, shape, parts.uri.path(), &edge).await {

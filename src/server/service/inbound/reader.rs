@@ -25,7 +25,7 @@ pub struct BodyReader {
 }
 
 impl BodyReader {
-    /// Begins to read.
+    /// Wraps a body that is still unread.
     pub fn new(edge: Edge, body: Body) -> BodyReader {
         BodyReader { edge, body, chunk: Bytes::new(), deadline: None }
     }
@@ -71,7 +71,7 @@ impl BodyReader {
         Ok(Some(length))
     }
 
-    /// Gives the sender the whole time again.
+    /// Starts the time limit for a message again, at the next wait for its bytes.
     pub(super) fn restart_timeout(&mut self) {
         self.deadline = None;
     }

@@ -16,13 +16,14 @@ use trivet_storage::budget::calls_percent;
 use super::kinds::CallKind;
 use super::recipient::Recipient;
 
-/// The budget is used when this many bytes wait. Until then an answer of any size passes, so none is too large for it.
+/// The budget is exhausted when this many bytes wait. Until then, an answer of any size passes.
 const READS_BYTES_MAX: usize = 128 << 20;
 /// No call with an effect and a large answer begins while this many bytes wait.
 const CHANGES_BYTES_MAX: usize = 192 << 20;
 /// While this many bytes wait, the node also drops the large answers of calls that have begun.
 const WAITING_BYTES_MAX: usize = 256 << 20;
-/// A connection with this many waiting bytes cannot use the reserve for changes, which so remains for other callers.
+/// A connection with this many waiting bytes cannot use the reserve for changes. The reserve then remains for other
+/// callers.
 const RECIPIENT_BYTES_MAX: usize = 8 << 20;
 /// An answer up to this size is refused only at [`WAITING_BYTES_MAX`].
 const SMALL_BYTES_MAX: usize = 64 << 10;
@@ -32,7 +33,8 @@ const UNCOUNTED_BYTES_MAX: usize = 4 << 10;
 const RETRY_AFTER: Duration = Duration::from_millis(100);
 /// Interval at which the node looks for stalled connections.
 const CHECK_EVERY: Duration = Duration::from_secs(1);
-/// A connection is stalled after this many checks without progress. The buffers of TCP hide that of a slow reader for seconds.
+/// A connection is stalled after this many checks without progress. The buffers of TCP hide a slow reader's progress
+/// for seconds.
 const IDLE_CHECKS_MAX: u32 = 20;
 
 /// The budget of a node. Clones refer to the same budget.
@@ -73,14 +75,14 @@ impl AnswerBudget {
         self.has_reached(READS_BYTES_MAX)
     }
 
-    /// Returns when the budget is no longer used. The caller must bound the wait.
+    /// Returns when the budget is no longer exhausted. The caller must bound the wait.
     pub async fn freed(&self) {
         while self.is_used() {
             sleep(RETRY_AFTER).await;
         }
     }
 
-    /// Checks that the answer of a call without an effect may be sent. Calls `bytes` only if the budget is used.
+    /// Checks that the answer of a call without an effect may be sent. Calls `bytes` only if the budget is exhausted.
     ///
     /// Errors: `OVERLOADED`.
     pub fn admit(&self, bytes: impl FnOnce() -> usize) -> Result<()> {
@@ -144,7 +146,7 @@ impl AnswerBudget {
         Bytes::from_owner(WaitingFrame { bytes, budget: self.clone(), recipient: recipient.cloned() })
     }
 
-    /// Closes stalled connections whenever the budget is used. Never returns.
+    /// Closes stalled connections whenever the budget is exhausted. Never returns.
     pub async fn watch(&self) {
         loop {
             sleep(CHECK_EVERY).await;

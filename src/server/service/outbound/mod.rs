@@ -1,6 +1,6 @@
 //! Bounds the memory of the answers that wait for their readers.
 //!
-//! Promise: each large frame of a response counts until its connection has sent it. While the budget is used, the node
+//! Promise: each large frame of a response counts until its connection has sent it. While the budget is exhausted, the node
 //! refuses large reads, pauses streams, and closes the connections that do not read. It refuses a call with an effect only
 //! before the effect.
 //!

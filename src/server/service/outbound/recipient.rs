@@ -17,12 +17,12 @@ use socket2::SockRef;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 
-/// The kernel accepts no further bytes of a connection while it has not sent this many.
+/// The kernel accepts no further bytes of a connection while this many are unsent.
 const UNSENT_BYTES_MAX: u32 = 256 << 10;
 
 /// Makes writes follow the reader closely. A send buffer of several MiB would hide a slow reader's progress for minutes.
 pub fn show_progress(stream: &TcpStream) {
-    // Without the option, only a reader that is slow on a node that is short of memory counts as stalled.
+    // A failure does little harm: a node that is short of memory may then take a slow reader for a stalled one.
     let _ = SockRef::from(stream).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
 }
 

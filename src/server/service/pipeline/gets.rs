@@ -60,6 +60,7 @@ impl PlainGet {
         else {
             return None;
         };
+
         let (table, request) = question.ok()?;
         let class = rank.map_or(Class::of(&request), |rank| rank.class());
         let user = Some(&*call.user).filter(|user| !user.is_empty());
@@ -69,6 +70,7 @@ impl PlainGet {
         if !is_plain {
             return None;
         }
+
         let cached = node.router().find_cached(&table, meant, &get.key)?;
         let decoded = Decoded { table, request, unless_version, trace };
         Some(PlainGet { cached, decoded, timeout: deadline::granted(timeout) })
@@ -89,7 +91,7 @@ pub struct Gets {
 
 /// The result of a batch.
 pub struct Answered {
-    /// The answers.
+    /// The answers to the gets that the batch has served.
     pub answers: Vec<Answer>,
     /// The gets that must be served by themselves.
     pub returned: Vec<Call>,
@@ -122,6 +124,7 @@ impl Gets {
             (Some((node, _)), Ok(_)) => node.router().answer_cached(&self.cached, self.at + self.wait).await,
             _ => vec![None; self.calls.len()],
         };
+
         let mut answered = Answered { answers: Vec::with_capacity(values.len()), returned: Vec::new() };
         for (((call, decoded), cached), value) in self.calls.into_iter().zip(&self.cached).zip(values) {
             let value = value.filter(|value| {
@@ -131,9 +134,12 @@ impl Gets {
                 answered.returned.push(call);
                 continue;
             };
+
             if let Some(permit) = &permit {
                 permit.count();
             }
+
+            // The work is done already. This future only lets the monitor record each get as a call.
             let asker = Asker { user: Some(&call.user), address };
             let subject = RowCall::of(&decoded.table, &decoded.request, asker, permit.as_deref());
             let done = poll_fn(|_| {
@@ -142,6 +148,7 @@ impl Gets {
             });
             let measured = edge.measure(Method::Get, self.at, SentBy::Client, decoded.trace, done);
             let result: Result<()> = measured.after(Wait::Quorum, begun).about(&subject).await;
+
             let mut answer = wire::answer(call.id, true, result.map(|()| Response::Values(vec![value])));
             if let Some(v1::answer::Answer::Get(response)) = &mut answer.answer {
                 response.omit_known_value(decoded.unless_version);
