@@ -45,6 +45,7 @@ pub async fn run(node: Arc<Node>, control: Arc<Control>) {
     // The containers of a machine have the same boot id. Without one, the node counts as a machine of its own.
     let machine = hash(std::fs::read("/proc/sys/kernel/random/boot_id").map_err(|_| node.id()));
     let threads = node.options().processors.map_or(1, |processors| processors.threads);
+
     let read = async {
         loop {
             let engine = node.member().engine().clone();
@@ -59,6 +60,7 @@ pub async fn run(node: Arc<Node>, control: Arc<Control>) {
             show(&control.capacity().review().await.unwrap_or_default());
         }
     };
+
     node.member().life().run_until_stopping(async { tokio::join!(read, review).0 }).await;
 }
 
@@ -77,6 +79,7 @@ fn show(report: &CapacityResponse) {
     let full_in = |node: &CapacityNode| {
         node.disk_fills.map(|_| node.disk_full_in_seconds.map_or(f64::INFINITY, |seconds| seconds as f64))
     };
+
     for (name, value) in [
         (NODES_RECOMMENDED, report.nodes_recommended.map(f64::from)),
         (SURVIVES, report.survives.map(f64::from)),

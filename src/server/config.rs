@@ -340,6 +340,7 @@ impl Config {
         if self.data.as_os_str().is_empty() {
             problem("data", "is required: the directory for the data of this node".into());
         }
+
         for (key, value) in [("listen", &self.listen), ("advertise", &self.advertise), ("http", &self.http)] {
             match split_address(value) {
                 // An empty `advertise` was replaced by `listen`. Report an invalid `listen` only once.
@@ -356,6 +357,7 @@ impl Config {
                 Ok(_) => {}
             }
         }
+
         if self.zone.len() > ZONE_BYTES_MAX || self.zone.chars().any(char::is_control) {
             problem("zone", format!("must be at most {ZONE_BYTES_MAX} bytes of printable text"));
         }
@@ -366,6 +368,7 @@ impl Config {
             }
             NodeState::Serving | NodeState::Spare => {}
         }
+
         for (key, why) in self.bootstrap_problems() {
             problem(key, why);
         }
@@ -381,6 +384,7 @@ impl Config {
             let why = format!("is {is}, must be from {low} (one and a half times timers.heartbeat_ms) to {high}");
             problem("timers.election_min_ms", why);
         }
+
         let mut within = |key, value: u64, low: u64, high: u64| {
             if value < low || value > high {
                 problem(key, format!("is {value}, must be from {low} to {high}"));
@@ -411,6 +415,7 @@ impl Config {
         within("checks.replicas_every_ms", self.checks.replicas_every_ms, SCRUB_EVERY_MS_MIN, SCRUB_EVERY_MS_MAX);
         within("checks.canary_every_ms", self.checks.canary_every_ms, 0, SCRUB_EVERY_MS_MAX);
         within("split.requests_per_second", self.split.requests_per_second, SPLIT_REQUESTS_MIN, u64::MAX);
+
         let limits = &self.limits;
         let mut size = |key, value: usize, low: usize, high: usize| within(key, value as u64, low as u64, high as u64);
         size("limits.key_bytes_max", limits.key_bytes_max, 16, KEY_BYTES_CEILING);
@@ -435,6 +440,7 @@ impl Config {
                 );
             }
         }
+
         if self.tls.dir.as_os_str().is_empty() && !self.tls.console_dir.as_os_str().is_empty() {
             problem("tls.console_dir", "has no effect without TLS: set tls.dir too".into());
         }
@@ -444,6 +450,7 @@ impl Config {
         if let Err(why) = logs::check(&self.log.level) {
             problem("log.level", why);
         }
+
         found
     }
 
@@ -460,6 +467,7 @@ impl Config {
                 found.push(("join", why));
             }
         }
+
         let mut ids = BTreeMap::new();
         let mut addresses = BTreeSet::new();
         for entry in &self.found {
@@ -518,6 +526,7 @@ fn founder(entry: &str) -> Result<(NodeId, String), String> {
     if id == 0 {
         return Err(format!("`{entry}` has the node id 0: ids start at 1"));
     }
+
     let address = address.trim();
     peer_address(address)?;
     Ok((NodeId(id), address.to_owned()))

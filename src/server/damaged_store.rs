@@ -34,7 +34,7 @@ use crate::ops::Recorder;
 const ASIDE: &str = "store.damaged";
 /// The name of the note in a store's directory.
 const NOTE: &str = "DAMAGED";
-/// Interval between two looks at the damage, and between two requests.
+/// Interval between two checks for damage, and between two requests.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Timeout of the request to one member.
 const ASK_TIMEOUT: Duration = Duration::from_secs(8);
@@ -66,6 +66,7 @@ impl Note {
         let peers = node.member().peers();
         let addresses = peers.addresses();
         let Some(cluster) = peers.cluster().filter(|_| !addresses.is_empty()) else { return Ok(()) };
+
         let note = Note { cause, node: node.id(), cluster, addresses };
         if Note::read(store).as_ref() == Some(&note) {
             return Ok(());
@@ -94,6 +95,8 @@ pub(super) fn fatal_hook(config: &Config, node: Arc<OnceLock<Weak<Node>>>) -> Fa
 pub(super) async fn must_be_replaced(data: &Path, node: &Arc<Node>) {
     let store = data.join(STORE);
     let member = node.member();
+
+    // A note at the start means that the node had to open its damaged store.
     let mut stop_from = node.clock().now();
     let mut has_note = false;
     if let Some(note) = Note::read(&store) {
@@ -101,17 +104,21 @@ pub(super) async fn must_be_replaced(data: &Path, node: &Arc<Node>) {
         stop_from += RUN_MIN;
         has_note = true;
     }
+
     while member.identity().is_none() {
         sleep(LOOK_EVERY).await;
     }
-    // Usually there is no such note.
+    // The node is a member again, so the note of a replaced store has done its job. Usually there is none.
     let _ = fs::remove_file(data.join(ASIDE).join(NOTE));
+
     loop {
         sleep(LOOK_EVERY).await;
         let Some(cause) = member.damage().of_store() else {
             has_note = has_note && fs::remove_file(store.join(NOTE)).is_err();
             continue;
         };
+
+        // The note must be durable before the node stops, because the next start acts only on the note.
         has_note = true;
         let path = store.clone();
         let own = node.clone();
@@ -119,6 +126,7 @@ pub(super) async fn must_be_replaced(data: &Path, node: &Arc<Node>) {
             Ok(()) => ask(member.peers(), &member.peers().addresses()).await.err(),
             Err(error) => Some(format!("the file {STORE}/{NOTE} cannot be written: {error}")),
         };
+
         if obstacle.is_none() && node.clock().now() >= stop_from && member.damage().is_checked() {
             return;
         }
@@ -143,6 +151,7 @@ async fn ask(peers: &Peers, addresses: &[String]) -> Result<(), String> {
 pub(super) async fn replace_if_permitted(config: &Config) -> Result<(), Error> {
     let store = config.data.join(STORE);
     let Some(note) = Note::read(&store).filter(|note| note.node == config.id) else { return Ok(()) };
+
     // If the store cannot be locked, the start reports that.
     let Ok(lock) = File::open(store.join("LOCK")) else { return Ok(()) };
     let closed = timeout(CLOSE_TIMEOUT, async {
@@ -153,17 +162,21 @@ pub(super) async fn replace_if_permitted(config: &Config) -> Result<(), Error> {
     if closed.await.is_none() {
         return Ok(());
     }
+
     let clock = Clock::steady();
     let tls = config.security(&clock)?.map(|security| security.certificates.outgoing().clone());
     let credentials = tls.map(Into::into).unwrap_or_default();
     let peers = Peers::new(config.id, &config.advertise, credentials, clock, mpsc::channel(1).0);
     peers.set_cluster(note.cluster);
+
+    // The cluster may have lost another node since this one stopped, so it asks again.
     let permitted = timeout(START_TIMEOUT, async {
         while let Err(obstacle) = ask(&peers, &note.addresses).await {
             tracing::warn!("the damaged store cannot be replaced yet: {obstacle}");
             sleep(LOOK_EVERY).await;
         }
     });
+
     if permitted.await.is_some() {
         let data = config.data.clone();
         let what = format!("the damaged store {} cannot be set aside", store.display());
@@ -181,9 +194,11 @@ fn set_aside(data: &Path) -> io::Result<()> {
     if aside.exists() {
         fs::remove_dir_all(&aside)?;
     }
+
     fs::rename(data.join(STORE), &aside)?;
     File::open(data)?.sync_all()?;
     tracing::warn!(path = %aside.display(), "the damaged store was set aside; delete it when the cluster is healthy");
+
     let files = aside.join("db");
     let space = statvfs(data)?;
     let bytes = fs::read_dir(&files)?.map(|file| Ok(file?.metadata()?.len())).sum::<io::Result<u64>>()?;

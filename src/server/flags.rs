@@ -90,6 +90,7 @@ impl Flags {
             value.as_ref().map(|items| Value::Array(items.iter().cloned().map(Value::String).collect()))
         };
         let data = self.data.as_ref().map(|path| Value::String(path.to_string_lossy().into_owned()));
+
         [
             ("id", "--id", count(self.id)),
             ("data", "--data", data),

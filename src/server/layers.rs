@@ -81,12 +81,14 @@ fn merge_layers(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -
             read(path).map_err(|error| ConfigError::one(format!("{}: cannot be read: {error}", path.display())))?;
         merged.add_file(path, &text)?;
     }
+
     for key in leaves(&defaults) {
         let name = variable(&key);
         let Some(text) = environment(&name) else { continue };
         let text = text.into_string().map_err(|_| ConfigError::one(format!("{name}: is not valid UTF-8")))?;
         merged.add_text(&key, &text, Origin::Variable(name))?;
     }
+
     for (key, flag, value) in flags.given() {
         merged.add(key, value, Origin::Flag(flag.into()))?;
     }
@@ -125,9 +127,11 @@ pub(super) fn with_value(config: &Config, key: &str, text: &str) -> Result<Confi
     // A program can start a node with a path or a number that TOML cannot hold.
     let unwritable = |error| ConfigError::one(format!("{key}: correct the configuration of this node first: {error}"));
     let table = Table::try_from(config).map_err(unwritable)?;
+
     let mut merged = Merged { table, origins: BTreeMap::new(), file: None };
     merged.add_text(key, text, Origin::Flag(key.to_owned()))?;
     let changed = Config::deserialize_from(merged.table).map_err(ConfigError::one)?;
+
     match changed.problems().into_iter().find(|problem| problem.key == key) {
         Some(problem) => Err(ConfigError::one(format!("{key}: {}", problem.message))),
         None => Ok(changed),
@@ -149,6 +153,7 @@ impl Merged {
             let message = error.message().replace('\n', " ");
             ConfigError::one(format!("{}:{line}: {key}{message}", path.display()))
         };
+
         let spans = DeTable::parse(text).map_err(|error| located(&error, None))?;
         // Parse the file as a configuration, to find unknown keys and wrong types.
         let refuse = |error: toml::de::Error| {
@@ -159,7 +164,10 @@ impl Merged {
         // Some fields of [`Config`] accept numbers beyond 63 bits, but the merged table cannot hold them. Parsing the
         // file as a table refuses such numbers.
         toml::from_str::<Table>(text).map_err(refuse)?;
+
         merge(&mut self.table, table_of(&config), &mut |key| given(spans.get_ref(), key));
+
+        // Later errors name the line of their key. `peers` is an alias of `found`.
         let mut lines = Vec::new();
         collect_lines(spans.get_ref(), "", &mut lines);
         for (key, offset) in lines {
@@ -207,6 +215,7 @@ impl Merged {
             memory::derive(&mut config, memory_bytes, |key| self.origins.contains_key(key));
             return Ok(config);
         }
+
         let problems = problems.into_iter().map(|problem| match self.origins.get(problem.key) {
             // The flag names the key.
             Some(Origin::Flag(flag)) => format!("{flag}: {}", problem.message),

@@ -63,9 +63,9 @@ pub enum Error {
     /// The node cannot listen on a port.
     #[error("cannot serve {purpose} at {address}: {why}")]
     Listen {
-        /// The purpose of the port.
+        /// `gRPC` or `HTTP`.
         purpose: &'static str,
-        /// The address.
+        /// The configured address, `host:port`.
         address: String,
         /// The cause, and what to do about it.
         why: String,

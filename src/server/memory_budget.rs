@@ -6,7 +6,7 @@ use trivet_storage::budget;
 use super::config::Config;
 use super::config::memory::{self, SHARES};
 
-/// The whole budget.
+/// The value of `memory_mb`, in bytes.
 pub const BUDGET_BYTES: &str = "trivet_memory_budget_bytes";
 /// The limit of each share.
 pub const LIMIT_BYTES: &str = "trivet_memory_limit_bytes";

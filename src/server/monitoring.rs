@@ -18,9 +18,11 @@ pub(super) fn start(config: &Config, node: &Arc<Node>, control: &Arc<Control>, r
         collector: Collector::parse(&config.trace.endpoint).unwrap_or_default(),
         sample_one_in: config.trace.sample_one_in,
     });
+
     node.canaries().start();
     control.show_problems();
     trivet_base::runtime::spawn(super::capacity::run(node.clone(), control.clone()));
+
     let links = Series::start(node.clone(), control.clone());
     let node = Arc::downgrade(node);
     recorder.append(move || {

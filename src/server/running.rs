@@ -70,6 +70,7 @@ async fn listen(purpose: &'static str, address: &str) -> Result<TcpListener, Err
     {
         bound = TcpListener::bind(format!("0.0.0.0:{port}")).await;
     }
+
     bound.map_err(|error| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
@@ -111,11 +112,13 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
         move |source| Error::System { what, source }
     };
     super::instructions::check_processor()?;
+
     let Listeners { grpc, http } = listeners;
     let grpc_addr = grpc.local_addr().map_err(system("the gRPC port has no address"))?;
     let http_addr = http.local_addr().map_err(system("the HTTP port has no address"))?;
     let address = reachable(&config.advertise, &config.advertise, grpc_addr.port());
     let http_address = reachable(&config.http, &config.advertise, http_addr.port());
+
     let clock = Clock::steady();
     let security = config.security(&clock)?;
     let proxies = TrustedProxies::parse(&config.trusted_proxies)
@@ -124,6 +127,8 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let recorder = Recorder::install();
     metrics::declare();
     memory_budget::apply(&config);
+
+    // The HTTP port serves before the storage opens, so that probes can follow a slow start.
     let live = Checks::new();
     let ready = Readiness::default();
     ready.fail("storage", "the storage is being opened");
@@ -165,11 +170,13 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
         version: env!("CARGO_PKG_VERSION").to_owned(),
         clock: clock.clone(),
     };
+
     // If the node does not start, stop the writer. Otherwise the writer's thread would still hold the store, and close
     // it only while the process is exiting.
     let started = Node::start_as(config.join_as, options, engine.clone(), writer.clone()).await;
     let node = started.inspect_err(|_| writer.stop())?;
     started_node.get_or_init(|| Arc::downgrade(&node));
+
     let control = Control::start(node.clone());
     if let Some(keeper) = node.gatekeeper() {
         http.identify_with(keeper, &control);
@@ -189,11 +196,13 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
             checked.probes.note(timer.now());
         }
     });
+
     let grpc =
         Grpc::serve_with(grpc, entry_point, config.limits, clock.clone(), GrpcOptions { proxies, on_health_check })
             .await
             .map_err(system("the gRPC port cannot be served"))?;
     http.serve_data(Gateway::new(grpc.in_process(), http_addr, config.http_data, config.http_public_tables.clone()));
+
     ready.require("started", || Ok(()));
     let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));
     tracing::info!(node = config.id.0, grpc = %grpc_addr, http = %http_addr, data = %config.data.display(), "serving");
@@ -211,7 +220,7 @@ impl Running {
         self.http.address()
     }
 
-    /// The node.
+    /// The member of the cluster behind the ports.
     pub fn node(&self) -> &Arc<Node> {
         &self.node
     }
@@ -237,12 +246,15 @@ impl Running {
         ready.fail("stopping", "the node is stopping");
         watching.abort();
         grpc.set_serving(false).await;
+
         let has_failed = node.fatal().borrow().is_some();
         let delay_ms = config.timers.stop_delay_ms;
         if delay_ms > 0 && !has_failed && ready.probes.are_regular(clock.now()) {
             tracing::info!("serving for {delay_ms} ms more (timers.stop_delay_ms), until load balancers have noticed");
             runtime::sleep(Duration::from_millis(delay_ms)).await;
         }
+
+        // The gRPC port still accepts calls during the handover.
         node.handover().hand_over().await;
         if !has_failed {
             grpc.stop_accepting().await;
@@ -254,12 +266,14 @@ impl Running {
                 config.timers.drain_ms
             );
         }
+
         node.stop().await;
         grpc.close(clock.now() + CLOSE_TIMEOUT).await;
         let stopped = writer.clone();
         if runtime::spawn_blocking(move || stopped.stop()).await.is_err() {
             tracing::error!("the log writer did not stop cleanly");
         }
+
         http.close().await;
         drop((node, writer, ready));
         release(storage, &clock).await;
@@ -279,6 +293,7 @@ async fn release(storage: Arc<Rocks>, clock: &Clock) {
         }
         runtime::sleep(RELEASE_INTERVAL).await;
     }
+
     // Closing writes to the disk, so it runs on a thread for blocking work.
     if runtime::spawn_blocking(move || drop(storage)).await.is_err() {
         tracing::error!("the storage was not closed cleanly; no acknowledged write is lost");
@@ -303,6 +318,7 @@ async fn open_storage(config: &Config) -> Result<Arc<Rocks>, Error> {
     options.block_cache_bytes = (config.block_cache_mb as usize) << 20;
     options.row_cache_bytes = (config.row_cache_mb as usize) << 20;
     options.write_buffer_bytes = (config.write_buffer_mb as usize) << 20;
+
     let data = config.data.clone();
     let opened = runtime::spawn_blocking(move || {
         create_private(&data).and_then(|()| create_private(&data.join(storage::STORE))).map_err(|source| {
@@ -335,6 +351,7 @@ fn bootstrap(config: &Config, engine: &dyn Engine) -> Result<Bootstrap, Error> {
     if !config.found.is_empty() {
         return Ok(Bootstrap::Found { peers: config.founders() });
     }
+
     if config.join.is_empty() && Identity::load(engine)?.is_none() {
         let problem = format!(
             "configuration: {} does not belong to a cluster yet: use --found to create one, or --join to join one",

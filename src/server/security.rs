@@ -23,9 +23,11 @@ impl Config {
         if dir.as_os_str().is_empty() {
             return Ok(None);
         }
+
         let console = Some(console_dir.as_path()).filter(|path| !path.as_os_str().is_empty());
         let certificates = Certificates::load_with_console(dir, console, name, clock.clone())
             .map_err(|error| ConfigError { problems: vec![format!("tls: {}", error.message)] })?;
+
         let accepts_plaintext = *plaintext == Plaintext::Accept;
         let audit_file = self.data.join(&self.audit.file);
         Ok(Some(SecurityOptions { certificates, accepts_plaintext, audit_file }))
@@ -49,6 +51,7 @@ pub(super) fn report(config: &Config, node: &Arc<Node>, ports: [SocketAddr; 2]) 
         }
         return;
     };
+
     let node = node.clone();
     spawn(async move {
         let update = async {

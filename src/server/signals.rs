@@ -21,6 +21,7 @@ const SECOND_SIGNAL_EXIT: i32 = 1;
 pub fn serve(flags: &Flags) -> Result<(), Error> {
     let config = load(flags, &|name| std::env::var_os(name))?;
     let memory_warning = memory::warning(&config, memory::available());
+
     if flags.check_config {
         config.security(&trivet_base::runtime::Clock::system())?;
         for warning in memory_warning.into_iter().chain(config.links.check_files().err()) {
@@ -33,11 +34,13 @@ pub fn serve(flags: &Flags) -> Result<(), Error> {
             _ => Ok(()),
         };
     }
+
     // The level was checked with the configuration, so this cannot fail.
     let _ = logs::install(&config.log.level, config.log.format);
     if let Some(warning) = memory_warning {
         tracing::warn!("{warning}");
     }
+
     raise_descriptor_limit();
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -58,6 +61,7 @@ async fn run_with(config: Config, start_runner: fn(&Running) -> Option<Superviso
     let system = |source| Error::System { what: "signals cannot be received".into(), source };
     let mut signals = Signals::new().map_err(system)?;
     let mut may_replace_store = config.checks.replicas_percent > 0;
+
     loop {
         let start = async {
             if may_replace_store {
@@ -72,6 +76,7 @@ async fn run_with(config: Config, start_runner: fn(&Running) -> Option<Superviso
                 return Ok(());
             }
         };
+
         let runner = start_runner(&running);
         match serve_and_stop(&config, running, runner, &mut signals).await {
             End::Signal => {
@@ -96,6 +101,7 @@ async fn serve_and_stop(config: &Config, running: Running, runner: Option<Superv
         tracing::info!(signal = name, "stopping; a second signal ends the process at once");
         End::Signal
     };
+
     let mut fatal = running.node().fatal();
     let mut end = tokio::select! {
         name = signals.next() => on_signal(name),
@@ -105,6 +111,7 @@ async fn serve_and_stop(config: &Config, running: Running, runner: Option<Superv
             End::DamagedStore
         }
     };
+
     let mut stop = std::pin::pin!(async {
         // The runner may need this node to save its positions and release its leases.
         if let Some(runner) = runner {
@@ -112,6 +119,7 @@ async fn serve_and_stop(config: &Config, running: Running, runner: Option<Superv
         }
         running.stop().await;
     });
+
     loop {
         let name = tokio::select! {
             () = &mut stop => return end,

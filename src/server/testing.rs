@@ -98,12 +98,15 @@ async fn start_in(data: PathBuf, limits: Limits) -> Result<Running, Error> {
         ..Config::default()
     };
     config.log.level = crate::ops::logs::first_level().unwrap_or(config.log.level);
+
+    // The list of initial nodes needs the port that the system chooses, so the ports are bound first.
     let listeners = Listeners::bind(&config).await?;
     let address = listeners
         .grpc_addr()
         .map_err(|source| Error::System { what: "the gRPC port has no address".into(), source })?;
     config.found = vec![format!("{}={address}", id.0)];
     let running = start_on(config, listeners).await?;
+
     let clock = Clock::system();
     let deadline = clock.now() + READY_MAX;
     while !running.ready().pass() {

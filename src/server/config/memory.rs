@@ -22,18 +22,18 @@ const RESERVE_PART: u64 = 3;
 
 /// The row cache gets one of this many parts of the budget.
 const ROW_CACHE_PART: u64 = 6;
-/// The same for the block cache. The kernel caches the same blocks in compressed form.
+/// The block cache gets one of this many parts. The kernel caches the same blocks in compressed form.
 const BLOCK_CACHE_PART: u64 = 12;
-/// The same for the write buffer.
+/// The write buffer gets one of this many parts.
 const WRITE_BUFFER_PART: u64 = 6;
 /// The limit of both caches with the default budget, in MiB. A node may share a large machine with other programs.
 const DEFAULT_CACHE_MB_MAX: u64 = 1_024;
-/// No size with a key shrinks below this many MiB, which is valid for all of them.
+/// The smallest size of a cache that has a configuration key, in MiB. Each of these keys accepts it.
 const KEY_MB_MIN: u64 = 8;
 /// No share shrinks below this many MiB.
 const SHARE_MB_MIN: u64 = 2;
 
-/// The shares without a key. Each gets one of this many parts of the budget, up to its ceiling.
+/// The caches without a configuration key. Each gets one of this many parts of the budget, up to its ceiling.
 pub static SHARES: [(&Share, u64); 8] = [
     (&budget::CHANGES, 12),
     (&budget::GROUPS, 24),
@@ -71,7 +71,7 @@ fn caches_mb(budget_mb: u64) -> u64 {
     remaining - remaining / RESERVE_PART
 }
 
-/// The sum of the sizes that have keys, in MiB.
+/// The sum of the sizes that have configuration keys, in MiB.
 fn keys_mb(config: &Config) -> u64 {
     config.block_cache_mb + config.row_cache_mb + config.write_buffer_mb
 }
@@ -95,6 +95,7 @@ pub fn derive(config: &mut Config, available_bytes: Option<u64>, is_set: impl Fn
     ];
     let (chosen, automatic): (Vec<_>, Vec<_>) = sizes.into_iter().partition(|(key, ..)| is_set(key));
 
+    // The operator's sizes stay as they are. All others shrink by the same factor until they fit.
     let taken: u64 = chosen.iter().map(|(_, size, _)| **size).sum();
     let wanted: u64 = automatic.iter().map(|(.., full)| *full).chain(full_shares_mb(budget)).sum();
     let granted = caches_mb(budget).saturating_sub(taken).min(wanted);
@@ -103,7 +104,7 @@ pub fn derive(config: &mut Config, available_bytes: Option<u64>, is_set: impl Fn
     }
 }
 
-/// The sizes of [`SHARES`] beside the sizes that have keys, in MiB.
+/// The sizes of [`SHARES`] in MiB. They divide the memory that the caches with configuration keys leave.
 pub fn shares_mb(config: &Config, budget_mb: u64) -> [u64; 8] {
     let full = full_shares_mb(budget_mb);
     let wanted: u64 = full.iter().sum();

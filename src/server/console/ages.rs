@@ -15,7 +15,7 @@ use trivet_base::runtime::{sleep, timeout_at};
 use trivet_base::types::{Result, TableId, Timestamp};
 use trivet_node::Node;
 
-/// The pauses before each look at the positions of a view. After the last look, the view counts as behind.
+/// The pauses before each check of a view's positions. After the last check, the view counts as behind.
 const PAUSES_MS: [u64; 4] = [0, 50, 200, 750];
 /// Time limit for all views.
 const MEASURE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -26,9 +26,9 @@ const CONCURRENT_MAX: usize = 16;
 #[derive(Serialize)]
 pub(super) struct Age {
     id: TableId,
-    /// Whether the view still lacked versions of its sources at the last look.
+    /// Whether the view still lacked versions of its sources at the last check.
     behind: bool,
-    /// The view contains every write that is older. `None` if it has nothing yet of some part of a source.
+    /// The view contains every write that is older than this. `None` if it has not begun with some shard of a source.
     age_ms: Option<u64>,
 }
 
@@ -61,6 +61,8 @@ async fn measure(node: &Node, view: &TableEntry) -> Result<Age> {
             }
         }
     }
+
+    // The view has not caught up, so only the wall clock gives its age.
     let age_ms = (oldest != Timestamp::ZERO).then(|| node.clock().wall_ms().saturating_sub(oldest.millis()));
     Ok(Age { id, behind: true, age_ms })
 }

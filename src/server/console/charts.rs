@@ -74,6 +74,7 @@ impl Charts {
         let span_ms = window.span_ms.clamp(SPAN_MIN_MS, SAMPLES_KEPT_MS);
         let step_ms = span_ms.div_ceil(STEPS_MAX).next_multiple_of(SAMPLE_EVERY_MS);
         let last_ms = window.until_ms - window.until_ms % SAMPLE_EVERY_MS;
+
         // Steps begin at multiples of their length, so that a refresh does not change the older ones.
         let first_ms = last_ms.next_multiple_of(step_ms).saturating_sub(span_ms / step_ms * step_ms);
         let intervals: Vec<u64> = (first_ms + SAMPLE_EVERY_MS..=last_ms).step_by(SAMPLE_EVERY_MS as usize).collect();
@@ -89,10 +90,12 @@ impl Charts {
             let values = |measure: Measure| steps.iter().map(|step| measure.of(step)).collect();
             MEASURES.into_iter().map(|(name, measure)| (name, values(measure))).collect()
         };
+
         let missing = |step: &&[u64]| {
             members.iter().copied().filter(|node| step.iter().any(|at_ms| find(node, *at_ms).is_none())).collect()
         };
         let is_shown = |node: &&NodeId| window.node.map_or(members.len() <= NODES_MAX, |only| only == **node);
+
         Charts {
             times_ms: steps.iter().filter_map(|step| step.last().copied()).collect(),
             step_ms,
@@ -125,6 +128,7 @@ pub(super) fn quantile<'a>(share: f64, buckets: impl IntoIterator<Item = &'a Buc
     let mut buckets: Vec<Bucket> = buckets.into_iter().copied().collect();
     buckets.sort_by(|a, b| a.0.total_cmp(&b.0));
     let count = |buckets: &[Bucket]| buckets.iter().map(|bucket| f64::from(bucket.2)).sum::<f64>();
+
     let mut rank = share * count(&buckets);
     for equal in buckets.chunk_by(|a, b| a.0.total_cmp(&b.0).is_eq()) {
         let (lower, upper, _) = equal[0];

@@ -25,11 +25,13 @@ impl Copies {
         let asked_ms = node.clock().wall_ms();
         let members: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
         let others: Vec<NodeId> = members.iter().copied().filter(|id| *id != node.id()).collect();
+
         let newer = |id: &NodeId| copy(node, *id, *id, node.monitor().samples().newest_ms(*id));
         let answered = join_all(others.iter().map(newer)).await;
         let responding: Vec<NodeId> =
             others.into_iter().zip(answered).filter_map(|(id, ok)| ok.then_some(id)).collect();
 
+        // After a restart, one responding node supplies the samples of this node and of the silent ones.
         let mut restored = self.restored;
         if let Some(from) = responding.first().filter(|_| !restored) {
             let lost = members.iter().filter(|id| !responding.contains(id));

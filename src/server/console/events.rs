@@ -15,7 +15,7 @@ const AGE_MAX_MS: u64 = 3_600_000;
 const DESCRIBED: [ProblemCode; 4] =
     [ProblemCode::NodeDown, ProblemCode::NodeNotJoined, ProblemCode::NoLeader, ProblemCode::ReplicaJoining];
 
-/// Whether an event is good or bad news.
+/// Whether an event is good or bad for the cluster.
 #[derive(Clone, Copy, Debug, Serialize)]
 #[serde(rename_all = "lowercase")]
 enum Tone {
@@ -25,7 +25,7 @@ enum Tone {
     Bad,
 }
 
-/// One change.
+/// A change of the cluster, as one sentence.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Event {
     /// When this node noticed the change.
@@ -47,9 +47,11 @@ impl Events {
         if old.nodes.is_empty() {
             return;
         }
+
         for (tone, text) in [role, nodes, problems, tables, shards].into_iter().flat_map(|changes| changes(old, new)) {
             self.0.push_front(Event { at_ms: new.at_ms, tone, text });
         }
+
         self.0.truncate(EVENTS_MAX);
         self.0.retain(|event| new.at_ms.saturating_sub(event.at_ms) <= AGE_MAX_MS);
     }
@@ -90,6 +92,7 @@ fn nodes(old: &Picture, new: &Picture) -> Sentences {
                     (false, true) => say(Tone::Good, is.id, "responds again, and receives the writes that it missed"),
                     _ => {}
                 }
+
                 if was.incarnation != is.incarnation {
                     say(Tone::Warn, is.id, "has replaced its damaged or lost store, and copies its shards again");
                 }
@@ -115,12 +118,14 @@ fn problems(old: &Picture, new: &Picture) -> Sentences {
         if DESCRIBED.iter().any(|described| described.as_str() == code) {
             return None;
         }
+
         let place = node.map(|node| format!(" for node {}", node.0)).unwrap_or_default();
         Some(match is {
             Some(_) => (Tone::Warn, format!("`{code}` began: {sentence}")),
             None => (Tone::Good, format!("`{code}` is no longer reported{place}.")),
         })
     };
+
     paired(&old.problems, &new.problems, |problem| (&problem.code, problem.node))
         .into_iter()
         .filter_map(sentence)
@@ -137,6 +142,7 @@ fn tables(old: &Picture, new: &Picture) -> Sentences {
             say(if is.is_some() { "was created" } else { "was dropped" });
             continue;
         };
+
         if was.shards != is.shards {
             let how = if was.shards < is.shards { "split" } else { "merged" };
             say(&format!("was {how} into {}", count(is.shards)));
@@ -173,6 +179,7 @@ fn changes(was: &Shard, is: &Shard, alive: &BTreeSet<u64>) -> Vec<Change> {
         (ShardState::Reduced, _) => Some(Change::Complete),
         _ => None,
     };
+
     // The first election of a new shard is part of its creation.
     let is_new = was.state == ShardState::Electing && was.last_leader.is_none();
     let leader = is.leader.filter(|_| is.leader != was.leader && !is_new).map(|node| match was.last_leader {
@@ -180,6 +187,7 @@ fn changes(was: &Shard, is: &Shard, alive: &BTreeSet<u64>) -> Vec<Change> {
         Some(from) if was.leader.is_some() => Change::Transferred { from, to: node },
         _ => Change::Elected { node },
     });
+
     let copies = is.holders().filter(|node| !was.holders().any(|held| held == *node));
     copies.map(|to| Change::Copied { to }).chain(state).chain(leader).collect()
 }
@@ -193,6 +201,7 @@ fn shards(old: &Picture, new: &Picture) -> Sentences {
             *counts.entry(change).or_default() += 1;
         }
     }
+
     let sentence = |(change, shards)| {
         let shards = count(shards);
         match change {

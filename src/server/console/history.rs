@@ -66,6 +66,7 @@ impl Sampler {
         if self.last.as_ref().is_some_and(|(then, _)| now - *then < INTERVAL_MIN) {
             return None;
         }
+
         let sample = self.last.as_ref().map(|(then, last)| {
             let seconds = (now - *then).as_secs_f64();
             let rate = |of: fn(&Reading) -> Option<f64>| Some(((of(&reading)? - of(last)?) / seconds) as f32);
@@ -84,6 +85,7 @@ impl Sampler {
                 free_bytes: reading.free_bytes.map(|bytes| bytes as f32),
             }
         });
+
         self.last = Some((now, reading));
         sample
     }
@@ -111,6 +113,7 @@ impl Reading {
             let Some((series, value)) = line.rsplit_once(' ') else { continue };
             let Some(value) = value.parse().ok().filter(|value: &f64| value.is_finite()) else { continue };
             let (name, labels) = series.split_once('{').unwrap_or((series, ""));
+
             match name {
                 "trivet_calls_total" => *reading.calls.get_or_insert(0.0) += value,
                 "trivet_call_failures_total" => *reading.failures.get_or_insert(0.0) += value,
@@ -157,6 +160,8 @@ impl Buckets {
         let mut buckets = Vec::new();
         let mut lower = 0.0;
         let mut below = 0.0;
+
+        // Prometheus counts each sample in all buckets above it too, so the lower buckets are subtracted.
         for ((bound, now), (_, then)) in self.0.iter().zip(&last.0) {
             let upper = if bound.is_finite() { (1_000.0 * bound) as f32 } else { lower };
             let samples = now - then;

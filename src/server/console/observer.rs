@@ -25,11 +25,11 @@ use super::picture::Picture;
 
 /// How long an answer is shared. Pages refresh once a second.
 const SHARED_FOR: Duration = Duration::from_millis(900);
-/// Interval between two looks at the local state.
+/// Interval between two checks of the local state.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Pause after a survey without a browser, for each node. All nodes together survey once in this time on average.
 const PAUSE_PER_NODE: Duration = Duration::from_secs(2);
-/// The slow calls that the console shows.
+/// The console shows the slow calls up to this age.
 pub(super) const SLOW_CALLS_WITHIN: Duration = Duration::from_secs(3_600);
 /// Pause between two copies of the samples without a browser, for each node. So each node receives one request in this
 /// time, however large the cluster is.
@@ -50,7 +50,7 @@ pub(super) struct Survey {
     backups: Vec<Backup>,
 }
 
-/// A place that expects its next backup.
+/// A directory or bucket that expects its next backup.
 #[derive(Serialize)]
 struct Backup {
     place: String,
@@ -100,6 +100,7 @@ impl Observer {
             slow_entries: Shared::default(),
             copies: Shared::default(),
         });
+
         spawn(observer.clone().record(metrics));
         spawn(observer.clone().watch());
         spawn(observer.clone().keep_copies());
@@ -123,6 +124,7 @@ impl Observer {
         let mut newest = shared.lock().await;
         let node = self.running()?;
         let control = self.control.upgrade()?;
+
         if newest.1.is_none_or(|until| until <= self.clock.now()) {
             tokio::select! {
                 () = node.member().life().stopping() => return None,
@@ -177,6 +179,7 @@ impl Observer {
     pub async fn charts(&self, span_ms: u64, only: Option<NodeId>) -> Option<Charts> {
         let until_ms = self.copy().await?.asked_ms.saturating_sub(SAMPLE_DELAY_MS);
         let node = self.running()?;
+
         let known = node.monitor().samples();
         let members = node.directory().nodes().map(|row| row.id).collect::<Vec<_>>();
         let samples =
@@ -224,6 +227,7 @@ impl Observer {
         loop {
             sleep(LOOK_EVERY).await;
             let Some(signs) = self.running().map(|node| Signs::of(&node)) else { return };
+
             if surveyed.as_ref() != Some(&signs) || !self.survey.lock().await.0.picture.healthy {
                 // A shared answer may be older than the change.
                 self.survey.lock().await.1 = None;

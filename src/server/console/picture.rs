@@ -37,12 +37,12 @@ pub(super) struct Picture {
 #[derive(Serialize)]
 pub(super) struct Pairing {
     pub role: MirrorRole,
-    /// The other cluster.
+    /// The id of the other cluster, once it is known.
     peer: Option<String>,
     lag_ms: Option<u64>,
 }
 
-/// A node.
+/// A node of the cluster, whether it responds or not.
 #[derive(Serialize)]
 pub(super) struct Member {
     pub id: u64,
@@ -129,6 +129,7 @@ impl Picture {
             }
             shard
         });
+
         let nodes = status.nodes.into_iter().map(|node| Member {
             id: node.id.0,
             alive: node.alive,
@@ -142,6 +143,7 @@ impl Picture {
             evacuated: false,
             incarnation: node.incarnation,
         });
+
         let is_no_problem = |note: &&String| status.findings.iter().all(|problem| problem.sentence != **note);
         Picture {
             at_ms,
@@ -196,6 +198,7 @@ impl Shard {
         let read_replicas = nodes(false);
         let responding: Vec<u64> =
             alive.iter().copied().filter(|node| voters.contains(node) || read_replicas.contains(node)).collect();
+
         let state = if 2 * voters.iter().filter(|node| alive.contains(node)).count() <= voters.len() {
             ShardState::Stopped
         } else if details.leader.is_none() {
@@ -207,6 +210,7 @@ impl Shard {
         } else {
             ShardState::Healthy
         };
+
         // A leader that has lost its majority still claims to lead, but commits nothing.
         let leader = details.leader.map(|node| node.0).filter(|_| state != ShardState::Stopped);
         Shard {
@@ -229,6 +233,7 @@ impl Shard {
     fn compare(&mut self, was: &Shard, then_ms: u64, now_ms: u64) {
         // Only the leader measures the size, and the data does not shrink during an election.
         self.bytes = self.bytes.or(was.bytes);
+
         self.last_leader = self.leader.or(was.last_leader);
         if self.last_leader != was.last_leader {
             self.former_leader = was.last_leader;
@@ -237,6 +242,7 @@ impl Shard {
             self.former_leader = was.former_leader;
             self.led_since_ms = was.led_since_ms;
         }
+
         let span_ms = now_ms.saturating_sub(then_ms);
         // The sum jumps when a replica leaves or returns.
         if self.counted.0 == was.counted.0 && (1..=RATE_SPAN_MS_MAX).contains(&span_ms) {

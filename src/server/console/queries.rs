@@ -32,6 +32,8 @@ pub(super) async fn slow(
         let response: v1::SlowCallsResponse = caller.call("/trivet.v1.Cluster/SlowCalls", &request).await?;
         return Ok(Json(response.into()));
     }
+
+    // All browsers share these entries, and no service has checked this caller's right to their keys.
     let (mut entries, missing) = Arc::unwrap_or_clone(observer.slow_entries().await.ok_or_else(stopping)?);
     entries.iter_mut().for_each(SlowEntry::hide);
     Ok(Json(SlowReport::of(entries, missing, &filter)))

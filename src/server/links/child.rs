@@ -19,7 +19,7 @@ const OWN_BINARY: &str = "/proc/self/exe";
 const OOM_SCORE: &str = "1000";
 /// How long the runner may take to save its positions and release its leases. Then the node kills it.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
-/// A line of the runner is cut after this many bytes.
+/// The node truncates a line of the runner after this many bytes.
 const LINE_BYTES_MAX: u64 = 2_048;
 
 /// The command that runs the links of the node at `endpoint`.
@@ -30,6 +30,7 @@ pub(super) fn command(config: &Config, endpoint: &str) -> Command {
     let file = |path: &Path| Path::new(".").join(path);
     command.arg0("trivet").args(["link", "run", "--connections"]).arg(file(&config.links.connections));
     command.args(["--name", &format!("node-{}", config.id.0), "--until-stdin-closes", "--endpoints", endpoint]);
+
     // The runner must not inherit an operator's credentials from the node's environment.
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"TRIVET_")) {
         command.env_remove(name);
@@ -39,6 +40,7 @@ pub(super) fn command(config: &Config, endpoint: &str) -> Command {
         command.arg("--token-file").arg(file(&config.links.token_file));
         command.arg("--ca").arg(file(&config.tls.dir.join(CA_FILE))).env("TRIVET_TLS_NAME", &config.tls.name);
     }
+
     command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
     // Ctrl-C reaches only the node, which then stops the runner.
     command.process_group(0).kill_on_drop(true);
@@ -51,12 +53,14 @@ pub(super) async fn run(command: &mut Command, stop: impl Future<Output = ()>) -
     // The runner ends when this input closes. The kernel closes it too if the node is killed.
     let input = child.stdin.take();
     let errors = child.stderr.take();
+
     if let Some(pid) = child.id() {
         if let Err(error) = tokio::fs::write(format!("/proc/{pid}/oom_score_adj"), OOM_SCORE).await {
             tracing::warn!(%error, "the link runner keeps the node's OOM score, so a lack of memory may end either");
         }
         tracing::info!(pid, "started the link runner");
     }
+
     let log = async {
         let Some(mut errors) = errors.map(BufReader::new) else { return };
         while let Some(line) = next_line(&mut errors).await {
@@ -66,6 +70,7 @@ pub(super) async fn run(command: &mut Command, stop: impl Future<Output = ()>) -
             }
         }
     };
+
     let wait = async {
         tokio::select! {
             status = child.wait() => return status.map(Some),
@@ -77,6 +82,7 @@ pub(super) async fn run(command: &mut Command, stop: impl Future<Output = ()>) -
         }
         Ok(None)
     };
+
     tokio::join!(wait, log).0
 }
 
@@ -88,6 +94,7 @@ async fn next_line(stream: &mut (impl AsyncBufRead + Unpin)) -> Option<String> {
         if !matches!((&mut *stream).take(LINE_BYTES_MAX).read_until(b'\n', &mut part).await, Ok(1..)) {
             return beginning;
         }
+
         beginning.get_or_insert_with(|| String::from_utf8_lossy(&part).trim_end().replace(char::is_control, " "));
         if part.ends_with(b"\n") {
             return beginning;

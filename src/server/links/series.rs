@@ -36,6 +36,7 @@ impl Series {
                     *shown.lock() = read;
                 }
             };
+
             node.member().life().run_until_stopping(follow).await;
             *shown.lock() = Default::default();
         });
@@ -51,6 +52,7 @@ impl Series {
             text.extend(links.iter().map(|link| format!("{name}{{link=\"{}\"}} {}\n", link.name, value(link))));
             text + "\n"
         };
+
         [
             metric("trivet_link_lag_seconds", "gauge", "Lag behind the source", |link| link.lag().as_secs_f64()),
             metric("trivet_link_rows_total", "counter", "Rows and changes copied", |link| link.status.rows as f64),
@@ -76,6 +78,7 @@ fn of_mirror(report: Option<&MirrorReport>) -> String {
         let series = series.map(|series| format!("{name}{series}\n")).unwrap_or_default();
         format!("# HELP {name} {help}; on the catalog's leader\n# TYPE {name} gauge\n{series}\n")
     };
+
     let role = report.map(|report| format!("{{role=\"{}\"}} 1", report.row.role.as_str()));
     let lag = report.and_then(MirrorReport::lag).map(|lag| format!(" {}", lag.as_secs_f64()));
     gauge("trivet_mirror_role", "1 for the role of the cluster in its pair, by role", role)

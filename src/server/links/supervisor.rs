@@ -47,6 +47,7 @@ async fn supervise(mut command: Command, links: Links, clock: Clock, stopping: C
         let interrupted = || async {
             stopping.run_until_cancelled(token_changes(&links, token)).await;
         };
+
         if let Err(why) = run_once(&mut command, links.clone(), interrupted()).await {
             if clock.now() - begun >= STABLE_AFTER {
                 pauses.reset();
@@ -75,7 +76,7 @@ async fn token_time(links: &Links) -> Option<SystemTime> {
     tokio::fs::metadata(&links.token_file).await.ok()?.modified().ok()
 }
 
-/// Waits for another token than the one written at `known`. A runner reads its token only once.
+/// Waits until the token's file has another time than `known`. A runner reads its token only once.
 async fn token_changes(links: &Links, known: Option<SystemTime>) {
     if !links.has_token() {
         return std::future::pending().await;

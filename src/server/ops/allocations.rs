@@ -8,7 +8,7 @@ use std::alloc::{GlobalAlloc, Layout};
 use std::cell::Cell;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A thread adds this many allocations to the total at once. The total lacks fewer than these of each thread.
+/// A thread adds this many allocations to the total at once. So the total lags by less than this for each thread.
 const STEP: u64 = 256;
 
 static TOTAL: AtomicU64 = AtomicU64::new(0);

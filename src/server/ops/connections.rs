@@ -27,13 +27,14 @@ const RESERVED: usize = 256;
 /// usually close their idle connections after a minute, so they do not send a request into a closing one.
 const IDLE_MAX: Duration = Duration::from_secs(75);
 
-/// The limit of open connections. Each has two file descriptors, and the storage and the gRPC port need the other half.
+/// The limit of open connections. Each needs two file descriptors. Half of all descriptors remain for the storage and
+/// the gRPC port.
 pub(super) fn connections_max() -> usize {
     let descriptors = getrlimit(Resource::Nofile).current.and_then(|limit| usize::try_from(limit).ok());
     (descriptors.unwrap_or(usize::MAX) / 4).clamp(RESERVED, BUSY_MAX + RESERVED)
 }
 
-/// The open connections.
+/// The open connections of the HTTP port.
 pub(super) struct Connections {
     max: usize,
     clock: Clock,
@@ -89,6 +90,8 @@ impl Connections {
     pub(super) fn enter(self: &Arc<Self>, stream: &impl AsFd) -> io::Result<Place> {
         let socket = stream.as_fd().try_clone_to_owned()?.into();
         let mut sockets = self.sockets.lock();
+
+        // A connection with a request in progress is closed only if all of them have one.
         let importance = |activity: &Activity| (activity.requests.load(Relaxed) > 0, activity.used.load(Relaxed));
         if sockets.len() >= self.max
             && let Some(idlest) = sockets.iter().min_by_key(|(id, (one, _))| (importance(one), **id)).map(|(id, _)| *id)
@@ -96,6 +99,7 @@ impl Connections {
         {
             close(&socket);
         }
+
         let id = self.next_id.fetch_add(1, Relaxed);
         let activity = self.new_activity();
         sockets.insert(id, (activity.clone(), socket));
@@ -155,6 +159,7 @@ impl Busy {
         if body.size_hint().exact().is_some() {
             return body;
         }
+
         self.is_stream = true;
         self.note_progress();
         self.activity.streams.fetch_add(1, Relaxed);

@@ -19,6 +19,8 @@ pub fn declare(describe: impl FnOnce()) {
     with_recorder(|recorder| {
         let declaring = Declaring { recorder, described: RefCell::default(), registered: RefCell::default() };
         with_local_recorder(&declaring, describe);
+
+        // A metric that its module has registered with labels must not also appear without them.
         let registered = declaring.registered.take();
         for (kind, name) in declaring.described.take() {
             if registered.contains(&name) {

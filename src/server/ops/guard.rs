@@ -35,7 +35,7 @@ const LOGIN: &str = "/api/v1/login";
 const LOGOUT: &str = "/api/v1/logout";
 const SESSION: &str = "/api/v1/session";
 
-/// The state of the checks.
+/// The settings and the parts of the node that the checks need.
 pub(super) struct Guard {
     /// Whether the node runs with TLS.
     pub(super) tls: bool,
@@ -96,6 +96,7 @@ impl Guard {
     async fn count(&self, response: Response, recipient: Arc<Recipient>, is_report: bool) -> Result<Response, Refusal> {
         let budget = self.gateway.read().as_ref().map(|gateway| gateway.answers().clone());
         let Some(budget) = budget else { return Ok(response) };
+
         let (head, body) = response.into_parts();
         if is_report {
             budget.admit(|| body.size_hint().lower() as usize)?;
@@ -109,6 +110,7 @@ impl Guard {
             self.check_host(request.headers())?;
         }
         busy.check_limit()?;
+
         let authorization = request.headers().get(header::AUTHORIZATION).cloned();
         let gateway = self.gateway.read().clone();
         let mut response = rest::serve(Arrival { gateway, peer: visitor.peer, authorization }, request).await?;
@@ -124,6 +126,7 @@ impl Guard {
         if path.starts_with("/api/") && !visitor.peer.tls {
             self.check_host(request.headers())?;
         }
+
         let is_probe = matches!(path, "/livez" | "/readyz");
         if self.tls && !is_probe {
             let name = if path == "/metrics" { "/metrics" } else { "/console" };
@@ -136,6 +139,7 @@ impl Guard {
                 require_monitor(&permit).await?;
             }
         }
+
         if path.starts_with("/api/") {
             let authorization = token.and_then(|token| HeaderValue::try_from(token).ok());
             let gateway = self.gateway.read().clone();
@@ -212,6 +216,7 @@ async fn login(
             guard.started()?.1.login(&guard.permit(&visitor, LOGIN, None)?, request).await?.token
         }
     };
+
     require_monitor(&guard.permit(&visitor, LOGIN, Some(bearer(token.as_bytes())))?).await?;
     Ok(with_cookie(&token, LOGIN_LASTS.as_secs()))
 }
@@ -235,6 +240,7 @@ async fn session(
     let named = permit.as_ref().filter(|permit| !permit.is_anonymous());
     let keeper = permit.as_ref().map(Permit::keeper);
     let gateway = guard.gateway.read().clone();
+
     Json(json!({
         "name": named.and_then(|permit| permit.inspect(|caller| caller.name.to_owned())),
         "enforced": keeper.is_some_and(|keeper| keeper.enforces()),

@@ -101,12 +101,14 @@ impl Http {
         let signal = closing.clone().cancelled_owned();
         let bounded = Bounded::new(listener, endpoints.certificates.clone());
         let connections = bounded.connections();
+
         let pages = Pages::default();
         let tls = endpoints.certificates.is_some();
         let hosts = endpoints.hosts.clone();
         let proxies = balancing.proxies.clone();
         let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new(), gateway: RwLock::new(None) });
         let routes = guarded(router(endpoints, balancing, writes, pages.clone()), guard.clone());
+
         let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())
             .with_graceful_shutdown(signal);
         let served = runtime::spawn(async move {
@@ -114,6 +116,7 @@ impl Http {
                 tracing::error!(%error, "the HTTP port has failed: metrics and health checks are unavailable until the node is restarted");
             }
         });
+
         Ok(Http { address, closing, served, connections, pages, guard })
     }
 
@@ -145,6 +148,7 @@ impl Http {
         if runtime::timeout(CLOSE_TIMEOUT, &mut self.served).await.is_some() {
             return;
         }
+
         // Each connection has a task of its own, and its request holds the node.
         self.connections.close_all();
         let stop = self.served.abort_handle();
@@ -182,6 +186,7 @@ async fn page(State(endpoints): State<Arc<Endpoints>>, headers: HeaderMap) -> Re
     if headers.get(header::ACCEPT).is_some_and(|accept| accept.as_bytes().starts_with(b"text/html")) {
         return Redirect::temporary("console/").into_response();
     }
+
     format!(
         "{}\n\n\
          /metrics          Prometheus metrics\n\
@@ -225,6 +230,7 @@ fn health(checks: &Checks, query: Option<String>) -> Response {
     let findings = checks.run();
     let failed: Vec<_> = findings.iter().filter(|finding| finding.problem.is_some()).collect();
     let status = if failed.is_empty() { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
+
     if has_parameter(query.as_deref(), "verbose") {
         let entry = |problem: &Option<String>| match problem {
             None => json!({ "ok": true }),
@@ -234,6 +240,7 @@ fn health(checks: &Checks, query: Option<String>) -> Response {
             findings.iter().map(|finding| (finding.name.to_owned(), entry(&finding.problem))).collect();
         return (status, Json(json!({ "ok": failed.is_empty(), "checks": named }))).into_response();
     }
+
     if failed.is_empty() {
         return (status, "ok\n").into_response();
     }

@@ -102,6 +102,8 @@ async fn greet(stream: TcpStream, place: Place, certificates: Option<Arc<Certifi
     let greeting = async {
         stream.set_nodelay(true)?;
         show_progress(&stream);
+
+        // One port serves both TLS and plaintext. The first byte tells them apart.
         let mut head = [0];
         let peer = Peer::plaintext(stream.peer_addr()?.ip());
         if let Some(certificates) = certificates
@@ -112,6 +114,7 @@ async fn greet(stream: TcpStream, place: Place, certificates: Option<Arc<Certifi
         }
         Ok((MaybeTls::Left(stream), peer))
     };
+
     let (stream, peer) = runtime::timeout(HANDSHAKE_TIMEOUT, greeting).await?.ok()?;
     let visitor = Visitor { peer: Arc::new(peer), activity: place.activity(), recipient: Arc::default() };
     Some((Guarded::new(Watched::new(stream, visitor.recipient.clone()), place), visitor))

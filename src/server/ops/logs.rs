@@ -50,6 +50,7 @@ pub(crate) fn check_strictly(level: &str) -> Result<(), String> {
     let is_module = |word: &str| word.chars().all(|c| c.is_ascii_alphanumeric() || "_:".contains(c));
     let is_valid =
         |part: &str| part.split_once('=').map_or(is_level(part), |(name, to)| is_module(name) && is_level(to));
+
     match level.split(',').find(|part| !is_valid(part)) {
         Some(part) => Err(format!("`{part}` is not a log level: write error, warn or info, or MODULE=LEVEL")),
         None => Ok(()),
@@ -78,6 +79,7 @@ pub fn install(level: &str, format: Format) -> Result<(), String> {
     if tracing::subscriber::set_global_default(subscriber(filter, format, io::stderr)).is_ok() {
         INSTALLED.get_or_init(|| (level.to_owned(), handle));
     }
+
     if let Some(word) = level.split(',').find(|part| is_mistyped(part)) {
         tracing::warn!("`{word}` is not a log level, so the level is info: write error, warn or info, or MODULE=LEVEL");
     }
@@ -110,6 +112,7 @@ where
     let lines = tracing_subscriber::fmt::layer().with_writer(writer).with_ansi(false);
     // The report of a failed write would go to the same closed pipe, and panic.
     let lines = lines.log_internal_errors(false);
+
     match format {
         Format::Text => Box::new(filtered.with(lines.map_event_format(PublicPaths))),
         Format::Json => {

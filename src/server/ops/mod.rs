@@ -1,5 +1,4 @@
-//! Metrics, health checks and logs for the operator, and the HTTP port that serves
-//! metrics and checks.
+//! Metrics, health checks and logs for the operator, and the HTTP port that serves metrics and checks.
 //!
 //! Every module updates its metrics through the `metrics` facade. It declares and describes them next to the code that
 //! they measure. [`declare`] registers the metrics at startup, and [`Recorder`] renders them as Prometheus text.
@@ -8,8 +7,8 @@
 //! should receive requests. [`Http`] serves metrics and checks on a port of its own, so they stay available while the
 //! node is flooded with data requests. Logs go to standard error.
 //!
-//! `server` defines the checks. On a node with TLS, `guard` lets only callers with the right `monitor` read more than
-//! these. It passes the requests for data to `rest`.
+//! `readiness` defines the checks. On a node with TLS, `guard` requires the right `monitor` for metrics and reports. It
+//! passes the requests for data to `rest`.
 
 mod allocations;
 mod connections;

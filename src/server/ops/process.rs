@@ -72,6 +72,7 @@ fn machine_time(stat: &str) -> Option<ProcessorTime> {
     // The fields are user, nice, system, idle, iowait, irq, softirq and steal. The later fields are guest times, which
     // user and nice already include.
     let ticks: Vec<f64> = all.split_whitespace().take(8).map_while(|field| field.parse().ok()).collect();
+
     let ms = |ticks: f64| (ticks * 1_000.0 / TICKS_PER_SECOND) as u64;
     Some(ProcessorTime {
         cores: u32::try_from(cores).ok().filter(|&cores| cores > 0)?,

@@ -86,6 +86,7 @@ impl BodyLimit {
             }
             return Err(error.into());
         }
+
         timeout(BODY_TIMEOUT, self.collect(body, memory)).await.unwrap_or_else(|| {
             let text = format!("the body did not arrive within {} s: send it again", BODY_TIMEOUT.as_secs());
             Err(Refusal::with_status(StatusCode::REQUEST_TIMEOUT, Error::new(Reason::DeadlineExceeded, text)))

@@ -64,6 +64,7 @@ impl Caller {
                         enforced authentication, or a port on loopback and HTTP/1.1 without a proxy";
             return Err(Error::new(Reason::PermissionDenied, text).into());
         }
+
         let headers = &request.headers;
         single(headers, "host")?;
         if is_from_another_site(headers) {
@@ -75,6 +76,7 @@ impl Caller {
             let error = Error::invalid("the body of a POST must be JSON: send `Content-Type: application/json`");
             return Err(Refusal::with_status(StatusCode::UNSUPPORTED_MEDIA_TYPE, error));
         }
+
         let key = single(headers, KEY_HEADER)?.map(IdempotencyKey::parse).transpose()?.map(str::to_owned);
         Ok(Caller { gateway, origin: Origin { peer, metadata: metadata(headers, authorization)? }, key })
     }
@@ -101,6 +103,7 @@ impl Caller {
         let request = method.parse(json, dialect, *self.gateway.services.limits()).await?;
         // The text is gone, and the service reserves memory for the message.
         drop(memory);
+
         let answer = self.send(&method.path, request).await?.only().await?;
         let kind = [(header::CONTENT_TYPE, HeaderValue::from_static("application/json"))];
         Ok((kind, method.print(answer, dialect).await?).into_response())
@@ -121,13 +124,14 @@ impl Caller {
         self.gateway.services.call(method, self.origin.clone(), key, request).await
     }
 
-    /// This caller for a further attempt of its write. The blank keeps the attempt's key apart from all that callers send.
+    /// Returns the caller for a further attempt of its write. The attempt's idempotency key contains a blank, so it
+    /// differs from every key that a client can send.
     pub(super) fn for_attempt(&self, attempt: usize) -> Caller {
         let key = self.key.as_ref().map(|key| format!("{key} {attempt}"));
         Caller { gateway: self.gateway.clone(), origin: self.origin.clone(), key }
     }
 
-    /// This caller for a route that tests the conditions of the request itself. The services would refuse them.
+    /// Removes the conditional headers, for a route that tests them itself. The services would refuse them.
     pub(super) fn without_conditions(mut self) -> Caller {
         for name in CONDITION_HEADERS {
             self.origin.metadata.remove(name);
@@ -188,6 +192,7 @@ fn metadata(headers: &HeaderMap, authorization: Option<HeaderValue>) -> Result<H
             metadata.insert(name, value.clone());
         }
     }
+
     if let Some(authorization) = authorization {
         metadata.insert(header::AUTHORIZATION, authorization);
     }

@@ -35,6 +35,8 @@ async fn dispatch(caller: Caller, request: &Parts, body: Body) -> Result<Respons
     if let Some((route, segments)) = of_verb.find_map(|route| Some((route, route.matches(path)?))) {
         return serve_route(caller, route, segments, request, body).await;
     }
+
+    // Any other path can only be that of a gRPC method.
     match methods::find(path) {
         Ok(method) if verb == "POST" => {
             let is_plain = Parameters::parse(request.uri.query(), &[DIALECT])?.flag("plain")?;
@@ -66,6 +68,7 @@ async fn serve_route(
     if route.verb == "GET" && key.is_none() {
         conditions::require_none(headers)?;
     }
+
     let caller = caller.without_conditions();
     match (route.action, key) {
         (Action::Describe, _) => {
@@ -105,6 +108,7 @@ fn no_route(path: &str, mut allowed: Vec<&str>) -> Response {
         };
         return Refusal::with_status(StatusCode::NOT_FOUND, Error::invalid(text)).into_response();
     }
+
     if allowed.contains(&"GET") {
         allowed.push("HEAD");
     }

@@ -51,16 +51,19 @@ pub(super) async fn follow(
         with_previous: parameters.flag("with_previous")?,
         ..v1::ChangesRequest::default()
     };
+
     // A client reconnects with its first URL, so the header overrides the parameters.
     if let Some(id) = single(headers, "last-event-id")?.filter(|id| !id.is_empty()) {
         request.cursor = parse_cursor(id)?;
         request.after = None;
     }
+
     // The stream would skip all writes until that time, and look healthy meanwhile.
     if let Some(after) = request.after.filter(|&after| !caller.gateway.services.clock().is_near(Timestamp(after))) {
         let text = format!("version {after} lies in the future: send the version of a row, or leave `after` out");
         return Err(Error::invalid(text).into());
     }
+
     let (first, source) = if request.cursor.is_empty() && request.after.is_none() {
         // The client needs an id before the first change. Otherwise it would reconnect at a later "now", and miss some.
         let start: v1::ChangesResponse = caller.unary("/trivet.v1.Kv/ChangesPage", &request).await?;
@@ -69,6 +72,7 @@ pub(super) async fn follow(
     } else {
         (None, Source::Open(caller.open(CHANGES, &request).await?))
     };
+
     let rest = stream::try_unfold(source, next_page);
     let text = stream::iter(first).chain(rest).map(|events| Ok::<_, Infallible>(events.unwrap_or_else(failure)));
     Ok((HEADERS, Body::from_stream(text)).into_response())

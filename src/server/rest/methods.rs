@@ -37,7 +37,7 @@ static METHODS: LazyLock<BTreeMap<String, Unary>> = LazyLock::new(|| {
     all
 });
 
-/// A unary method.
+/// A gRPC method with one request and one response.
 pub(super) struct Unary {
     /// The path, such as `/trivet.v1.Kv/Get`.
     pub(super) path: String,
@@ -99,6 +99,8 @@ async fn convert<T: Send + 'static>(bytes: usize, work: impl FnOnce() -> Result<
     if bytes <= INLINE_BYTES_MAX {
         return work();
     }
+
+    // The thread holds the permit, because the conversion continues if its caller disconnects.
     let turn = LONG_CONVERSIONS.acquire().await;
     let converted = runtime::spawn_blocking(move || {
         let _turn = turn;

@@ -50,11 +50,13 @@ fn build() -> Value {
     for route in ROUTES {
         paths[route.path][route.verb.to_ascii_lowercase()] = route_operation(route);
     }
+
     let mut in_requests = BTreeSet::new();
     for method in methods::all() {
         collect_types(&method.descriptor.input(), &mut in_requests);
         paths[&method.path]["post"] = method_operation(method);
     }
+
     let mut schemas = row_schemas();
     for message in POOL.all_messages() {
         schemas[message.full_name()] = message_schema(&message, in_requests.contains(message.full_name()));
@@ -64,6 +66,7 @@ fn build() -> Value {
         let about = comment(&kind.parent_file(), kind.path());
         schemas[kind.full_name()] = json!({ "type": "string", "enum": names, "description": about });
     }
+
     json!({
         "openapi": "3.0.3",
         "info": {
@@ -131,6 +134,7 @@ fn method_operation(method: &Unary) -> Value {
     let flags = DIALECT.iter().map(
         |flag| json!({ "name": flag.name, "in": "query", "description": flag.about, "schema": { "type": "boolean" } }),
     );
+
     json!({
         "operationId": format!("{}_{}", service.name(), descriptor.name()),
         "tags": [service.full_name()],
@@ -164,6 +168,7 @@ fn route_operation(route: &Route) -> Value {
         parameters
             .push(json!({ "name": name, "in": "query", "required": required, "description": about, "schema": schema }));
     }
+
     let if_match = header("If-Match", "The ETags of which the row must have one, or `*` if it must exist.");
     match route.action {
         Action::Describe => {}
@@ -173,6 +178,7 @@ fn route_operation(route: &Route) -> Value {
             parameters.extend([if_match, header("If-None-Match", "`*` if the row must not exist."), key_header()]);
         }
     }
+
     let written = json!({ "204": { "description": "Written. The header `ETag` has the new version." } });
     let (about, request, mut responses) = match route.action {
         Action::Describe => {
@@ -234,6 +240,7 @@ fn row_schemas() -> Value {
     let object = |required: &[&str], properties: Value| json!({ "type": "object", "required": required, "properties": properties });
     let mut increment = object(&["by"], json!({ "by": integer, "at_least": integer, "at_most": integer }));
     increment["additionalProperties"] = false.into();
+
     json!({
         "Error": object(&["reason", "kind", "message"], json!({ "reason": text, "kind": text, "message": text })),
         "Increment": increment,
@@ -262,7 +269,7 @@ fn message_schema(message: &MessageDescriptor, is_in_requests: bool) -> Value {
     }
     let mut schema = json!({ "type": "object", "description": about.trim(), "properties": properties });
 
-    // A request may leave out any field. A response has all that cannot be absent.
+    // A request may leave out any field. A response always has the fields without explicit presence.
     let always = message.fields().filter(|field| !is_in_requests && !field.supports_presence());
     let required: Vec<String> = always.map(|field| field.json_name().to_owned()).collect();
     if !required.is_empty() {

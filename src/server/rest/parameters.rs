@@ -89,6 +89,7 @@ impl Parameters {
             if !matches!(form, Form::Texts) && given.bytes(name).is_some() {
                 return Err(Error::invalid(format!("the parameter `{name}` occurs twice: send it once")));
             }
+
             given.0.push((name, decode(name, &value.replace('+', " "))?));
         }
         Ok(given)

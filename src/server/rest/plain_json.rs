@@ -26,7 +26,7 @@ pub(super) enum Content {
     Text,
     /// The value of a row or the body of a job: a document, or any text.
     Value,
-    /// Any JSON.
+    /// JSON of any type, such as the operand of a test.
     Json,
     /// The own fields of an order or an item.
     Fields,

@@ -189,6 +189,7 @@ impl<'de> DeserializeSeed<'de> for ValueSeed<'_, '_> {
         if let Some(content) = content {
             return content.encode(field, <&RawValue>::deserialize(reader)?).or_else(refuse);
         }
+
         let Kind::Message(message) = field.kind() else {
             let hint =
                 if field.kind() == Kind::Bytes { "; send bytes as a string in base64, or use ?plain=true" } else { "" };

@@ -42,6 +42,7 @@ impl<'a> Read<'a> {
             (None, None, Some(version)) => Level::AsOf(version),
             _ => return Err(Error::invalid("`max_age`, `at_least` and `as_of` exclude each other: send only one")),
         };
+
         let or_older_ms = parameters.millis("or_older")?.unwrap_or_default();
         let max_source_age_ms = parameters.millis("max_source_age")?;
         let level = v1::ReadLevel { level: Some(level), any_replica: false, or_older_ms, max_source_age_ms };
@@ -54,6 +55,7 @@ impl<'a> Read<'a> {
         let request = v1::GetRequest { table: self.table.clone(), key, level: Some(self.level), unless_version: None };
         let answer: v1::GetResponse = self.caller.unary("/trivet.v1.Kv/Get", &request).await?;
         let source = answer.header.unwrap_or_default();
+
         let Some(v1::Versioned { version, value, expires_ms }) = answer.found else {
             let mut text = format!("{} has no row with this key", self.table);
             if !has_tag && self.caller.gateway.services.is_view(&self.table) {
@@ -65,6 +67,7 @@ impl<'a> Read<'a> {
         if conditions::lists(headers, header::IF_MATCH, version) == Some(false) {
             return Err(conditions::failed(Some(version)).into());
         }
+
         let lifetime = self.lifetime(&source, expires_ms);
         // A 304 would make a cache renew its copy, which a degraded answer must not do.
         let may_confirm = !source.degraded && lifetime.is_none_or(Lifetime::may_confirm);
@@ -74,6 +77,7 @@ impl<'a> Read<'a> {
             // As `application/octet-stream`, no browser runs a value as a page or as a script.
             value.into_response()
         };
+
         response.headers_mut().insert(header::ETAG, conditions::entity_tag(version));
         if let Some(expires_ms) = expires_ms {
             response.headers_mut().insert("trivet-expires-ms", expires_ms.into());
@@ -96,6 +100,7 @@ impl<'a> Read<'a> {
             count_only: false,
             level: Some(self.level),
         };
+
         let filter = parameters.filter()?;
         let answer: v1::ScanResponse = if filter.is_empty() {
             self.caller.unary("/trivet.v1.Kv/ScanPage", &request).await?
@@ -118,9 +123,12 @@ impl<'a> Read<'a> {
         let proven = Duration::from_micros(source.age_us.filter(|_| !source.degraded)?);
         let gateway = &self.caller.gateway;
         let clock = self.caller.gateway.services.clock();
+
         // The proof holds for the moment at which the replica answered, which can be any moment of the call.
         let passed = clock.now().saturating_duration_since(self.started);
         let age = proven + passed;
+
+        // A cached copy must neither outlive its row nor exceed the allowed source age.
         let mut expires_in = expires_ms.map(|at| Duration::from_millis(at.saturating_sub(clock.wall_ms())));
         if let Some(max_ms) = self.level.max_source_age_ms {
             let left =

@@ -39,6 +39,7 @@ impl IntoResponse for Refusal {
     fn into_response(self) -> Response {
         let mut response = (self.status, Json(self.json())).into_response();
         let headers = response.headers_mut();
+
         if matches!(self.status, StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) {
             let seconds = self.error.retry_after.unwrap_or_default().as_millis().div_ceil(1_000).max(1);
             headers.insert(header::RETRY_AFTER, u64::try_from(seconds).unwrap_or(u64::MAX).into());
@@ -46,6 +47,7 @@ impl IntoResponse for Refusal {
         if self.status == StatusCode::UNAUTHORIZED {
             headers.insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
+
         // A load balancer can send the caller's next connection to another node.
         if self.error.reason == Reason::NotReady {
             headers.insert(header::CONNECTION, HeaderValue::from_static("close"));

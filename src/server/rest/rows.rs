@@ -45,10 +45,12 @@ impl Serialize for Shown<'_> {
         if self.value.is_none() {
             object.serialize_entry("deleted", &true)?;
         }
+
         object.serialize_entry("version", &self.version.to_string())?;
         if let Some(expires_ms) = self.expires_ms {
             object.serialize_entry("expires_ms", &expires_ms)?;
         }
+
         if let Some(v1::Versioned { version, value, expires_ms }) = self.previous {
             let version = *version;
             let expires_ms = *expires_ms;

@@ -19,7 +19,7 @@ pub(super) struct Write<'a> {
     caller: &'a Caller,
     table: String,
     key: Bytes,
-    /// One of these must hold, if there are any.
+    /// The write needs one of these tests to hold. Empty for an unconditional write.
     tests: Vec<Test>,
 }
 
@@ -68,11 +68,13 @@ impl<'a> Write<'a> {
         let Increment { by: Integer(by), at_least, at_most } = parsed.map_err(|error| {
             Error::invalid(format!(r#"the body is no increment such as {{"by": -1, "at_least": 0}}: {error}"#))
         })?;
+
         let action = match (at_least.map(|min| min.0), at_most.map(|max| max.0), ttl_ms) {
             // This form needs no feature level.
             (None, None, None) => Action::Increment(by),
             (min, max, ttl_ms) => Action::Add(v1::Add { delta: by, min, max, ttl_ms }),
         };
+
         let outcome = self.send(action).await?;
         let sum = outcome.integers.first().and_then(|integer| integer.value).unwrap_or_default();
         Ok(respond(&outcome, Json(json!({ "value": sum.to_string(), "version": outcome.version.to_string() }))))
@@ -134,6 +136,7 @@ fn respond(outcome: &v1::WriteResponse, applied: impl IntoResponse) -> Response 
     if outcome.applied {
         return ([(header::ETAG, entity_tag(outcome.version))], applied).into_response();
     }
+
     let observed = outcome.observed.as_ref();
     let current = observed.and_then(|observed| observed.current.as_ref()).map(|current| current.version);
     let refusal = if observed.is_some_and(|observed| observed.operation.is_some()) {

@@ -16,15 +16,18 @@ pub fn apply(config: &Config, is_final: bool, node: &Node) {
     let tuning = node.tuning();
     tuning.replace_lost_after.set(Duration::from_millis(config.timers.replace_lost_ms));
     tuning.sizes.set(sizes(config));
+
     // The configuration limits the next three values, so they fit.
     tuning.moves_max.set(Some(config.balance.moves_max as usize));
     tuning.calls_max.store(config.overload.calls_max as usize, Ordering::Relaxed);
     node.member().peers().snapshot_rate.set(config.balance.snapshot_mb_per_second << 20);
+
     node.views().scrub.set(scrub(config));
     // Turning the checks off erases the record of damage, which the settings of the cluster may still need.
     if is_final || config.checks.replicas_percent > 0 {
         node.checks().set_options(config.checks.replicas());
     }
+
     node.canaries().set_interval(Duration::from_millis(config.checks.canary_every_ms));
     node.monitor().set_slow_ms(config.log.slow_ms);
     node.monitor().set_sample_one_in(config.trace.sample_one_in);

@@ -41,10 +41,13 @@ impl Settings {
         let applied = Mutex::new(Applied { stored: None, effective: config.clone() });
         let settings = Arc::new(Settings { node: Arc::downgrade(node), configured: config.clone(), applied });
         node.tuning().register(settings.clone());
+
+        // Subscribe before the first update, so that a change in between is not missed.
         let member = node.member().clone();
         let follower = settings.clone();
         let mut changes = member.directory_changes();
         settings.update();
+
         let follow = async move {
             while changes.changed().await.is_ok() {
                 follower.update();
@@ -69,11 +72,13 @@ impl Settings {
         if directory.cluster().is_none() || applied.stored.as_ref() == Some(&stored) {
             return;
         }
+
         let effective = effective(&self.configured, &stored);
         effects::apply(&effective, true, &node);
         if effective.log.level != applied.effective.log.level {
             logs::set_level(&effective.log.level);
         }
+
         let before = keys::live_values(&applied.effective);
         for (key, value) in keys::live_values(&effective) {
             if before.get(&key) != Some(&value) {

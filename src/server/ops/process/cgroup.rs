@@ -61,6 +61,9 @@ impl Groups {
         let mut lines = self.memberships.lines().filter_map(|line| line.split_once(':')?.1.split_once(':'));
         let version_1 = lines.clone().find(|(names, _)| lists(names));
         let (_, path) = version_1.or_else(|| lines.find(|(names, _)| names.is_empty()))?;
+
+        // Before the dash, a line has the mounted part of the tree and the mount point as its fourth and fifth field.
+        // After the dash, it has the type, the source and the options.
         self.mounts.lines().find_map(|line| {
             let (mount, system) = line.split_once(" - ")?;
             let mut mount = mount.split(' ').skip(3);
@@ -73,6 +76,7 @@ impl Groups {
             if !fits {
                 return None;
             }
+
             // A container often sees only its own part of the tree.
             let inner = Path::new(path).strip_prefix(mount.next()?).ok()?;
             let top = self.root.join(mount.next()?.trim_start_matches('/'));
@@ -91,6 +95,7 @@ fn quota_of(group: &Path) -> Option<Quota> {
         }
         None => (number(group, "cpu.cfs_quota_us")?, number(group, "cpu.cfs_period_us")?),
     };
+
     let stat = text(group, "cpu.stat").unwrap_or_default();
     let periods = stat.lines().find_map(|line| line.strip_prefix("nr_throttled ")?.parse::<u64>().ok());
     let throttled_ms = periods.unwrap_or(0).saturating_mul(period_us) / 1_000;

@@ -30,11 +30,13 @@ impl Meter {
         let quota = quota.filter(|quota| quota.cores < f64::from(real.cores));
         let reading = (real, quota.map(|quota| quota.throttled_ms));
         let cores = quota.map_or(real.cores, |quota| quota.cores.ceil() as u32);
+
         let sum = self.sum.get_or_insert(ProcessorTime { cores, ..real });
         let (last, last_throttled_ms) = *self.last.get_or_insert(reading);
         let all_ms = real.all_ms.saturating_sub(last.all_ms);
         let used_ms = real.used_ms.saturating_sub(last.used_ms);
         let passed = all_ms as f64 / f64::from(real.cores);
+
         match quota {
             None => {
                 sum.used_ms += used_ms;
@@ -51,6 +53,7 @@ impl Meter {
                 sum.all_ms += (passed * f64::from(cores)) as u64;
             }
         }
+
         sum.cores = cores;
         self.last = Some(reading);
         *sum
