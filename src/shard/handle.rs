@@ -1,5 +1,5 @@
-//! The handle through which a node uses one of its replicas: writes, splits and merges, checksums, view maintenance, and
-//! stopping. `start` creates the handle, and `reads` has its reads.
+//! The handle through which a node uses one of its replicas: writes, splits and merges, checksums, view maintenance,
+//! and stopping. `replicas::start` creates the handle, and `reads` has its reads.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;

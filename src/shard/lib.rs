@@ -1,40 +1,30 @@
 //! One shard, as a replicated key-value state machine.
 //!
-//! A shard owns one contiguous range of encoded keys. A command is an atomic batch of conditions and operations. The
-//! leader collects commands into proposals (`proposer`), the group's log orders them, and every replica applies them in
-//! the same way (`machine`). Every effect is a new version. The outcome of a request id is stored in the same batch as
-//! the request's effect (`outcomes`), so a repeated request gets the first outcome and has no second effect.
+//! A shard owns one contiguous range of encoded keys. A command is an atomic batch of conditions and operations. Every
+//! effect is a new version. The outcome of a request id is stored in the same batch as the request's effect, so a
+//! repeated request gets the first outcome and has no second effect.
 //!
-//! The path of a write: `Shard::write` queues the command. The proposer puts a timestamp on the queued commands and
-//! proposes them as one entry. When the entry is committed, `applying::machine::ShardMachine` evaluates its commands one after
-//! another, and writes versions, outcomes and the applied log position as one storage batch. Then the outcomes return
-//! to the callers.
+//! The path of a write: [`Shard::write`] queues the command. The leader puts a timestamp on the queued commands and
+//! proposes them as one log entry (`proposing`). When the entry is committed, every replica evaluates its commands in
+//! order, and writes versions, outcomes and the applied log position as one storage batch (`applying`). Then the
+//! outcomes return to the callers.
 //!
 //! The path of a read (`reads`): any replica can serve a read, but only with data as fresh as the read requires. The
-//! applied state can show that the data is fresh enough, and so can the replica's last proof of age, which limits how
-//! old its state can be (`age`). Otherwise, the read waits at the `gate`, where one confirmation of the leadership
-//! serves all waiting reads. Then the replica reads the versions, from the block cache if possible, otherwise from the
-//! disk.
+//! applied state or the replica's last proof of age may show that the data is fresh enough. Otherwise the read waits at
+//! the gate, where one confirmation of the leadership serves all waiting reads. Then the replica reads the versions,
+//! from the block cache if possible, otherwise from the disk.
 //!
-//! Further parts:
-//! - `splitting` splits a shard by an entry of its own log. Each replica that applies the entry creates a replica of
-//!   the child shard on its node.
-//! - `merging` merges two adjacent shards by one entry in each of their logs. The first entry seals the right shard,
-//!   which then serves no more requests. The second entry makes the left shard absorb the right shard's range.
-//! - `carrier` lets many shards share one log. They then share its `line`: the group, the proposer and the gate. Each
-//!   keeps its own `ledger`, which applies its commands. `owners` finds the owner of a range on this node.
+//! Each further folder has one feature:
 //! - `transactions` applies batches over several shards, and keeps their locks.
-//! - `changes` returns changes to consumers, from the `tail` of recent commands or from `searches` of the stored
-//!   versions. `replaced` adds the versions that recent changes have replaced.
-//! - `views` applies the commands of view maintenance. View maintenance collects changes for a short time, unless a
-//!   reader waits for them (`awaited`).
+//! - `changes` returns the changes after a position to consumers, and trims the history.
+//! - `views` applies the commands of view maintenance.
 //! - `feeds` applies the claims and feeds of links, and keeps their positions.
-//! - `fence` stops the requests of nodes that have missed a change of the table's name.
-//! - `clients_ahead` remembers the clients whose clocks are ahead, for a cluster that takes over.
-//! - `redating` keeps a shard writable after a wrong clock has left timestamps from the future in it.
-//! - `work_limits` bounds the stored values that a command, an entry and a storage batch work on.
-//! - `load` counts the requests and samples their keys.
-//! - `registry` finds the replica of a shard on this node.
+//! - `resizing` splits and merges shards by entries of their own logs, and measures their load.
+//! - `carrier` lets many shards share one log.
+//! - `replicas` starts, finds, copies, checks and recovers the replicas of a node.
+//!
+//! All folders build on three files. `handle` defines [`Shard`], to which each feature adds its methods. `state` has
+//! the applied state, and `shared` passes it from the state machine to the readers.
 //!
 //! Invariants
 //! - Timestamps within a shard only grow: a command gets the timestamp `max(stamped, last + 1)`. Only the locks of
@@ -46,8 +36,8 @@
 //! - The applied log position is stored in the same batch as the effects. So after a crash, the stored state is that of
 //!   exactly one log position.
 //!
-//! Out of scope: which shards exist and where (`catalog`, `control`), how a request finds its shard (`router`), and how
-//! entries are replicated (`raft`).
+//! Out of scope: which shards exist and where (`base::catalog`, `control`), how a request finds its shard
+//! (`node::router`), and how entries are replicated (`raft`).
 
 mod applying;
 mod carrier;

@@ -60,12 +60,14 @@ pub fn describe() {
         "Calls dropped before any work because their callers had left, while they waited for the processor (call), for \
          the log (log) or for a confirmation of leadership (read)"
     );
+
     for queue in ["call", "task", "log"] {
         let _ = metrics::histogram!(QUEUE_WAIT, "queue" => queue);
     }
     for place in ["call", "log", "read"] {
         metrics::counter!(ABANDONED, "where" => place).increment(0);
     }
+
     metrics::describe_counter!(
         OVERLOADED,
         "Commands refused because a queue of a shard or of the log writer was full, or because writes waited too long"

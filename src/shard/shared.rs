@@ -43,7 +43,7 @@ pub struct ClientsAhead {
 
 /// State that a replica shares with its readers. The state machine updates it.
 pub struct Shared {
-    /// The applied state.
+    /// The applied state. The state machine replaces it after each storage batch.
     pub state: ArcSwap<State>,
     /// The newest timestamp applied; readers that need a version wait for it here.
     pub applied: watch::Sender<Timestamp>,

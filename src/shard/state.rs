@@ -61,8 +61,8 @@ pub struct State {
     pub requests_from_ms: u64,
     /// The newest `issued_ms` of any request seen.
     pub issued_max_ms: u64,
-    /// The newest version that carries the outcome of its request (`outcomes`). The horizon does not pass such a
-    /// version while its request may still be repeated.
+    /// The newest version that carries the outcome of its request (`applying::outcomes`). The horizon does not pass
+    /// such a version while its request may still be repeated.
     pub carried_until: Timestamp,
     /// Index of the last log entry that split this shard, absorbed another shard or aborted a merge; 0 if there is
     /// none. The log up to this entry is removed, because only replicas that started with the previous range could
@@ -86,7 +86,8 @@ pub struct State {
     pub rounds: RoundState,
     /// For a table that a link feeds: the claim and the positions of the link.
     pub feeds: Feeds,
-    /// The shard refuses the requests of nodes whose catalog cache is older than this revision (`fence`). It only grows.
+    /// The shard refuses the requests of nodes whose catalog cache is older than this revision (`applying::fence`). It
+    /// only grows.
     pub fence: Timestamp,
     /// The transactions that have not ended.
     pub pending: Pending,
@@ -309,6 +310,7 @@ impl State {
             let limit = |state: &State| state.keeps_expired_after.unwrap_or(state.horizon);
             self.keeps_expired_after = Some(limit(self).max(limit(&right)));
         }
+
         let horizon = self.horizon.max(right.horizon);
         self.raise_horizon(horizon);
         right.raise_horizon(horizon);
@@ -319,6 +321,7 @@ impl State {
             right.trimmed.raise(&right.start, Timestamp::ZERO);
         }
         self.trimmed.parts.append(&mut right.trimmed.parts);
+
         self.written = self.written.and(&right.written);
         self.watermarks.append(right.watermarks);
         self.rounds.append(right.rounds);

@@ -12,8 +12,8 @@
 //! - One log at a time changes a shard. A carrier refuses the pieces of a guest that has left, and the readers of such
 //!   a guest fail before the carrier publishes its next position ([`Shared::end`](crate::shared::Shared::end)).
 //! - The states of the guests and the log position of the carrier are in one batch.
-//! - A shard joins only if it is durably sealed on the node of every member of the carrier, as in `merging`. A member
-//!   that is added later begins with a snapshot.
+//! - A shard joins only if it is durably sealed on the node of every member of the carrier, as in `resizing::merging`.
+//!   A member that is added later begins with a snapshot.
 //! - Each group of a shard has a generation of its own and new replica ids. A node creates the replica of a new group
 //!   only after the replica of the former group has stopped (`departure`).
 //! - An entry ends the guests of a dropped table, because a transaction over several guests must find the same guests

@@ -2,9 +2,9 @@
 //!
 //! View maintenance collects changes for a short time, because a large batch costs little more than a small one. But a
 //! reader may be waiting for exactly these changes: for example, for a list that must contain the order it has just
-//! created. Such a reader requests a proof of age (see `age`) from the leaders of all shards of the view's sources, and
-//! the request says that a reader waits. The view worker runs on the same node as the leader, so this needs no extra
-//! message.
+//! created. Such a reader requests a proof of age (`reads::age`) from the leaders of all shards of the view's sources,
+//! and the request says that a reader waits. The view worker runs on the same node as the leader, so this needs no
+//! extra message.
 //!
 //! Such a request wakes the workers of all views. From feature level 4 on, readers ask only the workers of their own
 //! view.

@@ -56,8 +56,8 @@ use crate::metrics;
 use crate::reads::age::Proof;
 use crate::state::State;
 
-/// While consumers follow a shard, the replica renews its proof of age (see `age`) at this interval. So an empty page
-/// proves to the consumer that nothing has changed.
+/// While consumers follow a shard, the replica renews its proof of age (`reads::age`) at this interval. So an empty
+/// page proves to the consumer that nothing has changed.
 const FOLLOWED_PROVEN: Duration = Duration::from_millis(500);
 
 /// The result of [`Shard::look`]: what is available without waiting.

@@ -37,7 +37,7 @@ pub struct Proposal {
     pub exchange: Option<Exchange>,
     /// In the piece of a guest whose table was dropped: end the guest.
     pub retire: bool,
-    /// From now on, keep expired values until they are deleted (`expired`).
+    /// From now on, keep expired values until they are deleted (`changes::expired`).
     pub keep_expired: bool,
 }
 

@@ -10,7 +10,7 @@
 //! The guests of a carrier share one proposer. Each has its own queue, and they take turns. While other guests wait, a
 //! guest gets only a share of a proposal, so a guest with a backlog does not delay the others by more than that share.
 //!
-//! Commands that the state machine has deferred (`work_limits`) return to the front of their queue.
+//! Commands that the state machine has deferred (`applying::work_limits`) return to the front of their queue.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 //! before it began.
 //!
 //! Every replica has a gate. The leader's gate confirms leadership with a quorum. The gate of any other replica
-//! requests a confirmed index from the leader's gate. This request is one small frame on the link between the two
+//! requests a confirmed index from the leader's gate. This request is one small frame on the connection between the two
 //! nodes, and is flushed together with the requests of other shards. At the leader's gate, the request waits like any
 //! reader. So a shard has at most one confirmation in flight at its leader, and one request from each other replica,
 //! however many readers wait. Gates without readers send nothing.
@@ -47,7 +47,7 @@ const WAVES_MAX: usize = 4;
 pub enum Waiting {
     /// A reader of this replica. It gets the proof once this replica has applied the confirmed index.
     Reader {
-        /// Receives the proof.
+        /// Receives the proof, or the reason why this replica has none.
         proven: oneshot::Sender<Result<Proof, Error>>,
         /// The number of reads for which the reader waits.
         reads: u32,
@@ -56,7 +56,7 @@ pub enum Waiting {
     },
     /// Another replica of the group. It gets the confirmed index.
     Replica {
-        /// Receives the index.
+        /// Receives an encoded `ConfirmedIndex`, or the message of an error.
         answer: oneshot::Sender<Result<Bytes, String>>,
         /// Whether a reader at that replica waits until views have applied the changes.
         awaited: bool,
@@ -101,7 +101,7 @@ impl Waiting {
 
 /// The gate of one replica.
 pub struct Gate {
-    /// The replica's group.
+    /// Confirms the leadership, and tells how far this replica has applied the log.
     pub group: Group,
     /// Source of monotonic time.
     pub clock: Clock,
@@ -109,7 +109,7 @@ pub struct Gate {
     pub transport: Arc<dyn Transport>,
     /// The replica's applied state.
     pub shared: Arc<Shared>,
-    /// Stores new proofs.
+    /// Keeps the newest proof for later readers.
     pub proofs: Arc<Proofs>,
     /// Records that a reader waits for views.
     pub awaited: Arc<Awaited>,
@@ -130,6 +130,8 @@ impl Gate {
                 continue;
             }
             ::metrics::histogram!(metrics::GATE_READS).record(waiting.iter().map(Waiting::reads).sum::<f64>());
+
+            // Take the time before the confirmation begins: the index covers all writes acknowledged until then.
             let asked = self.clock.now();
             self.proofs.begin(asked);
             let leads = self.group.watch().borrow().is_leader();
@@ -156,6 +158,8 @@ impl Gate {
                 waiting.retain_mut(|one| !one.answer_replica(&refused));
                 self.ask_the_leader(awaited).await
             };
+
+            // Other replicas need only the index. This replica's readers also wait until it is applied here.
             for mut one in waiting.drain(..) {
                 if !one.answer_replica(&index)
                     && let Waiting::Reader { proven: reader, .. } = one
@@ -163,6 +167,7 @@ impl Gate {
                     readers.push(reader);
                 }
             }
+
             let proof = match index {
                 Ok(index) => self.reach(index).await.map(|()| {
                     let asked = if planted::is(Bug::AgeUnderReported) { self.clock.now() } else { asked };
@@ -184,6 +189,7 @@ impl Gate {
         let Some((replica, node)) = leader.filter(|(replica, _)| *replica != self.group.replica()) else {
             return Err(Error::new(Reason::NotLeader, "this replica knows no leader, so it cannot prove its age"));
         };
+
         ::metrics::counter!(metrics::PROOFS_ASKED).increment(1);
         let question = Outgoing {
             group: self.group.shard(),
@@ -193,6 +199,7 @@ impl Gate {
             payload: ConfirmQuestion { awaited }.encode_to_vec().into(),
         };
         let answered = self.transport.send(node, question);
+
         let deadline = self.clock.now() + TIMEOUT;
         let answer = timeout_at(deadline, async {
             tokio::select! {
@@ -201,6 +208,7 @@ impl Gate {
                 _ = status.wait_for(|status| status.leader != leader) => None,
             }
         });
+
         let stale = |why: &dyn std::fmt::Display| unproven(why).with_leader(Some(node));
         match answer.await {
             Some(Some(Ok(Ok(payload)))) => {
@@ -221,6 +229,7 @@ impl Gate {
         if index > self.group.applied().saturating_add(ENTRIES_BEHIND_MAX) {
             return Err(unproven(&"it lags far behind the leader").with_leader(leader));
         }
+
         match timeout_at(self.clock.now() + TIMEOUT, self.group.wait_applied(index)).await {
             Some(Ok(())) => Ok(()),
             Some(Err(_)) => Err(Error::new(Reason::NotReady, "the replica has stopped")),

@@ -10,7 +10,7 @@
 //!
 //! Then the read takes the newest applied version (or the requested time, for `as_of`) as its position, and reads the
 //! data there. Before it returns the data, it checks two conditions: the position must not be trimmed, and a value that
-//! has expired for this reader must have expired for all later readers, also for those of views (`expired`).
+//! has expired for this reader must have expired for all later readers, also for those of views (`changes::expired`).
 //!
 //! If a transaction has locked one of the keys, the read waits for it (`transactions`). A read at level `any` shows the
 //! state before the lock instead, and states no age.
@@ -22,7 +22,9 @@
 //! Only the leader can give this guarantee, by an entry in the log. Any other replica refuses such a read and names the
 //! leader.
 //!
-//! A sealed replica refuses all these reads. The module `sealed` reads its last state, for clients that accept any age.
+//! `age` explains proofs, and `gate` obtains them. Three files have special reads: `cached` never waits, `settled`
+//! reads at the versions of a view's cut, and `sealed` reads the last state of a sealed replica, which refuses the
+//! reads above.
 //!
 //! `as_of` needs no proof, because timestamps in a shard only grow. Once a replica has applied a version from after the
 //! requested time, nothing can be written at or before that time any more, neither in this shard nor in the children of
@@ -66,7 +68,7 @@ const ANY_AGE_PROVEN: Duration = Duration::from_secs(1);
 /// One page of one shard, with encoded keys.
 #[derive(Clone, Debug, Default)]
 pub struct ShardPage {
-    /// The rows.
+    /// The live rows, in the order of the scan. Empty if the request only counts them.
     pub rows: Vec<(Bytes, Version)>,
     /// Number of rows that the page covers, even if they are only counted and not returned.
     pub count: u64,
@@ -79,7 +81,7 @@ pub struct ShardPage {
 pub struct PageRequest {
     /// Start of the range of encoded keys, which is within the shard.
     pub start: Bytes,
-    /// End of the range.
+    /// Exclusive end of the range.
     pub end: Bytes,
     /// Return the rows in descending order.
     pub reverse: bool,
@@ -118,12 +120,14 @@ impl Shard {
             self.load.count(first);
         }
         let proof = self.reach(level, epoch, deadline).await?;
+
         loop {
             let state = self.state();
             if state.epoch != epoch || !keys.iter().all(|key| state.owns(key)) {
                 return Err(self.wrong_epoch());
             }
             let (at, now_ms) = self.position(level, Span::Keys(keys), &state, deadline).await?;
+
             let mut values = Vec::with_capacity(keys.len());
             let mut ran_out_ms = None;
             let mut bytes = 0;
@@ -136,11 +140,14 @@ impl Shard {
                     let kept = version.expires_ms.filter(|_| state.keeps_expired(version.expires_ms));
                     expired.extend(kept.map(|expires_ms| (keys[values.len()].clone(), expires_ms)));
                 }
+
                 let value = live(version, now_ms);
                 bytes += value.as_ref().map_or(0, |found| found.value.len());
                 hold(bytes)?;
                 values.push(value);
             }
+
+            // Read again if the log first had to record an expiry, or if the horizon has passed the position.
             if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
                 if self.read_deletes(level, &state, ran_out_ms) {
                     Box::pin(self.delete_for_read(epoch, &expired, deadline)).await?;
@@ -155,7 +162,7 @@ impl Shard {
         self.scan_with(epoch, page, false, deadline).await
     }
 
-    /// Reads one page, if `is_stored` with the expired values that the shard keeps.
+    /// Reads one page. If `is_stored` is set, the page includes the expired values that the shard keeps.
     pub(super) async fn scan_with(
         &self,
         epoch: Epoch,
@@ -165,14 +172,18 @@ impl Shard {
     ) -> Result<Served<ShardPage>> {
         let level = page.level;
         let proof = self.reach(level, epoch, deadline).await?;
+
         loop {
             let state = self.state();
             if state.epoch != epoch || !state.owns_all(&page.start, &page.end) {
                 return Err(self.wrong_epoch());
             }
+
             let (at, now_ms) = self.position(level, Span::Range(&page.start, &page.end), &state, deadline).await?;
             let now_ms = state.keeps_expired_after.filter(|_| is_stored).map_or(now_ms, Timestamp::millis);
             let (found, ran_out_ms) = self.scan_at(page.clone(), at, now_ms).await?;
+
+            // Read again in the same cases as `read_within`.
             if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
                 if self.read_deletes(level, &state, ran_out_ms) {
                     Box::pin(self.delete_for_page(&state, (&page, found.next.clone()), now_ms, deadline)).await?;
@@ -221,12 +232,14 @@ impl Shard {
         if state.epoch != epoch || !state.owns(&key) {
             return Err(self.wrong_epoch());
         }
+
         let engine = self.engine.clone();
         let before = before.min(Timestamp(state.rounds.visible_until().0.saturating_add(1)));
         let read = spawn_blocking(move || mvcc::history(&*engine, &key, before, rows_max, bytes_max));
         let mut versions = waiting(Wait::Disk, read).await.map_err(|_| {
             Error::internal("a read of a key's history did not finish: the node is stopping or has failed; see its log")
         })??;
+
         // Of the versions at or before the horizon, only the newest is certain to exist on every replica, so leave out
         // the older ones. Read the horizon after the versions: it may have advanced while the read waited for the disk.
         self.still_there(ReadLevel::Linearizable, Timestamp::MAX, epoch)?;
@@ -245,6 +258,7 @@ impl Shard {
             return Err(self.wrong_epoch());
         }
         self.check_undamaged()?;
+
         let known = self.proof(epoch);
         let needs_proof = match level {
             ReadLevel::Any => {
@@ -268,6 +282,7 @@ impl Shard {
         if !needs_proof {
             return Ok(known);
         }
+
         let proof = self.prove(1, deadline, false).await?;
         // If the range has changed meanwhile, the proof is for the new range.
         if proof.epoch == epoch { Ok(Some(proof)) } else { Err(self.wrong_epoch()) }
@@ -296,6 +311,7 @@ impl Shard {
         if self.is_leader() {
             return false;
         }
+
         let mut applied = self.applied();
         let arrives = applied.wait_for(|&applied| applied >= timestamp);
         matches!(timeout_at(deadline.min(self.clock.now() + ON_ITS_WAY), arrives).await, Some(Ok(_)))
@@ -344,11 +360,13 @@ impl Shard {
         if planted::is(Bug::UnconfirmedRead) && self.is_leader() {
             return Ok(Proof { asked: self.clock.now(), epoch: self.state().epoch, index: 0 });
         }
+
         let (reader, proven) = oneshot::channel();
         self.line.gate.try_send(Waiting::Reader { proven: reader, reads, awaited }).map_err(|_| {
             Error::new(Reason::Overloaded, "too many reads wait for this shard; slow down")
                 .with_retry_after(OVERLOADED_RETRY)
         })?;
+
         match timeout_at(deadline, waiting(Wait::Quorum, proven)).await {
             Some(Ok(proof)) if self.carrier().is_some() => self.as_guest(proof?).ok_or_else(|| self.wrong_epoch()),
             Some(Ok(proof)) => proof,
@@ -382,8 +400,10 @@ impl Shard {
             ReadLevel::Any => return Ok((span.resolved(state).max(state.horizon), now_ms)),
             _ => return Box::pin(self.after_locks(span, state, deadline)).await,
         };
+
         let now_ms = if at.millis() > now_ms { Box::pin(self.await_clock(at, deadline)).await? } else { now_ms };
         within_history(at, state.horizon, Timestamp::from_millis(now_ms).end_of_millisecond())?;
+
         // Nothing may be written at or before `at` any more. Otherwise the same read could return something else later.
         Box::pin(self.pass(at, deadline)).await?;
         Box::pin(self.unlocked_until(span, at, deadline)).await?;
@@ -398,6 +418,7 @@ impl Shard {
         if ahead_ms > SEEN_AHEAD_MAX_MS {
             return Ok(now_ms);
         }
+
         timeout_at(deadline, sleep(Duration::from_millis(ahead_ms))).await.map(|()| version.millis()).ok_or_else(|| {
             let text = format!("version {version} is {ahead_ms} ms ahead of this node's clock: try again");
             Error::new(Reason::DeadlineExceeded, text)
@@ -435,6 +456,7 @@ impl Shard {
         if !self.is_leader() {
             return Err(self.not_leader());
         }
+
         match self.enqueue(PendingKind::Passed(moment), 0, deadline).await {
             Ok(_) => Ok(()),
             // A read has no effect that could be undetermined, so the client can simply send it again.
@@ -457,6 +479,7 @@ impl Shard {
         if state.epoch != epoch {
             return Err(self.wrong_epoch());
         }
+
         match level {
             ReadLevel::AsOf(Timestamp::ZERO) => Ok(true),
             ReadLevel::AsOf(at) => within_history(at, state.horizon, Timestamp::MAX).map(|()| true),

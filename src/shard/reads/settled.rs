@@ -74,6 +74,7 @@ impl Shard {
         self.settle(Span::Range(start, end), interval.upto, deadline).await?;
         let state = self.state();
 
+        // The tail names the changed keys if it reaches back far enough. Otherwise they are searched in the storage.
         let commands = if interval.after == Timestamp::ZERO {
             None
         } else if state.written.any_between(interval.after, interval.upto) {
@@ -171,6 +172,7 @@ impl Snapshots for ShardSnapshots {
                 batch.next = Some(key.clone());
                 break;
             }
+
             let old = value_of(seek(key, self.interval.after)?);
             let pair = RowPair { key: key.clone(), old, new: value_of(Some(version.clone())) };
             bytes += pair.bytes();

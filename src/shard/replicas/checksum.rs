@@ -57,7 +57,7 @@ impl PieceBounds {
 /// The checksum of one piece.
 #[derive(Clone, Debug)]
 pub struct PieceSum {
-    /// The checksum.
+    /// Covers the entries that were read, up to `stopped_at`.
     pub sum: Checksum,
     /// The first key that was not read, if the reading has stopped early.
     pub stopped_at: Option<Vec<u8>>,
@@ -81,6 +81,8 @@ pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<Pi
         hasher.update(&(value.len() as u64).to_be_bytes());
         hasher.update(value);
     };
+
+    // Locks, commit records and claims come from the applied state, and only the first piece covers them.
     if bounds.from.is_empty() {
         state.pending.locks().for_each(|(key, lock)| add(key, &lock.encode()));
         state.pending.decisions().for_each(|decision| add(&[], &decision.encode()));
@@ -106,6 +108,8 @@ pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<Pi
                 break 'ranges;
             }
             weight += PieceBounds::weight_of(key, value);
+
+            // An undecodable entry counts as content, so the damage shows as a different checksum.
             let counts = if is_version { content.has_version(key, value) } else { content.has_outcome(key, value) };
             if counts != Ok(false) {
                 add(key, value);
@@ -118,6 +122,7 @@ pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<Pi
         }
         cursor.status()?;
     }
+
     Ok(PieceSum { sum: Checksum { index: mark.index, checksum: hasher.finalize(), versions }, stopped_at, undecodable })
 }
 
@@ -154,6 +159,8 @@ impl<'a> Content<'a> {
         if timestamp > self.state.horizon {
             return Ok(true);
         }
+
+        // This is the key's newest version at or before the horizon. Compaction may have dropped the older ones.
         encoded.clone_into(&mut self.settled);
         lives_at(self.state.horizon, timestamp, value)
     }
@@ -173,6 +180,7 @@ pub fn read_log(reader: &dyn Reader, group: ShardId) -> storage::Result<u64> {
     let (start, end) = log_keys::entries_range(group, 0, u64::MAX);
     let mut entries = 0;
     let mut cursor = reader.cursor(Family::Log, &start, &end);
+
     cursor.seek_first();
     while cursor.entry().is_some() {
         entries += 1;

@@ -66,6 +66,8 @@ pub(crate) fn guests(reader: &dyn Reader, range: (Bytes, Bytes)) -> storage::Res
 /// All owners on this node, except for those of the ranges of carriers, which hold no keys.
 pub(crate) fn all(engine: &dyn Engine) -> storage::Result<Vec<Owner>> {
     let damaged = |error| storage::Error::corruption(format!("the record of a replica cannot be decoded: {error}"));
+
+    // One snapshot for all three kinds, because a range may pass from one kind to another meanwhile.
     let reader = &*engine.snapshot();
     let mut owners = Vec::new();
     for (shard, bytes) in by_shard(reader, Family::Raft, log_keys::replicas_range())? {
@@ -77,6 +79,7 @@ pub(crate) fn all(engine: &dyn Engine) -> storage::Result<Vec<Owner>> {
             owners.push(Owner { shard, kind: Kind::Replica, start, end });
         }
     }
+
     for (shard, State { start, end, .. }) in guests(reader, side::all_guests())? {
         owners.push(Owner { shard, kind: Kind::Guest, start, end });
     }
@@ -97,6 +100,7 @@ pub fn other_owner(engine: &dyn Engine, shard: ShardId, start: &[u8], end: &[u8]
 pub fn unowned(engine: &dyn Engine) -> storage::Result<Ranges> {
     let mut taken: Ranges = all(engine)?.into_iter().map(|owner| (owner.start, owner.end)).collect();
     taken.sort();
+
     let mut unowned = Ranges::new();
     let mut from = Bytes::new();
     for (start, end) in taken {
@@ -105,6 +109,7 @@ pub fn unowned(engine: &dyn Engine) -> storage::Result<Ranges> {
         }
         from = from.max(end);
     }
+
     let end = Bytes::copy_from_slice(&TableId::RESERVED.to_be_bytes());
     if from < end {
         unowned.push((from, end));

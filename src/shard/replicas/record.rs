@@ -15,11 +15,11 @@ use crate::replicas::owners;
 /// The stored record of a replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// The shard.
+    /// The key of the record: a node stores only that of the shard's newest replica.
     pub shard: ShardId,
     /// Id of the replica in its group.
     pub replica: ReplicaId,
-    /// The table.
+    /// The table of the shard; `TableId::CARRIERS` for a carrier.
     pub table: TableId,
     /// Start of the replica's initial range.
     pub start: Bytes,
@@ -109,6 +109,7 @@ impl Record {
                 self.shard
             );
         }
+
         let mut batch = Batch::new();
         if self.has_leftovers(engine)? {
             self.erase(&self.start, &self.end, &mut batch);
@@ -153,6 +154,7 @@ impl Record {
         if matches!((purged, vote), (Lookup::Missing, Lookup::Missing)) {
             return Ok(false);
         }
+
         let mut batch = Batch::new();
         batch.delete(Family::Data, side::applied(self.shard));
         self.delete_log(&mut batch);
@@ -173,6 +175,7 @@ impl Record {
         // Make sure that no other replica on this node owns a part of the range, because its data would be lost.
         let other = owners::other_owner(engine, self.shard, start, end)?;
         assert_eq!(other, None, "the range to remove with {} of {} belongs to another shard", self.replica, self.shard);
+
         let mut batch = Batch::new();
         self.erase(start, end, &mut batch);
         let tombstone = Record { tombstone: true, ..self.clone() };

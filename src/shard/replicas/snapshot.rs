@@ -93,6 +93,7 @@ impl Summary {
         for (shard, guest) in &self.guests {
             ended.extend(merging::living(engine, *shard)?.filter(|(_, own)| own.epoch < guest.epoch));
         }
+
         ended.sort_by_key(|(record, _)| record.shard);
         ended.dedup_by_key(|(record, _)| record.shard);
         Ok(ended)
@@ -113,6 +114,7 @@ impl Summary {
                 return Ok(Some(record.shard));
             }
         }
+
         let guests = owners::guests(engine, side::guests_of(shard))?;
         let is_replaced = |owner: &Owner| match owner.kind {
             Kind::Replica => owner.shard == shard || ended.iter().any(|(record, _)| record.shard == owner.shard),
@@ -150,6 +152,7 @@ impl Cutter for ShardCutter {
         if coming.states().any(|state| state.start >= state.end) {
             return Ok(Err("its range is missing; check that all nodes run compatible versions".to_owned()));
         }
+
         if Record::load(&*self.engine, self.shard).map_err(storage::Error::from)?.is_some_and(|record| record.tombstone)
         {
             return Ok(Err("this replica has ended".to_owned()));
@@ -162,6 +165,7 @@ impl Cutter for ShardCutter {
                     .to_owned(),
             ));
         }
+
         let other = coming.obstacle(&*self.engine, self.shard)?;
         Ok(match other {
             None => Ok(()),
@@ -176,6 +180,7 @@ impl Cutter for ShardCutter {
         let summary = Summary::load(&*reader, self.shard)?
             .ok_or_else(|| storage::Error::corruption("a shard that has applied nothing has no snapshot"))?;
         let mark = summary.state.mark.clone().unwrap_or_default();
+
         let mut ranges = summary.ranges(self.shard);
         if planted::is(Bug::OutcomesLostInSnapshot) {
             ranges.retain(|(start, _)| !start.starts_with(&side::OUTCOMES.to_be_bytes()));
@@ -183,6 +188,7 @@ impl Cutter for ShardCutter {
         if planted::is(Bug::LocksLostInSnapshot) {
             ranges.retain(|(start, _)| !start.starts_with(&side::PENDING.to_be_bytes()));
         }
+
         ranges.reverse();
         Ok(Box::new(ShardCut {
             engine: self.engine.clone(),
@@ -220,6 +226,7 @@ impl Cut for ShardCut {
         let path = self.directory.join(format!("{:06}.sst", self.files));
         let mut file: Option<Box<dyn TableWriter>> = None;
         let mut bytes = 0;
+
         while let Some((start, end)) = self.ranges.pop() {
             let mut cursor = self.reader.cursor(Family::Data, &start, &end);
             cursor.seek_first();
@@ -229,6 +236,7 @@ impl Cut for ShardCut {
                     rest = Some(Bytes::copy_from_slice(key));
                     break;
                 }
+
                 let writer = match &mut file {
                     Some(writer) => writer,
                     None => file.insert(self.engine.table_writer(&path)?),
@@ -238,12 +246,15 @@ impl Cut for ShardCut {
                 cursor.next();
             }
             cursor.status()?;
+
+            // The file is full. The next one begins with the rest of this range.
             if let Some(rest) = rest {
                 drop(cursor);
                 self.ranges.push((rest, end));
                 break;
             }
         }
+
         match file {
             Some(writer) => {
                 writer.finish()?;

@@ -25,7 +25,7 @@ const FIRST_EPOCH: Epoch = Epoch(1);
 /// Options of a replica.
 #[derive(Clone, Debug)]
 pub struct ShardOptions {
-    /// The shard.
+    /// The id of the shard, which also names its Raft group.
     pub shard: ShardId,
     /// Id of this replica in its group.
     pub replica: ReplicaId,
@@ -36,13 +36,13 @@ pub struct ShardOptions {
     pub home: Home,
     /// The initial state, if the replica has applied nothing yet.
     pub fresh: State,
-    /// Raft's timers.
+    /// The intervals of Raft's heartbeats and elections.
     pub timers: Timers,
     /// How much of the log to keep.
     pub log: LogBounds,
     /// The table's history window in milliseconds.
     pub history_ms: u64,
-    /// Source of time.
+    /// The node's clock, for timestamps, deadlines and proofs of age.
     pub clock: Clock,
 }
 
@@ -61,12 +61,14 @@ impl Shard {
                 .map_err(|error| GroupError::Start(error.to_string()))?;
         let shared = machine.shared();
         let part = machine.guests().map_or(Part::Own(options.generation), Part::Carrier);
+
         let mut raft_options = trivet_raft::Options::new(options.shard, options.replica, options.home.node);
         raft_options.timers = options.timers;
         raft_options.log = options.log;
         // If the shard's range has changed since the shard was created, the first log entries belong to a range that
         // this replica never had. So the replica must install a snapshot before it applies any entry.
         raft_options.begins_with_snapshot = shared.state.load().mark.is_none() && late;
+
         let group = Group::start(
             raft_options,
             engine.clone(),
@@ -76,6 +78,7 @@ impl Shard {
             clock.clone(),
         )
         .await?;
+
         let line = Arc::new(Line::start(group, shared.clone(), writer, transport, &clock));
         Ok(Shard::on(line, options.shard, part, shared, options.history_ms, engine, clock))
     }
@@ -93,6 +96,7 @@ impl Shard {
         ahead.note(&shared.state.load(), clock.wall_ms(), true);
         let shard_queue =
             Arc::new(ShardQueue::new(id, matches!(part, Part::Guest), shared.clone(), history_ms, clock.now()));
+
         Arc::new(Shard {
             id,
             part,
@@ -116,6 +120,7 @@ impl Shard {
         let Part::Carrier(guests) = &self.part else { return Vec::new() };
         let all = guests.all();
         self.group().keep_log_for(all.len());
+
         let is_new =
             |(id, shared): &(ShardId, Arc<Shared>)| known(*id).is_none_or(|known| !Arc::ptr_eq(&known.shared, shared));
         let handle = |(id, shared)| {

@@ -55,6 +55,8 @@ impl Survivor {
         for record in Record::load_all(reader)?.into_iter().filter(|record| !record.tombstone) {
             let state = State::load(reader, record.shard)?;
             let mark = state.as_ref().and_then(|state| state.mark.clone());
+
+            // Replay the entries that are not applied yet, to find the range and the epoch at the end of the log.
             let begun = || State::fresh(record.table, record.start.clone(), record.end.clone(), record.epoch);
             let mut end = state.clone().unwrap_or_else(begun);
             let mut writes = Vec::new();
@@ -69,10 +71,12 @@ impl Survivor {
             if let Some(error) = broken {
                 return Err(error);
             }
+
             let guests = owners::guests(reader, side::guests_of(record.shard))?;
             let newest_of_guests = guests.iter().map(|(_, guest)| guest.last_timestamp).max().unwrap_or_default();
             all.push(Survivor { record, state, end, newest_of_guests, log, writes });
         }
+
         let over: BTreeSet<ShardId> =
             all.iter().filter_map(|one| one.state.as_ref()).flat_map(|state| state.absorbed.iter().copied()).collect();
         all.retain(|one| !over.contains(&one.record.shard));
@@ -122,12 +126,14 @@ pub(crate) fn first_proposals(now: Timestamp, abandon: Option<Abandon>) -> Vec<P
 fn follow(shard: ShardId, state: &mut State, entry: Entry) -> Result<Vec<(Timestamp, Write)>> {
     let Some(payload) = entry.payload else { return Ok(Vec::new()) };
     let mut proposal = Proposal::decode(payload)?;
+
     let mut writes = Vec::with_capacity(proposal.commands.len());
     for command in std::mem::take(&mut proposal.commands) {
         state.last_timestamp = proposal.stamped.max(state.last_timestamp.next());
         writes.push((state.last_timestamp, command.write));
     }
     state.last_timestamp = state.last_timestamp.max(proposal.passed.unwrap_or_default());
+
     // A refused change has no effect, so ignore refusals.
     if let Some(abandon) = &proposal.abandon {
         let _ = merging::abandon(shard, state, abandon, entry.index);

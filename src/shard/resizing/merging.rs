@@ -53,6 +53,7 @@ pub(crate) fn seal(shard: ShardId, state: &mut State, seal: &Seal, members_at: u
         let why = format!("the members of {shard} have changed since the merge was planned");
         return Err(Error::new(Reason::Conflict, why));
     }
+
     if planted::is(Bug::UnsealedMerge) {
         return Ok(());
     }
@@ -74,6 +75,8 @@ pub(crate) fn absorb(
     if let Err(refusal) = admits(shard, state, absorb, members_at) {
         return Ok(Err(refusal));
     }
+
+    // The log has decided the merge. A node without the sealed replica must stop, not refuse the entry.
     let right = absorb.right;
     let stranded = |why: &str| {
         let text = format!(
@@ -93,6 +96,7 @@ pub(crate) fn absorb(
     if taken.start != state.end || taken.end != absorb.end {
         return Err(stranded("that shard has a different range"));
     }
+
     state.end = taken.end.clone();
     state.epoch = Epoch(absorb.sealed.0 + 1);
     state.last_timestamp = state.last_timestamp.max(taken.last_timestamp);
@@ -100,6 +104,7 @@ pub(crate) fn absorb(
     state.requests_from_ms = state.requests_from_ms.max(taken.requests_from_ms);
     state.issued_max_ms = state.issued_max_ms.max(taken.issued_max_ms);
     state.carried_until = state.carried_until.max(taken.carried_until);
+
     // The merged shard gets the later of the two horizons. So versions of the shard with the earlier horizon may now be
     // trimmed, even if they carry outcomes. The requests with these outcomes must expire now.
     state.requests_from_ms = state.requests_from_ms.max(outcomes::answerable_from(
@@ -107,11 +112,14 @@ pub(crate) fn absorb(
         state.carried_until,
         state.requests_from_ms,
     ));
+
     state.divided_at = index;
     state.absorbed.extend(taken.absorbed);
     state.absorbed.push(right);
     let surplus = state.absorbed.len().saturating_sub(ABSORBED_MAX);
     state.absorbed.drain(..surplus);
+
+    // The tombstone is in the same batch as the wider range, so the range never has two owners.
     record.entomb(batch);
     Ok(Ok(()))
 }
@@ -135,6 +143,7 @@ pub(crate) fn abandon(shard: ShardId, state: &mut State, abandon: &Abandon, inde
         let why = format!("{shard} has changed since the abort of its merge was planned");
         return Err(Error::new(Reason::WrongEpoch, why));
     }
+
     state.epoch = abandon.next;
     state.sealed_for = None;
     // The range is unchanged, but the log up to this entry must still be removed. A replica that is created under a
@@ -178,6 +187,7 @@ pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
     let mut survivors = Vec::new();
     let mut sealed: BTreeSet<ShardId> = BTreeSet::new();
     let mut over: BTreeSet<ShardId> = BTreeSet::new();
+
     for record in Record::load_all(engine).map_err(storage::Error::from)? {
         if record.tombstone {
             // The node may have crashed after the replica ended, but before the replica's log was removed.
@@ -190,6 +200,7 @@ pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
         }
         survivors.push(record);
     }
+
     for (guest, state) in owners::guests(engine, side::all_guests())? {
         over.insert(guest);
         over.extend(state.absorbed);
@@ -197,6 +208,7 @@ pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
     for record in survivors.iter().filter(|record| over.contains(&record.shard)) {
         write_tombstone(engine, record)?;
     }
+
     survivors.retain(|record| !over.contains(&record.shard));
     survivors.sort_by_key(|record| !sealed.contains(&record.shard));
     Ok(survivors)

@@ -31,6 +31,7 @@ fn middle(reader: &dyn Reader, start: &Bytes, end: &Bytes) -> storage::Result<Op
     let mut bytes = 0_u64;
     let mut seen = 0_u64;
     let mut every = 1_u64;
+
     let mut cursor = reader.cursor(Family::Data, start, end);
     cursor.seek_first();
     while let Some((key, value)) = cursor.entry() {
@@ -38,6 +39,8 @@ fn middle(reader: &dyn Reader, start: &Bytes, end: &Bytes) -> storage::Result<Op
             if let Some((encoded, _)) = version::split(key) {
                 samples.push((Bytes::copy_from_slice(encoded), bytes));
             }
+
+            // The number of versions is unknown. So drop every second sample, and continue at half the rate.
             if samples.len() >= SAMPLES_MAX {
                 let mut at = 0;
                 samples.retain(|_| {
@@ -52,6 +55,7 @@ fn middle(reader: &dyn Reader, start: &Bytes, end: &Bytes) -> storage::Result<Op
         cursor.next();
     }
     cursor.status()?;
+
     let half = bytes / 2;
     let before_half = samples.partition_point(|(_, before)| *before < half);
     Ok(samples.get(before_half.min(samples.len().saturating_sub(1))).map(|(key, _)| key.clone()))

@@ -1,4 +1,7 @@
 //! Splits and merges shards, and finds the key at which a split halves their bytes or their load.
+//!
+//! `splitting` and `merging` apply the log entries, and move no data. `middle` finds the split key by bytes. `load`
+//! counts the requests, and keeps a `sample` of their keys.
 
 pub mod load;
 pub mod merging;

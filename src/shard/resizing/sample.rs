@@ -29,6 +29,7 @@ impl KeySample {
         self.seen = 0;
         let mut keys = std::mem::take(&mut self.kept);
         keys.sort_unstable();
+
         let mut counts: Vec<(Bytes, u64)> = Vec::new();
         for key in keys {
             match counts.last_mut() {

@@ -12,7 +12,7 @@
 //! - Two replicas on one node never own overlapping ranges. If the node's replica of the parent covers the child's
 //!   range, the split itself creates the child's replica. Any other node creates an empty replica of the child, which
 //!   then installs a snapshot. A node that hosts the child refuses a snapshot of the parent from before the split
-//!   (`owners`).
+//!   (`replicas::owners`).
 //! - A child's replica is created at most once: never on a node that has a record or tombstone of it, and only in the
 //!   data directory that the entry names. In a former data directory of the node, the replica may have existed and
 //!   voted.
@@ -62,7 +62,7 @@ pub struct CreatedReplica {
 pub struct Home {
     /// The node that hosts the replica.
     pub node: NodeId,
-    /// The node's data directory.
+    /// The random id of the node's data directory.
     pub incarnation: Incarnation,
     /// The channel for the notifications to the node.
     pub news: mpsc::Sender<ReplicaEvent>,
@@ -86,6 +86,7 @@ impl Home {
         if Record::load(engine, split.child).map_err(storage::Error::from)?.is_some() {
             return Ok(None);
         }
+
         let record = Record {
             shard: split.child,
             replica: mine.replica,
@@ -129,6 +130,8 @@ pub(crate) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
         return Err(Error::new(Reason::Conflict, why));
     }
     let initial = initial_state(split.child, &split.replicas)?;
+
+    // Nothing can fail from here on, so a refusal leaves the state unchanged.
     let epoch = Epoch(state.epoch.0 + 1);
     let (trimmed, watermarks) = state.split_past(&split.at);
     let feeds = state.feeds.split_off(&split.at);
@@ -148,6 +151,7 @@ pub(crate) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
         pending,
         ..state.clone()
     };
+
     state.end = split.at.clone();
     state.epoch = epoch;
     state.divided_at = index;

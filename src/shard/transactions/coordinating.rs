@@ -28,7 +28,7 @@ pub(crate) struct Coordination {
 /// An attempt that this node drives, until the value is dropped.
 pub struct Coordinating {
     shard: Arc<Shard>,
-    /// The attempt.
+    /// Names the attempt in all its steps, locks and records.
     pub attempt: Attempt,
 }
 
@@ -43,6 +43,7 @@ impl Shard {
     pub fn coordinate(self: &Arc<Self>, anchor: bytes::Bytes) -> Result<Coordinating> {
         let begun = self.clock.stamp().max(self.state().pending.voided.next());
         let attempt = Attempt { anchor, begun, nonce: random_u64() };
+
         let mut running = self.coordination.running.lock();
         if running.len() >= ATTEMPTS_MAX {
             let text = "too many transactions wait for this shard; slow down";
@@ -92,6 +93,7 @@ impl Shard {
     pub async fn transact(&self, mut command: Command, deadline: Instant) -> Result<Outcome> {
         self.check_writable()?;
         command.epoch = self.epoch();
+
         match command.step.as_deref_mut() {
             Some(TransactionStep::Decide(decide)) => {
                 decide.forget = std::mem::take(&mut *self.coordination.delivered.lock()).into_iter().collect();
@@ -109,6 +111,7 @@ impl Shard {
         }
         self.count_and_date(&mut command.write, deadline).await?;
 
+        // A `Prepare` keeps its turn until its locks are applied, so that no later writer passes it.
         let write = &command.write;
         let mut _turn = None;
         match command.step.as_deref() {

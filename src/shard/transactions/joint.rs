@@ -59,7 +59,7 @@ pub(crate) struct Neighbours<'a> {
 }
 
 impl Ledger {
-    /// Applies a joint transaction whose first key belongs to this guest. The command is admitted.
+    /// Applies a joint transaction whose first key belongs to this guest. The caller has admitted the command.
     pub(crate) fn apply_joint(
         &mut self,
         command: &Command,
@@ -74,6 +74,8 @@ impl Ledger {
         if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
             return Ok(first);
         }
+
+        // Each named guest must still be in the carrier, and each key must belong to one of them.
         let refusal = self.wrong_epoch();
         let mut all: Vec<&mut Ledger> = vec![self];
         if let (Some(first), Some(last)) = (others.iter().min(), others.iter().max()) {
@@ -84,6 +86,7 @@ impl Ledger {
         if all.len() != others.len() + 1 || write.keys().any(|key| owner(&all, key).is_none()) {
             return Ok(Err(refusal));
         }
+
         let times = || all.iter().map(|ledger| ledger.state.last_timestamp);
         let oldest = times().min().unwrap_or_default();
         let newest = times().max().unwrap_or_default();
@@ -95,6 +98,7 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
+        // The version lies after the last timestamp of every guest, so all of them can take the same one.
         let version = stamped.max(newest.next());
         let horizon = |key: &[u8]| owner(&all, key).map_or(Timestamp::ZERO, |at| all[at].state.horizon);
         let evaluated = evaluate(write, &command.settings, version, &horizon, &mut work.scratch)?;
@@ -103,6 +107,7 @@ impl Ledger {
             let at = owner(&all, &key).expect("each key of the write has an owner");
             shares[at].push((key, written));
         }
+
         for (number, (ledger, mut versions)) in all.iter_mut().zip(shares).enumerate() {
             neighbours.touched.extend(ledger.open().then_some(ledger.shard));
             neighbours.joints.note(ledger.state.table, neighbours.index);
@@ -112,6 +117,8 @@ impl Ledger {
             versions.iter_mut().for_each(|(_, written)| written.timestamp = at);
             ledger.keep(at, versions, None, work)?;
         }
+
+        // The owner of the first key stores the outcome, as the coordinator of two phases does.
         let record = Record { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
         all[0].remember(anchor, write.request, record, false, work)?;
         Ok(evaluated.verdict)

@@ -22,7 +22,7 @@ const LOCKED_BYTES_MAX: usize = 64 << 20;
 /// The lock of one attempt on one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lock {
-    /// The attempt.
+    /// The holder of the lock. Its anchor leads to the coordinator.
     pub attempt: Attempt,
     /// The seniority of the attempt. Only attempts with a smaller value wait long for this lock.
     pub since: Timestamp,
@@ -94,7 +94,7 @@ pub struct Pending {
 }
 
 impl Pending {
-    /// What a stored state says. If it has records, [`Pending::load`] must follow.
+    /// The part that an encoded state contains. If the shard has records, the caller must call [`Pending::load`] next.
     pub(crate) fn stored(voided: Timestamp, has_records: bool) -> Pending {
         Pending { voided, is_unloaded: has_records, ..Pending::default() }
     }
@@ -104,6 +104,7 @@ impl Pending {
         if !std::mem::take(&mut self.is_unloaded) {
             return Ok(());
         }
+
         let (start, end) = side::pending_range(start, end);
         let mut cursor = reader.cursor(Family::Data, &start, &end);
         let mut spill = Spill::new(reader);
@@ -139,7 +140,7 @@ impl Pending {
         self.locks.iter().map(|((key, _), lock)| (key, &**lock))
     }
 
-    /// All commit records.
+    /// All commit records, in the order of their anchors.
     pub fn decisions(&self) -> impl Iterator<Item = &Decision> {
         self.decisions.values().map(|decision| &**decision)
     }

@@ -14,7 +14,7 @@ use crate::applying::outcomes::{Record, Verdict};
 use crate::proposing::command::Command;
 
 impl Ledger {
-    /// Applies a step of a transaction with two phases. The command is admitted.
+    /// Applies a step of a transaction with two phases. The caller has admitted the command.
     pub(crate) fn apply_step(
         &mut self,
         command: &Command,
@@ -34,6 +34,7 @@ impl Ledger {
         if !is_owned {
             return Ok(Err(self.wrong_epoch()));
         }
+
         match step {
             TransactionStep::Prepare { attempt, since } => self.prepare(command, (attempt, *since), stamped, work),
             TransactionStep::Decide(decide) => self.decide(command, decide, stamped, work),
@@ -61,12 +62,15 @@ impl Ledger {
         if let Err(refusal) = self.state.admit_write(&command.settings) {
             return Ok(Err(refusal));
         }
+
         let prepared = self.advance(stamped);
         let evaluated = self.evaluate(command, prepared, work)?;
         let outcome = match evaluated.verdict {
             Ok(outcome) if outcome.applied => outcome,
             failed => return Ok(failed),
         };
+
+        // Each key gets one lock. The order matters: a stronger effect replaces a weaker one.
         let write = &command.write;
         let tested = if evaluated.valid_until_ms.is_some() { Effect::Exclusive } else { Effect::Shared };
         let mut effects: BTreeMap<&Bytes, Effect> =
@@ -76,11 +80,13 @@ impl Ledger {
             let has_new_ttl = evaluated.new_ttls.contains(key);
             effects.insert(key, Effect::Write { version: version.clone(), has_new_ttl });
         }
+
         for (key, effect) in effects {
             let lock = Lock { attempt: attempt.clone(), since, prepared, effect };
             self.state.pending.lock(key.clone(), lock, &mut work.batch, &mut work.scratch.spill)?;
         }
-        // See `Vote::of`.
+
+        // The vote reports the earliest expiry as an observed value, from which `Vote::of` reads it.
         let expiring =
             |expires_ms| Versioned { timestamp: prepared, value: Bytes::new(), expires_ms: Some(expires_ms) };
         let observed = evaluated.valid_until_ms.map(|at| Observed { condition: 0, current: Some(expiring(at)) });
@@ -96,12 +102,14 @@ impl Ledger {
     ) -> storage::Result<Verdict> {
         let Decide { attempt, fingerprint, ballot, .. } = decide;
         decide.forget.iter().for_each(|attempt| self.state.pending.forget(attempt, &mut work.batch));
+
         let request = command.write.request;
         if let Some(first) = self.recall(&attempt.anchor, request, *fingerprint, work)?
             && !planted::is(Bug::TransactionTwice)
         {
             return Ok(first.map(Decided::repeated));
         }
+
         let pending = &self.state.pending;
         let again = |why: &str| Ok(Err(Error::new(Reason::Conflict, format!("{why}; nothing was changed: try again"))));
         if attempt.begun <= pending.voided && !planted::is(Bug::VoidCommits) {
@@ -113,18 +121,23 @@ impl Ledger {
         if let Err(refusal) = self.state.admit_write(&command.settings) {
             return Ok(Err(refusal));
         }
+
+        // The version must not lie before any lock: readers of the other shards have relied on that.
         let floor = ballot.verdict.as_ref().ok().filter(|outcome| outcome.applied).map(|outcome| outcome.timestamp);
         let floor = floor.unwrap_or_default();
         let version = self.advance(if planted::is(Bug::CommitBeforePrepare) { stamped } else { stamped.max(floor) });
         if ballot.valid_until_ms.is_some_and(|until_ms| until_ms <= version.millis()) {
             return again("a value expired during the transaction");
         }
+
         let evaluated = self.evaluate(command, version, work)?;
         let own = Vote { verdict: evaluated.verdict.map(|outcome| decide.places.widen(outcome)), valid_until_ms: None };
         // A failure keeps the timestamp at which its key was tested.
         let at_version =
             |outcome: Outcome| if outcome.applied { Outcome { timestamp: version, ..outcome } } else { outcome };
         let verdict = own.and(ballot.clone()).verdict.map(at_version);
+
+        // This is the commit. The record lets the other shards finish, even if the driver fails now.
         if verdict.as_ref().is_ok_and(|outcome| outcome.applied) {
             self.keep(version, evaluated.versions, None, work)?;
             if !planted::is(Bug::DecisionForgotten) {
@@ -132,6 +145,7 @@ impl Ledger {
                 self.state.pending.commit(decision, &mut work.batch);
             }
         }
+
         let record = Record { fingerprint: *fingerprint, decided: version, verdict: verdict.clone() };
         self.remember(&attempt.anchor, request, record, false, work)?;
         Ok(verdict)
@@ -154,6 +168,7 @@ impl Ledger {
             self.state.last_timestamp = self.state.last_timestamp.max(at);
             versions.extend(lock.version_at(at).map(|version| (key.clone(), version)));
         }
+
         if let Some(at) = version.filter(|_| !versions.is_empty()) {
             self.keep(at, versions, None, work)?;
             self.state.note_late_version(at);

@@ -29,7 +29,7 @@ pub enum TransactionStep {
     },
     /// Evaluates the command's write and locks its keys. The outcome is a [`Vote`].
     Prepare {
-        /// The attempt.
+        /// The attempt that will hold the locks.
         attempt: Attempt,
         /// The seniority of the attempt. It waits long only for attempts with a greater value.
         since: Timestamp,
@@ -38,11 +38,11 @@ pub enum TransactionStep {
     Decide(Decide),
     /// Ends the locks of an attempt.
     Finish {
-        /// The attempt.
+        /// Only the locks of this attempt end.
         attempt: Attempt,
         /// The version of the transaction; `None` if the attempt is aborted.
         version: Option<Timestamp>,
-        /// The locked keys.
+        /// The encoded keys that the attempt has locked in this shard.
         keys: Vec<Bytes>,
     },
     /// Asks the coordinator about an attempt. If it is committed, the outcome is applied and has its version.
@@ -52,10 +52,10 @@ pub enum TransactionStep {
     Forget(Vec<Attempt>),
 }
 
-/// The coordinator's command.
+/// The command with which the coordinator commits or declines an attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decide {
-    /// The attempt.
+    /// The attempt to decide. The coordinator refuses it if it is void.
     pub attempt: Attempt,
     /// As in [`TransactionStep::Prepare`].
     pub since: Timestamp,
@@ -88,6 +88,7 @@ impl Places {
         if let Some(observed) = outcome.observed.as_mut() {
             observed.condition = self.indexes.get(observed.condition as usize).copied().unwrap_or(u32::MAX);
         }
+
         if !outcome.integers.is_empty() {
             let mut all = vec![None; self.operations as usize];
             let operations = self.indexes.iter().filter_map(|index| index.checked_sub(self.conditions));
@@ -105,9 +106,9 @@ impl Places {
 /// The answer of a shard to [`TransactionStep::Prepare`], with the indexes of the whole transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vote {
-    /// What the part would result in. If it is applied, the shard holds locks of its timestamp.
+    /// The outcome that the part would have. If it is applied, the shard holds locks with the outcome's timestamp.
     pub verdict: Result<Outcome>,
-    /// When the first of the values expires on which the verdict relies, in milliseconds since 1970.
+    /// The earliest expiry of a value on which the verdict relies, in milliseconds since 1970.
     pub valid_until_ms: Option<u64>,
 }
 
@@ -168,7 +169,8 @@ pub fn first_failure(one: Result<Outcome>, other: Result<Outcome>) -> Result<Out
 pub struct Decided {
     /// The outcome of the request.
     pub outcome: Outcome,
-    /// Whether this attempt has committed. If an earlier attempt of the request has, only the outcome is applied.
+    /// Whether this attempt has committed. False if an earlier attempt of the request has, although `outcome` is
+    /// applied.
     pub is_committed: bool,
 }
 
@@ -192,6 +194,7 @@ pub fn check_clocks(newest: Timestamp, oldest: Timestamp, now: Timestamp) -> Res
     if ahead_ms <= CLOCKS_APART_MS {
         return Ok(());
     }
+
     Err(Error::new(
         Reason::ClocksApart,
         format!(

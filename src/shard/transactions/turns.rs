@@ -167,6 +167,8 @@ impl Turn<'_> {
             left.borrow_and_update();
             let Some(Blocker { since, is_lock }) = self.take_or_find_blocker(kind) else { return Ok(()) };
 
+            // Each new blocker restarts the timeout. Every deadlock contains a wait for a later attempt, so that is
+            // short.
             if last_blocker.replace(since) != Some(since) {
                 let may_deadlock = self.since.is_some_and(|own| own >= since);
                 let timeout = if may_deadlock { DEADLOCK_TIMEOUT } else { wait_max };

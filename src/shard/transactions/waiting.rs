@@ -61,6 +61,7 @@ impl Shard {
         let now = self.clock.now();
         let longest = if self.is_leader() { LOCK_WAIT_MAX } else { FOLLOWER_WAIT_MAX };
         let latest = deadline.checked_sub(HEADROOM).unwrap_or(now).min(now + longest);
+
         let mut applied = self.applied();
         loop {
             applied.borrow_and_update();
@@ -74,6 +75,7 @@ impl Shard {
             if is_free(&state) {
                 return Ok(());
             }
+
             if !matches!(
                 timeout_at(latest, waiting(Wait::Replication, std::pin::pin!(applied.changed()))).await,
                 Some(Ok(()))
@@ -101,6 +103,7 @@ impl Shard {
         deadline: Instant,
     ) -> Result<(Timestamp, u64)> {
         self.unlocked_until(span, state.last_timestamp, deadline).await?;
+
         let state = self.state();
         let at = state.last_timestamp;
         match (span, span.blocked_since(&state)) {
@@ -112,7 +115,7 @@ impl Shard {
         Ok((at, self.clock.wall_ms().max(at.millis())))
     }
 
-    /// Waits until the transactions have ended that this replica has prepared so far. Its last timestamp then covers
+    /// Waits for the end of the transactions that this replica has prepared so far. Its last timestamp then covers
     /// their versions.
     pub async fn await_transactions(&self, deadline: Instant) -> Result<()> {
         let state = self.state();
@@ -134,9 +137,10 @@ pub(crate) struct CoveredProofs(Mutex<Stages>);
 struct Stages {
     /// A proof, with the last timestamp at its time.
     locked: Option<(Proof, Timestamp)>,
-    /// Proofs whose writes all have versions, each with a timestamp that covers these: one that the resolved timestamp
-    /// has not reached yet, and the newest that it has.
+    /// A proof whose writes all have versions, and a timestamp that covers these versions. The resolved timestamp has
+    /// not reached it yet.
     finished: Option<(Proof, Timestamp)>,
+    /// The newest such proof whose timestamp the resolved timestamp has reached.
     reached: Option<(Proof, Timestamp)>,
 }
 
@@ -145,6 +149,7 @@ impl CoveredProofs {
     /// for it.
     pub fn advance(&self, proof: Proof, state: &State) -> Option<(Proof, Timestamp)> {
         let (mut stages, resolved) = (self.0.lock(), state.resolved());
+
         let is_reached = |(_, at): &mut (Proof, Timestamp)| *at <= resolved;
         stages.reached = stages.finished.take_if(is_reached).or(stages.reached);
         if stages.finished.is_none() {

@@ -104,6 +104,7 @@ impl CachedRows<'_> {
                 None => drop(CACHE.lock().remove(&(self.generation, key.slice_ref(prefix)))),
             }
         }
+
         for (prefix, mut group) in taken {
             group.trim();
             if group.bytes() <= GROUP_BYTES_MAX {
@@ -119,6 +120,7 @@ impl CachedRows<'_> {
             End::First => self.stored.first(prefix, after),
             End::Last => self.stored.last(prefix, after),
         };
+
         let mut taken = self.taken.borrow_mut();
         match hidden_prefix(prefix).and_then(|hidden| taken.get_mut(hidden)) {
             Some(group) => group.member(prefix, end, after, read),

@@ -79,11 +79,13 @@ impl Group {
             self.edges.len() - 1
         });
         let edge = &mut self.edges[place];
+
         let passed = edge.members.partition_point(|(key, _)| after.is_some_and(|after| !end.is_nearer(after, key)));
         let known = edge.members.get(passed);
         if known.is_some() || edge.is_complete {
             return Ok(known.map(|(key, value)| (Bytes::copy_from_slice(key), Bytes::copy_from_slice(value))));
         }
+
         let found = read()?;
         // A read from another key may have skipped members.
         if after == edge.members.last().map(|(key, _)| &**key) {
@@ -98,6 +100,7 @@ impl Group {
         if let Some((_, totals)) = self.totals.as_mut().filter(|(known, _)| **known == *key) {
             *totals = value.map(Copied::from);
         }
+
         for edge in self.edges.iter_mut().filter(|edge| key.starts_with(&edge.prefix)) {
             let place = edge.members.partition_point(|(known, _)| edge.end.is_nearer(known, key));
             match edge.members.get(place) {
@@ -106,6 +109,7 @@ impl Group {
                 None if !edge.is_complete => continue,
                 _ => {}
             }
+
             if let Some(value) = value {
                 edge.members.insert(place, (key.into(), value.into()));
                 // Keep inserts cheap, but leave some members for the deletions that may follow.

@@ -24,6 +24,9 @@
 //! the newest version of a row shows whether view maintenance has touched the row since a comparison.
 //!
 //! A view with cuts gets its updates in `rounds`, and is never reset.
+//!
+//! `update` writes the rows of both kinds of views. `groups` and `known_rows` cache the groups of aggregates. `codec`
+//! and `round_codec` have the formats.
 
 #[cfg(test)]
 mod cache_tests;
@@ -85,7 +88,7 @@ pub struct Repair {
 pub enum ViewCommand {
     /// Applies changes of a source.
     Update(ViewUpdate),
-    /// Repairs rows.
+    /// Corrects rows. `applied` in the outcome means that no row was skipped.
     Repair(Repair),
     /// Removes some rows of a range, or its watermarks if no rows are left. `applied` in the outcome means that nothing
     /// is left to do: the watermarks were removed, or the range is at another position.
@@ -146,6 +149,7 @@ pub fn decide(
         groups.advance(state, timestamp);
     }
     state.last_timestamp = timestamp;
+
     match command {
         ViewCommand::Update(update) => update.decide(timestamp, state, groups, scratch),
         ViewCommand::Repair(repair) => repair.decide(timestamp, state, scratch),
@@ -168,6 +172,7 @@ impl Repair {
             // since.
             return Ok((outcome(false, timestamp), Vec::new()));
         }
+
         let mut versions = Vec::new();
         for (key, value) in &self.rows {
             let newest = scratch.newest(key, Timestamp::MAX, Timestamp::ZERO)?;
@@ -186,6 +191,8 @@ impl Reset {
         if source.0 >= source.1 || !(is_at(expected) || is_at(&Position::removing(source.1.clone()))) {
             return Ok((outcome(true, timestamp), Vec::new()));
         }
+
+        // While rows remain, the range has the mark *being removed*. The last command drops its watermarks.
         let keys = scratch.first_keys(start, end, RESET_ROWS)?;
         match keys.is_empty() {
             true => state.watermarks.forget(start, end),

@@ -19,6 +19,7 @@ impl RoundCommand {
             RoundAction::Decide { after } => Action::DecideAfter(after.0),
             RoundAction::Publish => Action::Publish(true),
         };
+
         let (view_start, view_end) = self.view.clone();
         log::RoundCommand { round: Some(cut_to_log(&self.round)), view_start, view_end, action: Some(action) }
     }
@@ -28,6 +29,7 @@ impl RoundCommand {
             .round
             .zip(command.action)
             .ok_or_else(|| Error::internal("a command of a view's round is incomplete"))?;
+
         let action = match action {
             Action::Begin(log::RoundBegin { seen_round, seen_cut }) => RoundAction::Begin { seen_round, seen_cut },
             Action::Fence(_) => RoundAction::Fence,

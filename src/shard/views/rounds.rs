@@ -1,7 +1,8 @@
 //! The commands of a view with cuts, and what its shards remember of the rounds.
 //!
-//! Each command names its round. A shard follows the newest round that it has heard of, and refuses older ones. Within
-//! a round, it applies each key range of each input once.
+//! Each command names its round. A shard follows the newest round that it knows, and refuses older ones. Within a
+//! round, it applies each key range of each input once. The *anchor*, the shard that owns the row [`CUT_KEY`], begins
+//! and decides each round.
 
 use bytes::Bytes;
 use trivet_base::keyspace::Watermarks;
@@ -22,14 +23,14 @@ use crate::state::State;
 pub struct RoundState {
     /// The cut that readers see.
     pub cut: ViewCut,
-    /// The goal of a later round.
+    /// The goal of the round in progress. `None` between rounds.
     pub goal: Option<ViewCut>,
-    /// The ranges of the inputs that the goal's round has applied are those beyond [`Position::BEGINNING`].
+    /// The ranges of the inputs that this round has applied. All other ranges are at [`Position::BEGINNING`].
     pub applied: Watermarks,
 }
 
 impl RoundState {
-    /// The number of the newest round that the shard has heard of.
+    /// The number of the newest round that the shard knows; 0 before the first one.
     pub fn newest_round(&self) -> u64 {
         self.goal.as_ref().unwrap_or(&self.cut).number
     }
@@ -68,6 +69,7 @@ impl RoundState {
         if is_over || (round.base != 0 && round.base != self.cut.number) {
             return false;
         }
+
         if round.number > self.newest_round() {
             self.goal = Some(round.clone());
             self.applied = Watermarks::default();
@@ -90,7 +92,7 @@ pub struct RoundCommand {
 /// The commands of a round, in their order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RoundAction {
-    /// Stores the goal in the anchor, if that is as the driver has seen it.
+    /// Stores the goal in the anchor, unless the anchor's round or cut has changed since the driver read them.
     Begin {
         /// The anchor's [`RoundState::newest_round`].
         seen_round: u64,
@@ -189,6 +191,7 @@ impl RoundCommand {
         groups: &Groups,
         scratch: &mut Scratch<'_>,
     ) -> Decision {
+        // Advance a copy: the range counts as applied only if its effects are written.
         let mut applied = state.rounds.applied.clone();
         let view = (&self.view.0, &self.view.1);
         let done = Position::after(Timestamp::MAX);
@@ -230,8 +233,8 @@ fn without_deletions_of_new_rows(
     Ok(kept)
 }
 
-/// Of these visible rows, the versions that the round has written before, each as its timestamp and its encoded key. No
-/// cut has such a version, so the shard removes it before a follower of changes can see it.
+/// Finds the versions that this round has already given to the visible rows in `written`, each as its timestamp and its
+/// encoded key. No cut has such a version, so the shard removes it before a follower of changes can see it.
 pub(crate) fn interim_versions(
     written: &[(Bytes, Version)],
     state: &State,

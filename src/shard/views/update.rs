@@ -42,6 +42,7 @@ impl ViewUpdate {
             Err(error) => return Ok((Err(error), Vec::new())),
         };
 
+        // The watermarks move only together with the rows.
         let (verdict, versions) = write_effects(&effects, &self.view, timestamp, state, groups, scratch)?;
         if verdict.is_ok() {
             state.watermarks = moved;
@@ -56,6 +57,7 @@ impl ViewUpdate {
         if source.0 >= source.1 {
             return None;
         }
+
         let mut moved = watermarks.clone();
         let mut advance = |from| moved.advance((&view.0, &view.1), (&source.0, &source.1), from, &self.to);
         let mut taken = advance(&self.from);
@@ -100,6 +102,7 @@ pub(super) fn write_effects(
         keys.push(key);
     }
 
+    // The cache learns the new rows last, when nothing can refuse the update any more.
     cached.commit(&changed);
     let versions = keys.into_iter().zip(changed).map(|(key, (_, value))| (key, version(timestamp, value)));
     Ok((outcome(true, timestamp), versions.collect()))
@@ -180,6 +183,7 @@ impl<'a, 'b> Rows<'a, 'b> {
             Some(key) => start = prefix_end(&key).unwrap_or(end.clone()),
             None => {}
         }
+
         let found = match self.hidden_beside(prefix, self.merges)? {
             Some(rows) => {
                 let mut within = rows.iter().filter(|(key, _)| start <= **key && **key < end);

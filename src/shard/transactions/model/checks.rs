@@ -11,10 +11,12 @@ pub fn check_step(before: &Stored, after: &Stored) -> Result<(), String> {
     if after.state.resolved() < resolved {
         return Err(format!("the resolved timestamp moves back from {resolved:?}"));
     }
+
     let added = after.versions.strip_prefix(&before.versions[..]).ok_or("a version is not the newest of its key")?;
     if added.iter().any(|(version, _)| *version <= resolved) {
         return Err(format!("{added:?} appears at or before the resolved timestamp {resolved:?}"));
     }
+
     let newest = after.versions.last().map_or(Timestamp::ZERO, |(version, _)| *version);
     for (_, lock) in after.state.pending.locks() {
         if newest >= lock.prepared || (lock.writes() && after.state.resolved() >= lock.prepared) {
@@ -32,6 +34,7 @@ pub fn check(world: &World, scenario: &Scenario, shards: &mut Shards) -> Result<
     if stored.iter().any(|stored| !stored.state.pending.is_empty()) {
         return Err("a lock or a commit record outlives the recovery".to_owned());
     }
+
     let answered = world.answers.iter().enumerate();
     let answered = answered.filter_map(|(request, answer)| Some((request, shards.answers[(*answer)?].as_ref().ok()?)));
     let mut answered: Vec<(usize, &Outcome)> = answered.collect();
@@ -43,6 +46,7 @@ pub fn check(world: &World, scenario: &Scenario, shards: &mut Shards) -> Result<
         // A version at the timestamp of a condition would make the order of the two ambiguous, so it counts as earlier.
         let is_absent = |shard: usize| stored[shard].versions.iter().all(|(version, _)| *version > outcome.timestamp);
         let holds = parts.iter().all(|&(shard, part)| part != Part::IfAbsent || is_absent(shard));
+
         let mut sums = Vec::new();
         for (shard, part) in parts.into_iter().filter(|_| holds) {
             let Part::Add(delta) = part else { continue };
@@ -54,6 +58,7 @@ pub fn check(world: &World, scenario: &Scenario, shards: &mut Shards) -> Result<
             return Err(format!("request {request} got {outcome:?}, but in serial order it gives {sums:?}"));
         }
     }
+
     let found = stored.map(|stored| stored.versions.clone());
     if found == expected { Ok(()) } else { Err(format!("the shards have {found:?} instead of {expected:?}")) }
 }
@@ -69,6 +74,7 @@ fn recovered(mut world: World, scenario: &Scenario, shards: &mut Shards) -> Resu
             world.apply(Message::Step(attempt, finish), scenario, None, shards)?;
         }
     }
+
     for shard in 0..2 {
         let pending = shards.states[world.shards[shard]].state.pending.clone();
         for attempt in pending.decisions().map(|decision| decision.attempt.nonce as usize) {

@@ -82,6 +82,7 @@ impl Scenario {
         let since = Timestamp(number as u64 + 1);
         let mut attempt = Attempt { anchor: key(coordinator), begun: since, nonce: number as u64 };
         let keys = vec![key(participant)];
+
         let (write, step) = match step {
             Step::Prepare => (other.write(participant), TransactionStep::Prepare { attempt, since }),
             Step::Decide(vote) => {
@@ -217,6 +218,7 @@ impl World {
                 moves.push(Move::GiveUp(number));
             }
         }
+
         if scenario.has_plain_write && self.answers[PLAIN].is_none() {
             moves.push(Move::Apply(Message::PlainWrite));
         }
@@ -259,6 +261,7 @@ impl World {
                 return Ok(self);
             }
         };
+
         let answer = self.apply(message, scenario, fault, shards)?;
         // A refused command has no effect. Its sender may wait and send it again, or give up.
         let Ok(outcome) = &shards.answers[answer] else { return Ok(self) };
@@ -266,6 +269,7 @@ impl World {
             self.answers[PLAIN] = Some(answer);
             return Ok(self);
         };
+
         let progress = &mut self.attempts[number];
         match step {
             Step::Prepare => {

@@ -22,6 +22,7 @@ fn search(scenario: &Scenario, fault: Option<Fault>) -> Result<usize, String> {
     // For each state: the number of the state before it, and the move between the two.
     let mut trail = vec![None];
     let mut open = VecDeque::from([(first, 0)]);
+
     while let Some((world, number)) = open.pop_front() {
         for step in world.moves(scenario, fault) {
             let visited = world.after(step, scenario, fault, &mut shards).and_then(|next| {
@@ -31,6 +32,7 @@ fn search(scenario: &Scenario, fault: Option<Fault>) -> Result<usize, String> {
                 }
                 Ok(is_new.then_some(next))
             });
+
             match visited {
                 Ok(None) => {}
                 Ok(Some(next)) => {

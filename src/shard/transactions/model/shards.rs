@@ -99,6 +99,7 @@ impl Shards {
         if let Some((_, known)) = self.states[from].next.iter().find(|(known, _)| *known == message) {
             return Ok(*known);
         }
+
         let (stored, answer) = self.run(&self.states[from], command(self));
         super::checks::check_step(&self.states[from], &stored)?;
         let to = *self.by_rows.entry(stored.rows.clone()).or_insert(self.states.len());
@@ -125,6 +126,7 @@ impl Shards {
         let machine = ShardMachine::open(id, engine.clone(), fresh, Clock::system(), self.home.clone());
         let mut machine = machine.expect("the state can be read");
         assert_eq!(machine.shared().state.load().pending, before.state.pending, "a restart keeps all records");
+
         let stamped = Timestamp(Timestamp::from_millis(NOW_MS).0 + self.clocks[shard]);
         let proposal = Proposal { stamped, commands: vec![command], ..Proposal::default() };
         let entry = Entry { index: 1, payload: Some(proposal.encode()), members_at: 0 };
@@ -138,6 +140,7 @@ impl Shards {
             rows.push((Bytes::copy_from_slice(key), Bytes::copy_from_slice(value)));
             cursor.next();
         }
+
         let versions = mvcc::history(&**engine, &key(shard), Timestamp::MAX, usize::MAX, usize::MAX);
         let versions = versions.expect("storage works").into_iter().rev().map(|version| {
             let text = version.value.expect("nothing is deleted");
