@@ -88,6 +88,7 @@ impl Canaries {
         let clock = self.member.clock();
         let began = clock.now();
         let context = Context::new(began + CANARY_TIMEOUT, Rank::TOP);
+
         let mut hint = None;
         let mut failed = None;
         let mut wait = RETRY_WAIT_FIRST;
@@ -99,18 +100,23 @@ impl Canaries {
                 Some(node) => self.attempt(node, CanaryAsk { group: current.id, write }, context.deadline).await,
                 None => Err(self.member.no_leader(&current)),
             };
+
             let Err(error) = answer else { break None };
+
+            // The leader runs a release without canaries, which is no outage.
             if error.reason == Reason::InvalidRequest {
                 return None;
             }
             if clock.now() + wait >= context.deadline {
                 break Some(error.reason.as_str().to_owned());
             }
+
             hint = error.leader.filter(|&node| node != self.member.id());
             failed = leader;
             sleep(wait).await;
             wait = RETRY_WAIT_MAX.min(2 * wait);
         };
+
         let took_us = u64::try_from((clock.now() - began).as_micros()).unwrap_or(u64::MAX);
         Some(Probe { group, write, took_us, failure })
     }
@@ -129,6 +135,7 @@ impl Canaries {
         if !canary.write {
             return shard.confirm(deadline).await;
         }
+
         self.fitness.refuse_write(&shard)?;
         shard.commit_empty(deadline).await
     }

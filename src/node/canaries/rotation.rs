@@ -39,12 +39,14 @@ impl Canaries {
         if interval.is_zero() {
             return;
         }
+
         let mut last = None;
         let mut intervals = WARM_UP_INTERVALS;
         loop {
             sleep(interval.max(INTERVAL_MIN).mul_f64(intervals)).await;
             let Some(group) = self.group_after(last) else { continue };
             (last, intervals) = (Some(group.id), (group.replicas.len() as f64 / REPLICAS_PER_INTERVAL).max(1.0));
+
             let canaries = self.clone();
             spawn(async move {
                 let measure = async { canaries.probe(&[group.id]).await.iter().for_each(metrics::record) };

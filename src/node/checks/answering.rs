@@ -70,6 +70,7 @@ impl Checks {
         if self.options().percent == 0 {
             return shard.skip_checksum(ask.name, deadline).await.map(|()| None);
         }
+
         let now = self.member.clock().now();
         self.schedule.lock().of(ask.shard, now).follow(shard.epoch(), ask.until.clone(), now);
         // This replica may have more versions than the leader, because each node compacts at its own time.
@@ -81,6 +82,7 @@ impl Checks {
         let shard = self.member.hosted(ask.shard)?;
         let bounds = PieceBounds { from: ask.from, until: ask.until, weight_max };
         let (piece, took) = shard.piece_checksum(ask.name, bounds, deadline).await?;
+
         let is_damaged = shard.is_damaged() || self.member.damage().of_store().is_some();
         Ok(PieceAnswer {
             replica: shard.replica(),
@@ -99,6 +101,7 @@ impl Checks {
         if (shard.replica(), state.epoch) != (ask.replica, ask.epoch) {
             return Err(Error::new(Reason::WrongEpoch, "the replica has changed; compare it again"));
         }
+
         if damage.is_checked() && !shard.is_damaged() {
             tracing::error!(shard = %ask.shard, replica = %ask.replica, "this replica differs from the majority and stops serving; check the disk and the memory of this machine");
             damage.note(&state.start, &state.end)?;

@@ -46,6 +46,7 @@ fn choose(checks: &Checks) -> Option<Arc<Shard>> {
         let row = || directory.serving(shard.id());
         has_disk && shard.is_leader() && row().is_some_and(|row| row.replicas.len() > 1 && !row.is_changing())
     };
+
     let hosted = if is_on { member.replicas().of_tables() } else { Vec::new() };
     let hosted = hosted.iter().map(|shard| (shard.id(), can_compare(shard))).collect();
     let next = checks.schedule.lock().next(&hosted, every, member.clock().now());
@@ -58,20 +59,26 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
     let epoch = shard.epoch();
     let status = shard.group().status();
     let clock = checks.member.clock();
+
     let from = checks.schedule.lock().of(id, clock.now()).from.clone();
     let mut ask = PieceAsk { shard: id, name: 0, from, until: None };
     let mut suspected = None;
     for _ in 0..TRIES_MAX {
         let answers = gather(checks, shard, &status, &mut ask).await?;
         checks.pause(answers.iter().map(|answer| answer.pause).max().unwrap_or(Duration::ZERO)).await;
+
+        // The verdict needs one stable set of voters.
         let has_changed = shard.epoch() != epoch || shard.group().status().members_at != status.members_at;
         if has_changed || status.joint || checks.options().percent == 0 {
             break;
         }
+
+        // A replica has read less than the piece, so all repeat with its shorter range.
         if let Some(shortest) = answers.iter().filter_map(|answer| answer.stopped_at.as_ref()).min() {
             ask.until = Some(shortest.clone());
             continue;
         }
+
         let ballot = |&PieceAnswer { replica, sum, .. }: &PieceAnswer| Ballot {
             replica,
             is_voter: status.voters.contains_key(&replica),
@@ -80,11 +87,14 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
         let verdict = judge(status.voters.len(), &answers.iter().map(ballot).collect::<Vec<_>>());
         if matches!(verdict, Verdict::Outvoted(_) | Verdict::Disputed) {
             ::metrics::counter!(metrics::DIFFERENCES).increment(1);
+
+            // A difference counts only if the next comparison confirms it.
             if suspected.replace(verdict.clone()).as_ref() != Some(&verdict) {
                 continue;
             }
             tracing::error!(shard = %id, ?verdict, "the checksums of the replicas differ");
         }
+
         let mut notified = Ok(());
         if let Verdict::Outvoted(replicas) = &verdict {
             for &replica in replicas {
@@ -93,11 +103,13 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
                     notified.and(checks.member.peers().ask(node, &DiffersAsk { shard: id, replica, epoch }).await);
             }
         }
+
         // If a notification is lost, the pass repeats this piece.
         let next = if notified.is_ok() { ask.until } else { Some(ask.from) };
         checks.schedule.lock().of(id, clock.now()).advance(&verdict, epoch, next, clock.now());
         return notified;
     }
+
     Err(Error::new(Reason::Conflict, "the shard has changed during the comparison"))
 }
 
@@ -108,8 +120,10 @@ async fn gather(checks: &Checks, shard: &Shard, status: &Status, ask: &mut Piece
     let deadline = member.clock().now() + ASK_TIMEOUT;
     ask.name = random_u64();
     shard.note_checksum(ask.name, deadline).await?;
+
     let mut own = checks.read_piece(ask.clone(), PIECE_WEIGHT_MAX, deadline).await?;
     ask.until = own.stopped_at.take().or(ask.until.take());
+
     let ask = &*ask;
     let index = own.index;
     let mut requests = Vec::new();

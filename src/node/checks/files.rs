@@ -24,6 +24,7 @@ pub(super) async fn run(checks: &Checks) {
         if percent == 0 || clock.now() < waits_since + every || damage.of_store().is_some() {
             continue;
         }
+
         match pass(checks).await {
             Ok(()) => ::metrics::counter!(metrics::STORE_PASSES).increment(1),
             Err(storage::Error::Corruption(error)) => {
@@ -46,6 +47,7 @@ async fn pass(checks: &Checks) -> storage::Result<()> {
             if checks.options().percent == 0 {
                 return Err(storage::Error::Stopped);
             }
+
             let engine = checks.member.engine().clone();
             let clock = checks.member.clock().clone();
             let reading = spawn_blocking(move || {
@@ -54,6 +56,7 @@ async fn pass(checks: &Checks) -> storage::Result<()> {
                 let read = read(&*engine, family, &from).or_else(|_| read(&*engine, family, &from));
                 (read, clock.now() - began)
             });
+
             let (read, took) = reading.await.map_err(|_| storage::Error::Stopped)?;
             next = read?;
             checks.pause(checks.charge(took)).await;
@@ -67,6 +70,7 @@ fn read(engine: &dyn Engine, family: Family, from: &[u8]) -> storage::Result<Opt
     let mut cursor = engine.bulk_cursor(family, from, &END);
     let mut weight = 0;
     cursor.seek_first();
+
     while let Some((key, value)) = cursor.entry() {
         if weight >= PIECE_WEIGHT_MAX {
             return Ok(Some(key.to_vec()));

@@ -74,10 +74,12 @@ impl Checks {
         if let Err(error) = self.member.damage().set_checked(options.percent > 0) {
             tracing::error!(%error, "cannot remove the record of damaged replicas");
         }
+
         if options != self.options() {
             *self.pace.lock() = Pace::default();
             self.options.send_replace(options);
         }
+
         let checks = self.clone();
         self.started.call_once(|| {
             spawn(async move {
@@ -116,6 +118,7 @@ impl Checks {
             names.extend((shards.len() > NAMED_MAX).then(|| format!("{} more", shards.len() - NAMED_MAX)));
             (!names.is_empty()).then(|| in_words(&names))
         };
+
         let damaged = member.damage().of_store().map(|cause| format!("the store is damaged: {cause}")).or_else(|| {
             let shards = member.replicas().all().into_iter().filter(|shard| shard.is_damaged());
             let names = name(shards.map(|shard| shard.id()).collect())?;
@@ -125,8 +128,10 @@ impl Checks {
             Some(obstacle) => format!("{what}; the repair waits: {obstacle}"),
             None => what,
         });
+
         let disputed = name(self.schedule.lock().disputed());
         let disputed = disputed.map(|names| format!("the replicas of {names} differ, and no majority agrees"));
+
         [(ProblemCode::ReplicaDamaged, damaged), (ProblemCode::ReplicasDiffer, disputed)]
             .into_iter()
             .filter_map(|(code, sentence)| Some(Problem::of_node(code, member.id(), &sentence?)))

@@ -60,13 +60,16 @@ async fn isolate(checks: &Checks) {
         if member.system_shard().is_ok_and(|system| system.is_damaged()) {
             damage.note_store("its catalog differs from that of the majority".to_owned());
         }
+
         let own = member.damage_report();
         checks.fitness.set_damaged(own.store || !own.shards.is_empty());
+
         let led = member.replicas().groups().into_iter().filter(|group| own.covers(group.id()) && group.is_leader());
         let mut targets: Vec<NodeId> = led.flat_map(|group| group.group().status().voters.into_values()).collect();
         targets.retain(|&node| node != member.id() && member.is_alive(node));
         targets.sort();
         targets.dedup();
+
         if !targets.is_empty() {
             let ask = |node| async move { Some((node, member.damage_on(node, IDLE_WAIT).await?)) };
             let others: BTreeMap<_, _> = join_all(targets.into_iter().map(ask)).await.into_iter().flatten().collect();
@@ -77,6 +80,7 @@ async fn isolate(checks: &Checks) {
                 checks.handover.pass_on(is_better).await;
             }
         }
+
         checks.pause(if damage.is_empty() { IDLE_WAIT } else { ISOLATE_EVERY }).await;
     }
 }
@@ -88,6 +92,7 @@ async fn replace(checks: &Checks) {
         if checks.member.damage().of_store().is_some() {
             continue;
         }
+
         let mut obstacle = None;
         for shard in checks.member.replicas().all() {
             if shard.is_damaged() && shard.id() != ShardId::SYSTEM {
@@ -103,14 +108,18 @@ async fn request(checks: &Checks, shard: &Shard) -> Result<()> {
     let id = shard.id();
     let replica = shard.replica();
     let directory = member.directory();
+
     // The reconciler removes a replica that the catalog does not list.
     let Some(row) = directory.serving(id).filter(|row| row.replicas.iter().any(|listed| listed.id == replica)) else {
         return Ok(());
     };
+
+    // The new replica is a copy of the leader, so the leader's rows must be right.
     if !member.ask_shard_leader(row, &AgreedAsk(id)).await? {
         let why = format!("the other voters of shard {} must all run, and agree on all its rows", id.0);
         return Err(Error::new(Reason::Conflict, why));
     }
+
     if member.damage().is_checked() {
         member.ask_system_leader_for(&NewReplicaAsk { shard: id, replica }, REQUEST_TIMEOUT).await?;
         tracing::warn!(shard = %id, %replica, "replacing a damaged replica by a copy from the leader");

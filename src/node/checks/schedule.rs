@@ -38,6 +38,7 @@ impl Progress {
         self.agreeing = agrees.then_some(epoch);
         self.agreed.take_if(|_| !agrees);
         self.is_disputed |= *verdict == Verdict::Disputed;
+
         if next.is_none() {
             self.waits_since = now;
             self.is_urgent = false;
@@ -93,6 +94,7 @@ impl Schedule {
         self.shards.retain(|shard, _| hosted.contains_key(shard));
         self.prefers_urgent = !self.prefers_urgent;
         let prefers_urgent = self.prefers_urgent;
+
         let due = hosted.iter().filter_map(|(&shard, &can)| {
             let Progress { waits_since, is_urgent, .. } = *self.of(shard, now);
             let wait = if is_urgent { every.min(URGENT_EVERY) } else { every };

@@ -29,6 +29,7 @@ pub(super) fn judge(voters: usize, ballots: &[Ballot]) -> Verdict {
     let sums = || ballots.iter().filter_map(|ballot| ballot.sum);
     let votes = |sum| ballots.iter().filter(|ballot| ballot.is_voter && ballot.sum == Some(sum)).count();
     let Some(best) = sums().max_by_key(|&sum| votes(sum)) else { return Verdict::Incomplete };
+
     let others = ballots.iter().filter(|ballot| ballot.sum.is_some_and(|sum| sum != best));
     let others: Vec<ReplicaId> = others.map(|ballot| ballot.replica).collect();
     let has_majority = votes(best) > voters / 2;
@@ -36,6 +37,7 @@ pub(super) fn judge(voters: usize, ballots: &[Ballot]) -> Verdict {
         let is_complete = ballots.iter().filter(|ballot| ballot.is_voter).count() == voters;
         return if has_majority && is_complete { Verdict::Agreed } else { Verdict::Incomplete };
     }
+
     // A single voter is no more credible than its read replica.
     if has_majority && voters > 1 { Verdict::Outvoted(others) } else { Verdict::Disputed }
 }

@@ -130,6 +130,7 @@ impl DiskSpace {
         if !self.any_other.load(Ordering::Relaxed) {
             return false;
         }
+
         let mut others = self.others.lock();
         others.retain(|_, report| report.is_valid(now));
         self.any_other.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
@@ -176,6 +177,7 @@ impl DiskSpace {
         if let Err(error) = self.check() {
             return refused(error);
         }
+
         if !self.any_other.load(Ordering::Relaxed) {
             return Ok(());
         }
@@ -183,6 +185,7 @@ impl DiskSpace {
         if with_space * 2 > voters {
             return Ok(());
         }
+
         refused(Error::new(
             Reason::DiskFull,
             format!(
@@ -245,11 +248,13 @@ async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
     let engine = space.member.engine().clone();
     // Run on a thread that may block, because this calls the file system.
     let Ok(Ok(free)) = spawn_blocking(move || engine.free_bytes()).await else { return };
+
     let before = space.level();
     let free_space = space.reserve.judge(before, free);
     space.free.store(free, Ordering::Relaxed);
     space.mine.store(free_space as u8, Ordering::Relaxed);
     ::metrics::gauge!(metrics::DISK_ROOM).set(f64::from(free_space as u8));
+
     if free_space != before {
         let free_mib = free >> 20;
         match free_space {
@@ -268,6 +273,7 @@ async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
             }
         }
     }
+
     let now = space.member.clock().now();
     if free_space == FreeSpace::Enough {
         if last_report.take().is_some() {
@@ -275,6 +281,7 @@ async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
         }
         return;
     }
+
     if last_report.is_none_or(|last| now.saturating_duration_since(last) >= REPORT_EVERY) {
         *last_report = Some(now);
         send_reports(space, free_space).await;
@@ -288,6 +295,7 @@ async fn send_reports(space: &DiskSpace, free_space: FreeSpace) {
         space.member.replicas().groups().into_iter().flat_map(|shard| shard.group().status().voters.into_values());
     let others: BTreeSet<NodeId> = voters.filter(|&other| other != space.member.id()).collect();
     let question = FreeSpaceAsk { node: space.member.id(), enough: free_space == FreeSpace::Enough };
+
     let peers = space.member.peers();
     let sent = others.iter().map(|&other| peers.ask_for(other, &question, REPORT_TIMEOUT));
     let now = space.member.clock().now();

@@ -33,7 +33,7 @@ use crate::peers::ask::Question;
 /// Notifies the leader of shard 0 that a change of guests is complete, or that it was aborted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ExchangeEvent {
-    /// The carrier.
+    /// The carrier whose guests were to change.
     pub carrier: ShardId,
     /// The carrier's epoch before the change.
     pub epoch: Epoch,
@@ -58,11 +58,11 @@ impl Question for AllSealedAsk {
 /// Asks a node whether its replica of a carrier has durably applied the log up to an index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct StoredAsk {
-    /// The carrier.
+    /// A carrier of which the receiver has a replica.
     pub carrier: ShardId,
     /// The carrier's replica on the node.
     pub replica: ReplicaId,
-    /// The index.
+    /// The index of the last log entry that must be durable.
     pub index: u64,
 }
 
@@ -77,6 +77,7 @@ pub fn further(host: &Arc<Host>, carrier: &Arc<Shard>, directory: &Arc<Directory
     if directory.shard(carrier.id()).is_none_or(|row| row.exchange.is_none()) {
         return;
     }
+
     let Some(begun) = host.busy.begin(Step::Exchange, carrier.id()) else { return };
     let host = host.clone();
     let carrier = carrier.clone();
@@ -94,6 +95,7 @@ async fn carry_out(host: &Host, carrier: &Shard, directory: &Directory) -> Resul
     let Some(intent) = &row.exchange else { return Ok(()) };
     let deadline = || host.member.clock().now() + PROPOSAL_TIMEOUT;
     let stage = || Stage::of(carrier.state().epoch, row.epoch, intent.sealed);
+
     if stage() == Stage::Open {
         let status = carrier.group().status();
         let exchange = Exchange {
@@ -103,6 +105,7 @@ async fn carry_out(host: &Host, carrier: &Shard, directory: &Directory) -> Resul
             joining: intent.joining.clone(),
             leaving: leavers(directory, intent, &status),
         };
+
         if intent.joining.is_empty() {
             if status.joint {
                 return Ok(());
@@ -119,6 +122,8 @@ async fn carry_out(host: &Host, carrier: &Shard, directory: &Directory) -> Resul
             }
         }
     }
+
+    // Only the carrier's log decides the result: a proposal that has timed out may still have committed.
     let done = match stage() {
         Stage::Unknown | Stage::Open => return Ok(()),
         Stage::Merged => true,
@@ -130,6 +135,7 @@ async fn carry_out(host: &Host, carrier: &Shard, directory: &Directory) -> Resul
             false
         }
     };
+
     host.member.ask_system_leader(&ExchangeEvent { carrier: row.id, epoch: row.epoch, done }).await
 }
 
@@ -158,6 +164,7 @@ async fn seal_all(
     let conflict = |why: &str| Error::new(Reason::Conflict, why);
     let shards: Option<Vec<_>> = intent.joining.iter().map(|&shard| directory.serving(shard)).collect();
     let shards = shards.ok_or_else(|| conflict("the table of a joining shard was dropped"))?;
+
     let is_recovered = |shard: ShardId| directory.recovery().is_some_and(|row| row.concerns(shard));
     if is_recovered(carrier.id) || intent.joining.iter().copied().any(is_recovered) {
         return Err(merges::recovered());
@@ -165,6 +172,7 @@ async fn seal_all(
     if !merges::is_ready(&carrier.replicas, status) {
         return Err(conflict("a member of the carrier is missing or lags"));
     }
+
     let ask = async |node: NodeId, indexes: &[Option<u64>]| {
         let one = |(shard, &index): (&&Arc<ShardDescriptor>, &Option<u64>)| {
             Some(SealedAsk { shard: shard.id, replica: shard.replica_on(node)?.id, into: carrier.id, index })
@@ -174,6 +182,7 @@ async fn seal_all(
         host.member.peers().ask_for(node, &AllSealedAsk(questions), MEMBER_TIMEOUT).await
     };
     let nodes: Vec<NodeId> = carrier.replicas.iter().map(|replica| replica.node).collect();
+
     // Seal nothing unless all nodes have just responded.
     let unsealed = vec![None; shards.len()];
     try_join_all(nodes.iter().map(|&node| ask(node, &unsealed))).await?;

@@ -172,6 +172,7 @@ pub async fn run(fitness: Arc<Fitness>) {
         let mut handing_over: Option<Task<()>> = None;
         loop {
             sleep(LOOK_EVERY).await;
+
             let now = member.clock().now();
             let stalled = is_stalled(fitness.writer.outstanding_since(), now);
             let clock_wrong_lately = clock.judge(fitness.clocks.is_wrong(), now);
@@ -180,6 +181,7 @@ pub async fn run(fitness: Arc<Fitness>) {
             if fitness.disk_stalled.swap(stalled, Ordering::Relaxed) != stalled {
                 turn(member, stalled);
             }
+
             // Transfer the leaderships in a task of its own, because a transfer may have to wait for the stalled disk.
             if (stalled || clock_wrong_lately) && handing_over.as_ref().is_none_or(Task::is_finished) {
                 let handover = fitness.handover.clone();
@@ -200,6 +202,7 @@ fn turn(member: &Member, stalled: bool) {
         tracing::info!("the disk responds again: this node can lead again");
     }
     ::metrics::gauge!(metrics::DISK_STALLED).set(f64::from(u8::from(stalled)));
+
     for shard in member.replicas().groups() {
         shard.group().set_automatic_campaigns(!stalled);
     }

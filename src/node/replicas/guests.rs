@@ -29,14 +29,17 @@ async fn try_settle(host: &Arc<Host>) -> Result<()> {
     if host.member.life().is_stopped() {
         return Ok(());
     }
+
     let replicas = host.replicas();
     // Read the departures first. Their guests have ended by then, so the next step removes them from the registry.
     let departures = Departure::load_all(&**host.member.engine())?;
+
     let carriers = replicas.groups();
     let guests: Vec<Arc<Shard>> =
         carriers.iter().flat_map(|carrier| carrier.new_guests(|id| replicas.get(id))).collect();
     guests.iter().for_each(|guest| guest.set_history_ms(host.history_ms(guest.state().table)));
     guests.iter().for_each(|guest| host.member.damage().flag(guest));
+
     let former = guests.iter().filter_map(|guest| replicas.get(guest.id())).filter(|old| old.carrier().is_none());
     let former: Vec<Arc<Shard>> = former.collect();
     replicas.update_guests(&guests);
@@ -47,6 +50,7 @@ async fn try_settle(host: &Arc<Host>) -> Result<()> {
         removal::remove_ended(host, old.id()).await
     }))
     .await?;
+
     try_join_all(departures.iter().map(|departure| removal::remove_ended(host, departure.shard))).await?;
     for departure in departures {
         complete(host, departure).await?;
@@ -66,11 +70,13 @@ async fn complete(host: &Arc<Host>, departure: Departure) -> Result<()> {
         }
         return Ok(());
     }
+
     // No replica may be created in the range, and no snapshot installed, until the files are removed.
     let Ok(_alone) = host.ranges.try_write() else {
         host.guests_changed.store(true, Ordering::Relaxed);
         return Ok(());
     };
+
     tracing::info!(shard = %departure.shard, carrier = %departure.carrier, "removing a former guest and its data");
     spawn_blocking(move || departure.erase(&*engine))
         .await

@@ -75,7 +75,7 @@ impl Question for NeededAsk {
 /// Tells the leader of a shard to transfer its leadership.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub struct TransferAsk {
-    /// The shard.
+    /// A shard that the receiver leads.
     pub shard: ShardId,
     /// The node that is to lead.
     #[serde(rename = "argument")]
@@ -146,6 +146,7 @@ impl Handover {
         if directory.zones().is_empty() || (from == self.member.id() && self.damaged.load(Ordering::Relaxed)) {
             return Ok(());
         }
+
         let now_ms = self.member.clock().wall_ms();
         let state = match directory.leader_priority(to, now_ms) {
             priority if priority >= directory.leader_priority(from, now_ms) => return Ok(()),
@@ -170,6 +171,7 @@ impl Handover {
         if to == self.member.id() {
             return Ok(());
         }
+
         self.check_priority(self.member.id(), to)?;
         if self.clocks.is_wrong_on(to) {
             return Err(Error::new(
@@ -179,6 +181,7 @@ impl Handover {
                 ),
             ));
         }
+
         let target = status.voters.iter().find(|&(_, &node)| node == to).map(|(&replica, _)| replica);
         let target = target.ok_or_else(|| {
             Error::new(Reason::InvalidRequest, format!("{to} hosts no voter of {shard}; choose a node that does"))
@@ -189,6 +192,7 @@ impl Handover {
         if self.member.is_damaged_on(to, hosted.group().shard()).await {
             return Err(Error::new(Reason::Conflict, format!("the replica on {to} is damaged; choose another node")));
         }
+
         hosted.group().transfer_leader(target).await.map_err(|error| Error::new(Reason::Conflict, error.to_string()))
     }
 
@@ -196,9 +200,10 @@ impl Handover {
     /// transferred before the timeout elects a new leader after the stop.
     pub async fn hand_over(&self) {
         self.notify_of_stop().await;
-        // Until then, the node does all its work, such as the maintenance of views.
+        // During this wait, the node still does all its work, such as the maintenance of views.
         self.wait_for_majorities().await;
         self.member.life().begin_to_stop();
+
         let deadline = self.member.clock().now() + HANDOVER_TIMEOUT;
         let mut handed: HashMap<ShardId, u32> = HashMap::new();
         loop {
@@ -208,6 +213,7 @@ impl Handover {
             if passed.is_empty() || self.member.clock().now() >= deadline {
                 return;
             }
+
             let taken = passed.into_iter().filter(|(_, taken)| *taken);
             taken.for_each(|(shard, _)| *handed.entry(shard).or_default() += 1);
             sleep(HANDOVER_WAIT).await;
@@ -239,6 +245,7 @@ impl Handover {
             if needed == 0 {
                 return;
             }
+
             if !std::mem::replace(&mut is_logged, true) {
                 tracing::info!(shards = needed, "waiting with the stop until other replicas have caught up");
             }
@@ -272,6 +279,7 @@ impl Handover {
             if !status.is_leader() {
                 continue;
             }
+
             // The up-to-date voter with the highest priority, or else the one whose log is closest to the leader's.
             let best = (status.matched.iter())
                 .filter(|&(replica, _)| *replica != status.replica)
@@ -286,6 +294,7 @@ impl Handover {
                 })
                 .max();
             let Some((_, target, node)) = best else { continue };
+
             let mut leaving = self.leaving.0.subscribe();
             transfers.push(async move {
                 let taken = tokio::select! {
@@ -301,6 +310,7 @@ impl Handover {
                 (shard.id(), taken.is_ok())
             });
         }
+
         futures::stream::iter(transfers).buffer_unordered(HANDOVERS_AT_ONCE_MAX).collect().await
     }
 }
@@ -311,6 +321,7 @@ fn needs(status: &Status, node: NodeId, gone: impl Fn(NodeId) -> bool, present: 
     if !status.voters.values().any(|&voter| voter == node) {
         return false;
     }
+
     let majority = status.voters.len() / 2 + 1;
     let running = status.voters.iter().filter(|&(_, &voter)| !gone(voter) && present(voter));
     let up_to_date = |replica: &ReplicaId| {

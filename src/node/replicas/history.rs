@@ -19,6 +19,7 @@ pub(super) async fn maintain(host: &Host, directory: &Directory, shard: &Shard, 
     let wall_ms = host.member.clock().wall_ms();
     let has_space = || host.fitness.space().is_enough_on(shard.group().status().voters.into_values());
     let held = directory.held_from(table, wall_ms).filter(|_| has_space());
+
     let horizon_max = match directory.mirror().filter(|_| directory.has_mirrored_rows(table)) {
         // After a restart, the catalog cache is empty at first.
         None if directory.revision() == Timestamp::ZERO => Timestamp::ZERO,
@@ -26,6 +27,7 @@ pub(super) async fn maintain(host: &Host, directory: &Directory, shard: &Shard, 
         Some(row) if !row.is_primary() || has_space() => row.held_from(wall_ms),
         _ => Timestamp::MAX,
     };
+
     if let Some(row) = directory.feeding_mirror(table).filter(|row| row.role.reads_at_cut() && shard.is_leader()) {
         shard.hold_recent_changes(row.keep_from);
     }

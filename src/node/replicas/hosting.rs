@@ -92,6 +92,7 @@ impl Host {
         if member.life().is_stopped() {
             return Err(Error::new(Reason::NotReady, "the node is stopping"));
         }
+
         let options = ShardOptions {
             shard: record.shard,
             replica: record.replica,
@@ -110,6 +111,8 @@ impl Host {
                 Error::new(Reason::Corruption, format!("{} of {} cannot start: {error}", record.replica, record.shard))
             },
         )?;
+
+        // Requests reach the replica once it is registered, so its restrictions are set first.
         if self.fitness.disk_is_stalled() {
             shard.group().set_automatic_campaigns(false);
         }

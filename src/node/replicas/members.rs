@@ -49,9 +49,9 @@ const STEP_TIMEOUT: Duration = Duration::from_secs(10);
 /// Asks the leader of a shard whether a replica is still a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct MemberAsk {
-    /// The shard.
+    /// A shard that the receiver leads.
     pub shard: ShardId,
-    /// The replica.
+    /// The sender's replica of the shard.
     pub replica: ReplicaId,
     /// The generation of the replica's group.
     #[serde(default)]
@@ -70,6 +70,7 @@ pub struct MemberAnswer {
 /// Starts the next step towards the desired members of a shard that this node leads. Returns at once.
 pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>, status: &Status) {
     let Some(next) = next_step(descriptor, status, |node_id| host.member.is_alive(node_id)) else { return };
+
     // Add no member while the log still contains entries from before a split: the new replica would receive them, but
     // could not apply them.
     if matches!(next, Next::Add(..)) && shard.has_log_of_the_past() {
@@ -79,6 +80,7 @@ pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescrip
     if matches!(next, Next::Add(..)) && descriptor.exchange.is_some() && shard.state().epoch <= descriptor.epoch {
         return;
     }
+
     let Some(begun) = host.busy.begin(Step::Align, shard.id()) else { return };
     let host = host.clone();
     let shard = shard.clone();
@@ -131,6 +133,7 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
     if status.joint {
         return Some(Next::Finish);
     }
+
     let is_wanted = |replica: &ReplicaId| descriptor.replicas.iter().any(|wanted| wanted.id == *replica);
     let unwanted: BTreeSet<ReplicaId> = status.learners.keys().copied().filter(|learner| !is_wanted(learner)).collect();
     if !unwanted.is_empty() {
@@ -140,6 +143,7 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
     if let Some(missing) = descriptor.replicas.iter().find(|wanted| !is_member(&wanted.id)) {
         return Some(Next::Add(missing.id, missing.node));
     }
+
     let caught_up = |replica: &ReplicaId| has_caught_up(*replica, status);
     let votes = |replica: &ReplicaId| status.voters.contains_key(replica);
     let wanted: BTreeSet<ReplicaId> = (descriptor.replicas.iter())
@@ -149,8 +153,11 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
     let ready: BTreeSet<ReplicaId> =
         wanted.iter().copied().filter(|replica| votes(replica) || caught_up(replica)).collect();
     let current: BTreeSet<ReplicaId> = status.voters.keys().copied().collect();
+
+    // The old voters stay until all desired ones are ready, so the group never shrinks during a move.
     let mut target: BTreeSet<ReplicaId> =
         if ready == wanted { wanted.clone() } else { ready.union(&current).copied().collect() };
+
     // If a replica is to be replaced on the same node, the replacement cannot be created before the old replica is
     // removed. So the old one loses its vote first, but only when all other voters have caught up.
     let waits_for = |node: NodeId| {
@@ -167,6 +174,7 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
     if target.is_empty() || target == current {
         return None;
     }
+
     if !target.contains(&status.replica) {
         // Choose as successor the replica with the longest log among those that stay and can lead.
         let stays = current.iter().filter(|&voter| target.contains(voter) && caught_up(voter));
@@ -174,12 +182,14 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
         if let Some(&successor) = alive.max_by_key(|voter| status.matched.get(voter).copied().flatten()) {
             return Some(Next::HandOver(successor));
         }
+
         // No replica can take the leadership yet. So this replica keeps its vote until another voter can lead.
         target.insert(status.replica);
         if target == current {
             return None;
         }
     }
+
     let mut losers = current.difference(&target);
     assert!(
         losers.all(|voter| !wanted.contains(voter)),
@@ -252,6 +262,7 @@ impl Host {
     pub async fn member(&self, question: MemberAsk, deadline: Instant) -> Result<MemberAnswer> {
         let shard = self.member_of(question.shard, question.generation)?;
         shard.confirm(deadline).await?;
+
         let status = shard.group().status();
         let settled = !status.joint && status.members_at <= status.applied;
         let member = !settled || status.node_of(question.replica).is_some();

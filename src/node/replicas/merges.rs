@@ -126,6 +126,7 @@ impl Question for ReleaseAsk {
 pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
     let Some(intent) = descriptor.merge else { return };
     let Some(begun) = host.busy.begin(Step::Merge, shard.id()) else { return };
+
     let host = host.clone();
     let shard = shard.clone();
     let descriptor = descriptor.clone();
@@ -169,6 +170,7 @@ async fn carry_out(
     let Some(right) = directory.shard(intent.right) else { return Ok(()) };
     let recovery = directory.recovery();
     let stage = || Stage::of(shard.state().epoch, descriptor.epoch, intent.sealed);
+
     if stage() == Stage::Open {
         let concerned = recovery.is_some_and(|row| row.concerns(shard.id()) || row.concerns(right.id));
         let done = if concerned { Err(recovered()) } else { merge(host, shard, descriptor, right, intent).await };
@@ -182,6 +184,8 @@ async fn carry_out(
             }
         }
     }
+
+    // Only the shard's log decides the result: a proposal that has timed out may still have committed.
     let merged = match stage() {
         Stage::Unknown | Stage::Open => return Ok(()),
         Stage::Merged => true,
@@ -190,6 +194,7 @@ async fn carry_out(
             false
         }
     };
+
     let event = MergeEvent { shard: shard.id(), epoch: descriptor.epoch, merged };
     host.member.ask_system_leader(&event).await
 }
@@ -251,6 +256,8 @@ async fn merge(
         });
         try_join_all(beside).await
     };
+
+    // A sealed shard serves nothing. So the merge may wait before the seal, but not after it.
     let lies_beside = |member: &NodeId| right.replica_on(*member).is_some();
     let ready = is_ready(&descriptor.replicas, &status)
         && status.voters.values().chain(status.learners.values()).all(lies_beside);
@@ -263,6 +270,7 @@ async fn merge(
             "the members of the left shard have changed since the right one was sealed",
         ));
     }
+
     let index = match seal(host, right, shard.id(), intent.sealed).await {
         Ok(index) => index,
         // This error proves that the receiver has not proposed a seal.
@@ -270,6 +278,8 @@ async fn merge(
         Err(error) => return Err(error),
     };
     are_sealed(Some(index)).await?;
+
+    // Every member now has the seal on disk. The next entry commits the merge.
     let absorb = Absorb {
         epoch: descriptor.epoch,
         right: right.id,
@@ -296,6 +306,7 @@ impl Host {
             return Err(Error::new(Reason::NotLeader, format!("{} does not lead {}", self.member.id(), shard.id()))
                 .with_leader(shard.leader().map(|(_, leader)| leader)));
         }
+
         let status = shard.group().status();
         let state = shard.state();
         if (state.sealed_for, state.epoch) != (Some(question.into), question.sealed) {
@@ -337,6 +348,7 @@ impl Host {
             let why = format!("{} hosts another replica of {}", self.member.id(), shard.id());
             return Err(Error::new(Reason::ShardNotHere, why));
         }
+
         let Some(index) = question.index else { return Ok(()) };
         let applied = timeout_at(deadline, shard.group().wait_applied(index)).await;
         let late = || {
@@ -346,6 +358,7 @@ impl Host {
             )
         };
         applied.ok_or_else(late)?.map_err(|error| Error::new(Reason::NotReady, error.to_string()))?;
+
         if shard.state().sealed_for != Some(question.into) && !planted::is(Bug::UnsealedMerge) {
             return Err(Error::new(Reason::Conflict, format!("{} is not sealed", shard.id())));
         }

@@ -7,7 +7,7 @@
 //! - `members`: changes the members of a group to those that the catalog wants.
 //! - `splits`, `merges`: the steps of a split and of a merge.
 //! - `exchanges`: the steps by which shards join and leave a carrier. `guests`: serves the guests of the carriers on
-//!   this node, and creates the replicas of those that have left.
+//!   this node, and creates the replicas of those that have left. `retiring`: ends the guests of dropped tables.
 //! - `takeover`: campaigns early when another node's process has ended, without waiting for the election timeout.
 //! - `handover`: transfers leaderships: one on request, all of them before a stop.
 //! - `fitness`: transfers leaderships while the disk is stalled or the clock is wrong.

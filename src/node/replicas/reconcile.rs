@@ -95,6 +95,7 @@ pub async fn run(host: Arc<Host>) {
 async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     let Some(identity) = host.member.identity().copied() else { return };
     let directory = host.member.directory();
+
     let leads = || host.replicas().groups().iter().any(|shard| shard.is_leader());
     if directory.left(host.member.id()).is_some_and(|left| left.incarnation == identity.incarnation) && !leads() {
         // The catalog's group may need this node's vote to remove it.
@@ -106,6 +107,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
         }
         return;
     }
+
     for (descriptor, _) in directory.shards_on(host.member.id(), identity.incarnation) {
         let going = |table: &TableDescriptor| table.state == TableState::Dropping;
         if directory.descriptor(descriptor.table).is_some_and(going) {
@@ -115,6 +117,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
             tracing::error!(shard = %descriptor.id, %error, "cannot create a replica; trying again");
         }
     }
+
     let now = host.member.clock().now();
     let maintains = memory.maintained.is_none_or(|last| now.saturating_duration_since(last) >= MAINTENANCE_EVERY);
     if memory.guests_checked.replace(directory.revision()) != Some(directory.revision()) || maintains {
@@ -137,6 +140,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
                 continue;
             }
         }
+
         splits::forget(host, shard);
         let age = wanted.map(|descriptor| age(shard, descriptor));
         if age == Some(GroupAge::Newer) {
@@ -147,6 +151,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
                 shard.set_history_ms(table.descriptor.history_ms);
             }
             found(host, shard, descriptor, &status, memory).await;
+
             let mine = host.member.recovery();
             let noted = directory.recovery();
             // If the group was recovered from a lost quorum, its row in the catalog lists members of the former group
@@ -160,6 +165,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
                 merges::further(host, shard, descriptor);
                 exchanges::further(host, shard, &directory);
             }
+
             // Check even a replica that believes that it leads. If the group removed it while it was transferring its
             // leadership, it has received no message about this.
             if adopted && descriptor.replicas.iter().all(|replica| replica.id != shard.replica()) {
@@ -172,6 +178,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
             tracing::error!(shard = %shard.id(), %error, "cannot remove a replica; trying again");
         }
     }
+
     let replicas = host.replicas().of_tables();
     ::metrics::gauge!(metrics::REPLICAS).set(replicas.len() as f64);
     ::metrics::gauge!(metrics::LEADERS).set(replicas.iter().filter(|shard| shard.is_leader()).count() as f64);
@@ -197,6 +204,7 @@ async fn check_guests(host: &Host, directory: &Directory) -> bool {
             dropped.push(guest.clone());
         }
     }
+
     if !dropped.is_empty()
         && let Err(error) = retiring::end(host, directory, &dropped).await
     {
@@ -255,6 +263,7 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
     if host.replicas().get(descriptor.id).is_some() {
         return Ok(());
     }
+
     let stored = Record::load(&**host.member.engine(), descriptor.id)?;
     let record = match StoredReplica::of(stored, mine.id) {
         StoredReplica::Closed => return Ok(()),
@@ -271,6 +280,7 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
                 tracing::debug!(shard = %descriptor.id, %other, "waiting until another replica gives up the range");
                 return Ok(());
             }
+
             // The registry may not show a new guest or a departure yet.
             let has_guests = host.replicas().groups().iter().any(|shard| shard.is_carrier());
             let start = &descriptor.start;
@@ -280,16 +290,19 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
             {
                 return Ok(());
             }
+
             // A split may have created the replica since the record was read.
             if Record::load(&**host.member.engine(), descriptor.id)?.is_some_and(|record| !record.tombstone) {
                 return Ok(());
             }
+
             host.member.damage().clear(start, end)?;
             let record = Record::of(descriptor, mine.id);
             record.store(&**host.member.engine())?;
             record
         }
     };
+
     let hosted = host.start(&record).await?;
     // The preferred initial member bootstraps the group at once, and becomes its leader.
     if preferred_founder(descriptor) == Some(record.replica) {
@@ -348,6 +361,7 @@ async fn found(
         memory.leaderless.remove(&shard.id());
         return;
     }
+
     let now = host.member.clock().now();
     let since = *memory.leaderless.entry(shard.id()).or_insert(now);
     let preferred = preferred_founder(descriptor) == Some(shard.replica());
@@ -369,10 +383,12 @@ async fn found_after_vote(host: &Host, shard: &Arc<Shard>, descriptor: &ShardDes
     let hosted = host.replicas().get(shard.id()).is_some_and(|hosted| Arc::ptr_eq(&hosted, shard));
     let record = Record::load(&**host.member.engine(), shard.id())?;
     let Some(record) = record.filter(|record| hosted && !record.tombstone) else { return Ok(()) };
+
     tracing::info!(shard = %shard.id(), "the first candidate of the group is silent; bootstrapping the group here");
     host.replicas().remove(shard.id());
     shard.stop().await;
     host.drain_log_of(shard.id()).await?;
+
     if shard.group().applied() == 0 {
         let engine = host.member.engine().clone();
         let id = shard.id();
@@ -381,6 +397,7 @@ async fn found_after_vote(host: &Host, shard: &Arc<Shard>, descriptor: &ShardDes
             .await
             .map_err(|_| Error::internal("writing the first log entry was cancelled"))??;
     }
+
     host.start(&record).await.map(drop)
 }
 

@@ -22,6 +22,7 @@ pub async fn destroy(host: &Arc<Host>, shard: &Arc<Shard>) -> Result<()> {
     // again.
     let Ok(_alone) = host.ranges.try_write() else { return Ok(()) };
     let Some(record) = removable_record(host, shard)? else { return Ok(()) };
+
     host.replicas().remove(shard.id());
     shard.stop().await;
     erase(host, shard, &record).await
@@ -35,9 +36,11 @@ pub async fn dissolve(host: &Arc<Host>, shard: &Arc<Shard>, members_at: u64) -> 
     // installation is done.
     let _alone = host.ranges.write().await;
     let Some(record) = removable_record(host, shard)? else { return Ok(()) };
+
     host.replicas().remove(shard.id());
     // From here on the replica acknowledges nothing, so its log does not change any more.
     shard.stop().await;
+
     if was_taken_in_again(&shard.group().status(), members_at) {
         host.start(&record).await?;
         return Ok(());
@@ -70,6 +73,7 @@ fn was_taken_in_again(status: &Status, members_at: u64) -> bool {
 async fn erase(host: &Arc<Host>, shard: &Arc<Shard>, record: &Record) -> Result<()> {
     assert_eq!(record.replica, shard.replica(), "the record of {} belongs to another replica", shard.id());
     tracing::info!(shard = %shard.id(), replica = %shard.replica(), "removing a replica and its data");
+
     // The current range of the replica. The range in `record` may be larger, because splits may have given parts of it
     // to other shards.
     let state = shard.state();
@@ -78,14 +82,17 @@ async fn erase(host: &Arc<Host>, shard: &Arc<Shard>, record: &Record) -> Result<
         shard.remove_guests(|_| true)?;
         host.guests_changed.store(true, Ordering::Relaxed);
     }
+
     host.drain_log_of(shard.id()).await?;
     assert!(host.replicas().get(shard.id()).is_none(), "a replica of {} runs while its data is removed", shard.id());
     host.member.engine().horizons().clear(&state.start, &state.end);
+
     let engine = host.member.engine().clone();
     let record = record.clone();
     spawn_blocking(move || record.destroy(&*engine, &state.start, &state.end))
         .await
         .map_err(|_| Error::internal("removing a replica's data was cancelled"))??;
+
     host.garbage.notify_one();
     host.member.damage().clear(&shard.state().start, &shard.state().end)
 }
@@ -114,10 +121,12 @@ pub async fn try_remove_absorbed(host: &Arc<Host>, shard: ShardId) -> Result<boo
 pub(super) async fn remove_ended(host: &Arc<Host>, shard: ShardId) -> Result<bool> {
     let record = Record::load(&**host.member.engine(), shard)?.filter(|record| record.tombstone);
     let Some(record) = record else { return Ok(false) };
+
     if let Some(hosted) = host.replicas().get(shard).filter(|hosted| hosted.carrier().is_none()) {
         host.replicas().remove(shard);
         hosted.stop().await;
     }
+
     host.drain_log_of(shard).await?;
     if record.remove_traces(&**host.member.engine())? {
         tracing::info!(%shard, replica = %record.replica, "removed the log of a replica that has ended");
@@ -152,6 +161,7 @@ impl Host {
         if let Ok(result) = written.await {
             result?;
         }
+
         // The next replica of this shard starts with an empty log, so the writer must forget the log of this one.
         self.writer.forget(shard);
         Ok(())

@@ -42,6 +42,7 @@ impl Host {
         if !carrier.is_leader() || carrier.group().applied() < applied {
             return Err(carrier.not_leader());
         }
+
         let is_free = |&(guest, table): &(ShardId, TableId)| {
             directory.is_dropped(table) && carrier.last_joint(guest, table).is_some_and(|index| index <= applied)
         };
@@ -54,9 +55,12 @@ pub async fn end(host: &Host, directory: &Directory, dropped: &[Arc<Shard>]) -> 
     if directory.level().level < Level::TRANSACTIONS {
         return remove(host, &dropped.iter().map(|guest| guest.id()).collect::<Vec<_>>());
     }
+
     let deadline = host.member.clock().now() + ROUND_TIMEOUT;
     // After a failure, the next round tries again.
     join_all(dropped.iter().filter(|guest| guest.is_leader()).map(|guest| guest.retire(deadline))).await;
+
+    // A replica that refuses log entries never applies the one that ends its guests, so it asks the leader.
     let mut questions = BTreeMap::new();
     for guest in dropped {
         let carrier = guest.group().shard();
@@ -65,6 +69,7 @@ pub async fn end(host: &Host, directory: &Directory, dropped: &[Arc<Shard>]) -> 
             questions.entry(carrier).or_insert_with(first).1.guests.push((guest.id(), guest.state().table));
         }
     }
+
     for (leader, question) in questions.values() {
         if let Ok(guests) = host.member.peers().ask_for(*leader, question, ROUND_TIMEOUT).await {
             remove(host, &guests)?;

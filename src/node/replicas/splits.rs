@@ -36,7 +36,7 @@ const SPLIT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Notifies the leader of shard 0 that a shard was split.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct SplitEvent {
-    /// The parent.
+    /// The shard that was split, called the parent.
     pub shard: ShardId,
     /// The parent's epoch before the split.
     pub epoch: Epoch,
@@ -69,6 +69,7 @@ pub async fn welcome(host: Arc<Host>, mut events: mpsc::Receiver<ReplicaEvent>) 
             }
             None => return,
         };
+
         tracing::info!(parent = %created.parent, shard = %created.record.shard, replica = %created.record.replica, "a shard was split");
         match host.start(&created.record).await {
             Ok(child) => {
@@ -82,6 +83,7 @@ pub async fn welcome(host: Arc<Host>, mut events: mpsc::Receiver<ReplicaEvent>) 
                 tracing::error!(shard = %created.record.shard, %error, "cannot start a replica that a split has created; trying again")
             }
         }
+
         if let Some(parent) = host.replicas().get(created.parent) {
             forget(&host, &parent);
         }
@@ -108,6 +110,7 @@ pub fn forget(host: &Arc<Host>, shard: &Arc<Shard>) {
 pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
     let Some(intent) = descriptor.split.clone() else { return };
     let Some(begun) = host.busy.begin(Step::Split, shard.id()) else { return };
+
     let host = host.clone();
     let shard = shard.clone();
     let descriptor = descriptor.clone();
@@ -129,6 +132,7 @@ async fn carry_out(
         let Some(split) = proposal(descriptor, intent, &shard.group().status()) else { return Ok(()) };
         shard.split(&split, host.member.clock().now() + SPLIT_TIMEOUT).await?;
     }
+
     if !has_happened(descriptor, intent, &shard.state()) {
         return Ok(());
     }
@@ -147,6 +151,7 @@ fn proposal(descriptor: &ShardDescriptor, intent: &SplitIntent, status: &Status)
     if !members::are_as_wanted(&descriptor.replicas, status) {
         return None;
     }
+
     let child = |parent: &trivet_base::types::ReplicaDescriptor| {
         let beside = intent.replicas.iter().find(|replica| replica.node == parent.node)?;
         let voter = parent.role == ReplicaRole::Voter;
@@ -156,6 +161,7 @@ fn proposal(descriptor: &ShardDescriptor, intent: &SplitIntent, status: &Status)
         Some(ChildReplica { replica, node, incarnation, voter })
     };
     let replicas: Option<Vec<ChildReplica>> = descriptor.replicas.iter().map(child).collect();
+
     Some(Split {
         epoch: descriptor.epoch,
         at: intent.at.clone().into(),

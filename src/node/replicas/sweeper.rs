@@ -46,6 +46,7 @@ pub async fn run(host: Arc<Host>) {
             sleep(LOOK_EVERY).await;
             let replicas = host.replicas().of_tables();
             seen.retain(|id, _| replicas.iter().any(|shard| shard.id() == *id));
+
             for shard in replicas {
                 if !is_due(&shard, seen.get(&shard.id()).copied()) {
                     continue;
@@ -71,6 +72,7 @@ fn is_due(shard: &Shard, seen: Option<Timestamp>) -> bool {
     if state.written.began_after(state.horizon) {
         return false;
     }
+
     let Some(seen) = seen else { return state.horizon > Timestamp::ZERO };
     // No more garbage appears once the horizon has reached the last write.
     let at_rest = state.horizon >= state.last_timestamp;
@@ -92,10 +94,12 @@ async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Re
         from = part.next;
         sleep(STEP_REST).await;
     }
+
     // A compaction writes new files before it removes old ones, so it needs free disk space.
     if garbage < GARBAGE_BYTES_MIN.max(bytes / GARBAGE_PART) || host.fitness.space().level() == FreeSpace::None {
         return Ok(());
     }
+
     tracing::info!(shard = %shard.id(), bytes, garbage, "compacting");
     let began = host.member.clock().now();
     let engine = host.member.engine().clone();
@@ -105,6 +109,7 @@ async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Re
         .await
         .map_err(|_| Error::internal("a compaction was cancelled"))??;
     ::metrics::counter!(metrics::SHARDS_COMPACTED).increment(1);
+
     sleep((host.member.clock().now() - began) * REST_FACTOR).await;
     Ok(())
 }

@@ -3,8 +3,8 @@
 //! Usually a voter campaigns only when it has received no heartbeat for the length of the election timeout, because
 //! silence can have many causes. But other nodes can see that a process has ended: its machine closes the connections
 //! and refuses new ones. A process that starts again also announces this start (`lineage`). So this module probes a
-//! node as soon as a link to it breaks. If the node refuses connections or announces a new start, other voters campaign
-//! at once for all shards that the node led, or may have been about to lead.
+//! node as soon as a connection to it breaks. If the node refuses connections or announces a new start, other voters
+//! campaign at once for all shards that the node led, or may have been about to lead.
 //!
 //! The voters of a shard campaign one after the other, the one with the lowest id first. A later voter campaigns only
 //! if it has not voted for an earlier one by then ([`Group::take_over`](trivet_raft::Group::take_over)), and it votes
@@ -38,10 +38,10 @@ use super::metrics;
 use crate::membership::Member;
 use crate::peers::{Sign, endpoint};
 
-/// Capacity of the queue of [`Sign`]s that a node may be gone. Each link that breaks and each node that starts adds at
-/// most one. If a sign is lost, the shards wait for the election timeout.
+/// Capacity of the queue of [`Sign`]s that a node may be gone. Each connection that breaks and each node that starts
+/// adds at most one. If a sign is lost, the shards wait for the election timeout.
 pub const SIGNS_MAX: usize = 64;
-/// Pauses in milliseconds before each attempt to connect to a node whose link broke. The first attempt may still
+/// Pauses in milliseconds before each attempt to reach a node whose connection broke. The first attempt may still
 /// succeed, because the machine accepts connections until the port of the ending process is closed.
 const PROBES_MS: [u64; 5] = [0, 10, 40, 100, 250];
 /// Timeout of one attempt to connect. A refusal takes one round trip.
@@ -105,8 +105,9 @@ pub async fn run(takeover: Arc<Takeover>, mut signs: mpsc::Receiver<Sign>) {
                 }
                 else => return,
             };
-            // A broken link and the announcement of a new start may both report the end of the same process. The second
-            // report usually finds no shards left to campaign for, and does not count towards the limit.
+
+            // A broken connection and the announcement of a new start may both report the end of the same process. The
+            // second report usually finds no shards left to campaign for, and does not count towards the limit.
             let gone = gone.filter(|&gone| !takeover.led_from(gone).is_empty());
             if let Some(gone) = gone.filter(|&gone| verdicts.pass(gone, member.clock().now())) {
                 let takeover = takeover.clone();
@@ -153,6 +154,7 @@ fn rank(status: &Status, gone: NodeId) -> Option<(ReplicaId, usize)> {
     if leader == mine || !status.voters.contains_key(&mine) {
         return None;
     }
+
     // Voters campaign in order of their ids, the lowest first. If the next voter campaigns too early and in the same
     // term, it can still win: voters may switch to a candidate with a higher id.
     Some((leader, status.voters.keys().filter(|&&voter| voter < mine && voter != leader).count()))
@@ -191,10 +193,12 @@ impl Takeover {
             // This node should not lead, so it leaves the campaign to the next voter in the order.
             return;
         }
+
         let ranks = self.led_from(gone);
         if ranks.is_empty() {
             return;
         }
+
         tracing::info!(node = %gone, shards = ranks.values().map(Vec::len).sum::<usize>(), "campaigning for shards of a dead node");
         let began = self.member.clock().now();
         // For each position in the campaign order, the elections start at a fixed time. They do not wait for earlier
@@ -250,6 +254,7 @@ async fn campaign(shard: Arc<Shard>, leader: ReplicaId) {
         Ok(false) => return,
         Err(error) => return tracing::debug!(shard = %shard.id(), %error, "cannot campaign"),
     }
+
     let mut status = shard.group().watch();
     let mut waited = false;
     for _ in 1..CAMPAIGNS_MAX {
@@ -258,6 +263,7 @@ async fn campaign(shard: Arc<Shard>, leader: ReplicaId) {
         if timeout(wait, decided).await.is_some() {
             return;
         }
+
         let part = status.borrow().part;
         match Undecided::of(part, Campaign { behind: shard.group().is_behind(), waited }) {
             Undecided::Leave => return,
