@@ -45,12 +45,14 @@ impl Busiest {
                     totals = self.named.entry(name.to_owned()).or_default();
                 }
             }
+
             for (total, more) in totals.iter_mut().zip(counts) {
                 total.calls += more.calls;
                 total.failures += more.failures;
                 total.micros = total.micros.wrapping_add(more.micros);
             }
         }
+
         self.ticks += 1;
         if self.ticks.is_multiple_of(CHOOSE_EVERY_TICKS) {
             self.choose(exists);

@@ -40,9 +40,9 @@ pub struct MonitorOptions {
 /// How a call uses its table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Usage {
-    /// It reads.
+    /// The call counts as a read of its table.
     Read,
-    /// It writes.
+    /// The call counts as a write of its table.
     Write,
     /// It waits for changes, jobs or a lease, so it is never slow and is not counted for a table.
     Poll,
@@ -88,6 +88,7 @@ impl Monitor {
         let member = self.member.clone();
         let tables = self.tables.clone();
         spawn(async move { member.life().run_until_stopping(tables.run(&member)).await });
+
         if let Some(collector) = options.collector {
             let (tracer, spans) = Tracer::new(options.sample_one_in);
             assert!(self.tracer.set(tracer).is_ok(), "a monitor is started only once");
@@ -158,6 +159,7 @@ impl Monitor {
     fn finish(&self, call: &mut Call<'_>, failure: Option<&'static str>) {
         let took_us = call.watch.took_us();
         let counts = call.usage != Usage::Poll;
+
         // The node that has forwarded a call counts it.
         let table = call.watch.place().map(|(table, _)| table).or_else(|| self.shed_table(call, failure?));
         if let Some(table) = table.filter(|_| counts && !call.forwarded) {
@@ -166,6 +168,7 @@ impl Monitor {
                 self.tables.count_fault(table);
             }
         }
+
         let slow = counts && took_us >= self.slow_us.load(Ordering::Relaxed);
         if slow || call.trace.is_some() {
             self.keep(call, failure, slow);
@@ -185,13 +188,17 @@ impl Monitor {
         let now = self.member.clock().now();
         let tracer = self.tracer.get();
         let logged = slow && self.slow.admits(now);
+
+        // Each entry of the slow log gets a trace, even if its call was not sampled.
         if logged && tracer.is_some() && call.trace.is_none() {
             call.trace = Some(Box::new(Traced::new(Trace::root())));
         }
+
         let span = tracer.zip(call.trace.as_deref().filter(|traced| traced.trace.own.sampled).cloned());
         if !logged && span.is_none() {
             return;
         }
+
         let mut subject = call.subject.map(HasSubject::subject).unwrap_or_default();
         let record = self.describe(call, subject.table, failure, now);
         if logged {
@@ -199,6 +206,7 @@ impl Monitor {
             subject.key = subject.key.filter(|_| record.table.as_deref() == Some(subject.table));
             self.slow.add(SlowEntry::new(record.clone(), subject.into()), now);
         }
+
         if let Some((tracer, Traced { trace, state })) = span {
             tracer.export(trace, state, record, self.member.clock());
         }
@@ -208,16 +216,20 @@ impl Monitor {
         let watch = &mut call.watch;
         let directory = self.member.directory();
         let took_us = watch.took_us();
+
         // A write waits for the disk and for the followers at the same time. The disk is charged while it is slow.
         let delayed = self.writer.slow_within(Duration::from_micros(watch.waited_us(Wait::Replication)), now);
         let delayed_us = watch.shift(Wait::Replication, Wait::Disk, delayed);
         let causes = [(delayed_us, ProblemCode::DiskSlow), (watch.waited_us(Wait::Leader), ProblemCode::NoLeader)];
+
         let waits = Wait::ALL.into_iter().filter(|wait| watch.waited_us(*wait) > 0);
         let mut waits: Vec<_> = waits.map(|wait| (wait.as_str().to_owned(), watch.waited_us(wait))).collect();
         waits.sort_by_key(|(_, us)| Reverse(*us));
+
         // A transaction is routed to several tables, and a call for orders or queues to none.
         let named = directory.table_by_name(table).map(|entry| entry.descriptor.id);
         let table = named.or(watch.place().map(|(table, _)| table));
+
         SlowCall {
             time_ms: self.member.clock().wall_ms(),
             node: self.member.id(),
@@ -314,6 +326,7 @@ impl<T, F: Future<Output = Result<T>> + Unpin> Future for Measured<'_, F> {
         let this = self.get_mut();
         let work = Pin::new(&mut this.work);
         let Some(monitor) = this.monitor else { return work.poll(context) };
+
         let trace = this.call.trace.as_ref().map(|traced| traced.trace.own);
         let polled = this.call.watch.lap(monitor.member.clock(), trace, || work.poll(context));
         if let Poll::Ready(result) = &polled {

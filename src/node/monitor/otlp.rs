@@ -40,6 +40,7 @@ impl Collector {
         if text.starts_with("https://") {
             return Err("spans are sent without TLS: run a collector beside the node, and give its host:port".into());
         }
+
         let address = text.strip_prefix("http://").unwrap_or(text);
         split_target(address)?;
         let endpoint = Endpoint::from_shared(format!("http://{address}"))
@@ -54,6 +55,7 @@ pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut que
     let mut batch = Vec::new();
     let mut dropped = 0;
     let mut complained = None::<Instant>;
+
     while queue.recv_many(&mut batch, BATCH_SPANS_MAX).await > 0 {
         let count = batch.len() as u64;
         let request = request(member, batch.drain(..).map(span).collect());
@@ -69,6 +71,7 @@ pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut que
                 (count, "no response".to_owned())
             }
         };
+
         dropped += lost;
         let now = member.clock().now();
         if lost > 0 && complained.is_none_or(|at| now - at >= COMPLAIN_EVERY) {
@@ -77,6 +80,7 @@ pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut que
             dropped = 0;
             complained = Some(now);
         }
+
         ::metrics::counter!(metrics::SPANS_SENT).increment(count - lost);
         ::metrics::counter!(metrics::SPANS_DROPPED).increment(lost);
         sleep(PAUSE).await;
@@ -91,6 +95,7 @@ fn request(member: &Member, spans: Vec<Span>) -> ExportTraceServiceRequest {
     ];
     // Node ids repeat in other clusters. Namespace, name and instance together are unique.
     attributes.extend(member.identity().map(|identity| text("service.namespace", &identity.cluster.to_string())));
+
     let version = member.options().version.clone();
     let scope = Some(InstrumentationScope { name: "trivet".into(), version, ..Default::default() });
     let resource = Some(Resource { attributes, ..Resource::default() });
@@ -110,6 +115,7 @@ fn span(Ended { trace, state, call, at_us }: Ended) -> Span {
     let mut attributes: Vec<_> = texts.into_iter().filter_map(|(key, value)| Some(text(key, value?))).collect();
     attributes.extend(call.shard.map(|shard| number("trivet.shard", shard.0)));
     attributes.extend(call.waits.iter().map(|(name, us)| number(&format!("trivet.wait.{name}_us"), *us)));
+
     // A parent is always the span of another process.
     let remote = if trace.parent.is_some() { SpanFlags::ContextIsRemoteMask as u32 } else { 0 };
     Span {

@@ -58,6 +58,7 @@ pub(super) struct Rows {
 impl Rows {
     /// The sizes of the shards that this node leads.
     pub(super) async fn sizes(self: &Arc<Self>, member: &Arc<Member>) -> BTreeMap<ShardId, ShardSize> {
+        // One task counts at a time. It keeps the lock during its pause, so that more requests cause no more work.
         if let Ok(turn) = self.counting.clone().try_lock_owned() {
             let rows = self.clone();
             let member = member.clone();
@@ -71,6 +72,7 @@ impl Rows {
             });
             timeout(WAIT_MAX, counted).await;
         }
+
         let size = |shard: &Shard| {
             let count = self.of(shard);
             let in_files = shard.load().bytes();
@@ -127,6 +129,7 @@ async fn estimate(shard: &Shard, member: &Member) -> Option<u64> {
     // A view also stores rows for its own use, which only their keys reveal.
     let count_only = table.descriptor.view.is_none();
     let is_shown = |key: &[u8]| table.layout.decode(key).is_ok_and(|key| !projection::hides(&key));
+
     let mut rows = 0;
     let mut from = state.start.clone();
     for _ in 0..PAGES_MAX {
@@ -139,6 +142,7 @@ async fn estimate(shard: &Shard, member: &Member) -> Option<u64> {
             Some((page, sampled, engine.bytes_in(&state.start, &state.end).ok()?))
         };
         let (page, sampled, all) = spawn_blocking(step).await.ok()??;
+
         rows += if count_only { page.count } else { page.rows.iter().filter(|(key, _)| is_shown(key)).count() as u64 };
         match page.next {
             None => return Some(rows),

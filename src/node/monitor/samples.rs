@@ -26,7 +26,7 @@ pub struct Sample {
     pub calls_per_second: Option<f32>,
     /// Reads of tables that clients sent to this node.
     pub reads_per_second: Option<f32>,
-    /// Clients sent this many writes a second to this node.
+    /// Writes of tables that clients sent to this node.
     pub writes_per_second: Option<f32>,
     /// Calls that failed or were refused.
     pub failures_per_second: Option<f32>,
@@ -73,6 +73,7 @@ impl Samples {
     pub fn add(&self, node: NodeId, samples: impl IntoIterator<Item = Sample>, now_ms: u64) {
         let kept = now_ms.saturating_sub(SAMPLES_KEPT_MS)..=now_ms + SAMPLE_EVERY_MS;
         let aligned = samples.into_iter().filter(|sample| sample.at_ms.is_multiple_of(SAMPLE_EVERY_MS));
+
         let mut nodes = self.0.lock();
         let known = nodes.entry(node).or_default();
         known.extend(aligned.map(|sample| (sample.at_ms, sample)));

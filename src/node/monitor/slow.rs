@@ -71,6 +71,7 @@ impl SlowLog {
             trace = call.trace,
             "slow call"
         );
+
         let mut calls = self.calls.lock();
         calls.truncate(SLOW_CALLS_MAX - 1);
         calls.push_front((now, entry));

@@ -67,7 +67,7 @@ struct Counters {
     calls: AtomicU64,
     failures: AtomicU64,
     micros: AtomicU64,
-    /// The failures that the cluster has caused. Only the counters of the reads have them, also for the writes.
+    /// The failures that the cluster has caused. The counters of the reads hold those of the writes too.
     faults: AtomicU64,
 }
 
@@ -105,6 +105,8 @@ impl Tables {
             }
             return;
         }
+
+        // The first call of a table creates its counters.
         self.counters.rcu(|known| {
             let mut all = BTreeMap::clone(known);
             all.entry(table).or_default();
@@ -173,6 +175,7 @@ impl Tables {
 
     fn tick(&self, directory: &Directory, lasted: Duration) {
         let counters = self.counters.load_full();
+
         let mut collected = self.collected.lock();
         let taken = counters.iter().map(|(table, counters)| (*table, counters.each_ref().map(Counters::take)));
         let tables: Vec<_> = taken.filter(|(_, counts)| *counts != [Counts::default(); 2]).collect();
@@ -183,6 +186,8 @@ impl Tables {
         }
         collected.faults += faults.iter().map(|(_, faults)| faults).sum::<u64>();
         drop(collected);
+
+        // Dropped tables lose their counters.
         let name = |table: &TableId| directory.table(*table).map(|entry| entry.descriptor.name.as_str());
         if counters.keys().any(|table| name(table).is_none()) {
             self.counters.rcu(|known| {
@@ -192,8 +197,10 @@ impl Tables {
                 all
             });
         }
+
         let named = tables.iter().map(|(table, counts)| (name(table), *counts));
         self.busiest.lock().tick(named, |name| directory.table_by_name(name).is_some());
+
         let mut ticks = self.ticks.lock();
         ticks.truncate(RATE_TICKS - 1);
         ticks.push_front(Tick { lasted, tables, faults });

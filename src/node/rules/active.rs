@@ -21,11 +21,11 @@ const KEYS_AT_ONCE: usize = 64;
 
 /// The three ways to count calls.
 pub struct Counters {
-    /// On this node.
+    /// For large limits: each node counts its own calls, and compares the counts with the others.
     pub quotas: Quotas,
-    /// On two nodes.
+    /// For small limits: two nodes decide about each call.
     pub exact: Arc<ExactLimits>,
-    /// In a table.
+    /// For limits per day: a table holds the counts.
     pub daily: DailyLimits,
 }
 
@@ -42,7 +42,7 @@ pub struct Active {
 }
 
 impl Active {
-    /// Activates a rule.
+    /// Activates a rule of the catalog. Unlike a trial, it shows in the metrics.
     pub fn new(name: &str, rule: &Rule) -> Active {
         Active { hits: Some(metrics::hits(name)), ..Active::with_seed(name, rule.clone(), hash_of(&("rule", name))) }
     }
@@ -123,6 +123,7 @@ impl Active {
             Sharing::Key => hash_of(&(self.seed, call.facts.table, key)),
             Sharing::All => self.seed,
         };
+
         let quota = Quota { key, allowed: limit.calls.into(), period: limit.period.length() };
         let wait_max = Duration::from_millis(self.rule.wait_ms.into());
         let wait_max = Some(wait_max).filter(|wait| !wait.is_zero()).map(|wait| wait.min(call.timeout));
@@ -142,6 +143,7 @@ impl Active {
             Sharing::Key => [call.facts.table.as_bytes(), b"/", key].concat(),
             Sharing::All => Vec::new(),
         };
+
         let cost = call.cost;
         let dry_run = call.dry_run;
         let observes = self.rule.observe;
@@ -162,6 +164,7 @@ impl Active {
         if limit.per != Sharing::Key {
             return self.count_once(limit, call, &[], counters).await;
         }
+
         let keys = call.distinct_keys();
         let mut all = Counted::FREE;
         for keys in keys.chunks(KEYS_AT_ONCE) {
@@ -197,6 +200,7 @@ impl Active {
                 counted => counted,
             };
         }
+
         if self.small_limit().is_some() && counters.exact.are_supported() {
             return Ok(counters.exact.take(self.claim(limit, call, key)).await);
         }
@@ -207,12 +211,14 @@ impl Active {
     pub(super) fn judge(&self, counted: Decision, verdict: &mut Verdict) -> Result<()> {
         self.calls.fetch_add(1, Ordering::Relaxed);
         let decision = self.refusal(counted);
+
         if let Some([admitted, refused]) = &self.hits {
             if decision.is_ok() { admitted.increment(1) } else { refused.increment(1) }
         }
         if decision.is_err() {
             self.refused.fetch_add(1, Ordering::Relaxed);
         }
+
         if !self.rule.observe {
             verdict.wait = verdict.wait.max(decision?);
             verdict.class = verdict.class.max(self.rule.class);
@@ -236,6 +242,7 @@ impl Active {
             let text = format!("the rule '{}' refuses this call; `trivet rule list` shows the rules", self.name);
             return Err(Error::new(Reason::RefusedByRule, text));
         }
+
         let Some(limit) = self.rule.limit else { return Ok(Duration::ZERO) };
         counted.map_err(|wait| {
             let advice = if limit.period == Period::Day { "try again after midnight UTC" } else { "slow down" };

@@ -43,9 +43,9 @@ impl CountedLimits {
 pub struct Call<'a> {
     /// What the conditions of rules test.
     pub facts: Facts<'a>,
-    /// Its keys.
+    /// The keys by which a limit per key counts the call.
     pub keys: Keys<'a>,
-    /// As how many calls it counts; at least 1.
+    /// The number of calls that this one counts as; at least 1.
     pub cost: u32,
     /// Decide, but count nothing.
     pub dry_run: bool,
@@ -76,6 +76,7 @@ impl<'a> Call<'a> {
                 transaction.keys().filter(|(table, _)| *table == self.facts.table).map(|(_, key)| &key[..]).collect()
             }
         };
+
         keys.sort_unstable();
         keys.dedup();
         keys

@@ -29,7 +29,7 @@ const KEPT_MS: u64 = 2 * DAY_MS;
 const SUBJECT_BYTES_MAX: usize = 128;
 /// How long a call waits until the cluster has replaced a dropped table of counters.
 const TABLE_WAIT_MAX: Duration = Duration::from_secs(5);
-/// Pause between two looks for that table.
+/// Pause between two attempts to use that table.
 const TABLE_PAUSE: Duration = Duration::from_millis(100);
 
 /// Executes requests for rows. The router does that, which lies above this module.
@@ -40,13 +40,13 @@ pub(crate) trait Rows: Send + Sync {
 
 /// A call that needs a place within a limit per day.
 pub struct DailyClaim<'a> {
-    /// The name of the rule.
+    /// The name of the rule, with which the key of its counter begins.
     pub rule: &'a str,
     /// The user, address or key; empty if all calls share the limit.
     pub subject: Vec<u8>,
     /// Number of calls that are allowed in a day.
     pub allowed: u32,
-    /// As how many calls this one counts.
+    /// The number of calls that this one counts as.
     pub cost: u32,
     /// Decide, but count nothing.
     pub dry_run: bool,
@@ -93,7 +93,7 @@ impl DailyLimits {
         seen.is_some_and(|seen| self.clock.now() < seen + REFUSAL_KEPT_MAX)
     }
 
-    /// Decides about a call.
+    /// Counts a call if today's limit allows it. A refused call may be repeated after midnight UTC.
     ///
     /// Errors: `NO_QUORUM` or `OVERLOADED` if the call cannot be counted.
     pub async fn count(&self, claim: &DailyClaim<'_>, class: Class, deadline: Instant) -> Result<Counted> {
@@ -102,6 +102,7 @@ impl DailyLimits {
         if self.is_used_up(claim) {
             return Ok(Counted { decision: Err(tomorrow), remaining: 0 });
         }
+
         let key = claim.row(wall_ms);
         let rank = Rank::new(class, random_u64());
         let (fits, used) = self.ask(claim, key.clone(), rank, deadline).await.map_err(|error| {
@@ -113,6 +114,7 @@ impl DailyLimits {
                 format!("the rule '{rule}' cannot count this call in {QUOTAS_TABLE} ({cause}): retry, or turn it off");
             Error::new(reason, text)
         })?;
+
         let remaining = claim.allowed.saturating_sub(u32::try_from(used.max(0)).unwrap_or(u32::MAX));
         if !fits && remaining == 0 {
             self.used_up.lock().insert((key, claim.allowed), self.clock.now());
@@ -124,6 +126,7 @@ impl DailyLimits {
     async fn ask(&self, claim: &DailyClaim<'_>, key: Bytes, rank: Rank, deadline: Instant) -> Result<(bool, i64)> {
         let not_ready = || Error::new(Reason::NotReady, "this node is starting or stopping");
         let rows = self.rows.get().and_then(Weak::upgrade).ok_or_else(not_ready)?;
+
         let delta = i64::from(claim.cost);
         let max = i64::from(claim.allowed);
         let request = if claim.dry_run {
@@ -137,6 +140,8 @@ impl DailyLimits {
                 operations: vec![Operation { key, action }],
             })
         };
+
+        // If the table of the counters was dropped, the cluster soon creates it again.
         let until = deadline.min(self.clock.now() + TABLE_WAIT_MAX);
         let may_wait = || !claim.observes && self.clock.now() + TABLE_PAUSE < until;
         let response = loop {
@@ -147,6 +152,7 @@ impl DailyLimits {
                 response => break response?,
             }
         };
+
         match response {
             Response::Values(values) => {
                 let used = number(values.into_iter().next().and_then(|answer| answer.body));

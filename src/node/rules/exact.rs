@@ -109,6 +109,7 @@ impl ExactLimits {
         if let Some(refusal) = self.recent_refusal(&claim) {
             return refusal;
         }
+
         // The task continues if the caller gives up. Otherwise callers with short deadlines would never find out that a
         // node is silent.
         let decided = spawn(self.clone().ask_counters(claim)).await;
@@ -135,6 +136,7 @@ impl ExactLimits {
                     all = all.and(counted);
                 }
                 Some(counted @ Counted { decision: Err(retry_after), remaining }) => {
+                    // The call will not run, so it must not use up the limit on the nodes that have admitted it.
                     for node in admitted {
                         self.ask(node, CountAsk::Release(claim)).await;
                     }
@@ -143,6 +145,7 @@ impl ExactLimits {
                     return counted;
                 }
             }
+
             if admitted.len() == COUNTERS {
                 break;
             }
@@ -158,6 +161,7 @@ impl ExactLimits {
         if self.skipped.lock().contains_key(&node) {
             return None;
         }
+
         let answer = self.send(node, question).await;
         if let Err(error) = &answer
             && self.skipped.lock().insert(node, Skipped::after(error)).is_none()

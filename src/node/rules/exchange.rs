@@ -59,12 +59,14 @@ async fn compare(rules: &Rules, demands: Vec<(Quota, Demand)>) {
     let member = &rules.member;
     let others: Vec<NodeId> = member.directory().nodes().map(|row| row.id).filter(|id| *id != member.id()).collect();
     let question = DemandAsk { node: member.id(), demands };
+
     // The answers show which nodes this one reaches, so it asks the silent ones too.
     let asked = others.iter().map(|node| async {
         let answer = member.peers().ask_often(*node, &question, ANSWER_MAX).await;
         (*node, answer)
     });
     let answers = join_all(asked).await;
+
     // A node of a release without rules responds, too: it does not know the question.
     let is_reached = |reason| !matches!(reason, Reason::NotReady | Reason::DeadlineExceeded);
     let is_reached = |answer: &trivet_base::types::Result<_>| {
@@ -72,6 +74,7 @@ async fn compare(rules: &Rules, demands: Vec<(Quota, Demand)>) {
     };
     let reached = answers.iter().filter(|(_, answer)| is_reached(answer)).count();
     rules.counters.quotas.set_isolated(2 * (reached + 1) <= others.len() + 1);
+
     let now = member.clock().now();
     for (node, answer) in answers {
         let Ok(counts) = answer else { continue };

@@ -30,7 +30,7 @@ pub struct ActiveRules {
 }
 
 impl ActiveRules {
-    /// Arranges these rules.
+    /// Indexes the active rules by the tables and actions that they name.
     pub fn new(all: Arc<RuleSet>, active: impl Iterator<Item = Arc<Active>>) -> ActiveRules {
         let mut active: Vec<Arc<Active>> = active.collect();
         let exceeded_quotas = active.iter().filter(|active| active.rule.exceeds_quota()).cloned().collect();
@@ -46,6 +46,7 @@ impl ActiveRules {
         }
         // A list may name an action twice.
         actions.values_mut().for_each(|rules| rules.dedup_by(|one, other| Arc::ptr_eq(one, other)));
+
         active.retain(|active| !active.rule.is_for_actions());
         let is_pattern = |name: &String| name.ends_with('*');
         let names = active.iter().flat_map(|active| &active.rule.matches.table).filter(|name| !is_pattern(name));
@@ -54,6 +55,7 @@ impl ActiveRules {
         let tables = names.map(|table| (table.clone(), of(table))).collect();
         let is_open = |named: &[String]| named.is_empty() || named.iter().any(is_pattern);
         let others = active.iter().filter(|active| is_open(&active.rule.matches.table)).cloned().collect();
+
         let has_exact_limits = active.iter().any(|active| active.counts_exactly());
         ActiveRules { all, exceeded_quotas, tables, others, actions, has_exact_limits }
     }
@@ -116,16 +118,21 @@ impl ActiveRules {
         let mut answer = Allowance { allowed: true, known: rules.is_some(), ..Allowance::default() };
         let mut concerned: Vec<_> = rules.into_iter().flatten().filter(|active| active.concerns(&call.facts)).collect();
         concerned.sort_by_cached_key(|active| !active.comes_first(call, &counters.daily));
+
         for active in concerned {
             let limit = active.limit();
+
+            // A call that costs more than the whole limit is refused. A dry run still finds out what remains.
             let never_fits = limit.is_some_and(|limit| call.cost > limit.calls);
             let asked = if never_fits { Call { cost: 1, dry_run: true, ..*call } } else { *call };
             let counted = active.count(&asked, counters).await?;
             let decision = if never_fits { Err(Duration::ZERO) } else { counted.decision };
+
             let is_refused = match call.dry_run {
                 true => !active.rule.observe && (active.rule.refuse || decision.is_err()),
                 false => active.judge(decision, &mut Verdict::default()).is_err(),
             };
+
             let remaining = limit.filter(|_| !active.rule.observe).map(|_| counted.remaining);
             let named = || Allowance { remaining, rule: Some(active.name.clone()), limit, ..answer.clone() };
             if is_refused {
@@ -135,6 +142,8 @@ impl ActiveRules {
                     ..named()
                 });
             }
+
+            // An allowed action reports the limit with the fewest calls left.
             if remaining.is_some_and(|remaining| answer.remaining.is_none_or(|least| remaining < least)) {
                 answer = named();
             }

@@ -112,6 +112,7 @@ impl Rules {
             trials: Mutex::default(),
             member,
         });
+
         for task in [rules.clone().follow().boxed(), exchange::run(rules.clone()).boxed()] {
             let member = rules.member.clone();
             spawn(async move { member.life().run_until_stopping(task).await });
@@ -178,6 +179,7 @@ impl Rules {
         if active.is_empty() {
             return Ok(Verdict::default());
         }
+
         let keys = request.map_or(Keys::None, Keys::Of);
         let parts: Vec<Call<'_>> =
             parts.iter().map(|facts| Call { keys, counted, ..self.call(facts, deadline) }).collect();
@@ -255,6 +257,8 @@ impl Rules {
         let directory = self.member.directory();
         self.counters.quotas.set_nodes(directory.nodes().count());
         let now_ms = self.member.clock().wall_ms();
+
+        // Unchanged rules keep their revision, so other changes of the catalog are not announced to clients.
         let known = self.known();
         let is_same = directory.rules().eq(known.rules.iter().map(|(name, rule)| (name.as_str(), rule)));
         let all = if is_same && known.revision > 0 {
@@ -263,12 +267,14 @@ impl Rules {
             let rules = directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
             Arc::new(RuleSet { revision: directory.revision().0, rules })
         };
+
         let observed = trials.rules().cloned();
         let in_force = all.rules.iter().filter(|(_, rule)| rule.is_on(now_ms) && rule.has_effect());
         let in_force = in_force.map(|(name, rule)| Arc::new(Active::new(name, rule)));
         self.active.store(Arc::new(ActiveRules::new(all.clone(), observed.chain(in_force))));
         self.activated_at.store(directory.revision().0, Ordering::Release);
         drop(trials);
+
         if all.revision != known.revision {
             self.announced.send_replace(all.revision);
         }

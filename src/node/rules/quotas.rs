@@ -26,11 +26,11 @@ const TOLERANCE: f64 = 1.05;
 /// A call that needs a place within a limit.
 #[derive(Clone, Copy, Debug)]
 pub struct Wanted {
-    /// The limit.
+    /// The limit that counts the call.
     pub quota: Quota,
     /// The longest time for which the call can be delayed. `None`: refuse the call instead.
     pub wait_max: Option<Duration>,
-    /// As how many calls this one counts; at least 1.
+    /// The number of calls that this one counts as; at least 1.
     pub cost: u32,
     /// Decide, but count nothing.
     pub dry_run: bool,
@@ -43,14 +43,14 @@ pub struct Quota {
     pub key: u64,
     /// Number of calls that all nodes together allow in a period.
     pub allowed: f64,
-    /// The period.
+    /// The length of the sliding window in which the calls are counted.
     pub period: Duration,
 }
 
 /// The calls of one node within the last period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Demand {
-    /// All calls.
+    /// The calls that were received, including the refused ones.
     pub wanted: f64,
     /// The calls that were executed.
     pub taken: f64,
@@ -100,17 +100,21 @@ impl Quotas {
     pub fn count(&self, wanted: &Wanted, now: Instant) -> Counted {
         let quota = wanted.quota;
         let nodes = self.nodes.load(Ordering::Relaxed) as f64;
+
         let mut state = self.state.lock();
         let State { usages, changed, isolated } = &mut *state;
         let new = || Ok::<_, Infallible>(Usage::new(quota, now));
         let Ok(Some(mut usage)) = usages.get_mut_or_insert_with(&quota.key, new) else { return Counted::FREE };
         usage.follow(quota, now);
         usage.wanted.add_many(if wanted.dry_run { 0 } else { wanted.cost });
+
+        // The nodes need to compare their counts only if one of them receives more than its equal part.
         let equal = quota.allowed / nodes;
         let exceeds = nodes > 1.0 && usage.demand(now).wanted > equal;
         if exceeds && changed.len() < COMPARED_MAX && changed.insert(quota.key) {
             self.changed.notify_one();
         }
+
         let own = if exceeds && *isolated { equal } else { usage.part(now) };
         let decision = usage.take(own, wanted, now);
         Counted { decision, remaining: (own - usage.taken.count(quota.period, now)).ceil() as u32 }
@@ -135,6 +139,7 @@ impl Quotas {
             let Ok(Some(mut usage)) = state.usages.get_mut_or_insert_with(&quota.key, new) else {
                 return Demand::default();
             };
+
             usage.follow(*quota, now);
             usage.others.retain(|(known, ..)| *known != node);
             usage.others.push((node, *demand, now));
@@ -176,6 +181,7 @@ impl Usage {
         if self.others.is_empty() {
             return allowed;
         }
+
         let fading = |received: Instant| {
             let age = now.saturating_duration_since(received).saturating_sub(FRESH);
             (1.0 - age.as_secs_f64() / self.quota.period.as_secs_f64()).max(0.0)
@@ -197,11 +203,13 @@ impl Usage {
             }
             return Err(self.taken.wait(own, period, now));
         };
+
         // A leaky bucket: calls are executed at equal intervals.
         let wait = self.due.saturating_duration_since(now);
         if wait > wait_max {
             return Err(wait - wait_max);
         }
+
         // At least one call per period, so that the interval stays finite.
         self.due = now + wait + period.div_f64(own.max(1.0));
         self.taken.add();

@@ -23,7 +23,7 @@ const PAUSE_FACTOR: u32 = 9;
 const PAUSE_MAX: Duration = Duration::from_millis(200);
 /// The next scan of a shard follows after one second for each this many bytes.
 const BYTES_PER_SECOND: u64 = 1 << 20;
-/// It follows at once if the shard's files have grown by one part in this many.
+/// The next scan follows at once if the shard's files have grown by one part in this many.
 const GROWTH_PART: u64 = 20;
 
 /// Asks a node for the bytes of the rows in the shards that it leads.
@@ -31,7 +31,7 @@ const GROWTH_PART: u64 = 20;
 pub struct RowBytesAsk {
     /// The tables that quotas count.
     pub tables: BTreeSet<TableId>,
-    /// Those that refuse writes. Their deletions should count soon.
+    /// The tables that refuse writes because of a quota. Their deletions should count soon.
     pub full: BTreeSet<TableId>,
 }
 

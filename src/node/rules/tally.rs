@@ -25,11 +25,12 @@ pub struct Claim {
     pub call: u64,
     /// Number of calls that are allowed in a period.
     pub allowed: u32,
-    /// The period.
+    /// The length of the sliding window in which the calls are counted.
     pub period: Duration,
-    /// If calls are executed at equal intervals: the longest time for which this one can be delayed.
+    /// The longest delay that the call accepts. The limit then spaces the calls evenly. With `None`, it refuses the
+    /// calls that exceed it.
     pub wait_max: Option<Duration>,
-    /// As how many calls this one counts: at least 1, and at most `allowed`.
+    /// The number of calls that this one counts as: at least 1, and at most `allowed`.
     pub cost: u32,
     /// Decide, but count nothing.
     pub dry_run: bool,
@@ -51,7 +52,7 @@ impl Counted {
     /// No limit counts the call.
     pub const FREE: Counted = Counted { decision: Ok(Duration::ZERO), remaining: u32::MAX };
 
-    /// The result for a call that needs both places.
+    /// The result for a call that both counts must admit.
     pub fn and(self, other: Counted) -> Counted {
         let decision = match (self.decision, other.decision) {
             (Ok(one), Ok(other)) => Ok(one.max(other)),
@@ -88,10 +89,12 @@ impl Tally {
         let mut limits = self.0.lock();
         let none = Calls::new();
         let calls = limits.get(&claim.key).unwrap_or(&none);
+
         let allowed = claim.allowed.clamp(1, EXACT_CALLS_MAX);
         let cost = claim.cost.clamp(1, allowed);
         let is_recent = |(_, at): &&(u64, Instant)| *at + claim.period > now;
         let remaining = allowed.saturating_sub(calls.iter().filter(is_recent).count() as u32);
+
         // The call is due when the window has space for it, or one interval after the last call.
         let (back, distance) = match claim.wait_max {
             None => ((allowed - cost + 1) as usize, claim.period),
@@ -99,6 +102,7 @@ impl Tally {
         };
         let earlier = calls.len().checked_sub(back).map(|at| calls[at].1);
         let wait = earlier.map_or(Duration::ZERO, |earlier| (earlier + distance).saturating_duration_since(now));
+
         let wait_max = claim.wait_max.unwrap_or_default();
         if wait > wait_max {
             return Counted { decision: Err(wait - wait_max), remaining };
@@ -106,6 +110,7 @@ impl Tally {
         if claim.dry_run {
             return Counted { decision: Ok(wait), remaining };
         }
+
         let recent = calls.iter().skip(calls.len().saturating_sub((EXACT_CALLS_MAX - cost) as usize));
         let new = std::iter::repeat_n((claim.call, now + wait), cost as usize);
         let calls: Calls = recent.filter(is_recent).copied().chain(new).collect();

@@ -24,6 +24,7 @@ pub fn parse(text: &str, now_ms: u64) -> Result<BTreeMap<String, Rule>> {
         let text = format!("the rules have {} bytes; at most {TEXT_BYTES_MAX} are allowed", text.len());
         return Err(Error::invalid(text));
     }
+
     let text = text.trim_start_matches('\u{feff}');
     let read = |(name, value): (String, Value)| {
         let rule = Rule::from_written(&name, value, is_json(text), &|text| until(text, now_ms))?;
@@ -43,6 +44,7 @@ fn tables(text: &str) -> Result<BTreeMap<String, Value>> {
         let at = |error: &toml::de::Error| error.span().map_or(text.len(), |span| span.start);
         return toml::from_str(text).map_err(|error| syntax_error(text, at(&error), error.message()));
     }
+
     serde_json::from_str(text).map_err(|error| {
         let line_start: usize = text.split_inclusive('\n').take(error.line().saturating_sub(1)).map(str::len).sum();
         let why = error.to_string();
@@ -57,6 +59,7 @@ fn syntax_error(text: &str, at: usize, why: &str) -> Error {
     let line = before.matches('\n').count() + 1;
     let head = before.rsplit('\n').next().unwrap_or_default();
     let column = head.chars().count() + 1;
+
     let head = head.chars().skip((column - 1).saturating_sub(EXCERPT_CHARS));
     let excerpt: String = head.chain(after.lines().next().unwrap_or_default().chars().take(EXCERPT_CHARS)).collect();
     let near = if excerpt.trim().is_empty() { String::new() } else { format!(", near `{}`", excerpt.trim()) };

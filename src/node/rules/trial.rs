@@ -66,10 +66,13 @@ impl Rules {
             }
             trials.0.insert(trial.number, active.clone());
         }
+
+        // The guard also ends the trial if this request is cancelled.
         let ending = Ending(self, trial.number);
         self.refresh();
         sleep(TRIAL_TIME).await;
         drop(ending);
+
         let forecast = |(name, active): (&String, &Arc<Active>)| {
             let (calls, refused) = active.counts();
             RuleForecast { name: name.clone(), calls, refused }

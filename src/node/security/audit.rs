@@ -60,6 +60,7 @@ impl Audit {
             let _ = self.records.send((format!("{record}\n"), Some(done))).await;
             written.await.unwrap_or_else(|_| Err("the node is stopping".into()))
         });
+
         let hangs = || {
             *self.failure.lock() = Some("a write to the audit log hangs".into());
             Err("the write hangs".into())
@@ -98,12 +99,15 @@ async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<Record>, failu
     let file = path.clone();
     // A failure shows when the first batch is written.
     let _ = spawn_blocking(move || cut_partial_line(&file)).await;
+
     let mut batch = Vec::new();
     while waiting.recv_many(&mut batch, WAITING_MAX).await > 0 {
         let file = path.clone();
         let lines = batch.iter().map(|(line, _)| line.as_str()).collect::<String>();
         let written = spawn_blocking(move || append(&file, &lines, FILE_BYTES_MAX)).await;
         let written = written.unwrap_or_else(|error| Err(io::Error::other(error))).map_err(|error| error.to_string());
+
+        // Only the first of a series of failures is logged.
         let why =
             written.as_ref().err().map(|why| format!("the audit log {} cannot be written: {why}", path.display()));
         let known = std::mem::replace(&mut *failure.lock(), why.clone());
@@ -113,6 +117,7 @@ async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<Record>, failu
                 tracing::error!("{why}");
             }
         }
+
         for done in batch.drain(..).filter_map(|(_, done)| done) {
             let _ = done.send(written.clone());
         }
@@ -125,6 +130,8 @@ fn cut_partial_line(path: &Path) -> io::Result<bool> {
     if !fs::symlink_metadata(path).is_ok_and(|file| file.is_file()) {
         return Ok(false);
     }
+
+    // Search backwards for the end of the last complete line.
     let file = fs::File::open(path)?;
     let length = file.metadata()?.len();
     let mut end = length;
@@ -139,6 +146,7 @@ fn cut_partial_line(path: &Path) -> io::Result<bool> {
         }
         end = start;
     }
+
     Ok(end < length && OpenOptions::new().write(true).open(path).and_then(|file| file.set_len(end)).is_err())
 }
 
@@ -147,6 +155,7 @@ fn append(path: &Path, lines: &str, bytes_max: u64) -> io::Result<()> {
     if cut_partial_line(path).unwrap_or(false) {
         OpenOptions::new().append(true).open(path)?.write_all(b"\n")?;
     }
+
     if fs::symlink_metadata(path).is_ok_and(|file| file.is_file() && file.len() >= bytes_max) {
         let old = |number: u32| PathBuf::from(format!("{}.{number}", path.display()));
         for number in (1..OLD_FILES_MAX).rev().filter(|&number| old(number).exists()) {
@@ -154,6 +163,7 @@ fn append(path: &Path, lines: &str, bytes_max: u64) -> io::Result<()> {
         }
         fs::rename(path, old(1))?;
     }
+
     let mut file = OpenOptions::new().create(true).append(true).mode(0o600).open(path)?;
     let before = file.metadata()?;
     // Half a line would also spoil the next record.

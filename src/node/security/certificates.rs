@@ -153,6 +153,7 @@ impl Certificates {
             }
             Ok(())
         });
+
         let rejected = renewed.err().map(|error| {
             let read = minute(old.read_ms);
             let until = minute(old.expires_ms);
@@ -162,6 +163,7 @@ impl Certificates {
         if let Some(why) = rejected.filter(|why| Some(why) != known.as_ref()) {
             tracing::warn!("{why}");
         }
+
         ::metrics::gauge!(CERTIFICATE_EXPIRY).set(Duration::from_millis(self.expires_ms()));
     }
 }
@@ -179,6 +181,7 @@ impl Loaded {
         let pem = &files.pem;
         let server_name = dns_name(name)?;
         let (own, intermediates) = pem.chain().split_first().expect("a directory has a certificate");
+
         let verify = |roots: Arc<RootCertStore>| {
             WebPkiServerVerifier::builder_with_provider(roots, pem::provider())
                 .build()
@@ -186,10 +189,12 @@ impl Loaded {
                 .verify_server_cert(own, intermediates, &server_name, &[], unix_time(now_ms))
         };
         verify(pem.roots.clone()).map_err(|error| refused(pem::flaw(&error)))?;
+
         let acceptors = Acceptors::new(pem, files.console.clone(), name);
         if acceptors.identify(pem.chain(), now_ms).map_err(refused)? != Credential::Node {
             return Err(refused(format!("must list the DNS name {name} itself, not a wildcard")));
         }
+
         // rustls ignores the dates of an authority, but OpenSSL checks those of the one that has signed.
         let signers = pem.authorities.iter().filter(|authority| {
             let mut alone = RootCertStore::empty();
@@ -197,6 +202,7 @@ impl Loaded {
         });
         let authority_ms = signers.map(expiry_ms).max().unwrap_or(u64::MAX);
         let chain_ms = pem.chain().iter().map(expiry_ms).min().unwrap_or_default();
+
         let expires_ms = chain_ms.min(authority_ms);
         let authority_expires_first = authority_ms <= chain_ms;
         let console_expires_ms = files.console.as_ref().and_then(|console| console.cert.iter().map(expiry_ms).min());

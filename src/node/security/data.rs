@@ -63,6 +63,7 @@ fn require_catalog(caller: &Principal<'_>, directory: &Directory, request: &Requ
         }
         Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => false,
     };
+
     if reads_only_rules && !caller.meets(monitor) {
         return require_keys(caller, directory, SYSTEM_TABLE, request);
     }
@@ -74,13 +75,16 @@ fn require_keys(caller: &Principal<'_>, directory: &Directory, table: &str, requ
     let entry = directory.table_by_name(table).map(|entry| &**entry);
     let granted = entry.map_or(table, |_| directory.granted_name(table));
     let key = |right, key: &[u8]| caller.require(Need::Table(right, granted, Keys::Under(key)));
+
     if let Request::Write(write) = request {
         write.operations.iter().try_for_each(|operation| require_operation(caller, granted, operation))?;
         return write.conditions.iter().try_for_each(|condition| key(Right::Read, &condition.key));
     }
+
     if caller.meets(Need::Table(Right::Read, granted, Keys::ALL)) {
         return Ok(());
     }
+
     // Grants apply to the keys as a view stores them.
     let stored = entry.filter(|entry| entry.descriptor.view.is_some()).map(|_| of_view(request.clone()));
     match stored.as_ref().unwrap_or(request) {
@@ -111,6 +115,7 @@ fn require_bounds(caller: &Principal<'_>, table: &str, entry: Option<&TableEntry
         _ => Keys::ALL,
     };
     caller.require(Need::Table(Right::Read, table, keys))?;
+
     let unknown =
         || Error::new(Reason::UnknownTable, format!("there is no table '{table}'; `trivet table list` shows them"));
     // A filtered scan visits the keys of others too, and its cursors would reveal them.

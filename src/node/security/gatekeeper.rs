@@ -30,11 +30,11 @@ const ENFORCED_AT: &str = "enforced_at";
 /// The settings of a node that runs with TLS.
 #[derive(Clone, Debug)]
 pub struct SecurityOptions {
-    /// The node's certificate.
+    /// The certificate of the node, and the authorities that it trusts.
     pub certificates: Arc<Certificates>,
     /// Whether the node admits callers without TLS and without an identity, until the cluster enforces authentication.
     pub accepts_plaintext: bool,
-    /// The audit log.
+    /// The file to which the node appends the records of its audit log.
     pub audit_file: PathBuf,
 }
 
@@ -63,6 +63,7 @@ impl Gatekeeper {
             let text = "the cluster of this node enforces authentication: start the node with --tls DIR";
             return enforced_at.map_or(Ok(None), |_| Err(Error::invalid(text)));
         };
+
         let keeper = Arc::new(Gatekeeper {
             member: member.clone(),
             audit: Audit::start(options.audit_file.clone()),
@@ -74,6 +75,7 @@ impl Gatekeeper {
             has_tried: AtomicBool::new(false),
         });
         keeper.certificates().outgoing().fall_back(keeper.admits_plaintext());
+
         let running = keeper.clone();
         spawn(async move {
             running
@@ -87,7 +89,7 @@ impl Gatekeeper {
         Ok(Some(keeper))
     }
 
-    /// The node's certificate.
+    /// The certificate of the node, and the authorities that it trusts.
     pub fn certificates(&self) -> &Arc<Certificates> {
         &self.options.certificates
     }
@@ -151,6 +153,7 @@ impl Gatekeeper {
             }
             Some(())
         });
+
         let text =
             "this node cannot confirm the caller, because the catalog's leader does not respond: use another node";
         asked.await.flatten().ok_or_else(|| Error::new(Reason::NotReady, text))
@@ -177,6 +180,7 @@ impl Gatekeeper {
         let mut stored = self.enforced_at.is_some();
         loop {
             self.certificates().outgoing().fall_back(self.admits_plaintext());
+
             let directory = self.member.directory();
             let enforced = self.setting(&directory) == Some(true);
             if enforced != stored {
@@ -188,6 +192,7 @@ impl Gatekeeper {
                     failed => tracing::error!(?failed, "cannot store whether authentication is enforced"),
                 }
             }
+
             // The member owns the sender, so this cannot fail.
             let _ = changes.changed().await;
         }

@@ -49,7 +49,7 @@ pub fn is_handshake(head: &[u8]) -> bool {
 /// The other end of a connection.
 #[derive(Debug)]
 pub struct Peer {
-    /// The IP address.
+    /// The address of the caller. An IPv4 address is never mapped into IPv6.
     pub address: IpAddr,
     /// Whether the connection uses TLS.
     pub tls: bool,
@@ -93,6 +93,7 @@ impl Acceptors {
     pub(super) fn new(pem: &Pem, console: Option<Arc<CertifiedKey>>, node_name: &str) -> Acceptors {
         let verifier = WebPkiClientVerifier::builder_with_provider(pem.roots.clone(), pem::provider());
         let verifier = verifier.build().expect("there is an authority");
+
         let acceptor = |clients: Arc<dyn ClientCertVerifier>, protocol: &[u8], console| {
             let own = ByName { node: pem.own.clone().expect("a node has a certificate"), console };
             let mut config = ServerConfig::builder_with_provider(pem::provider())
@@ -106,6 +107,7 @@ impl Acceptors {
             config.send_tls13_tickets = 0;
             TlsAcceptor::from(Arc::new(config))
         };
+
         Acceptors {
             grpc: acceptor(Arc::new(KeyOnly(verifier.clone())), b"h2", None),
             http: acceptor(WebPkiClientVerifier::no_client_auth(), b"http/1.1", console),
@@ -118,6 +120,7 @@ impl Acceptors {
     pub(super) async fn accept(&self, port: Port, stream: TcpStream, now_ms: u64) -> io::Result<(MaybeTls, Peer)> {
         let address = stream.peer_addr()?.ip().to_canonical();
         let stream = if port == Port::Grpc { &self.grpc } else { &self.http }.accept(stream).await?;
+
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let credential = self
             .identify(chain, now_ms)
@@ -134,6 +137,7 @@ impl Acceptors {
     pub(super) fn identify(&self, chain: &[CertificateDer<'_>], now_ms: u64) -> Result<Credential, String> {
         let Some((own, intermediates)) = chain.split_first() else { return Ok(Credential::Anonymous) };
         self.verifier.verify_client_cert(own, intermediates, unix_time(now_ms)).map_err(|error| pem::flaw(&error))?;
+
         let (_, parsed) = parse_x509_certificate(own).map_err(|error| format!("cannot be read ({error})"))?;
         let is_node = |name: &GeneralName<'_>| matches!(name, GeneralName::DNSName(name) if name.eq_ignore_ascii_case(&self.node_name));
         if parsed
@@ -144,6 +148,7 @@ impl Acceptors {
         {
             return Ok(Credential::Node);
         }
+
         match parsed.subject().iter_common_name().map(|name| name.as_str()).collect::<Vec<_>>()[..] {
             [Ok(name)] if check_name(name).is_ok() => Ok(Credential::Certificate(name.to_owned())),
             _ => Err(format!("has neither the DNS name {} nor a user's name as its common name", self.node_name)),
@@ -155,6 +160,8 @@ impl Acceptors {
         if now_ms <= verified.expires_ms && Arc::ptr_eq(&verified.roots.load(), &self.roots) {
             return false;
         }
+
+        // The chain has expired or the authorities have changed, so it is verified again.
         let is_valid = self.identify(&verified.chain, now_ms).is_ok();
         if is_valid {
             verified.roots.store(self.roots.clone());

@@ -70,8 +70,10 @@ impl Passwords {
         from: IpAddr,
         now: Instant,
     ) -> Result<String> {
+        // The login counts as failed while it runs, so that concurrent guesses cannot exceed the limit.
         let user = self.names.hash_one(user);
         self.count_guess(user, from, now)?;
+
         let compare = move || {
             let Some(hash) = stored.as_deref().and_then(|hash| PasswordHash::new(hash).ok()) else {
                 std::hint::black_box(salted(&password).is_ok());
@@ -81,6 +83,8 @@ impl Passwords {
         };
         let wrong = || Error::new(Reason::Unauthenticated, "the name or the password is wrong");
         let compared = self.in_turn(compare).await;
+
+        // Only a wrong password stays counted.
         if let Some(mut guesses) = self.guesses.lock().get_mut(&from).filter(|_| compared != Ok(None))
             && let Some(at) = guesses.1.iter().position(|known| *known == user)
         {
@@ -97,6 +101,7 @@ impl Passwords {
             let text = "too many logins from this address have failed or still run: try again in a minute";
             return Err(Error::new(Reason::RateLimited, text).with_retry_after(since + GUESS_PERIOD - now));
         }
+
         users.push(user);
         guesses.insert(from, (since, users));
         Ok(())
@@ -105,6 +110,7 @@ impl Passwords {
     async fn in_turn<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T> {
         let busy = |_| Error::new(Reason::Overloaded, "too many logins wait on this node: try again in a moment");
         let _waiting = self.waiting.try_acquire().map_err(busy)?;
+
         // The thread holds the lock, because it continues when the caller gives up.
         let turn = self.hashing.clone().lock_owned().await;
         let hashed = spawn_blocking(move || {

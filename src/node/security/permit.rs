@@ -63,12 +63,14 @@ impl Permit {
         if has_roles {
             self.keeper.catch_up_once().await;
         }
+
         if self.inspect(|_| ()).is_none() {
             if has_roles {
                 Box::pin(self.keeper.catch_up()).await?;
             }
             self.check(|_| Ok(()))?;
         }
+
         self.count();
         Ok(())
     }
@@ -82,6 +84,7 @@ impl Permit {
             self.count();
             return Ok(());
         }
+
         self.check(|caller| {
             Err(Error::new(
                 Reason::PermissionDenied,
@@ -122,6 +125,7 @@ impl Permit {
         let directory = self.keeper.member.directory();
         let allowed = self.principal(&directory).and_then(|caller| data::require(&caller, &directory, table, request));
         allowed.inspect_err(|error| self.deny(error, Value::Null))?;
+
         match request {
             Request::Write(write) if directory.policy().audits(table) => {
                 let keys: Vec<Value> = write.operations.iter().map(|operation| shown(&operation.key)).collect();
@@ -224,6 +228,7 @@ impl Permit {
         if self.is_anonymous() && self.keeper.enforces() {
             return Err(MissingCredential::Identity.error());
         }
+
         directory.policy().identify(credential, self.keeper.member.clock().wall_ms())
     }
 
@@ -234,6 +239,7 @@ impl Permit {
             Ok(Credential::Certificate(name)) => format!("certificate:{name}"),
             Ok(Credential::Token { name, .. }) => format!("token:{name}"),
         };
+
         let member = &self.keeper.member;
         let time = chrono::DateTime::from_timestamp_millis(member.clock().wall_ms() as i64).unwrap_or_default();
         let mut entry = json!({
@@ -244,6 +250,7 @@ impl Permit {
             "address": self.peer.address,
             "method": self.method,
         });
+
         if let (Value::Object(entry), Value::Object(details)) = (&mut entry, details) {
             entry.extend(details);
         }
