@@ -40,7 +40,7 @@ use crate::views::{
 /// Tells the leader of a shard to mark a log position, so that every replica can compute its checksum at this position.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub struct NoteChecksumAsk {
-    /// The shard.
+    /// A shard that the receiver leads.
     pub shard: ShardId,
     /// The name of the marked position.
     #[serde(rename = "argument")]
@@ -55,7 +55,7 @@ impl Question for NoteChecksumAsk {
 /// Asks a node for the checksum of its replica of a shard, at a log position that [`NoteChecksumAsk`] has marked.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub struct ChecksumAsk {
-    /// The shard.
+    /// A shard of which the receiver has a replica.
     pub shard: ShardId,
     /// The name of the marked position.
     #[serde(rename = "argument")]
@@ -72,7 +72,7 @@ impl Question for ChecksumAsk {
 pub struct ChecksumAnswer {
     /// The log index of the marked position.
     pub index: u64,
-    /// The checksum.
+    /// Equal on all replicas that have the same rows at this position.
     pub checksum: u32,
     /// Number of versions included.
     pub versions: u64,
@@ -118,7 +118,9 @@ impl Answers for Node {
             let member = self.member();
             let host = self.host();
             let views = self.views();
+
             match kind {
+                // Membership and monitoring.
                 Introduction::KIND => reply::<Introduction>(Ok(self.meet(decode(&body).ok()))),
                 StartAsk::KIND => reply::<StartAsk>(self.admit(&decode(&body)?)),
                 ReportAsk::KIND => reply::<ReportAsk>(Ok(self.report())),
@@ -134,6 +136,8 @@ impl Answers for Node {
                 LevelAsk::KIND => reply::<LevelAsk>(level::answer(member, decode(&body)?)),
                 CallersAsk::KIND => reply::<CallersAsk>(Ok(self.gatekeeper().map(|keeper| keeper.callers()))),
                 RevisionAsk::KIND => reply::<RevisionAsk>(member.confirmed_revision(deadline).await),
+
+                // Checks of the data.
                 NoteChecksumAsk::KIND => {
                     let NoteChecksumAsk { shard, name } = decode(&body)?;
                     reply::<NoteChecksumAsk>(member.hosted(shard)?.note_checksum(name, deadline).await)
@@ -149,6 +153,8 @@ impl Answers for Node {
                 DiffersAsk::KIND => reply::<DiffersAsk>(self.checks().note_difference(decode(&body)?)),
                 AgreedAsk::KIND => reply::<AgreedAsk>(self.checks().answer_agreed(decode(&body)?)),
                 DamageAsk::KIND => reply::<DamageAsk>(Ok(member.damage_report())),
+
+                // Changes of shards, replicas and leaderships.
                 MiddleAsk::KIND => {
                     let MiddleAsk(question) = decode(&body)?;
                     let middle = member.hosted(question.shard)?.middle().await?;
@@ -174,11 +180,15 @@ impl Answers for Node {
                 NeededAsk::KIND => reply::<NeededAsk>(Ok(self.handover().needed(decode(&body)?))),
                 StoppingAsk::KIND => reply::<StoppingAsk>(Ok(self.handover().note_leaving(decode(&body)?))),
                 FreeSpaceAsk::KIND => reply::<FreeSpaceAsk>(Ok(self.fitness().space().answer(decode(&body)?))),
+
+                // Rules.
                 HealthAsk::KIND => reply::<HealthAsk>(Ok(self.monitor().health(&decode(&body)?))),
                 DemandAsk::KIND => reply::<DemandAsk>(Ok(self.rules().answer_demand(&decode(&body)?))),
                 CountAsk::KIND => reply::<CountAsk>(Ok(self.rules().answer_count(decode(&body)?))),
                 RowBytesAsk::KIND => reply::<RowBytesAsk>(Ok(self.rules().answer_row_bytes(decode(&body)?))),
                 TrialAsk::KIND => reply::<TrialAsk>(self.rules().observe(&decode(&body)?).await),
+
+                // View maintenance.
                 VIEW_COMMAND => Ok(encode(&views.shards.apply(body, deadline).await?)),
                 WatermarksAsk::KIND => {
                     reply::<WatermarksAsk>(views.shards.watermarks_here(decode(&body)?, deadline).await)
@@ -200,6 +210,8 @@ impl Answers for Node {
                 DocumentsAsk::KIND => {
                     reply::<DocumentsAsk>(decode::<DocumentsAsk>(&body)?.answer(member, deadline).await)
                 }
+
+                // Reads.
                 CutAtAsk::KIND => reply::<CutAtAsk>(decode::<CutAtAsk>(&body)?.answer(member, deadline).await),
                 FetchAsk::KIND => reply::<FetchAsk>(decode::<FetchAsk>(&body)?.answer(member, deadline).await),
                 MirrorCutAsk::KIND => {
@@ -209,11 +221,14 @@ impl Answers for Node {
                 NewestOfOneAsk::KIND => reply::<NewestOfOneAsk>(answer_one(member, decode(&body)?, deadline).await),
                 QuietSpansAsk::KIND => reply::<QuietSpansAsk>(member.quiet_spans(&decode(&body)?).await),
                 FeedTimesAsk::KIND => reply::<FeedTimesAsk>(Ok(member.feed_ages(decode(&body)?))),
+
+                // Transactions.
                 HostsKeyAsk::KIND => reply::<HostsKeyAsk>(self.router().transactions().hosts_key(decode(&body)?)),
                 CommitRecordAsk::KIND => {
                     reply::<CommitRecordAsk>(Ok(self.router().transactions().commit_record(decode(&body)?)))
                 }
                 PartnersAsk::KIND => reply::<PartnersAsk>(Ok(self.exchange_partners(decode(&body)?))),
+
                 RemovableAsk::KIND => reply::<RemovableAsk>(host.removable(decode(&body)?)),
                 JoinAsk::KIND if member.identity().is_none() => {
                     reply::<JoinAsk>(Ok(JoinAnswer::Empty { node: self.id() }))
@@ -267,6 +282,7 @@ impl Node {
                 "this node is not a member of a cluster yet; try again in a moment",
             ));
         }
+
         let _one_at_a_time = self.admitting.lock();
         if lineage::admit(&**self.member().engine(), question)? {
             self.handover().note_start(question.node());

@@ -99,9 +99,11 @@ async fn run(node: Newcomer) {
                 return member.life().fail(error);
             }
         }
+
         // Start the reconciler only when all stored replicas run. Before it creates a replica, it checks that no
         // running replica on this node has an overlapping range.
         replicas::keep_reconciling(host);
+
         let mut log_at = member.clock().now() + WAITING_LOGGED_AFTER;
         while member.identity().is_none() {
             if let Some(missing) = reach.missing().filter(|_| member.clock().now() >= log_at) {
@@ -114,6 +116,7 @@ async fn run(node: Newcomer) {
                 Err(error) => return member.life().fail(error),
             }
         }
+
         reach.set_missing(None);
         found_system(member).await;
         membership::keep_looking_for_others(member, reach);
@@ -132,6 +135,8 @@ async fn become_member(node: &Newcomer) -> Result<Round> {
             return Ok(Round::Done);
         }
     }
+
+    // No member has admitted this node. Only the lowest id may create a cluster, and only with a majority.
     if let Bootstrap::Found { peers } = &node.member.options().bootstrap {
         let newcomers = around.given.iter().filter(|(_, who)| matches!(who, Who::Newcomer));
         let newcomers: BTreeSet<Option<NodeId>> = newcomers.map(|(given, _)| given.node).collect();
@@ -141,6 +146,7 @@ async fn become_member(node: &Newcomer) -> Result<Round> {
             return Ok(Round::Done);
         }
     }
+
     node.reach.set_missing(Some(awaited(node.member.id(), &node.member.options().bootstrap, &around)));
     Ok(Round::Again)
 }
@@ -154,17 +160,20 @@ fn awaited(me: NodeId, bootstrap: &Bootstrap, around: &Around) -> String {
             given.address
         );
     }
+
     let peers = match bootstrap {
         Bootstrap::Found { peers } => peers,
         Bootstrap::Join { addresses } => {
             return format!("no member answers at {}: start the cluster, or correct --join", in_words(addresses));
         }
     };
+
     let answers = |node: NodeId| {
         node == me || around.given.iter().any(|(given, who)| given.node == Some(node) && matches!(who, Who::Newcomer))
     };
     let silent = peers.iter().filter(|(node, _)| !answers(**node));
     let silent: Vec<String> = silent.map(|(node, address)| format!("node {} at {address}", node.0)).collect();
+
     let (lowest, address) = peers.first_key_value().map_or((me, ""), |(node, address)| (*node, address.as_str()));
     if !answers(lowest) {
         format!(
@@ -185,6 +194,7 @@ async fn try_join(node: &Newcomer, address: &str) -> Result<Round> {
     let row = NodeRow { standing: node.join_as, ..member.row() };
     let question = ask::encode(&JoinAsk { cluster: None, row, passed_on: false, level: Level::NEWEST });
     let answered = member.peers().ask_at(address, To::Member, JoinAsk::KIND, question, JOIN_TIMEOUT).await;
+
     match answered.and_then(|body| ask::decode::<JoinAnswer>(&body)) {
         Err(error) if is_final(&error) => Err(error),
         Err(error) => {
@@ -195,6 +205,7 @@ async fn try_join(node: &Newcomer, address: &str) -> Result<Round> {
         Ok(JoinAnswer::Member { cluster, system, nodes, level }) => {
             let mine = system.replica_on(member.id()).filter(|replica| replica.incarnation == member.incarnation());
             let Some(mine) = mine else { return Ok(Round::Again) };
+
             for row in &nodes {
                 member.peers().set_address(row.id, &row.address);
             }
@@ -223,6 +234,7 @@ async fn found(node: &Newcomer) -> Result<()> {
         generation: 0,
         tombstone: false,
     };
+
     tracing::info!(%cluster, node = %node.member.id(), "bootstrapping a cluster");
     join(node, cluster, &record, Level::NEWEST).await
 }
@@ -243,6 +255,7 @@ async fn found_system(member: &Member) {
 async fn join(node: &Newcomer, cluster: ClusterId, record: &Record, level: Level) -> Result<()> {
     let member = &node.member;
     member.engine().raise_level(level)?;
+
     // The identity and the record go into one batch: a data directory with an identity also has its replica of shard 0,
     // and one without an identity has neither.
     let identity = Identity { cluster, node: member.id(), incarnation: member.incarnation() };
@@ -251,6 +264,7 @@ async fn join(node: &Newcomer, cluster: ClusterId, record: &Record, level: Level
     record.put(&mut batch);
     member.engine().write(batch)?;
     member.engine().sync()?;
+
     // The clock must be right before the first write. Call `settle` before `adopt`: after `adopt`, this node's requests
     // name the cluster, and the nodes that are not members yet would refuse them.
     node.clocks.settle().await;

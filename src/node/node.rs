@@ -95,6 +95,7 @@ impl Node {
         let routing = Arc::new(Routing::new(member.clone()));
         let freshness = Arc::new(Freshness::new(member.clone()));
         let router = Router::new(member.clone(), routing.clone(), freshness.clone(), fitness.clone(), options.limits);
+
         let swept = member.clone();
         let transactions = router.transactions().clone();
         spawn(async move {
@@ -104,12 +105,14 @@ impl Node {
                 () = transactions.sweep() => {}
             }
         });
+
         let views = Views::start(&member, &fitness, &routing, options.scrub);
         let canaries = Arc::new(Canaries::new(member.clone(), routing.clone(), fitness.clone()));
         let checks = Checks::new(member.clone(), fitness.clone(), handover.clone());
 
         let rules = Rules::start(member.clone());
         formation::start(&member, &clocks, &reach, &host, join_as);
+
         let node = Arc::new(Node {
             tuning: Tuning::new(&options),
             options,
@@ -133,6 +136,8 @@ impl Node {
             control: RwLock::default(),
             admitting: Mutex::default(),
         });
+
+        // The parts refer to the node only weakly, because it owns them.
         let own: Arc<dyn Answers> = node.clone();
         node.member.peers().set_own_answers(Arc::downgrade(&own));
         let rows: Arc<dyn Rows> = node.clone();
@@ -161,12 +166,12 @@ impl Node {
         self.gatekeeper.as_ref()
     }
 
-    /// This node's id.
+    /// The id that the operator has given this node.
     pub fn id(&self) -> NodeId {
         self.member.id()
     }
 
-    /// The node's clocks.
+    /// The source of this node's monotonic time, wall time and timestamps.
     pub fn clock(&self) -> &Clock {
         self.member.clock()
     }
@@ -216,7 +221,7 @@ impl Node {
         &self.router
     }
 
-    /// How fresh the views are.
+    /// The component that decides whether a view is fresh enough for a read.
     pub fn freshness(&self) -> &Freshness {
         &self.freshness
     }
@@ -291,6 +296,7 @@ impl Node {
     /// Stops the replicas and releases all resources. The data stays. Call [`Handover::hand_over`] first.
     pub async fn stop(&self) {
         self.member.life().stop();
+
         // Each replica finishes what it is applying. The replicas stop concurrently, so the node waits only for the
         // slowest.
         let replicas = self.replicas().all();
@@ -298,6 +304,7 @@ impl Node {
         for shard in replicas {
             self.replicas().remove(shard.id());
         }
+
         *self.control.write() = None;
         self.routing.close();
         self.member.peers().close();
@@ -324,6 +331,7 @@ async fn renew_cuts(member: Arc<Member>, node: Weak<Node>) {
             }
         }
     };
+
     tokio::select! {
         biased;
         () = member.life().stopped() => {}

@@ -29,8 +29,8 @@ const UNKNOWN_REPLICA_HELD: Duration = Duration::from_millis(500);
 const FLUSH_ANSWERS_MAX: usize = 1_024;
 /// Maximum number of flushes (batches of responses) that wait until HTTP/2 can send them.
 const FLUSHES_IN_FLIGHT_MAX: usize = 2;
-/// Maximum number of frames of one link that are processed at the same time. At this limit the link is not read any
-/// further, and the sender's queue fills up.
+/// Maximum number of frames of one connection that are processed at the same time. At this limit the connection is not
+/// read any further, and the sender's queue fills up.
 const FRAMES_IN_HAND_MAX: usize = 16_384;
 
 /// The gRPC service that other nodes call.
@@ -51,6 +51,7 @@ impl PeerService {
         let identity = self.node.member().identity().ok_or_else(|| {
             Error::new(Reason::NotReady, "this node is not a member of a cluster yet; try again in a moment")
         })?;
+
         if cluster != identity.cluster.0 {
             ::metrics::counter!(metrics::FRAMES_REFUSED).increment(1);
             return Err(Error::new(
@@ -61,6 +62,7 @@ impl PeerService {
                 ),
             ));
         }
+
         if let Some(to) = to.filter(|&to| to != identity.node) {
             ::metrics::counter!(metrics::FRAMES_REFUSED).increment(1);
             return Err(Error::new(
@@ -83,6 +85,7 @@ impl Peer for PeerService {
             .await?
             .ok_or_else(|| Status::invalid_argument("the link was closed before its first batch"))?;
         self.check(hello.cluster, Some(NodeId(hello.to_node))).map_err(|error| wire::to_status(&error))?;
+
         let (flushes, outgoing) = mpsc::channel(FLUSHES_IN_FLIGHT_MAX);
         let service = self.clone();
         spawn(async move { service.answer_frames(hello, incoming, flushes).await });
@@ -93,10 +96,12 @@ impl Peer for PeerService {
         let mut chunks = request.into_inner();
         let header = receive_header(&mut chunks).await?;
         self.check(header.cluster, None).map_err(|error| wire::to_status(&error))?;
+
         let space = self.node.fitness().space();
         if space.takes_no_more_of(ShardId(header.group)) {
             space.check().map_err(|error| wire::to_status(&error))?;
         }
+
         let vote = self.receive_snapshot(header, chunks).await?;
         ::metrics::counter!(metrics::SNAPSHOTS_RECEIVED).increment(1);
         Ok(Response::new(SnapshotDone { vote: Some(vote) }))
@@ -104,6 +109,7 @@ impl Peer for PeerService {
 
     async fn ask(&self, request: Request<AskRequest>) -> Result<Response<AskResponse>, Status> {
         let asked = request.into_inner();
+
         // Cluster 0 means that the sender is a new node, which does not know its cluster yet. It may only send identity
         // and join requests.
         if asked.cluster != 0 {
@@ -116,6 +122,7 @@ impl Peer for PeerService {
         } else if !open_to_strangers(&asked.kind) {
             return Err(wire::to_status(&Error::new(Reason::WrongCluster, "the request names no cluster")));
         }
+
         let body = self.node.answer(&asked.kind, asked.body).await.map_err(|error| wire::to_status(&error))?;
         Ok(Response::new(AskResponse { body }))
     }
@@ -128,11 +135,13 @@ impl PeerService {
             SnapshotError::Refused(why) => Status::failed_precondition(why),
             SnapshotError::Stopped => Status::unavailable("the replica has stopped"),
         };
+
         let host = self.node.host().clone();
         let hosted = host.receiver_of(&header).map_err(to_status)?;
         let staged = stage(&self.node.member().engine().staging(), hosted.id(), chunks).await?;
         let summary =
             Summary::decode(header.summary.clone()).map_err(|error| Status::invalid_argument(error.message))?;
+
         // The installation runs in its own task: it continues even if the sender gives up.
         let installed = spawn(async move { host.install(&hosted, header, &summary, staged).await });
         installed.await.map_err(|_| Status::unavailable("the installation was cancelled"))?.map_err(to_status)
@@ -147,12 +156,15 @@ impl PeerService {
     ) {
         let mut in_hand = FuturesUnordered::new();
         let mut ready: Vec<Frame> = Vec::new();
+
+        // The responses travel in the opposite direction.
         let from_node = hello.to_node;
         let to_node = hello.from_node;
         let cluster = hello.cluster;
         let clock = self.node.member().clock();
-        // A node that has stopped closes its side of the link. Otherwise its port would stay open until the other side
-        // closes.
+
+        // A node that has stopped closes its side of the connection. Otherwise its port would stay open until the other
+        // side closes.
         let stopped = self.node.member().life().stopped();
         tokio::pin!(stopped);
         let mut open = true;
@@ -170,9 +182,11 @@ impl PeerService {
                 let seen = clock.newest_seen().0;
                 permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen }));
             }
+
             if !open && in_hand.is_empty() {
                 return;
             }
+
             tokio::select! {
                 biased;
                 Some(frame) = in_hand.next(), if !in_hand.is_empty() => ready.push(frame),
@@ -189,7 +203,7 @@ impl PeerService {
                     Ok(None) | Err(_) => {
                         open = false;
                         // The end of this stream may be the only sign that the other node is gone. This node opens a
-                        // link of its own only if it has requests for that node. It has none, for example, if its
+                        // connection of its own only if it has requests for that node. It has none, for example, if its
                         // replicas only follow leaders there.
                         self.node.member().peers().report_sign(Sign::LinkBroke(NodeId(to_node)));
                     }
@@ -204,6 +218,7 @@ impl PeerService {
         let (answer, answered) = oneshot::channel();
         let to = ReplicaId(frame.to_replica);
         let shard = ShardId(frame.group);
+
         let mut held = None;
         let mut step = None;
         // A guest may be about to leave its carrier, so a frame for its new group is held too.
@@ -231,6 +246,7 @@ impl PeerService {
                 ));
             }
         }
+
         let group = frame.group;
         let from = frame.from_replica;
         let kind = frame.kind;
@@ -249,6 +265,7 @@ impl PeerService {
                     }
                 }
             }
+
             let (payload, refused) = match answered.await {
                 Ok(Ok(payload)) => (payload, None),
                 Ok(Err(why)) => (Bytes::new(), Some(why)),

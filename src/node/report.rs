@@ -12,7 +12,7 @@ use crate::peers::ask::Question;
 /// One replica's report.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ShardReport {
-    /// The shard.
+    /// The shard or carrier that the replica belongs to.
     pub shard: ShardId,
     /// The replica that reports.
     pub replica: ReplicaId,
@@ -80,10 +80,10 @@ impl Question for ReportAsk {
     type Answer = NodeReport;
 }
 
-/// A node's report.
+/// The state of a node and of all its replicas, as the node itself sees it.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct NodeReport {
-    /// The node.
+    /// The node that reports.
     pub node: NodeId,
     /// The revision of the node's catalog cache.
     pub revision: Timestamp,
@@ -104,7 +104,7 @@ pub struct NodeReport {
     /// The node's problems other than `disk` and `clock`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<Problem>,
-    /// The node's replicas.
+    /// One entry for each replica on the node, including carriers and their guests.
     pub shards: Vec<ShardReport>,
 }
 
@@ -177,11 +177,13 @@ impl Node {
                 failure: status.failure,
             }
         });
+
         self.notices().set(ProblemCode::TransactionStuck, self.router().transactions().stuck());
         let mut problems = self.notices().problems(self.id());
         problems.extend(self.monitor().slow_disk());
         problems.extend(self.views().problems());
         problems.extend(self.checks().problems());
+
         NodeReport {
             node: self.id(),
             revision: directory.revision(),

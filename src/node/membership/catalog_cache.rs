@@ -45,6 +45,7 @@ pub async fn run(member: Arc<Member>) {
             () = follow(&member, &system) => {}
             () = member.life().stopped() => return,
         }
+
         // The replica has stopped; its replacement may take a moment to start.
         sleep(RETRY_WAIT).await;
     }
@@ -71,6 +72,7 @@ async fn follow(member: &Arc<Member>, system: &Shard) {
                 continue;
             }
         }
+
         // Entries without a version, such as canaries, must not wake all tasks that follow the catalog.
         if applied.wait_for(|&newest| newest != seen).await.is_err() {
             return;
@@ -89,6 +91,7 @@ async fn update(
     let Some(changes) = changes_between(member, system, known.revision(), revision).await else {
         return read(member, revision).await;
     };
+
     let layout = Layout::system();
     let row = |ChangedVersion { key, version, .. }| Ok((layout.decode(&key)?, version.timestamp, version.value));
     known.advance(revision, changes.into_iter().map(row).collect::<Result<Vec<_>>>()?)
@@ -111,6 +114,7 @@ async fn changes_between(
         until: Some(upto),
         with_progress: true,
     };
+
     // With a deadline that has passed, the replica returns its first page and waits for no further write.
     let page = system.changes(system.epoch(), request, member.clock().now());
     let page = timeout(CHANGES_WAIT_MAX, page).await?.ok()?.body;
@@ -121,6 +125,7 @@ async fn changes_between(
 pub(super) async fn read(member: &Member, revision: Timestamp) -> Result<Directory> {
     let engine = member.engine().clone();
     let now_ms = member.clock().wall_ms();
+
     let rows = spawn_blocking(move || {
         let layout = Layout::system();
         let (mut start, end) = layout.table_range();
@@ -132,6 +137,7 @@ pub(super) async fn read(member: &Member, revision: Timestamp) -> Result<Directo
                 let Some(value) = version.value else { continue };
                 rows.push((layout.decode(&encoded)?, version.timestamp, value));
             }
+
             match page.next {
                 Some(next) => start = next,
                 None => return Ok::<_, Error>(rows),
@@ -140,5 +146,6 @@ pub(super) async fn read(member: &Member, revision: Timestamp) -> Result<Directo
     })
     .await
     .map_err(|_| Error::internal("reading the catalog was cancelled"))??;
+
     Directory::from_rows(revision, rows)
 }

@@ -180,6 +180,7 @@ impl MemberClocks {
         let addresses = self.addresses_of_others();
         let asked = addresses.iter().map(|(address, &node)| self.clocks_at(address, node));
         let answers: BTreeMap<NodeId, Clocks> = join_all(asked).await.into_iter().flatten().collect();
+
         let others: Vec<Clocks> = answers.values().copied().collect();
         let machine = lead_of(self.member.clock().machine_ms());
         let before = keeper.lead();
@@ -193,10 +194,13 @@ impl MemberClocks {
                 "this node has adjusted the time that it stamps writes with to that of its cluster: the new time is {moved} the previous one"
             );
         }
+
         let now = Comparison::of(machine, &answers, &judgement);
         if let Some(off_ms) = now.off_ms {
             ::metrics::gauge!(metrics::CLOCK_OFFSET).set(off_ms as f64 / 1e3);
         }
+
+        // The log gets a line only when a problem begins or ends.
         let problem = now.problem();
         let before = self.last.swap(Arc::new(now)).problem();
         match (before, problem) {
@@ -240,6 +244,7 @@ impl MemberClocks {
         {
             return Some(answer);
         }
+
         // The open connection may have broken, or another member may have this address now.
         let left = deadline.saturating_duration_since(self.member.clock().now());
         if left.is_zero() { None } else { self.request(address, To::Member, left).await }
@@ -250,9 +255,12 @@ impl MemberClocks {
         let asked = self.member.clock().now();
         let (body, date_ms) =
             self.member.peers().ask_dated(address, to, Introduction::KIND, Bytes::new(), within).await.ok()?;
+
+        // The other node is assumed to have read its clock in the middle of the round trip.
         let passed = self.member.clock().now().saturating_duration_since(asked) / 2;
         let passed_ms = i64::try_from(passed.as_millis()).unwrap_or(i64::MAX);
         let lead = |wall_ms: u64| lead_of(wall_ms).saturating_add(passed_ms);
+
         let answer: IdentityAnswer = ask::decode(&body).ok()?;
         if answer.cluster.is_some() {
             self.member.peers().note_answer(answer.node);

@@ -105,6 +105,7 @@ impl Member {
         let mut left: Vec<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
         // The last node is asked first, and a silent one would take the whole timeout.
         left.sort_by_key(|&node| self.is_alive(node));
+
         let mut asked = BTreeSet::new();
         let mut hint = self.current_replica(shard).and_then(|replica| replica.leader()).map(|(_, leader)| leader);
         // The loop ends, because each node is asked at most once.
@@ -121,6 +122,7 @@ impl Member {
                 }
             }
         }
+
         Err(self.explain_outage(last, shard, &Vec::from_iter(asked)))
     }
 
@@ -145,6 +147,7 @@ impl Member {
         let mut last = Error::new(Reason::NoQuorum, "the catalog has no leader right now; try again in a moment");
         let mut hint = None;
         let mut others = self.peers().known().into_iter().filter(|&node| node != self.id()).cycle();
+
         while self.clock().now() < deadline {
             // If this node's replica of shard 0 was removed from the group, it receives no messages and knows no new
             // leader. In that case any other node can name the leader.
@@ -164,6 +167,7 @@ impl Member {
             }
             sleep(RETRY_WAIT).await;
         }
+
         Err(self.explain_catalog_outage(last))
     }
 }

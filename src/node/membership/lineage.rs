@@ -105,6 +105,7 @@ fn begin(engine: &dyn Engine) -> Result<Vec<Start>> {
     if starts.len() > KEPT_MAX {
         starts.drain(..starts.len() - KEPT_MAX);
     }
+
     store(engine, MINE, &starts)?;
     Ok(starts)
 }
@@ -119,6 +120,7 @@ pub fn admit(engine: &dyn Engine, question: &StartAsk) -> Result<bool> {
             "the start request lacks the current start; check that all nodes run compatible versions",
         ));
     };
+
     let known: Option<Known> = records::load(engine, &name)?;
     if let Some(known) = known.filter(|known| known.incarnation == question.incarnation) {
         let forgotten = question.starts.first().is_some_and(|oldest| known.start.number < oldest.number);
@@ -137,6 +139,7 @@ pub fn admit(engine: &dyn Engine, question: &StartAsk) -> Result<bool> {
             return Ok(false);
         }
     }
+
     store(engine, &name, &Known { incarnation: question.incarnation, start: present })?;
     Ok(true)
 }
@@ -147,12 +150,14 @@ pub async fn enter(member: &Arc<Member>) -> Result<()> {
     let identity = *member.identity().expect("only a member asks for admission");
     let starts = begin(&**member.engine())?;
     let question = ask::encode(&StartAsk { node: member.id(), incarnation: member.incarnation(), starts });
+
     // The catalog as this node last stored it. Unlike the node's options, it includes nodes that have joined later and
     // new addresses.
     let catalog = catalog_cache::read(member, Timestamp::MAX).await.unwrap_or_else(|_| Directory::empty());
     for row in catalog.nodes() {
         member.peers().set_address(row.id, &row.address);
     }
+
     let mut agreed = BTreeSet::new();
     let deadline = member.clock().now() + ENTER_TIMEOUT;
     while member.has_hints() {
@@ -164,6 +169,7 @@ pub async fn enter(member: &Arc<Member>) -> Result<()> {
         }
         sleep(ROUND_WAIT).await;
     }
+
     spawn(report_to_the_rest(member.clone(), question, agreed));
     Ok(())
 }
@@ -175,6 +181,7 @@ fn are_enough(me: NodeId, catalog: &Directory, around: &Around, agreed: &BTreeSe
     if members > 1 && 2 * members > catalog.nodes().count() {
         return true;
     }
+
     let agrees = |who: &Who| match who {
         Who::Member(answer) => agreed.contains(&answer.node),
         // A node without a cluster stores no starts, and it may be waiting for this node to bootstrap their cluster.
@@ -206,6 +213,7 @@ async fn report_start(
         me.peers().ask_at(address, To::Node(member), StartAsk::KIND, question.clone(), PEER_TIMEOUT)
     });
     let answers = join_all(asked).await;
+
     for ((&member, address), answer) in left.into_iter().zip(answers) {
         match answer {
             Ok(_) => {
@@ -227,6 +235,7 @@ async fn report_to_the_rest(me: Arc<Member>, question: bytes::Bytes, mut agreed:
             let others = me.peers().known().into_iter().filter(|id| *id != me.id() && member(id));
             let others: BTreeMap<NodeId, String> =
                 others.filter_map(|id| Some((id, me.peers().address(id)?))).collect();
+
             if let Err(error) = report_start(&me, &question, &others, &mut agreed).await {
                 return me.life().fail(error);
             }

@@ -52,6 +52,7 @@ impl Member {
         if let Some(identity) = &stored {
             identity.check(options.id)?;
         }
+
         let member = Arc::new(Member {
             incarnation: stored.map_or_else(|| Incarnation(random_u64()), |identity| identity.incarnation),
             identity: OnceLock::new(),
@@ -67,6 +68,7 @@ impl Member {
             view_boards: WorkerBoards::default(),
             options,
         });
+
         if let Some(identity) = stored {
             member.adopt(identity);
         }
@@ -80,7 +82,7 @@ impl Member {
         assert_eq!(*known, identity, "the identity of a node never changes");
     }
 
-    /// This node's id.
+    /// The id that the operator has given this node. It survives a wiped data directory.
     pub fn id(&self) -> NodeId {
         self.options.id
     }
@@ -112,12 +114,12 @@ impl Member {
         noted.max(self.recovery().map(|row| row.made_ms)).unwrap_or(0)
     }
 
-    /// The node's clocks.
+    /// The source of this node's monotonic time, wall time and timestamps.
     pub fn clock(&self) -> &Clock {
         &self.options.clock
     }
 
-    /// The node's storage engine.
+    /// The one store that holds the logs and rows of all replicas on this node.
     pub fn engine(&self) -> &Arc<dyn Engine> {
         &self.engine
     }

@@ -80,6 +80,7 @@ impl Around {
         if !self.members.is_empty() || 2 * strangers.clone().count() <= others {
             return Ok(());
         }
+
         let (address, theirs) = strangers.into_iter().next().expect("more than none");
         Err(Error::new(
             Reason::WrongCluster,
@@ -102,6 +103,7 @@ impl Member {
                 addresses.iter().map(|address| Given { address: address.clone(), node: None }).collect()
             }
         };
+
         let lost = |address: &String| {
             self.recovery().is_some_and(|recovery| recovery.lost.iter().any(|lost| lost.address == *address))
         };
@@ -124,10 +126,13 @@ impl Member {
             addresses.into_iter().map(|address| Given { address, ..given.clone() }).collect::<Vec<_>>()
         }));
         let given: Vec<Given> = resolved.await.into_iter().flatten().collect();
+
         let mut next: Vec<String> = given.iter().map(|given| given.address.clone()).collect();
         if self.identity().is_some() {
             next.extend(self.peers().addresses());
         }
+
+        // Each answer may name further addresses, which the next round contacts.
         let mut found: BTreeMap<String, Who> = BTreeMap::new();
         while !next.is_empty() {
             let asked: BTreeSet<String> = next.drain(..).filter(|address| !found.contains_key(address)).collect();
@@ -143,6 +148,7 @@ impl Member {
                 found.insert(address, who);
             }
         }
+
         let members = self.places_of(&found);
         let who = |given: Given| {
             let who = found.get(&given.address).cloned().unwrap_or(Who::Nobody);
@@ -180,8 +186,10 @@ impl Member {
                 *best = place;
             }
         }
+
         let places = places.into_iter().filter(|&(node, _)| node != self.id());
         let places: BTreeMap<NodeId, String> = places.map(|(node, (_, _, address))| (node, address.clone())).collect();
+
         if self.identity().is_some() {
             for (&node, address) in &places {
                 if self.peers().address(node).is_some_and(|known| known != *address) {
@@ -203,6 +211,7 @@ impl Member {
         if nodes.is_empty() {
             return None;
         }
+
         let (node, does) = if nodes.len() == 1 { ("node", "does") } else { ("nodes", "do") };
         Some(format!(
             "{node} {} {does} not answer at {}: start the nodes that are down; if an address has changed, restart this node with \
@@ -230,6 +239,7 @@ pub async fn run(member: Arc<Member>, reach: Arc<Reach>) {
             if member.clock().now().saturating_duration_since(since) < LEADERLESS_MAX {
                 continue;
             }
+
             let missing = member.name_missing(&member.look_around().await);
             looks += 1;
             if looks >= LOOKS_IN_SILENCE && missing != logged {

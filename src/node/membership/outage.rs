@@ -46,6 +46,7 @@ impl Member {
         if is_led == Some(true) {
             return error;
         }
+
         // A node is also silent if this node has had no reason to contact it. A voter without a leader contacts all
         // other voters.
         let votes = shard.replica_on(self.id()).is_some_and(|own| own.role == ReplicaRole::Voter);
@@ -53,6 +54,7 @@ impl Member {
         let voters = shard.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter);
         let nodes = voters.clone().map(|replica| replica.node);
         let down: Vec<NodeId> = nodes.filter(|node| was_contacted(node) && !self.is_alive(*node)).collect();
+
         match lost_majority(&owner(&self.directory(), shard), voters.count(), &down) {
             Some(outage) => error.caused_by(&format!("{outage}; `trivet cluster status` says what to do")),
             None => error,

@@ -53,6 +53,7 @@ impl Groups {
         let catalog = groups.iter().any(|&(shard, led)| shard == ShardId::SYSTEM && led);
         self.catalog_was_led |= catalog;
         self.catalog_unled = if catalog { None } else { Some(self.catalog_unled.unwrap_or(now)) };
+
         let others = groups.iter().filter(|(shard, _)| *shard != ShardId::SYSTEM);
         self.hosted = others.clone().count();
         let unled = others.filter(|(_, led)| !led).map(|&(shard, _)| (shard, *self.unled.get(&shard).unwrap_or(&now)));
@@ -99,6 +100,7 @@ impl Reach {
         if !self.groups.lock().lacks_catalog(self.member.clock().now()) {
             return Ok(());
         }
+
         let why = self.missing().map(|missing| format!(": {missing}")).unwrap_or_default();
         Err(Error::new(
             Reason::NoQuorum,
@@ -117,6 +119,7 @@ impl Reach {
         if lacking.is_empty() {
             return Ok(());
         }
+
         let named: Vec<String> = lacking.iter().take(NAMED_MAX).map(|shard| shard.0.to_string()).collect();
         let more = if lacking.len() > NAMED_MAX { ", …" } else { "" };
         Err(Error::new(
@@ -130,7 +133,8 @@ impl Reach {
         ))
     }
 
-    /// A node that has just started tolerates no election. So an earlier check could refuse a node that already serves.
+    /// Checks the replicas at once while the node starts. It tolerates no election then, so the result of the last
+    /// periodic check could report a node as unready that already serves.
     fn look_while_starting(&self) {
         if !self.groups.lock().were_led {
             self.look();

@@ -71,6 +71,7 @@ impl Transactions {
                 Err(error) if matches!(error.reason, Reason::KeyLocked | Reason::Conflict) => error,
                 ended => return ended,
             };
+
             ::metrics::counter!(metrics::CONFLICTS).increment(1);
             if clock.now() + 2 * pause >= until {
                 return Err(Error::new(Reason::KeyLocked, error.message));
@@ -92,10 +93,12 @@ impl Transactions {
         }
         self.fitness.refuse_write(shard)?;
         shard.admit(rank)?;
+
         let shards = plan::by_shard(&self.member.directory(), whole.write.keys())?;
         let Some(((first, _), others)) = shards.split_first().filter(|((first, _), _)| first.id == shard.id()) else {
             return Err(Error::new(Reason::WrongEpoch, "the shards of the transaction have changed; try again"));
         };
+
         let count = |path: &'static str| ::metrics::counter!(metrics::TRANSACTIONS, "path" => path).increment(1);
         if others.is_empty() {
             let served = shard.commit(&mut Command { epoch: first.epoch, ..whole.clone() }, deadline).await?;
@@ -104,17 +107,21 @@ impl Transactions {
         }
 
         self.partners.lock().count(first.table, others.iter().map(|(other, _)| other.table), self.member.clock().now());
+
+        // Guests of one carrier share a log, so one entry commits the transaction in all of them.
         if let Some(guests) = self.guests_beside(shard, others) {
             for (guest, (_, keys)) in guests.iter().zip(others) {
                 guest.admit(rank)?;
                 guest.load().count(&keys[0]);
                 guest.await_unlocked(&whole.write, None, deadline).await?;
             }
+
             let others = guests.iter().map(|guest| guest.id()).collect();
             let now = self.member.clock().stamp();
             let step = Some(Box::new(TransactionStep::Joint { others, now }));
             return shard.transact(Command { step, ..whole.clone() }, deadline).await.inspect(|_| count("carrier"));
         }
+
         self.in_two_phases(shard, whole, shards, deadline).await.inspect(|_| count("phases"))
     }
 
@@ -134,8 +141,10 @@ impl Transactions {
         deadline: Instant,
     ) -> Result<Outcome> {
         let coordinating = shard.coordinate(shards[0].1[0].clone())?;
-        // A node keeps the replica of a dropped table only for the attempts that it knows. So look again.
+        // A node keeps the replica of a dropped table only for the attempts that it knows. So check that the table
+        // still exists, now that the attempt is registered.
         plan::locate(&self.member.directory(), &coordinating.attempt.anchor)?;
+
         let (answer, answered) = oneshot::channel();
         let this = self.clone();
         let shard = shard.clone();
@@ -144,14 +153,16 @@ impl Transactions {
             let parts = shards.into_iter().map(|(shard, _)| plan::part(shard, &whole.write)).collect();
             let mut locked = Vec::new();
             let decided = this.decide(&shard, (&whole, parts), &coordinating, &mut locked, deadline).await;
+
             let end = match &decided {
                 Ok(Decided { outcome, is_committed: true }) => End::Committed(outcome.timestamp),
                 Err(error) if error.kind().leaves_open() => End::Unknown,
                 Ok(_) | Err(_) => End::Aborted,
             };
             let _ = answer.send(decided.map(|decided| decided.outcome));
+
             let attempt = coordinating.attempt.clone();
-            // What fails here is left to the sweepers.
+            // If this fails, the sweepers end the attempt.
             let _ = match end {
                 End::Committed(at) => this.deliver(&shard, attempt, at, &locked).await,
                 End::Aborted => this.finish(&attempt, None, &locked).await,
@@ -193,6 +204,7 @@ impl Transactions {
         let mut missing = None;
         let mut oldest = shard.state().last_timestamp;
         for (part, answer) in parts.iter().zip(answers) {
+            // A shard whose answer was lost may hold locks too.
             if answer.as_ref().map_or_else(|error| error.kind().leaves_open(), |outcome| outcome.applied) {
                 locked.extend(part.write.keys().cloned());
             }
@@ -205,6 +217,7 @@ impl Transactions {
                 Err(error) => missing = Some(self.without_vote(error, &part.shard)),
             }
         }
+
         if let Some(error) = missing {
             return Err(error);
         }
@@ -221,6 +234,8 @@ impl Transactions {
             locked: locked.clone(),
             forget: Vec::new(),
         };
+
+        // This entry of the coordinator's log commits or aborts the transaction.
         shard.transact(command(write, TransactionStep::Decide(decide)), deadline).await.map(Decided::of)
     }
 

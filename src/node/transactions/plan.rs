@@ -46,6 +46,7 @@ pub(super) fn part(shard: Arc<ShardDescriptor>, whole: &Write) -> Part {
     let owns = |key: &Bytes| shard.start[..] <= key[..] && key[..] < shard.end[..];
     let conditions = whole.conditions.len() as u32;
     let operations = whole.operations.len() as u32;
+
     let mut write = Write::default();
     let mut indexes = Vec::new();
     for (condition, index) in whole.conditions.iter().zip(0..).filter(|(condition, _)| owns(&condition.key)) {
@@ -56,5 +57,6 @@ pub(super) fn part(shard: Arc<ShardDescriptor>, whole: &Write) -> Part {
         write.operations.push(operation.clone());
         indexes.push(index);
     }
+
     Part { shard, write, places: Places { indexes, conditions, operations } }
 }

@@ -40,12 +40,14 @@ impl Transactions {
         let mut others = shard.replicas.iter().map(|replica| replica.node).filter(|&node| self.member.is_alive(node));
         let mut asked = Vec::new();
         let mut last = None;
+
         // The loop ends, because each node is asked at most once.
         while let Some(node) = next.take().or_else(|| others.next()) {
             if asked.contains(&node) {
                 continue;
             }
             asked.push(node);
+
             match self.send_to(node, shard.id, &command, deadline).await {
                 Err(error) if matches!(error.reason, Reason::NotLeader | Reason::ShardNotHere) => {
                     next = error.leader;
@@ -117,10 +119,12 @@ impl Transactions {
                 }
                 return self.check_gone(&attempt.anchor).await.map(|()| None);
             }
+
             let step = Command::of_step(TransactionStep::Resolve(attempt.clone()));
             let outcome = self.send(plan::locate(&directory, &attempt.anchor)?, step, deadline).await?;
             Ok(outcome.applied.then_some(outcome.timestamp))
         });
+
         self.finish(attempt, asked.await?, keys).await
     }
 }

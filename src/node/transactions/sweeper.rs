@@ -80,7 +80,7 @@ impl<'a> Sweeper<'a> {
 }
 
 impl Transactions {
-    /// Sweeps for ever.
+    /// Ends abandoned attempts in regular rounds. Never returns.
     pub async fn sweep(&self) {
         let mut sweeper = Sweeper::default();
         loop {
@@ -104,13 +104,16 @@ impl Transactions {
             let since = *sweeper.first_seen.entry(subject).or_insert(before.get(&subject).copied().unwrap_or(now));
             now.saturating_duration_since(since)
         };
+
         for shard in self.member.replicas().of_tables() {
             let state = shard.state();
             if state.pending.is_empty() {
                 continue;
             }
+
             let leads = shard.is_leader();
             let is_dropped = self.member.directory().is_dropped(state.table);
+
             let mut locks: BTreeMap<&Attempt, Vec<Bytes>> = BTreeMap::new();
             for (key, lock) in state.pending.locks().filter(|_| !is_dropped) {
                 locks.entry(&lock.attempt).or_default().push(key.clone());
@@ -127,6 +130,7 @@ impl Transactions {
                     sweeper.start(subject, async move { self.resolve(&attempt, &keys).await.inspect(count) });
                 }
             }
+
             let delivered = shard.delivered();
             for decision in state.pending.decisions().filter(|decision| !delivered.contains(&decision.attempt)) {
                 let subject = (shard.id(), Some(decision.attempt.nonce));
@@ -139,6 +143,7 @@ impl Transactions {
                     });
                 }
             }
+
             if leads && !delivered.is_empty() {
                 let forget = Command::of_step(TransactionStep::Forget(delivered.into_iter().collect()));
                 let shard = shard.clone();
@@ -147,6 +152,7 @@ impl Transactions {
                 });
             }
         }
+
         *self.stuck.lock() = stuck.map(|(_, sentence)| sentence);
     }
 
@@ -158,6 +164,7 @@ impl Transactions {
             Ok(coordinator) => format!("shard {} of {}, which must answer", coordinator.id.0, name(coordinator.table)),
             Err(_) => "a dropped table, which every node must remove first".to_owned(),
         };
+
         format!(
             "transaction {:016x} has locked keys of {} for {} s; it waits for {cause}",
             attempt.nonce,

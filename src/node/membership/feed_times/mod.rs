@@ -113,6 +113,7 @@ impl Member {
     pub(crate) async fn learn_time_of_mark(&self, shard: ShardId, epoch: Epoch, mark: Timestamp, deadline: Instant) {
         let leader = self.replicas().get(shard).and_then(|replica| replica.leader());
         let Some((_, leader)) = leader.filter(|(_, leader)| *leader != self.id()) else { return };
+
         let shared = self.feeds_of(shard, epoch);
         let now = self.clock().now();
         let wait = {
@@ -121,6 +122,8 @@ impl Member {
             if known.timeline.reaches(mark) {
                 return;
             }
+
+            // Reads share one request. One that has ended is repeated only for a newer mark, or after a pause.
             known
                 .request
                 .take_if(|last| last.ended.is_cancelled() && (last.mark < mark || last.sent + ASK_AGAIN < now));
@@ -128,6 +131,7 @@ impl Member {
             let request = known.request.get_or_insert_with(ask);
             until.map(|until| (until, request.ended.clone()))
         };
+
         if let Some((until, ended)) = wait {
             timeout_at(until, ended.cancelled()).await;
         }
@@ -138,6 +142,7 @@ impl Member {
         let sent = self.clock().now();
         let ended = CancellationToken::new();
         let ends = ended.clone().drop_guard();
+
         spawn(async move {
             let _ends = ends;
             // After a failure, the follower states the age of an earlier mark.

@@ -21,11 +21,13 @@ impl Timeline {
         if self.reaches(version) {
             return;
         }
+
         let time = self.0.back().map_or(time, |&(_, last)| last.max(time));
         if let Some(marked) = mark.and_then(|mark| self.time_of(mark)) {
             let outdated = self.0.partition_point(|&(_, time)| time + BEFORE_MARK < marked);
             self.0.drain(..outdated);
         }
+
         if self.0.len() >= FEEDS_MAX {
             let marked = mark.and_then(|mark| self.place_of(mark));
             let places = (1..self.0.len() - 1).filter(|&place| Some(place) != marked);
@@ -33,6 +35,7 @@ impl Timeline {
                 self.0.remove(place);
             }
         }
+
         self.0.push_back((version, time));
         assert!(self.0.len() <= FEEDS_MAX, "{} feeds of a shard are remembered", self.0.len());
     }
