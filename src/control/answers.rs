@@ -45,6 +45,7 @@ pub async fn answer(
     if kind != InTurnAsk::KIND {
         return answer_at_once(writer, balancer, started, kind, body).await;
     }
+
     writer.must_lead()?;
     let InTurnAsk { turn, kind, body, step } = decode(body)?;
     if turn.is_none() {
@@ -54,6 +55,7 @@ pub async fn answer(
         recovery::record(writer).await?;
     }
 
+    // The request may be wrapped once more, in the conditions of a step of `trivet apply`.
     let answer = Box::pin(async {
         if kind != ConditionalAsk::KIND {
             return answer_at_once(writer, balancer, started, &kind, body.as_bytes()).await;

@@ -42,6 +42,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
         if !node.member().leads_system() {
             continue;
         }
+
         // This work has its own task, because it waits for a table. A cluster that never had a runner needs none.
         if for_links.is_none() && node.directory().name_is_taken(LINKS_TABLE) {
             for_links = Some(spawn(links::duty::run(writer.clone())));
@@ -49,10 +50,12 @@ pub async fn run(writer: Arc<CatalogWriter>) {
         if for_mirror.is_none() && node.directory().mirror().is_some() {
             for_mirror = Some(spawn(crate::mirror::keep_releasing(writer.clone())));
         }
+
         if let Err(error) = look(&writer).await {
             tracing::debug!(%error, "automatic work on the catalog failed; retrying");
         }
     }
+
     for task in for_links.into_iter().chain(for_mirror) {
         let _ = task.await;
     }
@@ -89,11 +92,13 @@ pub async fn look_after_views(writer: Arc<CatalogWriter>) {
             () = sleep(VIEWS_WAIT) => {}
             () = node.member().life().stopping() => return,
         }
+
         let mut unready = if node.member().leads_system() { unready_views(node) } else { Vec::new() };
         looked.retain(|view, _| unready.contains(view));
         unready.retain(|view| !busy.contains(view));
         // The view that was checked longest ago comes first.
         unready.sort_by_key(|view| looked.get(view).copied());
+
         for view in unready.into_iter().take(VIEWS_AT_ONCE - busy.len()) {
             busy.insert(view);
             looked.insert(view, node.clock().now());
@@ -123,21 +128,26 @@ async fn look(writer: &CatalogWriter) -> Result<()> {
     if directory.cluster().is_none() {
         return found(writer).await;
     }
+
     if let Err(error) = recovery::look(writer).await {
         tracing::debug!(%error, "a recovery could not continue; retrying");
     }
+
     let stale: Option<NodeId> = directory.stale_replicas().map(|(_, replica)| replica.node).next();
     if let Some(id) = stale
         && directory.node(id).is_some()
     {
         writer.write_if_due(|directory| change::replace_stale_replicas(directory, id)).await?;
     }
+
     copies::note_desired(writer).await?;
     zones::remove_ended(writer).await?;
+
     let forgotten_ms = writer.node().clock().wall_ms().saturating_sub(FORMER_REQUESTS_KEPT_MS);
     if directory.former_requests_before(forgotten_ms).next().is_some() {
         writer.write_if_due(|directory| change::forget_requests(directory, forgotten_ms)).await?;
     }
+
     let dropping: Option<TableId> = directory.dropping().map(|table| table.id).next();
     if let Some(table) = dropping {
         finish_drop(writer, table).await?;
@@ -154,10 +164,12 @@ async fn found(writer: &CatalogWriter) -> Result<()> {
     if directory.cluster().is_some() {
         return Ok(());
     }
+
     let mut write = change::bootstrap_cluster(identity.cluster, node.clock().wall_ms(), &[node.member().row()])?;
     if node.gatekeeper().is_some_and(|keeper| keeper.enforces()) {
         change::enforce_from_the_start(&mut write);
     }
+
     // If the write was not applied, another leader was faster. The catalog cache will show its rows.
     writer.write(write, deadline).await.map(|_| ())
 }
@@ -168,6 +180,7 @@ async fn finish_drop(writer: &CatalogWriter, table: TableId) -> Result<()> {
     let node = writer.node();
     let directory = node.directory();
     let shards: Vec<_> = directory.shards_of(table).map(|shard| shard.id).collect();
+
     for row in directory.nodes() {
         let report = timeout(STEP_TIMEOUT, report_of(node, row.id)).await.flatten();
         let holds = |id| report.as_ref().is_some_and(|report| report.shards.iter().any(|shard| shard.shard == id));
@@ -175,6 +188,7 @@ async fn finish_drop(writer: &CatalogWriter, table: TableId) -> Result<()> {
             return Ok(());
         }
     }
+
     writer
         .write_if_due(|directory| {
             // Another leader may have finished the drop already.

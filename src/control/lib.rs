@@ -4,35 +4,23 @@
 //! to it. A change is computed from the current catalog and written by compare-and-swap, so two nodes that both believe
 //! they lead cannot both succeed. A change that loses the race is computed again.
 //!
-//! `Control` only calls its parts. The first argument of a part's function shows what the function can do: with a
-//! `Node` it reads and sends requests, and with the `CatalogWriter` it also changes the catalog. The parts are listed
-//! here lowest first, and none uses a part of a later item.
+//! The first argument of a function shows what the function can do: with a `Node` it reads and sends requests, and with
+//! the `CatalogWriter` it also changes the catalog. A change has two halves in one file: `create_table` sends the
+//! request from any node, and `create_here` runs on the leader.
 //!
-//! - `printable`: escapes the text of callers; `objects`: describes what `trivet apply` manages; `conditions`: makes a
-//!   change depend on such objects, on the role that `mirrored` checks, and on the revision at which it was `issued`.
-//! - `fences`: fences the shards of a table that gives up its name; `hot_keys`: the note that quotes a key.
-//! - `writer`: changes the catalog as its leader; `requests`: asks other nodes; `revisions`: waits for catalog caches.
-//! - `guests`: has a guest leave its carrier; `copies`: counts present and desired voters; `arrivals`: waits for nodes
-//!   that are still starting; `shards`: leaders, checksums and descriptions of shards; `age`: ages as text.
-//! - `lag`: finds the voters that have not caught up.
-//! - `table_groups`: the tables that belong on the same nodes; `order_tables`: those of the order service.
-//! - `tables`: creates and drops tables; `alter`: renames, changes and empties them; `documents`: reports documents
-//!   that a view cannot use; `views`: creates, describes and compares views; `moves`, `splits` and `merges` of shards.
-//! - `members`: nodes that join or return; `node_states`: node states that operators request; `levels`: raises the
-//!   feature level; `holds`: keeps history for backups; `rules`: changes rules; `access`: roles, users, tokens and
-//!   logins; `links`: creates and changes links, and reads what their runners report; `settings` of the cluster.
-//! - `approvals`: stores the plans that need a second user, and starts their steps.
-//! - `zones`: evacuations and the preferred zone; `mirror`: the role of the cluster in a pair of clusters.
-//! - `measurements`: moving averages of the load of shards and nodes.
-//! - Automatic work. `sizes`: splits and merges shards; `carriers`: lets shards share logs; `balance`: runs these two,
-//!   and moves replicas and leaderships; `recovery`: completes a recovery from a lost quorum; `duties`: bootstraps the
-//!   catalog, replaces wiped replicas, finishes drops; `editions`: has views repaired after their rules have changed;
-//!   `switches`: turns switches with `auto_off`, and ends plans. `quotas`: adds up the bytes that quotas count.
-//! - `problems`, `clocks` and `status`: the state of the cluster; `activity`: slow calls and table loads of all nodes.
-//! - `capacity`: what the nodes have left, and whether the cluster survives a loss.
-//! - `answers`: passes the requests of other nodes to the parts.
+//! The features:
+//! - `schema`: tables and views; `sharding`: splits, merges and moves of single shards.
+//! - `nodes`: membership, node states, the feature level and repairs; `zones`: evacuations and the preferred zone.
+//! - `policies`: rights, approvals, rules and settings.
+//! - `links`: connectors to other systems; `mirror`: the role of the cluster in a pair of clusters.
+//! - `status`: the state of the cluster and its problems; `capacity`: whether the cluster survives a loss.
+//! - `balancing`: carries out what [`placement`] decides; `duties`: the leader's other automatic work.
+//! - [`recover`]: recovery from a lost quorum, on stopped nodes.
 //!
-//! Out of scope: carrying out the changes (the reconciler in `replicas`), and deciding what to move (`placement`).
+//! They share `catalog_writes`, which changes the catalog, and `requests`, which calls other nodes. `answers` passes
+//! each request of another node to its feature.
+//!
+//! Out of scope: carrying out the changes (the reconciler in `node::replicas`).
 
 pub mod placement;
 pub mod recover;
@@ -127,6 +115,7 @@ impl Control {
         let capacity = Capacity::new(node.clone());
         let control =
             Arc::new(Control { node, started, writer, balancer, capacity, duties: parking_lot::Mutex::default() });
+
         // The node and its `Control` now refer to each other, until `Node::stop` drops this reference.
         control.node.set_control(control.clone());
         *control.duties.lock() = vec![

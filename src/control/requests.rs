@@ -27,6 +27,8 @@ pub async fn ask_leader<Q: Question>(node: &Node, question: &Q) -> Result<Q::Ans
         let answer = turns::send(node, ConditionalAsk::KIND, &wrapped, VERB_TIMEOUT).await?.ok_or_else(too_old)?;
         return decode(answer.as_bytes());
     }
+
+    // A leader of a release without turns gets the bare request.
     match turns::send(node, Q::KIND, &encode(question), VERB_TIMEOUT).await? {
         Some(answer) => decode(answer.as_bytes()),
         None => node.member().ask_system_leader_for(question, VERB_TIMEOUT).await,

@@ -112,9 +112,11 @@ impl Balancer {
                 Err(error) => tracing::debug!(%error, "the cluster could not be balanced yet"),
             }
         } else {
+            // The next leadership of shard 0 must not begin with outdated measurements.
             let (mut state, mut sizes) = (self.state.lock(), self.sizes.lock());
             (*state, *sizes, *planner) = Default::default();
         }
+
         sleep(wait).await;
     }
 
@@ -126,6 +128,7 @@ impl Balancer {
         if directory.cluster().is_none() {
             return Ok(true);
         }
+
         let (picture, lost, reports) = self.picture(&directory, None).await;
         let faults = faults(node, &reports);
         planner.avoid_leaders(faults.not_leading.clone());
@@ -144,23 +147,27 @@ impl Balancer {
             let planned = Planned { steps: &[], spreading: &spreading };
             return Ok(!plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await);
         }
+
         if let Some(successor) = successor(node.id(), &directory, &reports, &faults) {
             match writer.hand_over(successor).await {
                 Ok(()) => return Ok(false),
                 Err(error) => tracing::debug!(%error, "this node drains, but has to lead the catalog for now"),
             }
         }
+
         let assign_votes =
             |directory: &Directory| change::assign_votes(directory, &lost, |id| reports.contains_key(&id));
         if assign_votes(&directory)?.is_some() && writer.write_if_due(assign_votes).await? {
             tracing::info!("changing the voters of the catalog");
         }
+
         // The transfer of a guest's leadership moves that of its carrier. For any other step, the guest has to leave.
         let changed = plan.steps.iter().filter(|step| !matches!(step, Step::Transfer { .. })).map(Step::shard);
         if let Err(error) = leave_carriers(writer, &changed.collect::<Vec<_>>(), STEP_TIMEOUT).await {
             tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
         }
         join_all(plan.steps.iter().map(|step| take(writer, step, &picture))).await;
+
         let planned = Planned { steps: &plan.steps, spreading: &spreading };
         let gathers = plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await;
         let watched = plan_sizes(writer, &self.sizes, &directory, &picture).await?;
@@ -190,11 +197,13 @@ impl Balancer {
         if let Some((id, state)) = what_if {
             change::set_node_state(&directory, id, state)?;
         }
+
         let (picture, _, reports) = self.picture(&directory, what_if).await;
         table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
         let Together { groups, will_gather, .. } = self.together(&directory, &picture);
         let together = groups.iter().flatten().copied().collect();
         let plan = balance::plan_around(&faults(node, &reports), &groups, &picture, &bounds(node));
+
         let now = node.clock().now();
         let delay = node.tuning().replace_lost_after.get();
         let (memory, sizes) = (self.state.lock(), self.sizes.lock());
@@ -204,6 +213,7 @@ impl Balancer {
             replaced_in: silent(share.node).map(|silent| delay.saturating_sub(silent)),
             ..share
         });
+
         let gathering = will_gather.then(|| "gather tables that share transactions".to_owned());
         Ok(BalanceReport {
             paused: directory.balancing_is_paused(),
@@ -230,12 +240,15 @@ impl Balancer {
             .flatten()
             .map(|report| (report.node, report))
             .collect();
+
+        // A node is lost once it has been silent for the whole delay, or at once if a recovery has given it up.
         let now = node.clock().now();
         let mut memory = self.state.lock();
         memory.silent.retain(|node, _| directory.node(*node).is_some() && !reports.contains_key(node));
         for row in directory.nodes().filter(|row| !reports.contains_key(&row.id)) {
             memory.silent.entry(row.id).or_insert(now);
         }
+
         let delay = node.tuning().replace_lost_after.get();
         let is_lost = |row: &&catalog::NodeRow| {
             let silent = memory.silent.get(&row.id).map(|&since| now.saturating_duration_since(since));
@@ -243,6 +256,7 @@ impl Balancer {
             silent.is_some_and(|silent| silent >= delay || given_up)
         };
         let lost: BTreeSet<NodeId> = directory.nodes().filter(is_lost).map(|row| row.id).collect();
+
         let nodes = directory.nodes().map(|row| {
             let state = what_if.filter(|&(node, _)| node == row.id).map_or(row.standing, |(_, state)| state);
             NodeEntry {
@@ -261,6 +275,7 @@ impl Balancer {
             }
         });
         let nodes = nodes.collect();
+
         let serves = |shard: &&Arc<ShardDescriptor>| {
             let table = directory.descriptor(shard.table);
             // A shard that is being merged is left out, because its replicas already move to the nodes of its left
@@ -269,6 +284,7 @@ impl Balancer {
             let free = shard.id != ShardId::SYSTEM && left.is_none_or(|left| left.is_carrier());
             free && table.is_some_and(|table| table.state == TableState::Ready)
         };
+
         let shards: Vec<ShardEntry> = directory
             .shards()
             .filter(serves)
@@ -310,12 +326,13 @@ impl Balancer {
                 }
             })
             .collect();
+
         memory.measured.forget_others(directory, &reports);
         (Inventory { nodes, shards }, lost, reports)
     }
 }
 
-/// The nodes that would refuse or return what they are given.
+/// The nodes that must get no replicas or no leaderships: they would refuse them, or pass them on again.
 fn faults(node: &Node, reports: &BTreeMap<NodeId, NodeReport>) -> Faults {
     let must_not_lead = |report: &&NodeReport| report.disk.is_some() || node.clocks().is_wrong_on(report.node);
     let fit = reports.values().filter(|report| !must_not_lead(report)).map(|report| report.node);
@@ -337,6 +354,7 @@ fn successor(
     if stays(own) {
         return None;
     }
+
     let voters = directory.shard(ShardId::SYSTEM)?.replicas.iter().filter(|one| one.role == ReplicaRole::Voter);
     let mut nodes = voters.map(|voter| voter.node);
     nodes.find(|node| stays(*node) && reports.contains_key(node) && !faults.not_leading.contains(node))
@@ -347,6 +365,7 @@ fn describe(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) ->
     let row = directory.shard(step.shard());
     let table = row.and_then(|row| directory.descriptor(row.table));
     let node_of = |replica: ReplicaId| Some(row?.replicas.iter().find(|one| one.id == replica)?.node.0);
+
     let described = table.and_then(|table| {
         let shard = format!("shard {} of {}", step.shard().0, table.name);
         Some(match *step {
@@ -368,12 +387,14 @@ fn describe(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) ->
 async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
     let node = writer.node();
     tracing::info!(%step, "beginning a balancing step");
+
     if let Step::Move { shard, to, .. } | Step::Add { shard, to, .. } = *step
         && let Err(error) = is_free_for(node, shard, to).await
     {
         tracing::debug!(%step, %error, "the target node cannot take the replica now; the next round plans again");
         return;
     }
+
     // The state changes first, so that a spare never holds a replica without serving, even after a crash.
     if let Step::Move { to, .. } = *step
         && let Err(error) = put_spare_into_service(writer, to).await
@@ -381,6 +402,7 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
         tracing::debug!(%step, %error, "a spare cannot be put into service now; the next round plans again");
         return;
     }
+
     // A shard that has just left its carrier has new replicas on the same nodes.
     let present = |directory: &Directory, shard: ShardId, planned: ReplicaId| {
         let known = picture.shards.iter().find(|known| known.shard == shard && known.carrier.is_some());
@@ -388,6 +410,7 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
         let own = former.and_then(|known| directory.shard(shard)?.replica_on(known.node));
         own.map_or(planned, |own| own.id)
     };
+
     let done = match *step {
         Step::Move { shard, replica, to, .. } => {
             let moved = writer.write_if_due(|directory| {
@@ -417,6 +440,7 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
             node.member().peers().ask(leader, &TransferAsk { shard, to }).await
         }
     };
+
     if let Err(error) = done {
         tracing::debug!(%step, %error, "a balancing step could not begin; the next round plans again");
     }

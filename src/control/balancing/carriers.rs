@@ -49,12 +49,14 @@ pub async fn plan_carriers(
     if directory.level().level < Level::CARRIERS {
         return false;
     }
+
     let (shards, carriers) = groups(node, directory, picture, reports, planned);
     let now = node.clock().now().saturating_duration_since(started);
     let mut plan = planner.plan(&shards, &carriers, &node.tuning().sizes.get(), now);
     if directory.balancing_is_paused() {
         plan.steps.retain(|step| matches!(step, Step::Remove(_)));
     }
+
     join_all(plan.steps.iter().map(|step| async move {
         if let Err(error) = change_carrier(writer, step, directory, reports).await {
             tracing::debug!(?step, %error, "a carrier cannot be changed now; the next round plans again");
@@ -76,17 +78,20 @@ fn groups(
     let folded = folded(picture);
     let work = balance::work(&folded);
     let loads: BTreeMap<ShardId, u64> = folded.shards.iter().map(|entry| (entry.shard, entry.load)).collect();
+
     // A join needs a write on every member. With a full or stalled disk, it would pause the shards and then fail.
     let serves = |node: NodeId| {
         let is_serving = picture.nodes.iter().any(|one| one.node == node && one.standing == NodeState::Serving);
         is_serving && reports.get(&node).is_some_and(|report| report.disk.is_none())
     };
+
     let group = |row: &ShardDescriptor| {
         let led = led_by(row.id, reports);
         let keeps_up = led.is_some_and(|(_, report)| report.is_settled(row) && report.needing_snapshots.is_empty());
         let is_left_alone = planned.steps.iter().all(|step| step.shard() != row.id);
         let mut members: Members = row.replicas.iter().map(|one| (one.node, one.role == ReplicaRole::Voter)).collect();
         members.sort_unstable();
+
         let is_hot = match sizes.split_for_work {
             true => planned.spreading.contains(&row.id) || work.get(&row.id).is_some_and(|work| work.is_too_much),
             false => loads.get(&row.id).is_some_and(|&load| load > sizes.split_load),
@@ -94,6 +99,7 @@ fn groups(
         let is_steady = keeps_up && is_left_alone && members.iter().all(|&(node, _)| serves(node));
         Group { id: row.id, members, leader: led.map(|(leader, _)| leader), is_steady, is_hot }
     };
+
     let shards = picture.shards.iter().filter_map(|entry| {
         let row = directory.shard(entry.shard)?;
         let carrier = row.carrier;
@@ -101,6 +107,7 @@ fn groups(
         let has_left = row.generation > 0;
         Some(Shard { group: group(row), carrier, epoch, has_left, bytes: entry.bytes, load: entry.load })
     });
+
     let carriers = directory.carriers().map(|row| {
         let mut lagging = led_by(row.id, reports).into_iter().flat_map(|(_, report)| &report.needing_snapshots);
         let needs_snapshot = lagging.any(|node| reports.contains_key(node));
@@ -126,17 +133,19 @@ async fn change_carrier(writer: &CatalogWriter, step: &Step, directory: &Directo
     }
 }
 
-/// Has shards join a carrier, a few at a time, for as long as one step may take. It does not wait for the last of
-/// them, because the balancer's next round would wait too.
+/// Lets shards join a carrier in chunks, for at most [`STEP_TIMEOUT`]. Does not wait until the last chunk has joined,
+/// because that would delay the balancer's next round.
 async fn join_carrier(writer: &CatalogWriter, carrier: ShardId, shards: &[ShardId]) -> Result<()> {
     let node = writer.node();
     let deadline = node.clock().now() + STEP_TIMEOUT;
     let mut changes = node.member().directory_changes();
+
     for shards in shards.chunks(change::JOINING_MAX) {
         let is_free = |_: &Timestamp| node.directory().shard(carrier).is_none_or(|row| row.exchange.is_none());
         if timeout_at(deadline, changes.wait_for(is_free)).await.is_none() || node.clock().now() >= deadline {
             break;
         }
+
         let begin = |directory: &Directory| match directory.balancing_is_paused() {
             true => Ok(None),
             false => change::begin_joining(directory, carrier, shards),
@@ -172,6 +181,7 @@ async fn remove_carrier(
         let Some((_, led)) = led_by(carrier, reports).filter(|(_, led)| led.epoch == row.epoch && !led.joint) else {
             return Ok(());
         };
+
         let voters = row.replicas.iter().filter(|one| led.voters.contains(&one.id) && reports.contains_key(&one.node));
         let asked = voters.map(|one| async move {
             let question = StoredAsk { carrier, replica: one.id, index: led.last_log };
@@ -181,6 +191,7 @@ async fn remove_carrier(
             return Ok(());
         }
     }
+
     if writer.write_if_due(|directory| change::remove_carrier(directory, carrier, row.epoch)).await? {
         tracing::info!(%carrier, "removed a carrier without guests");
     }

@@ -58,10 +58,12 @@ impl Measurements {
         let ProcessorReport { threads, time } = report.processors?;
         let fresh = Busy { read: time, used: f64::NAN, idle: f64::NAN };
         let busy = self.processors.entry(report.node).or_insert(fresh);
+
         let since = |now: u64, before: u64| now.checked_sub(before).map(|ms| ms as f64 / 1_000.0);
         // The number of cores changes when the node's quota does.
         let all = since(time.all_ms, busy.read.all_ms).filter(|_| time.cores == busy.read.cores);
         let passed = all.map(|all| all / f64::from(time.cores.max(1)));
+
         match (passed, since(time.used_ms, busy.read.used_ms), since(time.idle_ms, busy.read.idle_ms)) {
             (Some(passed), Some(used), Some(idle)) if passed >= RATE_AFTER => {
                 let kept = RATE_KEPT.powf(passed);
@@ -76,6 +78,7 @@ impl Measurements {
             // The counters cannot be compared, for example because the process was restarted.
             _ => busy.read = time,
         }
+
         let thousandths = |number: f64| (number * 1_000.0) as u64;
         (!busy.used.is_nan()).then(|| Processors {
             usable: u64::from(threads.min(time.cores)) * 1_000,
@@ -90,6 +93,7 @@ impl Measurements {
         let end = &shard.end;
         let fresh = || Rate { leader, requests, at: now, per_second: 0.0, measured: 0.0, end: end.clone() };
         let rate = self.rates.entry(shard.id).or_insert_with(fresh);
+
         let passed = now.saturating_duration_since(rate.at).as_secs_f64();
         if rate.end != *end {
             *rate = Rate { per_second: rate.per_second, ..fresh() };

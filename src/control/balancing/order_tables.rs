@@ -20,7 +20,7 @@ pub fn group(node: &Node, directory: &Directory) -> TableGroup {
     let Some(keys) = table_of_keys(directory) else { return TableGroup::default() };
     let members = members(node, directory, keys.desired_voters());
 
-    // The copies that a restore fills must not make those in use spread.
+    // The staging tables of a restore do not count, or their load would spread the tables that are in use.
     let in_use = || members.iter().filter_map(|id| directory.descriptor(*id)).filter(|table| !is_staging(&table.name));
     let core = in_use().filter(|table| table.view.is_none()).map(|table| table.id).collect();
     let bound = in_use().map(|table| table.id).collect();

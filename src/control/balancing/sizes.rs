@@ -2,8 +2,8 @@
 //! long been small. `placement::sizing` decides, from what the leaders of the shards report.
 //!
 //! A shard that keeps its leader's processor busy is halved several times in a row, so that all nodes can get a part.
-//! Apart from these halvings, one split or merge begins at a time, and none while balancing is paused. Automatic merges keep the boundaries that
-//! an operator requested, either by the number of shards of a new table or by a split.
+//! Apart from these halvings, one split or merge begins at a time, and none while balancing is paused. Automatic merges
+//! keep the boundaries that an operator requested, either by the number of shards of a new table or by a split.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -28,14 +28,15 @@ use crate::sharding::splits::begin_split;
 /// How long the parts of a busy shard have for their further halvings and for their moves. They join no carrier
 /// meanwhile, because the balancer does not spread the leaderships of guests.
 const SPREADING_LASTS: Duration = Duration::from_secs(120);
-/// A part is halved again when this many of its requests have been sampled. Each uneven cut adds to the earlier ones.
+/// A part is halved again when this many of its requests have been sampled. The sample is larger than for a first
+/// split, because the errors of successive halvings add up.
 const PART_SAMPLE_MIN: u64 = 2 * sizing::SAMPLE_MIN;
 
 /// A part of a shard that was divided because it kept its leader busy.
 struct Part {
     /// How many more times the part is halved.
     halvings: u32,
-    /// The requested keys that have been sampled since the last cut, with their counts.
+    /// The requested keys that have been sampled since the last split, with their counts.
     sample: BTreeMap<Bytes, u64>,
     until: Instant,
 }
@@ -91,11 +92,13 @@ pub async fn plan_sizes(
     let work = |shard: ShardId| work.get(&shard).copied().unwrap_or_default();
     let serves_too_much = |shard: &ShardEntry| sizes.are_exceeded(shard.load, work(shard.shard));
     let watched = picture.shards.iter().any(serves_too_much);
+
     let is_halving = halve_parts(writer, history, directory, picture).await;
     let due: Vec<ShardEntry> = {
         let memory = &mut *history.lock();
         memory.hot.retain(|shard, _| directory.shard(*shard).is_some());
         memory.hot_keys.retain(|shard, _| directory.shard(*shard).is_some());
+
         let free = picture.shards.iter().filter(|shard| !shard.is_busy() && !is_halving.contains(&shard.shard));
         free.filter(|shard| {
             let hot_for = memory.hot.entry(shard.shard).or_default();
@@ -108,6 +111,8 @@ pub async fn plan_sizes(
         .cloned()
         .collect()
     };
+
+    // At most one split begins in a round, and then no merge.
     for shard in due {
         let (Some(leader), Some(descriptor)) = (shard.leader, directory.shard(shard.shard)) else { continue };
         let is_busy = sizes.split_for_work && work(shard.shard).is_too_much;
@@ -119,6 +124,7 @@ pub async fn plan_sizes(
             Err(error) => tracing::debug!(shard = %shard.shard, %error, "a shard cannot be split now"),
         }
     }
+
     plan_merge(writer, history, directory, picture, &work).await?;
     Ok(watched || !is_halving.is_empty())
 }
@@ -136,6 +142,7 @@ async fn halve_parts(
         parts.retain(|_, part| now < part.until);
         parts.iter().filter(|(_, part)| part.halvings > 0).map(|(&shard, _)| shard).collect()
     };
+
     let free = picture.shards.iter().filter(|shard| due.contains(&shard.shard) && !shard.is_busy());
     join_all(free.map(|shard| async move {
         if let Err(error) = halve_part(writer, history, directory, shard).await {
@@ -158,6 +165,7 @@ async fn halve_part(
     let (Some(row), Some(leader), Some(table)) = (row, shard.leader, directory.table(shard.table)) else {
         return Ok(());
     };
+
     let sampled = sample_of(writer, leader, row).await?;
     let (at, halvings, until) = {
         let mut history = history.lock();
@@ -168,6 +176,7 @@ async fn halve_part(
         if part.sample.values().sum::<u64>() < PART_SAMPLE_MIN {
             return Ok(());
         }
+
         let sample = Vec::from_iter(std::mem::take(&mut part.sample));
         let Some((at, _)) = sizing::even_cut(&row.start, &row.end, &sample, &table.layout) else {
             part.halvings = 0;
@@ -175,6 +184,7 @@ async fn halve_part(
         };
         (at, part.halvings, part.until)
     };
+
     if let Some(intent) = begin_split(writer, row.id, &at, true).await? {
         history.lock().note_halves([row.id, intent.child], halvings - 1, until);
     }
@@ -202,6 +212,8 @@ async fn plan_merge(
     let now = node.clock().now();
     let free = picture.shards.iter().filter(|known| !known.is_busy() && known.leader.is_some());
     let free: HashMap<ShardId, &ShardEntry> = free.map(|known| (known.shard, known)).collect();
+
+    // A pair keeps its time only while both shards stay small and are not busy.
     let due: Vec<(ShardId, ShardId)> = {
         let mut memory = history.lock();
         let mut small = HashMap::new();
@@ -229,6 +241,7 @@ async fn plan_merge(
         memory.small = small;
         due
     };
+
     for (left, right) in due {
         match merge_here(writer, MergeAsk { left, right }).await {
             Ok(_) => return Ok(()),
@@ -256,6 +269,7 @@ async fn plan_split(
     let hot_for = history.lock().hot.get(&shard.shard).copied().unwrap_or_default();
     let observed =
         Observed { start: &descriptor.start, end: &descriptor.end, bytes: shard.bytes, hot_for, sample: &sample };
+
     let at = match sizing::split_wanted(&observed, &table.layout, &node.tuning().sizes.get()) {
         Split::Keep => return Ok(false),
         Split::ForLoad { .. } if history.lock().bound.contains(&shard.shard) => return Ok(false),
@@ -266,7 +280,7 @@ async fn plan_split(
         Split::ForBytes => {
             let middle = peers.ask_for(leader, &MiddleAsk::of(shard.shard), VERB_TIMEOUT).await?;
             let Some(middle) = middle else { return Ok(false) };
-            // One key, or one tag or group, may hold all the bytes. Then there is no place to cut.
+            // One key, or one tag or group, may hold all the bytes. Then there is no split key.
             let Ok(at) = table.layout.cut_near(&descriptor.start, &descriptor.end, &middle) else {
                 return Ok(false);
             };
@@ -280,6 +294,7 @@ async fn plan_split(
             return Ok(false);
         }
     };
+
     let begun = begin_split(writer, shard.shard, &at, true).await?;
     let mut history = history.lock();
     history.hot.remove(&shard.shard);

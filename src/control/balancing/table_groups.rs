@@ -1,7 +1,7 @@
 //! Finds the table groups of the cluster, and keeps the decisions about them between the balancer's rounds.
 //!
 //! One group has the tables of the order service (`order_tables`). The others consist of *partners*: tables that the
-//! nodes have often seen in one transaction. Nobody knows which share of their load these transactions are. So they
+//! nodes have often seen in one transaction. The share of these transactions in their load is unknown, so partners
 //! spread as soon as their carrier is hot.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,7 +21,7 @@ use crate::placement::table_group::{GroupPlanner, TableGroup};
 /// A round of the balancer waits this long for the partners that a node knows.
 const EXCHANGE_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Collects the partners that these nodes know, and tells them those of earlier exchanges.
+/// Collects the partners that these nodes know, and sends them the partners from earlier exchanges.
 pub async fn exchange_partners(node: &Node, directory: &Directory, nodes: impl Iterator<Item = NodeId>) {
     let has_choice = directory.tables().any(|entry| can_move(directory, entry.descriptor.id));
     if !has_choice || !order_tables::has_groups(node, directory) {
@@ -53,6 +53,7 @@ pub fn find(node: &Node, directory: &Directory) -> Vec<TableGroup> {
     let partners = node.exchange_partners(PartnersAsk(Vec::new())).into_iter().map(|(pair, _)| pair);
     let mut groups = with_partners(order_tables::group(node, directory), partners.filter(can_share));
 
+    // A view joins the group of its first source with which it can share a carrier.
     for entry in directory.tables() {
         let view = entry.descriptor.id;
         let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
@@ -77,6 +78,7 @@ fn with_partners(orders: TableGroup, partners: impl Iterator<Item = TablePair>) 
         }
         groups.push(joined);
     }
+
     groups.sort_by_key(identity);
     groups
 }
@@ -113,7 +115,7 @@ impl GroupDecisions {
         may_change
     }
 
-    /// The current decisions.
+    /// The tables that belong together by the observations so far.
     pub fn together(&self, groups: &[TableGroup], inventory: &Inventory, sizes: &Sizes, now: Duration) -> Together {
         let unobserved = GroupPlanner::default();
         let mut together = Together::default();

@@ -44,6 +44,7 @@ impl Growth {
             Some(span) => (span.least, span.most) = (span.least.min(left), span.most.max(left)),
             None => self.spans.push_back(Span { began: now, least: left, most: left }),
         }
+
         if self.spans.len() > SPANS_MAX {
             self.spans.pop_front();
         }
@@ -57,6 +58,7 @@ impl Growth {
         } else if count < SPANS_MIN {
             return Forecast::Unknown;
         }
+
         let older_dip = self.spans.range(..count - SPANS_MIN).map(|span| span.least).min();
         let newest_peak = self.spans.range(count - SPANS_MIN / PARTS..).map(|span| span.most).max();
         let sudden = self.full_in(SPANS_MIN).filter(|_| newest_peak < older_dip);
@@ -68,14 +70,17 @@ impl Growth {
         let start = |number: usize| self.spans.len() - count + number * count / PARTS;
         let part = |number: usize| self.spans.range(start(number)..start(number + 1));
         let peaks: Vec<&Span> = (0..PARTS).filter_map(|number| part(number).max_by_key(|span| span.most)).collect();
+
         let seconds = |from: &Span, to: &Span| (to.began - from.began).as_secs_f64();
         let slope = |pair: &[&Span]| (pair[0].most as f64 - pair[1].most as f64) / seconds(pair[0], pair[1]);
         let mut slopes: Vec<f64> = peaks.windows(2).map(slope).collect();
         slopes.sort_by(f64::total_cmp);
+
         // Peaks of random height fall half of the time. So growth needs all slopes but one.
         if slopes[1] <= 0.0 {
             return None;
         }
+
         let growth = slopes[slopes.len() / 2];
         let last = self.spans.back()?;
         let times = part(PARTS - 1).map(|span| span.least as f64 / growth - seconds(span, last));

@@ -11,7 +11,7 @@ pub struct Inventory {
     pub groups: Vec<Group>,
 }
 
-/// A node.
+/// A node with its desired state and its measurements.
 #[derive(Clone, Debug)]
 pub struct Host {
     pub id: NodeId,
@@ -97,9 +97,9 @@ pub struct Replica {
 /// What a group does per second, as its leader counts it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Traffic {
-    /// Written keys.
+    /// Keys that the group writes per second.
     pub keys: f64,
-    /// Log entries.
+    /// Log entries per second. One entry can hold many writes.
     pub entries: f64,
     /// Confirmations of the leadership.
     pub confirmations: f64,

@@ -45,6 +45,7 @@ impl Loss {
                 fail_over(inventory, prices, group, runs, &mut cores);
             }
         }
+
         cores.iter_mut().zip(lost).filter(|(_, lost)| **lost).for_each(|(cores, _)| *cores = 0.0);
         let mut loss = Loss { stopped, rebuilt_cores: cores.clone(), cores, copied: 0, unplaced: 0 };
         loss.rebuild(inventory, prices, lost);
@@ -57,11 +58,13 @@ impl Loss {
         let stays = |host: usize| hosts[host].alive && !lost[host] && hosts[host].state != NodeState::Draining;
         let mut left: BTreeMap<u64, u64> =
             hosts.iter().filter_map(|host| host.disk).map(|disk| (disk.device, disk.left)).collect();
+
         for (at, group) in inventory.groups.iter().enumerate() {
             let is_complete = group.replicas.iter().all(|replica| stays(replica.host));
             if is_complete || group.is_catalog || self.stopped.binary_search(&at).is_ok() {
                 continue;
             }
+
             let (mut holders, leaving): (Vec<usize>, Vec<usize>) =
                 group.replicas.iter().map(|replica| replica.host).partition(|&host| stays(host));
             let following = Roles::of(group, |_| true).learner;
@@ -71,12 +74,14 @@ impl Loss {
                     // The group continues with fewer copies.
                     break;
                 }
+
                 // A node that is down has no price.
                 let priced = group.leader.filter(|_| !hosts[from].alive).map_or(from, |at| group.replicas[at].host);
                 let cores = following * prices[priced];
                 let crowd = |to: usize| holders.iter().filter(|&&holder| hosts[holder].zone == hosts[to].zone).count();
                 let space = |to: usize| hosts[to].disk.map_or(u64::MAX, |disk| left[&disk.device]);
                 self.copied += group.bytes;
+
                 // The guests of a carrier are placed one by one, so the nodes of the best zones get equal parts. A node
                 // with too little space takes what fits.
                 let mut targets: Vec<_> = targets.into_iter().map(|to| (crowd(to), space(to), to)).collect();
@@ -96,6 +101,7 @@ impl Loss {
                         }
                     }
                 }
+
                 self.unplaced += bytes;
                 // The group's next replica needs another node.
                 holders.push(targets[0].2);
@@ -111,14 +117,17 @@ fn fail_over(inventory: &Inventory, prices: &[f64], group: &Group, runs: impl Fn
     // The first voter wins the election, and passes the leadership on if another one has a higher priority.
     let first = survivors().filter(|one| one.voter).min_by_key(|one| Reverse(inventory.hosts[one.host].priority));
     let Some(leader) = Some(former).filter(|former| runs(former)).or(first) else { return };
+
     for (host, work) in work::present(group) {
         cores[host] -= work * prices[host];
     }
+
     let roles = Roles::of(group, &runs);
     cores[leader.host] += (roles.leader + former.calls) * prices[former.host];
     for follower in survivors().filter(|replica| replica.host != leader.host) {
         cores[follower.host] += roles.following(follower) * prices[follower.host];
     }
+
     // Followers keep their readers. Those of a lost follower spread over the other replicas.
     for follower in group.replicas.iter().filter(|replica| replica.works && replica.host != former.host) {
         let reading = follower.calls * prices[follower.host];
@@ -146,6 +155,7 @@ pub fn shares(inventory: &Inventory, cores: &[f64]) -> Vec<Option<f64>> {
         *needed += cores;
         *available += processor.used;
     }
+
     let of_machine = |machine: u64| machines[&machine].0 / machines[&machine].1;
     hosts().map(|(processor, cores)| processor.map(|one| (cores / one.limit).max(of_machine(one.machine)))).collect()
 }

@@ -22,6 +22,7 @@ pub fn assess(inventory: &Inventory) -> CapacityResponse {
     let without = |is_lost: &dyn Fn(&Host) -> bool| {
         judge(inventory, &prices, &now, &hosts.iter().map(is_lost).collect::<Vec<_>>())
     };
+
     let alive = || hosts.iter().filter(|host| host.alive);
     let of_node = |lost: &Host| CapacityLoss { node: Some(lost.id.0), ..without(&|host| host.id == lost.id) };
     let mut losses: Vec<CapacityLoss> = alive().map(of_node).collect();
@@ -36,11 +37,13 @@ pub fn assess(inventory: &Inventory) -> CapacityResponse {
     let lacks_disk = losses.iter().any(|loss| loss.disk == Some(false));
     let needed = size::needed(inventory, peak, lacks_disk);
     let serving = size::serving(inventory).count();
+
     let mut notes = notes(inventory, &now);
     let lacks_time = peak > SHARE_MAX && !hosts.iter().zip(&now).any(|(host, share)| is_crowded(host, *share));
     if (lacks_time || lacks_disk) && needed.is_some_and(|(nodes, _)| nodes <= serving) {
         notes.push("the number of nodes suffices only if load and data are even: see `trivet cluster balance`".into());
     }
+
     CapacityResponse {
         survives: all(losses.iter().map(|loss| loss.survives)),
         nodes: hosts.iter().zip(now).map(|(host, share)| node(host, share)).collect(),
@@ -63,6 +66,7 @@ fn judge(inventory: &Inventory, prices: &[f64], now: &[Option<f64>], lost: &[boo
     let loss = Loss::of(inventory, prices, lost);
     let is_measured = !hosts.iter().any(Host::is_unmeasured);
     let survivors = || (0..hosts.len()).filter(|&host| !lost[host]);
+
     let after = loss::shares(inventory, &loss.cores);
     let rebuilt = loss::shares(inventory, &loss.rebuilt_cores);
     let phases = [now, &after, &rebuilt];
@@ -80,6 +84,7 @@ fn judge(inventory: &Inventory, prices: &[f64], now: &[Option<f64>], lost: &[boo
         Some(full) => Some(format!("the disk of node {} is full", hosts[full].id.0)),
         None => (loss.unplaced > 0).then(|| format!("the disks lack {} MiB", loss.unplaced.div_ceil(1 << 20))),
     };
+
     let verdict = |reason: &Option<String>| if reason.is_some() { Some(false) } else { is_measured.then_some(true) };
     CapacityLoss {
         node: None,
@@ -104,11 +109,13 @@ fn node(host: &Host, share: Option<f64>) -> CapacityNode {
         NodeState::Spare => "spare",
         NodeState::Draining => "draining",
     };
+
     let (disk_fills, disk_full_in_seconds) = match host.disk.map(|disk| disk.forecast) {
         None | Some(Forecast::Unknown) => (None, None),
         Some(Forecast::Steady) => (Some(false), None),
         Some(Forecast::FullIn(seconds)) => (Some(true), Some(seconds)),
     };
+
     CapacityNode {
         node: host.id.0,
         zone: host.zone.clone(),
@@ -134,10 +141,12 @@ fn notes(inventory: &Inventory, now: &[Option<f64>]) -> Vec<String> {
             notes.push(format!("node{} {}: {text}", if ids.len() > 1 { "s" } else { "" }, ids.join(", ")));
         }
     };
+
     let hosts = || inventory.hosts.iter();
     note(hosts().filter(|host| !host.alive).collect(), "down; each loss comes on top of that");
     let unmeasured = hosts().filter(|host| host.is_unmeasured()).collect();
     note(unmeasured, "no measurement; wait some seconds after a start, or upgrade an older build");
+
     let mut machines = BTreeMap::<u64, Vec<&Host>>::new();
     let mut crowded = Vec::new();
     for (host, share) in hosts().zip(now) {

@@ -35,6 +35,7 @@ pub fn needed(inventory: &Inventory, peak: f64, lacks_disk: bool) -> Option<(usi
     if running.is_empty() || hosts.iter().any(Host::is_unmeasured) {
         return None;
     }
+
     let present = serving(inventory).count();
     let zones = serving(inventory).map(|host| &host.zone).collect::<BTreeSet<_>>().len();
     let survivors = |nodes: usize| (nodes - if zones > 1 { nodes.div_ceil(zones) } else { 1 }) as f64;
@@ -56,14 +57,17 @@ pub fn needed(inventory: &Inventory, peak: f64, lacks_disk: bool) -> Option<(usi
         space += disk.left as f64 / (users * running.len()) as f64;
     }
 
+    // Grow by the average load, but shrink only as far as the busiest node allows.
     let load: f64 = loss::used(inventory).iter().sum();
     let for_processor = if peak > SHARE_MAX {
         smallest(&|left| load <= SHARE_MAX * cores * left).max(present)
     } else {
         smallest(&|left| peak * survivors(present) <= SHARE_MAX * left)
     };
+
     let stored = |left: f64| tables().map(|group| group.bytes as f64 * left.min(group.copies as f64)).sum::<f64>();
     let for_disk = smallest(&|left| left > 0.0 && stored(left) <= SHARE_MAX * space * left);
+
     let is_out = |host: &Host| !host.alive || host.priority == LeaderPriority::Evacuated;
     let needs = [
         (if serving(inventory).any(is_out) { present } else { 0 }, "outage"),
@@ -87,6 +91,7 @@ impl Needs {
         while self.0.get(1).is_some_and(|(at, _)| *at + FALL_AFTER <= now) {
             self.0.pop_front();
         }
+
         // Empty unless the needs cover the whole time.
         let during = |time: Duration| {
             let first = self.0.iter().rposition(|(at, _)| *at + time <= now);

@@ -92,6 +92,7 @@ impl Capacity {
             }
             (shard.id(), counters)
         });
+
         let sample = Sample { at: self.age(), processor, shards: shards.collect() };
         self.meter.lock().record(sample, disk);
     }
@@ -110,10 +111,12 @@ impl Capacity {
                 *self.needs.lock() = Needs::default();
                 return None;
             }
+
             let recommended = *self.recommended.lock();
             let mut report = self.survey(UsageAsk { recommended }, ASK_TIMEOUT).await.ok()?;
             let serving = report.nodes_serving;
             let needed = report.nodes_needed;
+
             // An older number must not undo a change of size that agrees with the present need.
             let target = needed.or(recommended).unwrap_or(serving);
             let current = recommended.unwrap_or(serving).max(serving.min(target));
@@ -128,10 +131,12 @@ impl Capacity {
         if ask.recommended.is_some() && !leads {
             *self.recommended.lock() = ask.recommended;
         }
+
         let mut sizes: BTreeMap<ShardId, u64> = BTreeMap::new();
         for shard in self.node.replicas().all() {
             *sizes.entry(shard.carrier().unwrap_or(shard.id())).or_default() += shard.load().bytes();
         }
+
         let meter = self.meter.lock();
         let rates = meter.rates();
         let groups = self.node.replicas().groups().into_iter().filter_map(|shard| {
@@ -149,6 +154,7 @@ impl Capacity {
             let rates = rates.get(&id).copied().unwrap_or_default();
             status.failure.is_none().then_some((id.0, GroupUsage { replica: status.replica, rates, lead }))
         });
+
         let recommended = self.recommended.lock().filter(|_| leads);
         Usage { processor: meter.processor(), disk: meter.disk(), groups: groups.collect(), recommended }
     }
@@ -166,6 +172,7 @@ impl Capacity {
                 "the node has not joined a cluster yet; wait, or ask another node",
             ));
         }
+
         let answers = join_all(directory.nodes().map(|row| member.peers().ask_for(row.id, &ask, timeout))).await;
         let hosts = directory.nodes().zip(&answers).map(|(row, answer)| Host {
             id: row.id,
@@ -179,9 +186,12 @@ impl Capacity {
             disk: answer.as_ref().ok().and_then(|usage| usage.disk),
         });
         let hosts: Vec<Host> = hosts.collect();
+
         let usages: Vec<Option<Usage>> = answers.into_iter().map(Result::ok).collect();
         let nodes_recommended = usages.iter().flatten().find_map(|usage| usage.recommended);
-        // The time grows with nodes times groups, so it must not delay the calls of clients.
+
+        // The assessment takes time in proportion to nodes times groups. The blocking pool keeps it from delaying the
+        // calls of clients.
         let report = spawn_blocking(move || assess(&inventory(&directory, hosts, &usages))).await;
         let report = report.map_err(|_| Error::new(Reason::NotReady, "the node is stopping; ask another node"))?;
         Ok(CapacityResponse { nodes_recommended, ..report })
@@ -204,9 +214,11 @@ fn group(row: &ShardDescriptor, first: ShardId, hosts: &[Host], usages: &[Option
     let on = |host: usize| usages[host].as_ref()?.groups.get(&row.id.0);
     let leads = (0..hosts.len()).filter_map(|host| Some((host, on(host)?.lead.as_ref()?)));
     let (leader, lead) = leads.max_by_key(|(_, lead)| lead.term).unzip();
+
     let desired = || row.replicas.iter().map(|one| (one.id, one.node, one.role == ReplicaRole::Voter)).collect();
     let mut members: Vec<_> = lead.map_or_else(desired, |lead| lead.members.clone());
     members.sort_unstable();
+
     // Only a node that reports can show that its replica is missing. If no node has the group, it has just become a
     // guest, and the catalog does not show that yet.
     let is_hosted = (0..hosts.len()).any(|host| on(host).is_some());
@@ -218,6 +230,7 @@ fn group(row: &ShardDescriptor, first: ShardId, hosts: &[Host], usages: &[Option
         Some(Replica { host, voter, works, calls: usage.map_or(0.0, |usage| usage.rates.calls) })
     };
     let replicas: Vec<Replica> = members.into_iter().filter_map(replica).collect();
+
     let is_catalog = first == ShardId::SYSTEM;
     Group {
         name: if is_catalog { "the catalog".to_owned() } else { format!("shard {}", first.0) },

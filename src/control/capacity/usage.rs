@@ -95,6 +95,7 @@ impl Meter {
         if let Some(disk) = disk {
             self.growth.record(sample.at, disk.left);
         }
+
         // One older sample always stays, so that a change does not interrupt the measurement.
         let alike = self.samples.iter().rev().take(INTERVALS_MAX).take_while(|older| older.is_like(&sample)).count();
         self.samples.drain(..self.samples.len().saturating_sub(alike.max(1)));
@@ -111,10 +112,12 @@ impl Meter {
         let first = self.samples.front()?;
         let last = self.samples.back()?;
         let seconds = seconds_between(first, last)?;
+
         let first = first.processor?;
         let last = last.processor?;
         let cores = |from: u64, to: u64| to.saturating_sub(from) as f64 / 1_000.0 / seconds;
         let used = cores(first.used_ms, last.used_ms).max(CORES_MIN);
+
         // Other processes of the cgroup use its quota too. They show only in the throttled time.
         let throttled = first.quota.map_or(0.0, |_| cores(first.throttled_ms, last.throttled_ms).min(1.0));
         let allowed = last.quota.map_or(last.cores, |quota| quota.min(used + quota * (1.0 - throttled)));
@@ -126,6 +129,7 @@ impl Meter {
     pub fn rates(&self) -> BTreeMap<ShardId, Rates> {
         let mut groups: BTreeMap<ShardId, Rates> = BTreeMap::new();
         let Some(last) = self.samples.back() else { return groups };
+
         for (shard, now) in &last.shards {
             // A replica may be younger than the samples, and its counters restart when it changes its group.
             let first = self.samples.iter().find_map(|sample| {
@@ -133,6 +137,7 @@ impl Meter {
                 Some((then, seconds_between(sample, last)?))
             });
             let Some((then, seconds)) = first else { continue };
+
             let rate = |from: u64, to: u64| to.saturating_sub(from) as f64 / seconds;
             let Rates { calls, traffic } = groups.entry(now.group).or_default();
             *calls += rate(then.calls, now.calls);

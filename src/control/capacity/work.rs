@@ -32,12 +32,14 @@ impl Roles {
         let running = || group.replicas.iter().filter(|replica| runs(replica));
         let followers = running().count().saturating_sub(1) as f64;
         let following_voters = running().filter(|replica| replica.voter).count().saturating_sub(1) as f64;
+
         let traffic = group.traffic;
         // Heartbeats give an idle replica some work too.
         let storing = MESSAGE + traffic.keys * KEY + traffic.entries * ENTRY;
         let replicating = traffic.entries * MESSAGE;
         // The leader asks only as many voters as a quorum needs.
         let confirming = traffic.confirmations * MESSAGE * (group.majority() - 1) as f64;
+
         Roles {
             leader: storing + replicating * followers + confirming,
             voter: storing + replicating + confirming / following_voters.max(1.0),
@@ -51,7 +53,7 @@ impl Roles {
     }
 }
 
-/// The node and the present work of each replica that works.
+/// For each running replica of the group: the position of its node in the inventory, and its units of work per second.
 pub fn present(group: &Group) -> impl Iterator<Item = (usize, f64)> {
     let roles = Roles::of(group, |replica| replica.works);
     group.replicas.iter().enumerate().filter(|(_, replica)| replica.works).map(move |(at, replica)| {
@@ -66,6 +68,7 @@ pub fn prices(inventory: &Inventory) -> Vec<f64> {
     for (host, work) in inventory.groups.iter().flat_map(present) {
         sums[host] += work;
     }
+
     let hosts = inventory.hosts.iter().zip(sums);
     hosts.map(|(host, sum)| host.processor.map_or(0.0, |processor| processor.used / sum.max(MESSAGE))).collect()
 }

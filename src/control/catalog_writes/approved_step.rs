@@ -14,9 +14,9 @@ tokio::task_local! {
 /// A step of an approved plan.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ApprovedStep {
-    /// The id of the plan.
+    /// The id under which the catalog stores the plan.
     pub plan: String,
-    /// The position of the step.
+    /// The index of the step in the plan, from 0.
     pub at: usize,
 }
 
@@ -40,6 +40,7 @@ pub fn check(directory: &Directory) -> Result<()> {
     if directory.plan(&plan, 0).is_ok_and(|current| current.is_pending(at)) {
         return Ok(());
     }
+
     let text =
         format!("plan {plan} has already made this change, or is stale or withdrawn: see `trivet plan show {plan}`");
     Err(Error::new(Reason::ApprovalRequired, text))

@@ -60,6 +60,7 @@ impl Conditions {
             let text = format!("a step expects at most {EXPECTED_MAX} objects, each with a kind and a valid name");
             return Err(Error::invalid(text));
         }
+
         let seen = |it: &ExpectedObject| Seen {
             kind: it.kind,
             name: it.name.clone(),
@@ -91,6 +92,7 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
     let conditions = Conditions::current();
     let mirror = conditions.as_ref().and_then(|all| all.mirror);
     mirror.map_or(Ok(()), |link| mirrored::require_role(directory, link))?;
+
     for Seen { kind, name, id, definition } in conditions.into_iter().flat_map(|all| all.objects) {
         let kind =
             ObjectKind::try_from(kind).map_err(|_| Error::invalid("unknown kind of object: upgrade all nodes"))?;
@@ -102,12 +104,16 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
         }
         rows.extend(objects::rows(directory, kind, &name));
     }
+
     let Some(mut write) = change(directory)? else { return Ok(None) };
     approved_step::check(directory)?;
     issued::check(directory, &write)?;
     if mirror.is_some() || mirrored::check(directory, &write)? {
         rows.push(RowKey::Mirror);
     }
+
+    // The checks above read the catalog cache. Make the write depend on the same rows, so that it loses any race with a
+    // change of them.
     for row in rows {
         let key = row.encode();
         if write.conditions.iter().all(|condition| condition.key != key) {

@@ -33,15 +33,16 @@ use trivet_node::membership::{FenceAsk, FenceStep, FencedRange};
 const SHARDS_TIMEOUT: Duration = Duration::from_secs(8);
 /// Maximum number of requests in flight for one change.
 const REQUESTS_MAX: usize = 256;
-/// Pause before the shards that have failed are asked again, and between looks at a table that another change holds.
+/// Pause before the shards that have failed are asked again, and between checks of a table that another change has
+/// reserved.
 const RETRY_WAIT: Duration = Duration::from_millis(20);
 
 /// What a change does about shards that it cannot fence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unfenced {
-    /// It fails.
+    /// The change fails, and the table keeps its name.
     Refuse,
-    /// It takes effect, because an operator has accepted the loss.
+    /// The change takes effect, because an operator has accepted the loss.
     Accept,
 }
 
@@ -173,11 +174,13 @@ impl<'a> FenceProgress<'a> {
         let member = self.node.member();
         let mut waiting = self.awaited().into_iter();
         let mut asking = FuturesUnordered::new();
+
         loop {
             for (shard, step) in waiting.by_ref().take(REQUESTS_MAX - asking.len()) {
                 let question = FenceAsk { shard: shard.id, step };
                 asking.push(async move { (member.ask_shard_leader(&shard, &question).await, shard) });
             }
+
             match asking.next().await {
                 Some((Ok(FencedRange { start, end, requests, .. }), shard)) => {
                     self.ranges.insert(start, end);
@@ -194,6 +197,7 @@ impl<'a> FenceProgress<'a> {
         if planted::is(Bug::UnfencedName) {
             return Vec::new();
         }
+
         let directory = self.node.directory();
         let mut missing = self.missing(&directory);
         missing.retain(|(shard, _)| !is_gone(&directory, shard));
@@ -216,6 +220,7 @@ impl<'a> FenceProgress<'a> {
                 needed.entry(first.id).or_insert_with(|| (first.clone(), step(FenceStep::Raise)));
             }
         }
+
         needed.into_values().filter(|(shard, _)| !self.covers(shard)).collect()
     }
 

@@ -23,6 +23,7 @@ pub fn require_role(directory: &Directory, link: LinkId) -> Result<()> {
 pub fn check(directory: &Directory, write: &Write) -> Result<bool> {
     let tables: Vec<TableDescriptor> = write.operations.iter().filter_map(table_of).collect();
     let mut changes = tables.iter().map(|new| (directory.descriptor(new.id), new));
+
     // A view takes the place of another one when it is ready, in each cluster by itself.
     let ends_replacement =
         changes.clone().any(|(old, new)| old.and_then(replaced).is_some() && replaced(new).is_none());
@@ -30,10 +31,12 @@ pub fn check(directory: &Directory, write: &Write) -> Result<bool> {
     if ends_replacement || write.operations.iter().any(|operation| operation.key == mirror_key) {
         return Ok(false);
     }
+
     tables.iter().try_for_each(|table| check_name(directory, table))?;
     let changed = changes.find(|&(old, new)| {
         old.into_iter().chain([new]).any(|table| is_mirrored(&table.name)) && old.is_none_or(|old| differs(old, new))
     });
+
     match directory.passive_mirror() {
         Some(row) if changed.is_some() => {
             let role = row.role.in_words();

@@ -16,6 +16,7 @@ pub fn all(directory: &Directory) -> Vec<CatalogObject> {
     names.extend(directory.policy().roles.keys().map(|name| (ObjectKind::Role, name.as_str())));
     names.extend(directory.links().map(|(name, _)| (ObjectKind::Link, name)));
     names.extend(directory.rules().map(|(name, _)| (ObjectKind::Rule, name)));
+
     names.sort_unstable();
     names.into_iter().filter_map(|(kind, name)| find(directory, kind, name)).collect()
 }
@@ -45,17 +46,21 @@ pub fn find(directory: &Directory, kind: ObjectKind, name: &str) -> Option<Catal
                 return None;
             }
             object.edition = entry.descriptor.view.as_ref().map(|view| view.edition.min(directory.edition()).into());
+
+            // While a view is being replaced, describe its replacement under the view's name.
             let next = directory.table_by_name(&name_of_next(name));
             if let Some(next) = next.filter(|next| replaced_by(next) == Some(entry.descriptor.id)) {
                 object.replaced = definition_of(&entry.descriptor).to_string();
                 object.replaced_paused = entry.descriptor.view.as_ref().is_some_and(|view| view.paused);
                 entry = next;
             }
+
             (object.id, object.shards) = (entry.descriptor.id.0.into(), entry.shards.len() as u32);
             object.paused = entry.descriptor.view.as_ref().is_some_and(|view| view.paused);
             definition_of(&entry.descriptor)
         }
     };
+
     Some(CatalogObject { definition: definition.to_string(), ..object })
 }
 
@@ -84,6 +89,7 @@ fn definition_of(table: &TableDescriptor) -> Value {
     if let Some(view) = &table.view {
         return view_definition(&view.definition, table.desired_voters(), table.history_ms);
     }
+
     let settings = NewTable {
         partitioning: table.partitioning.clone(),
         replication: Some(table.desired_voters()),

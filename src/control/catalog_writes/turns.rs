@@ -40,7 +40,7 @@ pub struct InTurnAsk {
     pub turn: Option<Turn>,
     /// The kind of the other request.
     pub kind: String,
-    /// Its JSON document.
+    /// The other request, as JSON.
     pub body: String,
     /// The approved step that the request carries out. Nodes of 0.4.0 ignore it.
     #[serde(default, skip_serializing_if = "Option::is_none")]

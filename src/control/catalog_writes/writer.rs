@@ -80,6 +80,7 @@ impl CatalogWriter {
     pub async fn fresh_directory(&self, deadline: Instant) -> Result<Arc<Directory>> {
         let system = self.node.member().system_shard()?;
         system.confirm(deadline).await?;
+
         let newest = system.state().last_timestamp;
         timeout_at(deadline, self.node.member().wait_for_revision(newest)).await.ok_or_else(|| {
             Error::new(Reason::DeadlineExceeded, "the catalog could not be read in time; try again in a moment")
@@ -96,6 +97,7 @@ impl CatalogWriter {
         for operation in &mut write.operations {
             operation.key = layout.encode(&operation.key);
         }
+
         let system = self.node.member().system_shard()?;
         let epoch = system.state().epoch;
         Ok(system.write(epoch, write, deadline).await?.body)
@@ -174,6 +176,7 @@ impl CatalogWriter {
         let mut fenced = self.announce(names).await?;
         fences::raise(&self.node, &mut fenced, unfenced).await?;
 
+        // Build the change again, because the catalog has moved on. This write commits it and ends the announcement.
         let behind_fence = |directory: &Directory| {
             let write = conditions::build(directory, &mut build)?;
             write.map(|write| change::finish_fence(directory, write, &fenced)).transpose()
@@ -198,6 +201,7 @@ impl CatalogWriter {
                 return Ok(true);
             }
         }
+
         Err(Error::new(Reason::Conflict, "other changes of the catalog kept interfering with this one; try again"))
     }
 }

@@ -18,6 +18,7 @@ pub async fn check(node: &Node, name: &str, link: Link, alter: bool, earlier: Ea
     if earlier.dropped.len().max(earlier.created.len()) > EARLIER_MAX {
         return Err(Error::invalid(format!("a dry run assumes at most {EARLIER_MAX} links: name fewer")));
     }
+
     wait_for_newest(node).await?;
     let kind = offers::wait_for_permission(node, &link).await?;
     offers::refuse_unreadable(node, &link).await?;
@@ -27,11 +28,13 @@ pub async fn check(node: &Node, name: &str, link: Link, alter: bool, earlier: Ea
     if earlier.prepares_table {
         return Ok(());
     }
+
     // The kind matters only between links with the same connection.
     let define = |directory: &Directory, name: &str, link: &Link, alter: bool| match alter {
         true => change::alter_link(directory, name, link),
         false => change::create_link(directory, name, link, kind, LinkId(directory.revision().0), 0),
     };
+
     let mut directory = Directory::clone(&node.directory());
     for name in &earlier.dropped {
         directory = after(&directory, change::change_link(&directory, name, LinkAction::Drop))?;
@@ -41,6 +44,7 @@ pub async fn check(node: &Node, name: &str, link: Link, alter: bool, earlier: Ea
         let exists = directory.link(&request.name).is_some();
         directory = after(&directory, define(&directory, &request.name, &request.link()?, exists))?;
     }
+
     define(&directory, name, &link, alter).map(drop)
 }
 

@@ -45,12 +45,14 @@ async fn keep_releasing(writer: &CatalogWriter) {
 pub async fn release_history(writer: &CatalogWriter) -> Result<()> {
     let node = writer.node();
     let reports = reports(node).await?;
+
     // The catalog's version never goes back, so one wrong status with a future version would end the hold for good.
     let now = Timestamp::from_millis(node.clock().wall_ms());
     // The links of a mirror sweep before they run again, so they need no history.
     let is_mirror = node.directory().mirror().is_some_and(|row| row.role.reads_at_cut());
     let from = |needed: Timestamp| if is_mirror { now } else { needed.min(now) };
     let needed = reports.iter().map(|report| (report.row.id, from(report.status.keep_from))).collect();
+
     if change::advance_links(&node.directory(), &needed)?.is_some() {
         writer.write_if_due(|directory| change::advance_links(directory, &needed)).await?;
     }
@@ -62,11 +64,13 @@ async fn keep_deleting(writer: &CatalogWriter) {
     let mut known = None;
     let mut cursor = None;
     let mut due = node.clock().now();
+
     loop {
         sleep(PAGE_WAIT).await;
         let directory = node.directory();
         let now = node.clock().now();
         let Some(entry) = directory.table_by_name(LINKS_TABLE) else { continue };
+
         // Every new link changes this version, also one that was dropped again since the last check.
         let version = directory.version(&RowKey::Table(entry.descriptor.id));
         let links = Some((ids(&directory), version));
@@ -75,6 +79,7 @@ async fn keep_deleting(writer: &CatalogWriter) {
             cursor = None;
             due = now + DROP_WAIT;
         }
+
         if now < due || !node.member().leads_system() {
             continue;
         }
@@ -93,6 +98,7 @@ async fn delete_page(writer: &CatalogWriter, cursor: Option<Bytes>) -> Result<Op
     // A link is in the catalog before it has rows. So a catalog that is read after the page lacks only dropped links.
     let directory = writer.fresh_directory(node.clock().now() + STEP_TIMEOUT).await?;
     let links = ids(&directory);
+
     let mut batches: BTreeMap<LinkId, Vec<Operation>> = BTreeMap::new();
     for key in page.rows.into_iter().map(|row| row.key) {
         // Another spelling of an id is another tag, which would fail the batch.
@@ -100,6 +106,7 @@ async fn delete_page(writer: &CatalogWriter, cursor: Option<Bytes>) -> Result<Op
             batches.entry(id).or_default().push(Operation { key, action: Action::Delete });
         }
     }
+
     for batch in batches.into_values() {
         table::write(node, batch).await?;
     }

@@ -38,7 +38,7 @@ pub enum LinkAsk {
     Alter { name: String, link: Box<Link> },
     /// Record a request to forget the dead letters.
     Dismiss { name: String },
-    /// Record an action.
+    /// Record an action for the link's runner, such as a pause or a sweep.
     Change { name: String, action: LinkAction },
 }
 
@@ -56,6 +56,7 @@ pub async fn create_link(node: &Node, name: &str, link: Link) -> Result<bool> {
         wait_until_known(node, directory.revision()).await;
         return Ok(false);
     }
+
     let kind = offers::wait_for_permission(node, &link).await?;
     offers::refuse_unreadable(node, &link).await?;
     request(node, LinkAsk::Create { name: name.to_owned(), link: Box::new(link), kind }).await
@@ -106,6 +107,7 @@ pub async fn change_here(writer: &CatalogWriter, question: LinkAsk) -> Result<(b
         LinkAsk::Dismiss { name } => change::dismiss_dead_letters(directory, name),
         LinkAsk::Change { name, action } => change::change_link(directory, name, *action),
     });
+
     let changed = written.await?;
     if changed {
         tracing::info!(change = ?question, "changed a link");

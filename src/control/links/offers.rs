@@ -76,6 +76,7 @@ async fn offers(node: &Node) -> Result<Vec<RunnerOffer>> {
     if !node.directory().name_is_taken(LINKS_TABLE) {
         return Ok(offers);
     }
+
     for _ in 0..PAGES_MAX {
         let page = table::page(node, ScanBounds::Tag(RUNNERS_TAG.into()), cursor).await?;
         offers.extend(page.rows.into_iter().filter_map(|row| serde_json::from_slice::<RunnerOffer>(&row.value?).ok()));
@@ -94,6 +95,7 @@ fn permission(offers: &[RunnerOffer], link: &Link) -> Result<ConnectionKind> {
         let allowing = known.clone().filter(|name| offer.kind_for(name, link.table()).is_ok());
         (known.count(), allowing.count(), offer.permits(link).is_ok())
     };
+
     let closest = offers.iter().max_by_key(closeness).ok_or_else(no_runner)?;
     closest.permits(link)?;
     closest.kind_for(&link.connections()[0], link.table())

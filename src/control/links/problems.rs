@@ -15,6 +15,7 @@ pub async fn problems(node: &Node) -> Vec<Problem> {
         Ok(reports) => return reports.iter().flat_map(of_link).filter(counts).collect(),
         Err(error) => error.message,
     };
+
     let unknown = |name: &str| Problem {
         remedy: format!("Start the nodes that hold the table {LINKS_TABLE}, or recover it. Links then continue."),
         ..Problem::new(ProblemCode::LinkNotRunning, format!("the link {name} has no status, because {cause}"))
@@ -27,6 +28,7 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
     let seconds = |seconds: u64| show_duration_ms(seconds.saturating_mul(1_000));
     let error = status.error.as_ref().map(|error| printable(&error.replace('\n', " ")));
     let error = error.map(|error| format!("; its last error: {error}")).unwrap_or_default();
+
     let progress = match report.state() {
         LinkState::NotRunning => {
             let age = seconds(status_age_ms / 1_000);
@@ -45,11 +47,13 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
         }
         _ => None,
     };
+
     let letters = match status.bad_rows {
         0 => None,
         1 => Some("1 dead letter".to_owned()),
         several => Some(format!("{several} dead letters")),
     };
+
     let progress = progress.map(|(code, text)| Problem::new(code, format!("the link {name} {text}{error}")));
     let letters = letters.map(|text| Problem::new(ProblemCode::LinkBadRows, format!("the link {name} has {text}")));
     let log = status.retained.filter(|log| log.is_high()).map(|log| {
@@ -58,6 +62,7 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
         let text = format!("the link {name} makes its database keep {kept} MiB of log, of at most {limit} MiB");
         Problem::new(ProblemCode::LinkRetainsLog, text)
     });
+
     progress.into_iter().chain(letters).chain(log).collect()
 }
 

@@ -20,8 +20,10 @@ pub async fn reports(node: &Node) -> Result<Vec<LinkReport>> {
     if directory.cluster().is_none() {
         return Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node"));
     }
+
     let keys = directory.links().map(|(_, row)| row.id.status_key()).collect();
     let statuses = table::read(node, keys).await?;
+
     let now_ms = node.clock().wall_ms();
     let reports = directory.links().zip(statuses).map(|((name, row), stored)| {
         // Only the primary of a pair runs its links.
@@ -43,6 +45,8 @@ pub(super) fn report(name: &str, row: &LinkRow, stored: Option<Versioned>, now_m
             (LinkStatus { error: Some(error), ..LinkStatus::default() }, row.created_ms)
         }
     };
+
+    // Runners are ordinary clients, so escape and limit every text that they have written.
     status.runner = printable(&status.runner);
     status.error = status.error.as_deref().map(printable_lines);
     status.warnings = status.warnings.iter().take(WARNINGS_MAX).map(|warning| printable_lines(warning)).collect();
@@ -54,6 +58,7 @@ pub(super) fn report(name: &str, row: &LinkRow, stored: Option<Versioned>, now_m
     if let Some(Verification { examples, .. }) = &mut status.verification {
         *examples = examples.iter().take(Verification::EXAMPLES_MAX).map(|example| printable(example)).collect();
     }
+
     LinkReport { name: name.to_owned(), row: row.clone(), status, status_age_ms: now_ms.saturating_sub(written_ms) }
 }
 

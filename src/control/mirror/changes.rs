@@ -41,11 +41,13 @@ impl Question for MirrorAsk {
 pub async fn change(node: &Node, seen: LinkId, change: MirrorChange) -> Result<Option<MirrorRow>> {
     wait_for_newest(node).await?;
     let has_cut = change == MirrorChange::Promote && report(node).await?.is_some_and(|report| report.cut.is_some());
+
     // This trial also checks the feature level, which a leader of an older release cannot do.
     let (_, write) = change_mirror(&node.directory(), seen, &change, facts(node, has_cut))?;
     if let (MirrorChange::Create { connection, .. }, Some(_)) = (&change, write) {
         wait_for_cluster_connection(node, connection).await?;
     }
+
     let (row, revision) = ask_leader(node, &MirrorAsk { seen, change, has_cut }).await?;
     wait_for_revision(node, revision).await?;
     timeout(KNOWN_TIMEOUT, wait_until_known(node, revision)).await;
@@ -67,6 +69,7 @@ pub async fn change_here(writer: &CatalogWriter, question: MirrorAsk) -> Result<
             let (role, term) = row.as_ref().map(|row| (row.role.as_str(), row.term)).unzip();
             tracing::info!(change = change.name(), role, term, "changed the mirror row");
         }
+
         // Each write of a discard drops some tables, and the last one removes the row.
         if row.is_none() || change != MirrorChange::Discard {
             return Ok((row, writer.revision()));

@@ -23,6 +23,7 @@ pub async fn findings(node: &Node) -> (Vec<Problem>, Option<String>) {
             (row, None, Some(Problem::new(ProblemCode::MirrorNotRunning, text)))
         }
     };
+
     let lag = lag.map(|lag| format!("; the mirror is {:.1} s behind", lag.as_secs_f64())).unwrap_or_default();
     let note = format!("this cluster is {}{lag}", row.role.in_words());
     let has_runner = matches!(row.role, MirrorRole::Primary | MirrorRole::Mirror | MirrorRole::HandingOver);
@@ -55,6 +56,7 @@ fn of_runner(report: &MirrorReport) -> Option<Problem> {
         (_, None) if in_role > LAG_MAX => (ProblemCode::MirrorLags, "has no complete copy yet".to_owned()),
         _ => return None,
     };
+
     let error = report.status.error.as_ref().map(|error| format!("; its last error: {error}")).unwrap_or_default();
     Some(Problem::new(code, format!("the mirror {text}{error}")))
 }

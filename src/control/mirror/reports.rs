@@ -13,10 +13,12 @@ const TEXTS_MAX: usize = 1_024;
 pub async fn report(node: &Node) -> Result<Option<MirrorReport>> {
     let directory = node.directory();
     let (Some(cluster), Some(row)) = (directory.cluster(), directory.mirror()) else { return Ok(None) };
+
     // A primary has no such table until a runner reports to it.
     let keys = directory.name_is_taken(LINKS_TABLE).then(|| vec![row.cut_key(), row.status_key(), row.standby_key()]);
     let mut stored = table::read(node, keys.unwrap_or_default()).await?.into_iter();
     let [cut, status, standby] = std::array::from_fn(|_| stored.next().flatten());
+
     let now_ms = node.clock().wall_ms();
     let age_ms = |stored: &Versioned| now_ms.saturating_sub(stored.timestamp.millis());
     let cut = match cut {
@@ -24,6 +26,7 @@ pub async fn report(node: &Node) -> Result<Option<MirrorReport>> {
         None => row.cut.clone(),
         Some(cut) => Some(serde_json::from_slice(&cut.value).map_err(|_| unreadable("cut"))?),
     };
+
     Ok(Some(MirrorReport {
         cluster,
         now_ms,
@@ -39,6 +42,7 @@ pub async fn report(node: &Node) -> Result<Option<MirrorReport>> {
 fn read_status(stored: &Versioned) -> MirrorStatus {
     let mut status = serde_json::from_slice::<MirrorStatus>(&stored.value)
         .unwrap_or_else(|_| MirrorStatus { error: Some(unreadable("status").message), ..MirrorStatus::default() });
+
     let (examples, failure) = status.verification.as_mut().map(|it| (&mut it.examples, &mut it.error)).unzip();
     let (differences, obstacle) = status.review.as_mut().map(|it| (&mut it.differences, &mut it.obstacle)).unzip();
     let tables = [&mut status.copying, &mut status.dropped, &mut status.dropped_empty];

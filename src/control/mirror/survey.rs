@@ -24,6 +24,7 @@ pub async fn survey(node: &Node) -> Result<ShardSurvey> {
         return Ok(survey);
     }
 
+    // An answer counts only for the epoch that the catalog shows, because a split or merge changes the shard's range.
     let mut answered = BTreeSet::new();
     for _ in 0..ATTEMPTS_MAX {
         let directory = node.directory();
@@ -47,10 +48,12 @@ pub async fn survey(node: &Node) -> Result<ShardSurvey> {
             answered.insert((shard.id, shard.epoch));
             missing -= 1;
         }
+
         if missing == 0 {
             return Ok(survey);
         }
         sleep(RETRY_WAIT).await;
     }
+
     Err(Error::new(Reason::NoQuorum, "a shard of the primary does not answer: see `trivet cluster status` there"))
 }

@@ -29,6 +29,7 @@ pub async fn arrivals(node: &Node, started: Instant, wanted: usize) -> BTreeSet<
         let nodes: Vec<(NodeId, &str)> = directory.nodes().map(|row| (row.id, row.address.as_str())).collect();
         let mut here: BTreeSet<NodeId> =
             nodes.iter().map(|&(id, _)| id).filter(|&id| node.member().is_alive(id)).collect();
+
         if here.len() < wanted.min(nodes.len()) {
             let silent: Vec<_> = nodes.iter().filter(|(id, _)| !here.contains(id)).collect();
             let asked = silent.iter().map(|(_, address)| node.member().peers().who_is_at(address, ANSWER_TIMEOUT));
@@ -36,6 +37,8 @@ pub async fn arrivals(node: &Node, started: Instant, wanted: usize) -> BTreeSet<
             let cluster = node.member().identity().map(|identity| identity.cluster);
             here.extend(answers.filter(|answer| answer.cluster == cluster).map(|answer| answer.node));
         }
+
+        // Initial members that have neither joined nor left are probably still starting.
         let to_come = match &node.options().bootstrap {
             Bootstrap::Found { peers } => {
                 let absent = |id: &&NodeId| directory.node(**id).is_none() && directory.left(**id).is_none();
@@ -43,6 +46,7 @@ pub async fn arrivals(node: &Node, started: Instant, wanted: usize) -> BTreeSet<
             }
             Bootstrap::Join { .. } => 0,
         };
+
         let complete = here.len() >= wanted.min(nodes.len() + to_come);
         if complete || node.clock().now().saturating_duration_since(started) >= STARTING_MAX {
             return here;

@@ -26,7 +26,7 @@ const RECHECK_MIN: Duration = Duration::from_millis(300);
 
 /// A shard with the voters that it has now. The catalog lists only the desired ones.
 pub struct LedGroup<'a> {
-    /// The shard's row.
+    /// The shard's row in the catalog, with the desired replicas.
     pub shard: &'a ShardDescriptor,
     /// The voters on nodes that respond, without those that have failed.
     pub running: Vec<(NodeId, ReplicaId)>,
@@ -166,6 +166,7 @@ pub enum OwnLag {
 /// Compares the replicas of this node with their leaders.
 pub async fn own(node: &Node) -> Result<OwnLag> {
     node.member().catch_up_with_catalog(node.clock().now() + GATHER_TIMEOUT).await?;
+
     let own = node.id();
     let began = node.clock().now();
     let directory = node.directory();

@@ -50,6 +50,7 @@ pub async fn upgrade_here(
     let node = writer.node();
     let directory = writer.fresh_directory(node.clock().now() + STEP_TIMEOUT).await?;
     let answers = levels(node, &directory, None).await?;
+
     let level = directory.level().level;
     let oldest = answers.iter().min_by_key(|(_, answer)| answer.newest);
     let (&id, LevelAnswer { newest, .. }) = oldest.ok_or_else(|| Error::internal("the catalog lists no node"))?;
@@ -62,10 +63,14 @@ pub async fn upgrade_here(
             Level::NEWEST
         )));
     }
+
     let report = LevelReport { level, newest, nodes: answers.len() as u32 };
     if dry_run || newest == level {
         return Ok((report, directory.revision()));
     }
+
+    // From this write on, older builds cannot join. One may have joined just before, so repeat until every listed node
+    // has marked its data directory.
     set_level(writer, LevelRow { level, next: Some(newest) }).await?;
     let mut marked: BTreeSet<(NodeId, Incarnation)> = BTreeSet::new();
     loop {
@@ -76,6 +81,7 @@ pub async fn upgrade_here(
         let answers = levels(node, &directory, Some(newest)).await?;
         marked = answers.into_iter().map(|(node, answer)| (node, answer.incarnation)).collect();
     }
+
     set_level(writer, LevelRow { level: newest, next: None }).await?;
     tracing::info!(level = newest.0, "raised the feature level of the cluster");
     Ok((LevelReport { level: newest, ..report }, writer.revision()))
@@ -93,6 +99,7 @@ async fn set_level(writer: &CatalogWriter, row: LevelRow) -> Result<()> {
 /// Asks all nodes which levels they know, and has them mark their data directories if `mark` is set.
 async fn levels(node: &Node, directory: &Directory, mark: Option<Level>) -> Result<BTreeMap<NodeId, LevelAnswer>> {
     let question = LevelAsk { mark };
+
     let asked = directory.nodes().map(|row| async {
         match node.member().peers().ask(row.id, &question).await {
             Ok(answer) => Ok((row.id, answer)),
@@ -127,11 +134,13 @@ pub fn note(directory: &Directory) -> Option<String> {
     if let Some(next) = next {
         return Some(format!("the cluster is being raised to {next}: `trivet cluster upgrade` continues that"));
     }
+
     // A cluster that is not bootstrapped yet has no level.
     directory.cluster()?;
     if level >= Level::NEWEST || directory.nodes().any(|row| Level::of_version(&row.version) < Level::NEWEST) {
         return None;
     }
+
     let version = Level::NEWEST.since().unwrap_or_default();
     Some(format!(
         "all nodes run {version} or later, but the cluster is at {level}: `trivet cluster upgrade --dry-run` shows \

@@ -23,6 +23,7 @@ pub async fn admit(writer: &CatalogWriter, mut question: JoinAsk) -> Result<Join
     if question.cluster.is_some() || question.passed_on {
         writer.must_lead()?;
     }
+
     if node.member().leads_system() {
         return join(writer, question).await;
     }
@@ -40,6 +41,7 @@ pub async fn join(writer: &CatalogWriter, question: JoinAsk) -> Result<JoinAnswe
     if question.cluster.is_some_and(|cluster| cluster != identity.cluster) {
         return Err(wrong_cluster(identity.cluster));
     }
+
     let row = question.row;
     let level = question.level;
     // A wrong refusal would end the joining process. So this node, which may be a new leader, first applies all
@@ -48,6 +50,7 @@ pub async fn join(writer: &CatalogWriter, question: JoinAsk) -> Result<JoinAnswe
     if directory.cluster().is_none() {
         return Err(Error::new(Reason::NotReady, "the cluster is being formed; try again in a moment"));
     }
+
     // A node learns the id of its replica of shard 0 only from this answer, and a recovery replaces all these ids.
     let member = node.member();
     if let Some(own) = member.replicas().get(ShardId::SYSTEM)
@@ -55,6 +58,7 @@ pub async fn join(writer: &CatalogWriter, question: JoinAsk) -> Result<JoinAnswe
     {
         return Err(Error::new(Reason::NotReady, "the catalog is being recovered; try again in a moment"));
     }
+
     let gone = match directory.node(row.id) {
         Some(known) => refuse_taken(node, known, &row, question.cluster.is_some()).await?,
         None => None,
@@ -65,6 +69,7 @@ pub async fn join(writer: &CatalogWriter, question: JoinAsk) -> Result<JoinAnswe
             change::admit_node(directory, &row, gone)
         })
         .await?;
+
     let directory = node.directory();
     let system = directory
         .shard(ShardId::SYSTEM)
@@ -83,6 +88,7 @@ async fn refuse_taken(node: &Node, known: &NodeRow, row: &NodeRow, member: bool)
     if known.incarnation == row.incarnation && known.address == row.address {
         return Ok(None);
     }
+
     if known.incarnation != row.incarnation && member {
         return Err(Error::new(
             Reason::NodeIdTaken,
@@ -93,6 +99,7 @@ async fn refuse_taken(node: &Node, known: &NodeRow, row: &NodeRow, member: bool)
             ),
         ));
     }
+
     let holder = holder_at(node, row.id, &known.address).await;
     // The joining process itself may respond here, if it still can be reached at its former address.
     let asks = |holder: &IdentityAnswer| holder.incarnation == row.incarnation && holder.address == row.address;

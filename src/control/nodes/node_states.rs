@@ -54,6 +54,7 @@ pub async fn set_node_state(node: &Node, id: NodeId, state: NodeState, dry_run: 
     if dry_run {
         return state_change(node, &node.directory(), id, state).map(|_| ());
     }
+
     let request = NodeStateAsk { node: id, standing: state };
     let revision = ask_leader(node, &request).await?;
     wait_for_revision(node, revision).await
@@ -82,6 +83,7 @@ pub async fn put_spare_into_service(writer: &CatalogWriter, id: NodeId) -> Resul
         true => change::set_node_state(directory, id, NodeState::Serving),
         false => Ok(None),
     };
+
     if is_spare(&writer.node().directory()) && writer.write_if_due(serve).await? {
         tracing::info!(node = %id, "a spare is needed, and serves from now on");
     }
@@ -93,6 +95,7 @@ pub async fn decommission(node: &Node, id: NodeId, dry_run: bool) -> Result<()> 
     if dry_run {
         return check_removal(node, id, &silent_nodes(node).await).await;
     }
+
     let revision = ask_leader(node, &DecommissionAsk(id)).await?;
     wait_for_revision(node, revision).await?;
 
@@ -117,6 +120,7 @@ async fn wait_for_removal(node: &Node, other: NodeId, revision: Timestamp) {
         let directory = node.directory();
         directory.shard(ShardId::SYSTEM).is_some_and(|row| row.replicas.iter().any(|replica| replica.id == *member))
     };
+
     loop {
         if let Some(report) = report_of(node, other).await
             && report.revision >= revision
@@ -159,6 +163,7 @@ async fn check_removal(node: &Node, id: NodeId, silent: &[NodeId]) -> Result<()>
         }
         removal => removal?.is_some(),
     };
+
     if is_member && still_holds(node, id).await {
         return Err(Error::new(
             Reason::Conflict,
@@ -177,6 +182,7 @@ fn why_it_cannot_drain(node: &Node, id: NodeId, silent: &[NodeId]) -> Option<Str
             id.0
         ));
     }
+
     let prospects = Prospects::of(&node.directory(), id, |other| !silent.contains(&other));
     let state = format!("node {} {}", id.0, if silent.contains(&id) { "is down" } else { "is not empty" });
     if prospects.without_majority > 0 {

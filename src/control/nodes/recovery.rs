@@ -25,12 +25,13 @@ use crate::requests::report_of;
 /// How long the cluster's status mentions a recovery, in milliseconds: a week.
 const MENTIONED_MS: u64 = 7 * 24 * 3_600 * 1_000;
 
-/// Copies this node's record of a recovery to the catalog, unless that has it.
+/// Copies this node's record of a recovery to the catalog, if the catalog does not have it yet.
 pub async fn record(writer: &CatalogWriter) -> Result<()> {
     let node = writer.node();
     if let Some(mine) = node.member().recovery() {
         let known = |row: &RecoveryRow| row.made_ms >= mine.made_ms;
         if !node.directory().recovery().is_some_and(known) {
+            // Suspend the views first: once the catalog has the record, no leader comes here again.
             suspend_views(writer).await?;
             writer.write_if_due(|directory| change::note_recovery(directory, mine)).await?;
             tracing::warn!(lost = mine.lost.len(), shards = mine.shards.len(), "recovered from a lost quorum");
@@ -78,10 +79,12 @@ async fn adopt(writer: &CatalogWriter, row: &RecoveryRow) -> Result<()> {
             reports.insert(id, report);
         }
     }
+
     for recovered in &row.shards {
         let survivor = recovered.heir;
         let report = reports.get(&survivor.node).into_iter().flat_map(|report| &report.shards);
         let mut mine = report.filter(|report| report.shard == recovered.shard && report.replica == survivor.id);
+
         // The replica's epoch is final only after the replica has applied its log, because the log may contain a split.
         let leads = |report: &&ShardReport| report.part == "leader" && report.members_applied;
         let Some(led) = mine.find(leads) else { continue };
@@ -104,6 +107,7 @@ async fn dismiss(writer: &CatalogWriter, directory: &Directory, row: &RecoveryRo
         if !there || others.any(|shard| shard.replica_on(lost.node).is_some()) {
             continue;
         }
+
         let now_ms = node.clock().wall_ms();
         let is_alive = |id| node.member().is_alive(id);
         writer.write_if_due(|directory| change::remove_node(directory, lost.node, now_ms, is_alive)).await?;
@@ -124,12 +128,14 @@ pub fn is_given_up(directory: &Directory, node: NodeId) -> bool {
 pub fn notes(directory: &Directory, now_ms: u64) -> Vec<String> {
     let recent = |row: &&RecoveryRow| now_ms.saturating_sub(row.made_ms) < MENTIONED_MS;
     let Some(row) = directory.recovery().filter(recent) else { return Vec::new() };
+
     let names = row.lost.iter().map(|lost| lost.node.0.to_string()).collect::<Vec<_>>().join(", ");
     let age = age_text(Duration::from_millis(now_ms.saturating_sub(row.made_ms)));
     let mut notes = vec![format!(
         "the cluster was recovered from a lost quorum {age} ago, without nodes {names}: acknowledged writes may be \
          missing"
     )];
+
     if !row.shards.is_empty() {
         notes.push(format!(
             "{} recovered shards have no leader yet: start the nodes that hold their surviving replicas",

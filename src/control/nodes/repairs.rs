@@ -26,6 +26,7 @@ pub async fn replace_here(writer: &CatalogWriter, NewReplicaAsk { shard, replica
     let changing = || obstacle(format!("shard {} is changing", shard.0));
     let on = before.replicas.iter().find(|listed| listed.id == replica).ok_or_else(changing)?.node;
     Health::without(writer.node(), on).await.check(&before)?;
+
     let build = |directory: &Directory| {
         // A guest that leaves its carrier keeps its data, under new replica ids.
         let is_same = |row: &ShardDescriptor| match before.carrier {
@@ -39,6 +40,7 @@ pub async fn replace_here(writer: &CatalogWriter, NewReplicaAsk { shard, replica
         let damaged = row.and_then(|row| row.replica_on(on)).ok_or_else(changing)?;
         change::move_replica(directory, shard, damaged.id, on).map(|(_, write)| Some(write))
     };
+
     apart(writer, &[shard], || writer.write_if_due(build)).await.map(drop)
 }
 
@@ -54,6 +56,7 @@ pub async fn permit_new_store(node: &Node, NewStoreAsk(damaged): NewStoreAsk) ->
     if directory.settings().any(|setting| setting == ("checks.replicas_percent", "0")) {
         return Err(obstacle("the setting checks.replicas_percent is 0".to_owned()));
     }
+
     health.check_undisputed()?;
     // Check all groups: a replica that is moving away from the node still votes, but the catalog does not list it.
     directory.groups().filter(|row| !directory.is_dropped(row.table)).try_for_each(|row| health.check(row))
@@ -102,6 +105,7 @@ impl Health {
         if row.replica_on(self.damaged).is_none() {
             return Ok(());
         }
+
         let mut undamaged = 0;
         for voter in voters.iter().filter(|voter| voter.node != self.damaged) {
             let report = self.reports.get(&voter.node).filter(|report| report.disk.is_none());
@@ -117,6 +121,7 @@ impl Health {
             }
             undamaged += usize::from(self.damage.get(&voter.node).is_some_and(|damage| !damage.covers(row.id)));
         }
+
         if undamaged <= voters.len() / 2 {
             return Err(obstacle(format!("shard {number} has no majority of undamaged voters on other nodes")));
         }

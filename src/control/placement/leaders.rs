@@ -21,6 +21,7 @@ pub fn first(nodes: &[Candidate], mut lists: Vec<Vec<usize>>) -> Vec<Vec<usize>>
     let evener = |leads: &[u64], to: usize, from: usize| {
         (leads[to] + weight) * u64::from(nodes[from].capacity) < leads[from] * u64::from(nodes[to].capacity)
     };
+
     for list in &mut lists {
         let least = |&a: &usize, &b: &usize| {
             let a = list[a];
@@ -33,6 +34,7 @@ pub fn first(nodes: &[Candidate], mut lists: Vec<Vec<usize>>) -> Vec<Vec<usize>>
             list[..=leader].rotate_right(1);
         }
     }
+
     // The loop ends, because each chain lowers the load of its first node, and the load of its last node stays below
     // the first node's former load. So the list of loads, sorted from the highest, only decreases.
     while let Some(path) = chain(&lists, &leads, evener) {
@@ -70,6 +72,7 @@ fn chain(
                 path.reverse();
                 return Some(path);
             }
+
             for (shard, list) in lists.iter().enumerate().filter(|(_, list)| list[0] == from) {
                 for (place, &to) in list.iter().enumerate().skip(1) {
                     if to != start && reached[to].is_none() {

@@ -1,8 +1,8 @@
 //! Where replicas go, as pure functions.
 //!
-//! Three decisions are made here from plain data, without sending any request: where the replicas of new shards go
-//! ([`place`]), what to move next in a running cluster ([`balance`]), and when a shard is too large, too hot or too
-//! small ([`sizing`]).
+//! The decisions are made from plain data, without sending any request: where the replicas of new shards go
+//! ([`place`]), what to move next in a running cluster ([`balance`]), when a shard is too large, too hot or too small
+//! ([`sizing`]), which shards share a log ([`carriers`]), and which tables stay together (`table_group`).
 //!
 //! [`place`] chooses the nodes of new shards and the preferred leader among them. It follows three rules, strongest
 //! first:
@@ -57,7 +57,7 @@ pub const CAPACITY_MAX: u32 = 64;
 /// A node that may hold replicas.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Candidate {
-    /// The node.
+    /// The node's id, which also determines its points on the ring.
     pub node: NodeId,
     /// The node's failure zone.
     pub zone: String,
@@ -90,6 +90,8 @@ pub fn place(nodes: &[Candidate], shards: &[ShardId], replication: usize, epsilo
             "the tolerance above the fair share must be a number of at least 0, not {epsilon}"
         )));
     }
+
+    // Sort the nodes, so that the result does not depend on the caller's order.
     let mut usable: Vec<Candidate> = nodes.iter().filter(|node| node.capacity > 0).cloned().collect();
     usable.sort_by_key(|node| node.node);
     for node in &mut usable {
@@ -108,6 +110,7 @@ pub fn place(nodes: &[Candidate], shards: &[ShardId], replication: usize, epsilo
             ),
         ));
     }
+
     let orders = ring::orders(&usable, shards);
     let mut bounds = Bounds::new(&usable, shards.len(), replication, epsilon);
     let chosen: Vec<Vec<usize>> = orders.iter().map(|order| choose(&usable, order, &mut bounds, replication)).collect();
@@ -131,6 +134,7 @@ fn choose(nodes: &[Candidate], order: &[usize], bounds: &mut Bounds, replication
             let fullness = || if refused(a) { bounds.compare_fullness(a, b) } else { Ordering::Equal };
             zone(a).cmp(&zone(b)).then_with(|| refused(a).cmp(&refused(b))).then_with(fullness)
         });
+
         let at = best.expect("there are at least as many nodes as replicas");
         *used.entry(nodes[at].zone.as_str()).or_default() += 1;
         bounds.take(at);

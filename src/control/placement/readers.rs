@@ -23,14 +23,18 @@ pub fn place_readers(
     for node in &mut usable {
         node.capacity = node.capacity.min(CAPACITY_MAX);
     }
+
     let ids: Vec<ShardId> = shards.iter().map(|(shard, _)| *shard).collect();
     let orders = if usable.is_empty() { vec![Vec::new(); ids.len()] } else { ring::orders(&usable, &ids) };
+
+    // The voters of these shards are new too, so the candidates' loads do not include them yet.
     let mut load: Vec<u64> = usable.iter().map(|node| u64::from(node.load)).collect();
     for (_, voters) in shards {
         for (at, node) in usable.iter().enumerate() {
             load[at] += u64::from(voters.contains(&node.node));
         }
     }
+
     let mut placed = Vec::with_capacity(shards.len());
     for ((_, voters), order) in shards.iter().zip(orders) {
         let mut free: Vec<usize> = order.into_iter().filter(|&at| !voters.contains(&usable[at].node)).collect();
@@ -43,6 +47,7 @@ pub fn place_readers(
             );
             return Err(Error::new(Reason::NotEnoughNodes, text));
         }
+
         // The sort is stable, so equal nodes stay in the order of the ring. Loads are compared as fractions of the
         // capacity.
         free.sort_by(|&a, &b| {

@@ -54,6 +54,8 @@ impl Bounds {
             by_unit[unit].load += u64::from(node.load);
         }
         deal(&mut by_unit, shards * replication, shards);
+
+        // Divide each unit's part among its nodes, and add the tolerance.
         let mut left = vec![0; nodes.len()];
         for (unit, pile) in by_unit.iter().enumerate() {
             let members: Vec<usize> = (0..nodes.len()).filter(|&at| unit_of[at] == unit).collect();
@@ -68,10 +70,12 @@ impl Bounds {
                 left[at] = pile.dealt.max(above.saturating_sub(pile.load) as usize);
             }
         }
+
         let mut units = vec![0; count];
         for (at, &unit) in unit_of.iter().enumerate() {
             units[unit] += left[at];
         }
+
         let budget =
             |(node, left): (&Candidate, usize)| Budget { capacity: node.capacity.into(), held: node.load.into(), left };
         let nodes = nodes.iter().zip(left).map(budget).collect();
@@ -97,6 +101,7 @@ impl Bounds {
         if *unit <= self.to_come {
             self.slack = self.slack.saturating_sub(1);
         }
+
         let budget = &mut self.nodes[node];
         budget.held += 1;
         if budget.left > 0 {

@@ -1,18 +1,18 @@
 //! Decides when a shard is split automatically, and when two are merged: by their bytes and by their load.
 //!
 //! Promise: a shard is split for its load only if that helps. The load must have been too high for a while, and there
-//! must be a cut that leaves neither side with nearly all of it. There is no such cut if most of the load goes to one
+//! must be a split key that leaves neither side with nearly all of it. There is none if most of the load goes to one
 //! key, or to keys that a split never separates (those of one tag or group). Such a shard is not split for its load,
 //! and the hot key is reported instead.
 //!
 //! A [`KeySample`] shows where the load is. It holds a bounded number of requested keys, and every request has the same
 //! chance to be in it. With 128 keys, it shows to within a few percentage points how much of the load is on each side
-//! of a cut.
+//! of a split key.
 //!
 //! Splits and merges do not undo each other: two adjacent shards are merged only when both together have long been
 //! below a quarter of the limits for splitting.
 //!
-//! Out of scope: collecting and storing the observations (the caller does that), where a shard is cut for its bytes
+//! Out of scope: collecting and storing the observations (the caller does that), where a shard is split for its bytes
 //! (its leader finds the middle), and whether a split or merge is possible now.
 
 use std::time::Duration;
@@ -104,6 +104,7 @@ pub fn split_wanted(shard: &Observed<'_>, layout: &Layout, sizes: &Sizes) -> Spl
     if shard.bytes > sizes.split_bytes {
         return Split::ForBytes;
     }
+
     let total: u64 = shard.sample.iter().map(|(_, count)| count).sum();
     if !shard.hot_for.is_due(sizes) || total < SAMPLE_MIN {
         return Split::Keep;
@@ -111,24 +112,25 @@ pub fn split_wanted(shard: &Observed<'_>, layout: &Layout, sizes: &Sizes) -> Spl
     if let Some((at, left_percent)) = even_cut(shard.start, shard.end, shard.sample, layout) {
         return Split::ForLoad { at, left_percent };
     }
-    // If there is no cut near the middle, one atom gets most of the load. An atom is what a split never divides: a
-    // slot, a group or a single key.
+
+    // If there is no split key near the middle, one atom gets most of the load. An atom is what a split never divides:
+    // a slot, a group or a single key.
     match hottest(shard.sample, layout) {
         Some((key, count)) => Split::OneHotKey { key, percent: count * 100 / total },
         None => Split::Keep,
     }
 }
 
-/// The cut of a range that divides the sampled requests most evenly, and the percentage of them on its left side.
-/// `None` if every cut leaves more than [`SIDE_PERCENT_MAX`] on one side.
+/// The split key that divides the sampled requests of a range most evenly, and the percentage of them on its left side.
+/// `None` if every split key leaves more than [`SIDE_PERCENT_MAX`] on one side.
 pub(crate) fn even_cut(start: &[u8], end: &[u8], sample: &[(Bytes, u64)], layout: &Layout) -> Option<(Bytes, u64)> {
     let total: u64 = sample.iter().map(|(_, count)| count).sum();
     let mut best: Option<(Bytes, u64)> = None;
     let mut left = 0u64;
     let mut before: Option<Bytes> = None;
     for (encoded, count) in sample {
-        // A shard can be cut only between atoms (slots, groups or single keys). So only the first sampled key of each
-        // atom gives a new cut, just before the atom.
+        // A shard can be split only between atoms (slots, groups or single keys). So only the first sampled key of each
+        // atom gives a new split key, just before the atom.
         if let Ok(cut) = atom_start(layout, encoded)
             && before.as_ref() != Some(&cut)
         {
@@ -141,6 +143,7 @@ pub(crate) fn even_cut(start: &[u8], end: &[u8], sample: &[(Bytes, u64)], layout
         }
         left += count;
     }
+
     let (at, left) = best?;
     (left.max(total - left) * 100 / total <= SIDE_PERCENT_MAX).then_some((at, left * 100 / total))
 }

@@ -22,7 +22,7 @@ const NODES_FOR_SPREADING: usize = 32;
 pub struct TableGroup {
     /// The tables whose main work is transactions with one another.
     pub core: BTreeSet<TableId>,
-    /// With their views. All these stay on their carrier while it is hot.
+    /// The core and its views. These tables stay on their carrier while it is hot.
     pub bound: BTreeSet<TableId>,
     /// All tables and views.
     pub members: BTreeSet<TableId>,
@@ -70,14 +70,13 @@ impl GroupPlanner {
 
 /// The set of nodes that most shards of a group have.
 pub struct CommonSet {
-    /// The nodes.
     pub nodes: BTreeSet<NodeId>,
-    /// Whether at least half of the shards have it.
+    /// Whether at least half of the shards have exactly these nodes.
     pub is_home: bool,
 }
 
 impl CommonSet {
-    /// Finds it among the sets of all shards of the group.
+    /// Finds the most frequent of these sets, one for each shard of the group. `None` without shards.
     pub fn among(sets: impl Iterator<Item = BTreeSet<NodeId>>) -> Option<CommonSet> {
         let mut counts: BTreeMap<BTreeSet<NodeId>, usize> = BTreeMap::new();
         for set in sets {

@@ -52,6 +52,7 @@ pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -
     let grants = |grants: Vec<GrantInfo>| grants.into_iter().map(Grant::try_from).collect::<Result<Vec<_>>>();
     let passwords = caller.keeper().passwords();
     let mut issued = IssuedToken::default();
+
     let change = match change {
         AccessChange::CreateRole(role) => PolicyChange::CreateRole(role.name, grants(role.grants)?),
         AccessChange::Grant(role) => PolicyChange::Grant(role.name, grants(role.grants)?),
@@ -78,6 +79,7 @@ pub async fn change_access(node: &Node, caller: &Permit, change: AccessChange) -
         }
         AccessChange::Audit(tables) => PolicyChange::Audit(tables.patterns),
     };
+
     change_policy(node, change).await.map(|()| issued)
 }
 
@@ -106,6 +108,7 @@ fn creation_of(entry: AccessEntry) -> Result<PolicyChange> {
             (is_valid, PolicyChange::CreateToken(name, token))
         }
     };
+
     if is_valid { Ok(change) } else { Err(Error::invalid("Trivet has not made this hash: import an export unchanged")) }
 }
 
@@ -115,6 +118,7 @@ pub async fn login(node: &Node, caller: &Permit, request: LoginRequest) -> Resul
     if !caller.peer().tls {
         return Err(refusal_of_plaintext());
     }
+
     caller.keeper().catch_up().await?;
     let known = node.directory().policy().users.get(&user).cloned();
     // An unknown name is not recorded, because it may be a password that was typed into the wrong field.
@@ -123,6 +127,8 @@ pub async fn login(node: &Node, caller: &Permit, request: LoginRequest) -> Resul
     let stored = known.and_then(|user| user.password_hash);
     let checked = passwords.verify(&user, password, stored, caller.peer().address, node.clock().now()).await;
     let checked = checked.inspect_err(|error| caller.deny(error, details))?;
+
+    // Record the login before the token exists, so that a failed record issues no token.
     let name = login_name(&user);
     let new_password_hash = passwords.hash(new_password).await?;
     caller.record("login", json!({ "user": user, "token": name, "new_password": new_password_hash.is_some() })).await?;
@@ -137,6 +143,7 @@ pub async fn logout(node: &Node, caller: &Permit) -> Result<()> {
         // The login may be newer than this node's catalog cache.
         caller.keeper().catch_up().await?;
     }
+
     let Some(name) = caller.login() else { return Ok(()) };
     change_policy(node, PolicyChange::RevokeToken(name)).await?;
     caller.note("logout", json!({}));
@@ -148,6 +155,7 @@ pub async fn callers(node: &Node) -> CallersResponse {
     let directory = node.directory();
     let peers = node.member().peers();
     let answers = join_all(directory.nodes().map(|row| peers.ask(row.id, &CallersAsk))).await;
+
     let mut all = CallersResponse::default();
     for (node, answer) in directory.nodes().map(|row| row.id.0).zip(answers) {
         let caller = |CallerCount { address, tls, method, calls, idle_ms }| AnonymousCaller {
@@ -165,6 +173,7 @@ pub async fn callers(node: &Node) -> CallersResponse {
             Err(_) => all.silent.push(node),
         }
     }
+
     all.callers.sort_by_key(|caller| caller.idle_ms);
     all
 }

@@ -27,6 +27,7 @@ pub fn change_plans(node: &Node, change: PlanChange) -> BoxFuture<'_, Result<Pla
             wait_for_newest(node).await?;
             node.directory().level().level.require(Level::APPROVALS, "approvals")?;
         }
+
         let (outcome, revision) = ask_leader(node, &PlansAsk(change)).await?;
         wait_for_revision(node, revision).await.map(|()| outcome)
     })

@@ -1,5 +1,5 @@
-//! Adds up the rows of the tables that quotas count, and stores the sums in their rules. Each node then refuses writes by its
-//! catalog cache.
+//! Adds up the bytes of the tables that quotas count, and stores the sums in their rules. Each node then reads from its
+//! catalog cache whether to refuse writes.
 
 use std::collections::BTreeMap;
 

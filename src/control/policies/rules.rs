@@ -38,10 +38,12 @@ pub async fn apply_rules(node: &Node, change: RulesChange) -> Result<RulesReport
     if change.dry_run {
         return Ok(preview_rules(node, change).await?.report);
     }
+
     let question = parsed(node, change)?;
     if question.put.values().any(Rule::has_daily_limit) {
         create_quotas_table(node).await?;
     }
+
     let revision = ask_leader(node, &question).await?;
     wait_until_known(node, revision).await;
     Ok(RulesReport { rules: rules(node), ..RulesReport::default() })
@@ -107,6 +109,7 @@ async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<
     if rules.is_empty() {
         return Ok(Vec::new());
     }
+
     let member = node.member();
     let trial = TrialAsk { number: random_u64(), rules };
     let nodes: Vec<_> = node.directory().nodes().map(|row| row.id).collect();
@@ -118,6 +121,7 @@ async fn forecast(node: &Node, mut rules: BTreeMap<String, Rule>) -> Result<Vec<
     {
         return Err(error);
     }
+
     let sum = |name: &String| {
         let seen = || answers.iter().flatten().filter(|forecast| forecast.name == *name);
         let calls = seen().map(|one| one.calls).sum();
@@ -132,6 +136,7 @@ fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<(B
     let RulesAsk { put, switches, drop } = question;
     let before: BTreeMap<String, Rule> =
         directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
+
     let mut after = before.clone();
     for name in drop {
         after.remove(name);
@@ -145,6 +150,7 @@ fn changed(directory: &Directory, question: &RulesAsk, now_ms: u64) -> Result<(B
         after.insert(switch.name.clone(), switch.applied_to(rule, now_ms));
     }
     settle_plans(&before, &mut after, now_ms)?;
+
     let mut rows: BTreeMap<String, Option<Rule>> = drop.iter().map(|name| (name.clone(), None)).collect();
     let is_written = |(name, rule): &(&String, &Rule)| before.get(*name) != Some(*rule) || drop.contains(*name);
     rows.extend(after.iter().filter(is_written).map(|(name, rule)| (name.clone(), Some(rule.clone()))));

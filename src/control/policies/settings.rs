@@ -69,6 +69,7 @@ pub async fn change_settings(node: &Node, change: SettingsChange) -> Result<Sett
         wait_for_newest(node).await?;
         change::set_settings(&node.directory(), &question.values)?;
     }
+
     let (mut before, revision) = ask_leader(node, &question).await?;
     let mut pending_nodes = Vec::new();
     if !change.dry_run {
@@ -77,6 +78,7 @@ pub async fn change_settings(node: &Node, change: SettingsChange) -> Result<Sett
         pending_nodes.extend(behind.chain(silent).map(|id| id.0));
         pending_nodes.sort_unstable();
     }
+
     let changed = |(key, after)| ChangedSetting { before: before.remove(&key).flatten(), key, after };
     Ok(SettingsOutcome { changes: question.values.into_iter().map(changed).collect(), pending_nodes })
 }
@@ -85,6 +87,7 @@ fn checked(node: &Node, change: &SettingsChange) -> Result<Values> {
     let configuration = node.tuning().configuration()?;
     let directory = node.directory();
     let mut values = Values::new();
+
     for key in &change.reset {
         // A newer release may have stored a key that this one does not know.
         if directory.setting(key).is_none() {
@@ -92,6 +95,7 @@ fn checked(node: &Node, change: &SettingsChange) -> Result<Values> {
         }
         values.insert(key.clone(), None);
     }
+
     for (key, value) in &change.set {
         values.insert(key.clone(), configuration.check(key, Some(value))?);
     }
@@ -127,6 +131,7 @@ pub async fn settings(node: &Node) -> Result<SettingsReport> {
     if node.directory().cluster().is_none() {
         return Err(Error::new(Reason::NotReady, "this node has not read the catalog yet; use another node"));
     }
+
     let mut settings = cached(node);
     let (answers, silent) = gather(node, &ValuesAsk(node.directory().revision())).await;
     for answer in answers {
@@ -135,6 +140,7 @@ pub async fn settings(node: &Node) -> Result<SettingsReport> {
             setting.nodes.push(NodeSetting { node: answer.node.0, effective, configured });
         }
     }
+
     let silent_nodes = silent.into_iter().map(|id| id.0).collect();
     Ok(SettingsReport { settings: settings.into_values().collect(), silent_nodes, stale })
 }

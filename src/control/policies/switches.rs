@@ -30,6 +30,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
                 breakers.clear();
                 continue;
             }
+
             let done = [
                 turn_switches(&writer, &mut breakers, started).await,
                 look(&writer).await,
@@ -49,6 +50,7 @@ async fn look(writer: &CatalogWriter) -> Result<()> {
     if directory.rules().any(|(_, rule)| rule.is_due_to_return(now_ms)) {
         change_rules_here(writer, RulesAsk::default()).await?;
     }
+
     if directory.rules().any(|(_, rule)| rule.has_daily_limit() && rule.is_on(now_ms)) {
         create_quotas_table(writer.node()).await?;
     }
@@ -68,8 +70,10 @@ async fn turn_switches(
     if watched.is_empty() {
         return Ok(());
     }
+
     let tables: BTreeSet<TableId> = watched.values().filter_map(|rule| table_of(rule)).collect();
     let (answers, _) = gather(node, &HealthAsk(tables)).await;
+
     for (name, rule) in watched {
         let mut health = Health::default();
         answers.iter().filter_map(|answer| answer.get(&table_of(rule)?)).for_each(|part| health.add(*part));

@@ -18,7 +18,7 @@ const AHEAD_MAX_MS: u64 = 60_000;
 /// The change of one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaChange {
-    /// The shard.
+    /// The recovered shard that the replica belongs to.
     pub shard: ShardId,
     /// The replica's former id.
     pub from: ReplicaId,
@@ -50,6 +50,8 @@ pub fn apply(engine: &dyn Engine, plan: &Plan, now_ms: u64, dry_run: bool) -> Re
              again",
         ));
     }
+
+    // Look for the recovery's id before comparing digests, because applying the plan has changed the digest.
     let collected = Collected::from_store(engine)?;
     let mine = plan.part_of(&collected)?;
     if collected.recovery.as_ref().is_some_and(|recovery| recovery.id == plan.recovery.id) {
@@ -62,6 +64,7 @@ pub fn apply(engine: &dyn Engine, plan: &Plan, now_ms: u64, dry_run: bool) -> Re
             collected.node
         )));
     }
+
     let now = Timestamp::from_millis(plan.recovery.made_ms);
     let mut batch = Batch::new();
     let mut changes = Vec::new();
@@ -76,10 +79,12 @@ pub fn apply(engine: &dyn Engine, plan: &Plan, now_ms: u64, dry_run: bool) -> Re
         }
         changes.push(ReplicaChange { shard, from: survivor.record.replica, to: replica.id, heir: keeps_data });
     }
+
     // Keep the lost nodes of the previous recovery in the record, so that they are still refused. Its unfinished shards
     // are not kept, because the plan or the catalog contains them.
     let given_up = collected.recovery.as_ref().map_or_else(|| plan.recovery.clone(), |it| plan.recovery.after(it));
     recovery::put(&RecoveryRow { shards: plan.recovery.shards.clone(), ..given_up }, &mut batch);
+
     if !dry_run {
         engine.write(batch)?;
         engine.sync()?;

@@ -31,7 +31,7 @@ pub struct Collected {
     format: String,
     /// The cluster that the node belongs to.
     pub cluster: ClusterId,
-    /// The node.
+    /// The id under which the node has joined the cluster.
     pub node: NodeId,
     /// Identifies the node's data directory.
     pub incarnation: Incarnation,
@@ -48,11 +48,11 @@ pub struct Collected {
 /// One replica on a stopped node.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Replica {
-    /// The shard.
+    /// The shard or carrier whose group the replica belongs to.
     pub shard: ShardId,
-    /// The replica's id.
+    /// The replica's id before the recovery.
     pub replica: ReplicaId,
-    /// The shard's table.
+    /// The shard's table. A carrier has a reserved id.
     pub table: TableId,
     /// First encoded key that the replica owns, after everything in its log is applied.
     #[serde(with = "hex_bytes")]
@@ -85,6 +85,8 @@ impl Collected {
             )
         })?;
         let survivors = Survivor::load_all(reader)?;
+
+        // Read the applied rows of the catalog, and replay the writes that are only in its log.
         let system = survivors.iter().find(|survivor| survivor.record.shard == ShardId::SYSTEM);
         let applied = system.map_or(Timestamp::ZERO, Survivor::newest);
         let mut catalog = catalog_rows(reader, applied)?;
@@ -92,6 +94,7 @@ impl Collected {
             follow(&mut catalog, *at, write)?;
         }
         let catalog = catalog.into_iter().map(|(key, (version, value))| (key, version, value));
+
         let replicas = survivors.iter().map(|survivor| Replica {
             shard: survivor.record.shard,
             replica: survivor.record.replica,
@@ -162,6 +165,7 @@ fn catalog_rows(reader: &dyn Reader, revision: Timestamp) -> Result<Rows> {
     let layout = Layout::system();
     let (mut start, end) = layout.table_range();
     let mut rows = Rows::new();
+
     loop {
         let limits = mvcc::ScanLimits { rows_max: PAGE_ROWS, bytes_max: PAGE_BYTES, count_only: false };
         let page = mvcc::scan_ascending(reader, &start, &end, revision, 0, limits)?;
@@ -173,6 +177,7 @@ fn catalog_rows(reader: &dyn Reader, revision: Timestamp) -> Result<Rows> {
                 rows.insert(key, (version.timestamp, value));
             }
         }
+
         match page.next {
             Some(next) => start = next,
             None => return Ok(rows),
@@ -187,6 +192,7 @@ fn follow(rows: &mut Rows, at: Timestamp, write: &Write) -> Result<()> {
     // Keys of unknown kinds are not always text. Their rows are not among `rows`.
     let text =
         |encoded: &[u8]| -> Result<Option<String>> { Ok(String::from_utf8(layout.decode(encoded)?.to_vec()).ok()) };
+
     for condition in &write.conditions {
         let version = text(&condition.key)?.and_then(|key| rows.get(&key)).map(|(version, _)| *version);
         let holds = match condition.test {
@@ -202,6 +208,7 @@ fn follow(rows: &mut Rows, at: Timestamp, write: &Write) -> Result<()> {
             return Ok(());
         }
     }
+
     for operation in &write.operations {
         let Some(key) = text(&operation.key)? else { continue };
         match &operation.action {

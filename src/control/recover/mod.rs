@@ -1,5 +1,4 @@
-//! Recovery from the permanent loss of a majority of a shard's replicas, on
-//! stopped nodes.
+//! Recovery from the permanent loss of a majority of a shard's replicas, on stopped nodes.
 //!
 //! A shard without a quorum serves nothing, and only an operator can know that the lost replicas will never return. In
 //! that case the shard can continue from one of the surviving replicas, but it loses the writes that only the lost ones
@@ -16,7 +15,7 @@
 //!    new ids (`raft::StoppedReplica`, `shard::Survivor`). If shard 0 has lost its quorum, every other surviving node
 //!    gets an empty replica of it. Otherwise that node's old replica would belong to the former group and get no more
 //!    updates. Each node also stores a record of the recovery (`membership::recovery`).
-//! 4. The operator starts the nodes. `control::recovery` writes the recovery to the catalog and requests new replicas.
+//! 4. The operator starts the nodes. `nodes::recovery` writes the recovery to the catalog and requests new replicas.
 //!
 //! Invariants
 //! - A shard that has a majority is never changed.
@@ -75,5 +74,6 @@ pub fn open(data: &Path) -> Result<Arc<Rocks>> {
             ),
         ));
     }
+
     Rocks::open(&Options::new(store)).map_err(|error| Error::new(Reason::Conflict, error.to_string()))
 }

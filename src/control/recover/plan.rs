@@ -16,9 +16,9 @@ const FORMAT: &str = "trivet recovery plan 1";
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Plan {
     format: String,
-    /// The cluster.
+    /// The cluster of all surviving nodes. A store of another cluster refuses the plan.
     pub cluster: ClusterId,
-    /// The surviving nodes.
+    /// The surviving nodes. The plan can be applied only to their stores.
     pub nodes: Vec<PlannedNode>,
     /// The record of the recovery. Every node stores it, and after the start it is written to the catalog.
     pub recovery: RecoveryRow,
@@ -32,10 +32,10 @@ pub struct Plan {
     sum: u32,
 }
 
-/// A surviving node.
+/// A surviving node, with what identifies its store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct PlannedNode {
-    /// The node.
+    /// The node's id in the catalog.
     pub node: NodeId,
     /// Identifies the node's data directory.
     pub incarnation: Incarnation,
@@ -46,11 +46,11 @@ pub struct PlannedNode {
 /// A shard and its outcome.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct PlannedShard {
-    /// The shard.
+    /// The shard, or a carrier that stands for all its guests.
     pub shard: ShardId,
     /// The name of the shard's table.
     pub table: String,
-    /// The shard's fate.
+    /// Whether the shard stays unchanged, is recovered, or is gone.
     pub fate: Fate,
     /// The nodes of the lost members of the shard's group.
     pub lost: Vec<NodeId>,
@@ -70,12 +70,12 @@ pub enum Fate {
     Gone,
 }
 
-/// A surviving replica.
+/// A surviving replica, with how far its log has advanced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Rest {
-    /// The replica's node.
+    /// The surviving node that holds the replica.
     pub node: NodeId,
-    /// The replica.
+    /// The replica's id before the recovery.
     pub replica: ReplicaId,
     /// The end of the replica's log.
     pub last: Option<Position>,
@@ -97,10 +97,12 @@ impl Plan {
         let cluster = one_cluster(survivors)?;
         let survey = Survey::of(survivors)?;
         let lost = survey.lost_nodes(lost)?;
+
         let shards = survey.decide_all();
         let unknown = survey.unknown_shards()?;
         survey.check_ranges(&shards)?;
         let merges = survey.merges_given_up(&shards);
+
         let hopeless = shards.iter().any(|shard| shard.fate == Fate::Recovered);
         if !hopeless {
             let gone = shards.iter().filter(|shard| shard.fate == Fate::Gone).count();
@@ -114,6 +116,7 @@ impl Plan {
                 )
             }));
         }
+
         let recovery = survey.recovery(&shards, lost, made_ms, id);
         let nodes = survivors.iter().map(|survivor| PlannedNode {
             node: survivor.node,
@@ -135,6 +138,7 @@ impl Plan {
     pub fn from_json(text: &str) -> Result<Plan> {
         let plan: Plan = serde_json::from_str(text)
             .map_err(|error| refused(format!("this file was not written by `trivet debug recover plan`: {error}")))?;
+
         if plan.format != FORMAT {
             return Err(refused(format!(
                 "the plan has the format {:?}, but this build reads {FORMAT:?}: plan and apply with the same version",
@@ -160,6 +164,7 @@ impl Plan {
                 self.cluster, collected.cluster
             )));
         }
+
         let mine = |node: &&PlannedNode| node.node == collected.node && node.incarnation == collected.incarnation;
         self.nodes.iter().find(mine).ok_or_else(|| {
             refused(format!(
@@ -176,6 +181,7 @@ fn one_cluster(survivors: &[Collected]) -> Result<ClusterId> {
     let Some(first) = survivors.first() else {
         return Err(refused("give the `collect` files or, with --data, the data directories of all surviving nodes"));
     };
+
     for (at, survivor) in survivors.iter().enumerate() {
         if survivor.cluster != first.cluster {
             return Err(refused(format!(

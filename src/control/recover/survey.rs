@@ -72,9 +72,11 @@ impl<'a> Survey<'a> {
                 }
             }
         }
+
         if let Some(stranger) = lost.iter().find(|&&node| self.directory.node(node).is_none()) {
             return Err(refused(format!("the cluster has no node {}: leave it out of --lost", stranger.0)));
         }
+
         let here = |node: NodeId| self.survivors.iter().any(|survivor| survivor.node == node);
         let missing: Vec<String> = (self.directory.nodes())
             .filter(|row| !here(row.id) && !lost.contains(&row.id))
@@ -87,6 +89,7 @@ impl<'a> Survey<'a> {
                 missing.iter().map(|id| format!("node {id}")).collect::<Vec<_>>().join(" and ")
             )));
         }
+
         let rows = self.directory.nodes().filter(|row| lost.contains(&row.id));
         Ok(rows
             .map(|row| LostNode { node: row.id, incarnation: row.incarnation, address: row.address.clone() })
@@ -138,11 +141,13 @@ impl<'a> Survey<'a> {
             if !going && !is_guest && !self.was_taken_over(descriptor) {
                 shards.push(self.judge(descriptor.id, name));
             }
+
             // The shard's log may contain a split that the catalog still shows as requested.
             if let Some(split) = descriptor.split.as_ref().filter(|split| self.is_held(split.child)) {
                 shards.push(self.judge(split.child, name));
             }
         }
+
         shards
             .extend(self.directory.carriers().map(|carrier| self.judge(carrier.id, &self.name_of_carrier(carrier.id))));
         shards.sort_by_key(|shard| shard.shard);
@@ -175,6 +180,7 @@ impl<'a> Survey<'a> {
         let alive = |id: ReplicaId| {
             self.survivors.iter().any(|survivor| survivor.replica(shard).is_some_and(|replica| replica.replica == id))
         };
+
         // The members of the group are those of the newest membership configuration in any surviving log.
         let (fate, lost): (Fate, BTreeSet<NodeId>) = match replicas.first() {
             None => {
@@ -187,6 +193,7 @@ impl<'a> Survey<'a> {
                 (if first.log.has_quorum(alive) { Fate::Healthy } else { Fate::Recovered }, lost)
             }
         };
+
         let rest = |(survivor, replica): &(&Collected, &Replica)| Rest {
             node: survivor.node,
             replica: replica.replica,
@@ -213,6 +220,7 @@ impl<'a> Survey<'a> {
             if known || self.directory.was_dropped(replica.shard) {
                 continue;
             }
+
             if replica.table == TableId::CARRIERS && replica.epoch > Epoch(1) {
                 return Err(refused(format!(
                     "shards have joined the carrier {} after the last change in the surviving catalog: this cannot be \
@@ -227,6 +235,7 @@ impl<'a> Survey<'a> {
                     replica.shard
                 )));
             }
+
             unknown.insert(replica.shard);
         }
         Ok(unknown.into_iter().collect())
@@ -238,6 +247,7 @@ impl<'a> Survey<'a> {
         for shard in shards {
             let Some(row) = self.directory.shard(shard.shard) else { continue };
             let Some((at, first)) = self.replicas(shard.shard).first().copied() else { continue };
+
             if let Some(left) = first.sealed_for
                 && row.merging_into != Some(left)
             {
@@ -254,6 +264,7 @@ impl<'a> Survey<'a> {
                     shard.shard
                 )));
             }
+
             // The epoch of a carrier or a guest shows which shards the carrier holds, so it must be explained.
             let is_plain = !row.is_carrier() && row.carrier.is_none() && first.generation == row.generation;
             let alone = is_plain && !row.is_changing();
@@ -264,6 +275,7 @@ impl<'a> Survey<'a> {
             if is_confirmed || (first.start == row.start && self.ranges_explained(row).iter().any(as_explained)) {
                 continue;
             }
+
             return Err(refused(if first.epoch < row.epoch {
                 format!(
                     "the replica of {} on {} lacks a change of its range that the catalog contains (epoch {} in the \
@@ -296,10 +308,12 @@ impl<'a> Survey<'a> {
                 explained.push((right.end.clone(), next(intent.sealed)));
             }
         }
+
         let absorber = row.merging_into.and_then(|left| self.directory.shard(left)).and_then(|left| sealed_by(left));
         if let Some(sealed) = absorber.or(row.exchange.as_ref().map(|intent| intent.sealed)) {
             explained.extend([sealed, next(sealed)].map(|epoch| (row.end.clone(), epoch)));
         }
+
         let exchange = row.carrier.and_then(|carrier| self.directory.shard(carrier)?.exchange.as_ref());
         if exchange.is_some_and(|intent| intent.leaving.iter().any(|(shard, _)| *shard == row.id)) {
             explained.push((row.end.clone(), next(row.epoch)));
@@ -314,6 +328,7 @@ impl<'a> Survey<'a> {
 
     /// The record of the recovery, with new ids for the replicas from which shards continue.
     pub(super) fn recovery(&self, shards: &[PlannedShard], lost: Vec<LostNode>, made_ms: u64, id: u64) -> RecoveryRow {
+        // The new ids lie above every id that a surviving log or the catalog names.
         let replicas = || self.survivors.iter().flat_map(|survivor| &survivor.replicas);
         let seen = replicas().flat_map(|replica| {
             let members = replica.log.members.keys().copied();
@@ -325,6 +340,7 @@ impl<'a> Survey<'a> {
         });
         let highest = seen.chain(wanted).map(|id| id.0 + 1).max().unwrap_or(0);
         let mut next_replica = self.directory.next_id(Counter::Replica).max(highest) + REPLICA_IDS_SKIPPED;
+
         let incarnations: BTreeMap<NodeId, Incarnation> =
             self.survivors.iter().map(|survivor| (survivor.node, survivor.incarnation)).collect();
         let mut replica_on = |node: NodeId| {
@@ -332,6 +348,7 @@ impl<'a> Survey<'a> {
             next_replica += 1;
             RecoveredReplica { id, node, incarnation: incarnations[&node] }
         };
+
         let mut recovered = Vec::new();
         for shard in shards.iter().filter(|shard| shard.fate == Fate::Recovered) {
             let chosen = replica_on(shard.rests[0].node);
@@ -346,12 +363,16 @@ impl<'a> Survey<'a> {
             } else {
                 Vec::new()
             };
+
             let row = self.directory.shard(shard.shard);
             let released = row.is_some_and(|row| self.is_released(row));
             recovered.push(RecoveredShard { shard: shard.shard, heir: chosen, others, released });
         }
+
         recovered.extend(self.open_entries_of_former_recovery(shards));
         let gone = shards.iter().filter(|shard| shard.fate == Fate::Gone).map(|shard| shard.shard).collect();
+
+        // The surviving catalog may lack newer shards and tables, whose ids must not be used again.
         let shard = replicas().map(|replica| replica.shard.0 + 1).max().unwrap_or(0);
         // Carriers have a reserved table id.
         let tables = replicas().map(|replica| replica.table.0).filter(|&table| table < TableId::RESERVED);

@@ -54,6 +54,7 @@ pub async fn rename_here(writer: &CatalogWriter, RenameAsk(tables): RenameAsk) -
 /// Changes a table or view.
 pub async fn alter_table(node: &Node, request: TableChange, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
     check_default_ttl(node, default_ttl_ms)?;
+
     let TableChange { table, new_name, replication, history_ms, read_replicas, read_replica_zone, dry_run } = request;
     let change =
         Alteration { name: new_name, replication, history_ms, default_ttl_ms, read_replicas, read_replica_zone };
@@ -62,6 +63,7 @@ pub async fn alter_table(node: &Node, request: TableChange, default_ttl_ms: Opti
     if !dry_run {
         wait_until_known(node, revision).await;
     }
+
     let entry = node.directory().table(table.id).cloned().ok_or_else(|| change::unknown_table(&table.name))?;
     Ok(copies::details(&table, entry.shards.iter().map(|shard| details_of(node, shard)).collect()))
 }
@@ -76,12 +78,14 @@ pub async fn alter_here(writer: &CatalogWriter, request: AlterAsk) -> Result<(Ta
         writer.rehearse(&directory, write, Unfenced::Refuse).await?;
         return Ok((table, Timestamp::ZERO));
     }
+
     let altered = writer
         .change(|directory| {
             let (table, write) = change::alter_table(directory, &name, &change)?;
             Ok(write.map(|write| (table, write)))
         })
         .await?;
+
     let table = match altered {
         Some(table) => {
             tracing::info!(table = %table.id, ?change, "altered a table");
@@ -101,6 +105,7 @@ pub async fn truncate_table(node: &Node, name: &str, dry_run: bool) -> Result<Ta
         let text = format!("{name} is a view, whose rows follow from its sources: delete their rows, or drop the view");
         return Err(Error::invalid(text));
     }
+
     let TableDescriptor { partitioning, read_replicas, read_replica_zone, history_ms, .. } = entry.descriptor.clone();
     let starts = entry.shards.iter().skip(1).filter_map(|shard| entry.layout.decode(&shard.start).ok());
     // A table that was split very often begins with fewer shards.
@@ -112,6 +117,7 @@ pub async fn truncate_table(node: &Node, name: &str, dry_run: bool) -> Result<Ta
         Partitioning::Hash => entry.shards.len().min(SHARDS_MAX),
         Partitioning::Range { .. } => split_points.len() + 1,
     };
+
     let request = NewTable {
         name: name.to_owned(),
         partitioning,

@@ -21,6 +21,7 @@ pub async fn documents_of(
     sample: Option<ViewSample>,
 ) -> HashMap<TableId, ViewDocuments> {
     let found = node.views().censuses.of_views(views, time).await;
+
     let views = views.to_vec();
     let reported = on_view_thread(move || {
         let of_view = |view: &Arc<TableEntry>| {
@@ -44,6 +45,7 @@ pub fn documents_for_clients(
 ) -> ViewDocuments {
     let censuses: Vec<&Census> = found.iter().map(|source| &source.census).collect();
     let name = |source: usize| definition.sources.get(source).map(|source| source.table.clone()).unwrap_or_default();
+
     let mut reported = ViewDocuments { complete: true, ..ViewDocuments::default() };
     for (source, SourceCensus { census, complete }) in found.iter().enumerate() {
         reported.documents += census.documents;
@@ -72,6 +74,7 @@ pub fn documents_for_clients(
     let lacking = lacking.unwrap_or_default().into_iter();
     reported.lacking =
         lacking.map(|(source, field, nearest)| LackingField { table: name(source), field, nearest }).collect();
+
     reported.remarks = definition.remarks(&censuses, edition);
     reported.remarks.extend(sample.into_iter().flat_map(ViewSample::warnings));
     reported

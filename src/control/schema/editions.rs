@@ -41,6 +41,7 @@ pub async fn run(node: Arc<Node>) {
 
 async fn look(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
     sleep(LOOK_WAIT).await;
+
     let directory = node.directory();
     rows_of.retain(|view, _| directory.table(*view).is_some());
     let mut changed = Vec::new();
@@ -57,6 +58,7 @@ async fn look(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
     if changed.is_empty() || !node.member().leads_system() {
         return;
     }
+
     sleep(PROPAGATION_WAIT).await;
     for (view, edition) in changed {
         match repair_view(node, view).await {

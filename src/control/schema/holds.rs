@@ -47,6 +47,7 @@ pub async fn hold_here(writer: &CatalogWriter, request: HoldAsk) -> Result<Times
     let HoldAsk { place, tables, from, lasts_ms, awaits_next } = request;
     let now_ms = writer.node().clock().wall_ms();
     let until_ms = now_ms.saturating_add(lasts_ms);
+
     writer
         .write_if_due(|directory| {
             let id = |name: &String| {

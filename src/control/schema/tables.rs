@@ -158,6 +158,7 @@ impl CreateAsk {
             })?;
             sources.push(source.descriptor.id);
         }
+
         let edition = self.edition.unwrap_or_else(|| directory.edition());
         // An operator who replaces a paused view wants the new one built. A step of a plan must not end a pause.
         let former = replaces.and_then(|former| directory.descriptor(former)?.view.as_ref());
@@ -206,7 +207,7 @@ pub fn check_default_ttl(node: &Node, default_ttl_ms: Option<u64>) -> Result<()>
     }
 }
 
-/// Has the leader of shard 0 create a table or view, and waits until its shards have leaders.
+/// Asks the leader of shard 0 to create a table or view, and waits until its shards have leaders.
 pub async fn create_asked(node: &Node, question: CreateAsk) -> Result<TableDetails> {
     let dry_run = question.dry_run;
     let created = ask_leader(node, &question).await?;
@@ -224,6 +225,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
     let copies = request.replication.unwrap_or(REPLICATION_DEFAULT).saturating_add(request.read_replicas);
     let here = arrivals(node, started, copies as usize).await;
     let is_alive = |id: NodeId| node.member().is_alive(id) || here.contains(&id);
+
     let build = |directory: &Directory| -> Result<Creation> {
         let serving = directory.nodes().filter(|row| row.standing.is_serving()).map(|row| row.id);
         let serving = serving.filter(|&node| !is_given_up(directory, node));
@@ -232,10 +234,12 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
         let draining: Vec<NodeId> = draining.filter(|&node| is_alive(node)).collect();
         let serving = (living.len() + silent.len()).max(1) as u32;
         let members = serving + draining.len() as u32;
+
         let former = request.former(directory)?;
         let (replication, desired_replication) = request.voters(directory, former, members);
         let history_ms = request.history_ms.or(former.map(|former| former.history_ms));
         let hosts = Hosts::choose(living, draining, silent, replication, request.read_replicas)?;
+
         let new = change::NewTable {
             name: if request.replaces { change::name_of_next(&request.name) } else { request.name.clone() },
             partitioning: request.partitioning.clone(),
@@ -254,15 +258,18 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             view: request.view(directory, former.map(|former| former.id))?,
             empties: request.empties,
         };
+
         let hosts = hosts.preferring(order_tables::home_of(node, directory, &new));
         change::create_table(directory, &new, |shards| place(node, directory, &hosts, shards, &new))
     };
+
     if request.dry_run {
         let directory = node.directory();
         let Creation { table, shards, write } = build(&directory)?;
         writer.rehearse(&directory, Some(write), Unfenced::Refuse).await?;
         return Ok(Created { table, shards, revision: Timestamp::ZERO });
     }
+
     // A clock that is ahead would date the table after its first versions, and reads of these would be refused.
     let is_time_known = node.clocks().confirm().await;
     let created = writer
@@ -273,6 +280,7 @@ pub async fn create_here(writer: &CatalogWriter, started: Instant, request: Crea
             Ok(Some(((table, shards), write)))
         })
         .await?;
+
     let (table, shards) = created.ok_or_else(|| Error::internal("a new table is always a change"))?;
     tracing::info!(table = %table.id, shards = shards.len(), "created a table");
     Ok(Created { table, shards, revision: writer.revision() })
@@ -287,6 +295,7 @@ fn splits_busy_tables(node: &Node) -> bool {
 async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Timestamp, details: &mut TableDetails) {
     let deadline: Instant = node.clock().now() + LEADERS_TIMEOUT;
     node.member().wait_for_revision(revision).await;
+
     let mut missing: BTreeSet<ShardId> = shards.iter().map(|shard| shard.id).collect();
     loop {
         let nodes: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
@@ -299,6 +308,7 @@ async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Ti
                 }
             }
         }
+
         let all_know = reports.iter().flatten().all(|report| report.revision >= revision);
         if missing.is_empty() && all_know {
             return;
@@ -389,6 +399,7 @@ impl Hosts {
         let wanted = replication as usize + read_replicas as usize;
         let few = wanted.saturating_sub(living.len());
         living.extend(draining.into_iter().take(few));
+
         let absent = silent.iter().map(|node| node.0.to_string()).collect::<Vec<_>>().join(", ");
         silent.truncate(wanted.saturating_sub(living.len()));
         if silent.len() > (replication.saturating_sub(1) / 2) as usize {
@@ -431,12 +442,14 @@ fn place(
             Candidate { node: row.id, zone: row.zone.clone(), capacity: 1, load: load.replicas, leaders: load.leaders }
         })
         .collect();
+
     let mut placed = placement::place(&candidates, shards, request.replication as usize, IMBALANCE)?;
     for voters in &mut placed {
         // The first node in the list bootstraps the shard. Silent nodes come last, because the others would have to
         // wait for them.
         voters.sort_by_key(|node| hosts.silent.contains(node));
     }
+
     if request.read_replicas > 0 {
         let voters: Vec<_> = shards.iter().copied().zip(placed.iter().cloned()).collect();
         let zone = request.read_replica_zone.as_deref();

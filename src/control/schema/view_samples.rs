@@ -109,6 +109,7 @@ pub async fn hidden_rows(node: &Node, definition: &Definition, edition: Edition)
     if definition.kind != Kind::Merged {
         return Ok(warnings);
     }
+
     let own = definition.clone();
     let projector = on_view_thread(move || Projector::compile(&own, edition)).await?;
 

@@ -78,6 +78,7 @@ pub async fn create_view(
     if original.is_some() {
         directory.level().level.require(Level::MIRROR_PROMISES, "the editions of mirrored or restored views")?;
     }
+
     let view = directory.table_by_name(&definition.name).and_then(|entry| entry.descriptor.view.as_ref());
     // An existing view can be rebuilt even if not all nodes know the functions that it calls.
     let is_known = request.replace && view.is_some_and(|view| view.definition == definition.to_json());
@@ -97,6 +98,7 @@ pub async fn create_view(
         Projector::compile(&definition, edition).map(|_| definition)
     });
     let definition = crate::nodes::levels::once_known(&directory, checked.await)?;
+
     let name = definition.name.clone();
     let table = NewTable {
         replication: request.replication,
@@ -137,6 +139,7 @@ pub fn described_view(request: &DescribeViewRequest) -> Result<(String, Option<D
 pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
     let (entry, view) = view_named(node, name).await?;
     let mut details = view_details(node, table_details(node, &entry), state_of(&view));
+
     let sections = sections_of(node, &entry).await?.into_iter().flat_map(|(_, sections)| sections).collect::<Vec<_>>();
     let mut lags = Vec::new();
     for lag in node.freshness().view_is_behind(&entry, &sections).await? {
@@ -192,12 +195,14 @@ pub async fn change_view_here(writer: &CatalogWriter, request: ChangeViewAsk) ->
         view.ready = request.ready.unwrap_or(view.ready);
         view.rebuilding = request.rebuilding.unwrap_or(view.rebuilding);
     };
+
     let changed = writer
         .change(|directory| {
             let (table, write) = change::change_view(directory, &request.name, apply)?;
             Ok(write.map(|write| (table, write)))
         })
         .await?;
+
     if let Some(table) = changed {
         tracing::info!(view = table.name, ready = ?request.ready, paused = ?request.paused, "a view was changed");
     }
@@ -217,6 +222,7 @@ pub async fn verify_view(node: &Node, name: &str, shard: Option<ShardId>, repair
         first_repair = first_repair.or(Some(found).filter(|found| found.repaired > 0));
         sleep(SPLIT_PAUSE).await;
     }
+
     Err(Error::new(
         Reason::ViewBehind,
         format!("shards of {name} were split or merged during each comparison; try again"),
@@ -277,6 +283,7 @@ async fn repair_later_steps(node: &Node, entry: &TableEntry, options: VerifyOpti
             return Ok(());
         }
     }
+
     Err(Error::new(
         Reason::ViewBehind,
         format!("rows of {name} keep changing while they are repaired: run `trivet view rebuild {name}`"),
@@ -293,6 +300,7 @@ fn verification(node: &Node, all: ViewCheck) -> ViewVerification {
         };
         (Bytes::from(key), difference)
     });
+
     let bad_samples = all.unfit_samples.into_iter().filter_map(|bad| bad_document_details(node, bad));
     ViewVerification {
         unfit: all.unfit,
@@ -384,6 +392,7 @@ async fn verify_shard(
     let known = node.member().current_replica(shard).and_then(|replica| replica.leader());
     let mut next = known.map(|(_, node)| node).or_else(|| left.pop());
     let mut last = node.member().no_leader(shard);
+
     while let Some(id) = next {
         left.retain(|&other| other != id);
         match verify_on(node.member(), id, &question).await {
@@ -416,6 +425,7 @@ pub async fn look_after_view(writer: &CatalogWriter, id: TableId) -> Result<()> 
     if is_being_filled(node, entry).await? {
         return Ok(());
     }
+
     let shards: Vec<_> = entry.shards.iter().collect();
     let check = verify_shards(node, id, &shards, BACKGROUND_REPAIR).await?.all;
     if check.differing() > 0 {
@@ -432,10 +442,12 @@ pub async fn look_after_view(writer: &CatalogWriter, id: TableId) -> Result<()> 
             format!("{name} differed from its sources; its rows were repaired, and it will be compared again"),
         ));
     }
+
     // The comparison takes time, and a range may have been reset and be rebuilding again by now.
     if is_being_filled(node, entry).await? {
         return Ok(());
     }
+
     // A view that has served before may have wrong rows, so no shard may escape the comparison. For a new view, which
     // splits as it grows, the regular comparisons suffice.
     let has_served = entry.descriptor.view.as_ref().is_some_and(|view| view.rebuilding);
@@ -456,6 +468,7 @@ pub async fn repair_view(node: &Node, id: TableId) -> Result<()> {
     let Some(entry) = directory.table(id) else { return Ok(()) };
     let shards: Vec<_> = entry.shards.iter().collect();
     let check = verify_shards(node, id, &shards, BACKGROUND_REPAIR).await?.all;
+
     if check.repaired < check.differing() {
         let text = format!("rows of {} changed while they were being repaired", entry.descriptor.name);
         return Err(Error::new(Reason::ViewBehind, text));

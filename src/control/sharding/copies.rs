@@ -35,7 +35,7 @@ pub struct Prospects {
     pub without_majority: usize,
     /// Replicas that no other node can take.
     pub without_target: usize,
-    /// Those of the latter that a drain removes, because their tables were created with fewer voters.
+    /// The replicas without a target that a drain removes, because their tables were created with fewer voters.
     pub dispensable: usize,
 }
 
@@ -44,6 +44,7 @@ impl Prospects {
     pub fn of(directory: &Directory, node: NodeId, responds: impl Fn(NodeId) -> bool) -> Prospects {
         let staying = directory.nodes().filter(|row| row.standing != NodeState::Draining && responds(row.id));
         let targets: Vec<NodeId> = staying.map(|row| row.id).collect();
+
         let mut prospects = Prospects::default();
         for shard in directory.shards().filter(|shard| shard.id != ShardId::SYSTEM) {
             let Some(replica) = shard.replica_on(node) else { continue };
@@ -98,12 +99,14 @@ pub fn note(directory: &Directory) -> Option<String> {
     let tables = tables.map(|table| (table.name.as_str(), voters(directory, table), table.desired_voters()));
     let lacking: Vec<_> = catalog.into_iter().chain(tables).filter(|(_, voters, desired)| voters < desired).collect();
     let needed = lacking.iter().map(|(_, _, desired)| *desired as usize).max()?;
+
     let mut named: Vec<String> = (lacking.iter().take(NAMED_MAX))
         .map(|(name, voters, desired)| format!("{name} has {voters} of {desired}"))
         .collect();
     if lacking.len() > NAMED_MAX {
         named.push(format!("{} other tables lack replicas", lacking.len() - NAMED_MAX));
     }
+
     let serving =
         directory.nodes().filter(|node| node.standing.is_serving() && !is_given_up(directory, node.id)).count();
     let remedy = match needed.saturating_sub(serving) {

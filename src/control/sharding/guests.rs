@@ -1,4 +1,4 @@
-//! Has a guest leave its carrier, as it must before it is split, merged, moved or given another leader.
+//! Takes a guest out of its carrier, as it must be before it is split, merged, moved or given another leader.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -33,7 +33,7 @@ pub fn carrier_of(directory: &Directory, shard: ShardId) -> Option<ShardId> {
     row.carrier.or(row.merging_into.filter(|&into| directory.shard(into).is_some_and(|into| into.is_carrier())))
 }
 
-/// Has those of these shards that are guests leave their carriers, and waits until the catalog shows that.
+/// Requests that the guests among these shards leave their carriers, and waits until the catalog shows that.
 ///
 /// Errors: `NO_QUORUM` if that takes longer than `timeout`.
 pub async fn leave_carriers(writer: &CatalogWriter, shards: &[ShardId], timeout: Duration) -> Result<()> {
@@ -41,11 +41,13 @@ pub async fn leave_carriers(writer: &CatalogWriter, shards: &[ShardId], timeout:
     let deadline = node.clock().now() + timeout;
     let mut changes = node.member().directory_changes();
     loop {
+        // Mark the revision as seen before reading the catalog, so that the wait below misses no change.
         changes.borrow_and_update();
         let directory = node.directory();
         let serving = shards.iter().filter(|&&shard| directory.serving(shard).is_some());
         let carriers: BTreeSet<ShardId> = serving.filter_map(|&shard| carrier_of(&directory, shard)).collect();
         let Some(&first) = carriers.first() else { return Ok(()) };
+
         for carrier in carriers {
             match writer.write_if_due(|directory| change::begin_leaving(directory, carrier, shards)).await {
                 // Another change of this carrier has to end first.
@@ -53,6 +55,7 @@ pub async fn leave_carriers(writer: &CatalogWriter, shards: &[ShardId], timeout:
                 begun => drop(begun?),
             }
         }
+
         if node.clock().now() >= deadline || timeout_at(deadline, changes.changed()).await.is_none() {
             let why = format!("a shard has not left its carrier {first} yet: check that the carrier has a leader");
             return Err(Error::new(Reason::NoQuorum, why));

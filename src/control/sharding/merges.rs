@@ -33,15 +33,18 @@ pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: b
     wait_for_newest(node).await?;
     let one = descriptor_of(node, left)?;
     let other = descriptor_of(node, right)?;
+
     // Refuses shards without a leader: a group that never had one must first be bootstrapped by its initial members.
     leader_of(node, &one).await?;
     leader_of(node, &other).await?;
+
     if dry_run {
         check_merge(node, request).await?;
         let mut details = details_of(node, &one);
         details.end = other.end.clone().into();
         return Ok(details);
     }
+
     let revision = ask_leader(node, &request).await?;
     wait_for_revision(node, revision).await?;
     Ok(details_of(node, &*descriptor_of(node, left)?))
@@ -64,6 +67,7 @@ async fn check_merge(node: &Node, request: MergeAsk) -> Result<()> {
         Err(error) if is_due_to_carrier(node, &[request.left, request.right], &error) => true,
         write => write?.is_some(),
     };
+
     if begins {
         for to in newcomers(&directory, request) {
             is_free_for(node, request.right, to).await?;
@@ -88,6 +92,7 @@ fn wanted(directory: &Directory, request: MergeAsk) -> Result<Option<Write>> {
     };
     let left = known(request.left)?;
     let right = known(request.right)?;
+
     if left.table != right.table || left.end != right.start {
         return Err(Error::invalid(format!(
             "{} does not begin where {} ends: only adjacent shards can be merged, the left one named first; `trivet \
@@ -95,6 +100,7 @@ fn wanted(directory: &Directory, request: MergeAsk) -> Result<Option<Write>> {
             right.id, left.id
         )));
     }
+
     change::begin_merge(directory, left.id).map(|(_, write)| write)
 }
 

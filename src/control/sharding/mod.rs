@@ -1,4 +1,6 @@
 //! Describes, splits, merges and moves single shards.
+//!
+//! A guest leaves its carrier before any such change (`guests`). `copies` counts present and desired voters.
 
 pub mod copies;
 pub mod guests;

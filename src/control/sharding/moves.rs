@@ -31,6 +31,7 @@ pub async fn move_shard(node: &Node, shard: ShardId, from: NodeId, to: NodeId, d
     // Refuses shards without a leader: such a group cannot change its members, and one that never had a leader must
     // first be bootstrapped by its initial members.
     leader_of(node, &descriptor).await?;
+
     let request = MoveAsk { shard, from, to };
     if dry_run {
         let wanted = check_move(node, request).await?;
@@ -40,6 +41,7 @@ pub async fn move_shard(node: &Node, shard: ShardId, from: NodeId, to: NodeId, d
         }
         return Ok(details);
     }
+
     let revision = ask_leader(node, &request).await?;
     wait_for_revision(node, revision).await?;
     Ok(details_of(node, &*descriptor_of(node, shard)?))
@@ -76,6 +78,7 @@ pub async fn is_free_for(node: &Node, shard: ShardId, to: NodeId) -> Result<()> 
             format!("{to} does not respond, so nothing is moved to it: start it, or choose another node"),
         )
     })?;
+
     if report.shards.iter().any(|reported| reported.shard == shard) {
         let why = format!("{to} still has a replica of {shard} that is moving away; try again when it has gone");
         return Err(Error::new(Reason::Conflict, why));
@@ -88,6 +91,7 @@ fn wanted(directory: &Directory, request: MoveAsk) -> Result<Option<Write>> {
     let shard = directory
         .shard(request.shard)
         .ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {}", request.shard)))?;
+
     let Some(replica) = shard.replica_on(request.from) else {
         if shard.replica_on(request.to).is_some() {
             return Ok(None);
@@ -100,5 +104,6 @@ fn wanted(directory: &Directory, request: MoveAsk) -> Result<Option<Write>> {
     if request.from == request.to {
         return Ok(None);
     }
+
     change::move_replica(directory, request.shard, replica.id, request.to).map(|(_, write)| Some(write))
 }

@@ -38,6 +38,7 @@ pub async fn leader_of(node: &Node, shard: &ShardDescriptor) -> Result<NodeId> {
     if let Some((_, leader)) = node.member().current_replica(shard).and_then(|replica| replica.leader()) {
         return Ok(leader);
     }
+
     let reports = join_all(shard.replicas.iter().map(|replica| report_of(node, replica.node))).await;
     let leader = reports.iter().flatten().find_map(|report| {
         report.shards.iter().find(|reported| reported.shard == shard.id).and_then(|reported| reported.leader)
@@ -52,6 +53,7 @@ pub async fn describe_shard(node: &Node, shard: ShardId) -> Result<ShardDetails>
     let mut details = ShardDetails::of(&descriptor);
     let leader = leader_of(node, &descriptor).await?;
     details.leader = Some(leader);
+
     if let Some(report) = report_of(node, leader).await
         && let Some(reported) = report.shards.iter().find(|reported| reported.shard == shard)
     {
@@ -70,6 +72,7 @@ pub async fn checksum(node: &Node, shard: ShardId) -> Result<ChecksumReport> {
     if report.as_ref().is_ok_and(|report| report.equal) {
         return report;
     }
+
     // A shard that joins or leaves a carrier gets other replicas, which do not know the marked position.
     let mut changes = node.member().directory_changes();
     let is_at_rest = |_: &Timestamp| {
@@ -78,6 +81,7 @@ pub async fn checksum(node: &Node, shard: ShardId) -> Result<ChecksumReport> {
         carrier.is_none_or(|carrier| carrier.exchange.is_none())
     };
     timeout(ASK_TIMEOUT, changes.wait_for(is_at_rest)).await;
+
     match descriptor_of(node, shard)? {
         now if now.epoch == before.epoch => report,
         now => checksum_of(node, &now).await,
@@ -87,6 +91,8 @@ pub async fn checksum(node: &Node, shard: ShardId) -> Result<ChecksumReport> {
 async fn checksum_of(node: &Node, descriptor: &ShardDescriptor) -> Result<ChecksumReport> {
     let shard = descriptor.id;
     let leader = leader_of(node, descriptor).await?;
+
+    // The leader marks one position in the log, so that all replicas compute their checksums of the same state.
     let peers = node.member().peers();
     let name = random_u64();
     peers.ask(leader, &NoteChecksumAsk { shard, name }).await?;
@@ -100,6 +106,7 @@ async fn checksum_of(node: &Node, descriptor: &ShardDescriptor) -> Result<Checks
         ReplicaChecksum { replica: replica.id, node: replica.node, content }
     });
     let replicas: Vec<ReplicaChecksum> = join_all(sums).await;
+
     let first = replicas.first().and_then(|replica| replica.content.clone().ok());
     let equal = first.is_some() && replicas.iter().all(|replica| replica.content.as_ref().ok() == first.as_ref());
     Ok(ChecksumReport { shard, equal, replicas })
@@ -114,6 +121,7 @@ pub async fn transfer_leader(node: &Node, shard: ShardId, to: NodeId) -> Result<
             format!("there is no node {}; `trivet node list` shows them", to.0),
         ));
     }
+
     let transfer = async || {
         let leader = leader_of(node, &*descriptor_of(node, shard)?).await?;
         node.member().peers().ask(leader, &TransferAsk { shard, to }).await
@@ -123,10 +131,13 @@ pub async fn transfer_leader(node: &Node, shard: ShardId, to: NodeId) -> Result<
     if !is_guest || !votes {
         return transfer().await;
     }
+
+    // Leave the carrier only if the transfer is needed and allowed.
     match leader_of(node, &descriptor).await? {
         leader if leader == to => return transfer().await,
         leader => node.handover().check_priority(leader, to)?,
     }
+
     leave(node, shard).await?;
     // The new group needs a moment to elect its leader and to reach its members.
     let deadline = node.clock().now() + ASK_TIMEOUT;

@@ -1,4 +1,4 @@
-//! Splits that operators request: finds the place to cut, writes the desired state, and waits until the shard is split.
+//! Splits that operators request: finds the split key, writes the desired state, and waits until the shard is split.
 
 use std::sync::Arc;
 
@@ -46,6 +46,7 @@ pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: b
     if descriptor.is_carrier() {
         return Err(Error::invalid(format!("{shard} is a carrier: split one of its guests instead")));
     }
+
     let directory = node.directory();
     let entry = directory
         .table(descriptor.table)
@@ -54,6 +55,7 @@ pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: b
     if let Some(made) = parts(node, &directory, shard, &at) {
         return Ok(made);
     }
+
     if dry_run {
         // A dry run refuses what the real request would refuse.
         if let Err(error) = change::begin_split(&directory, shard, &at, false)
@@ -61,14 +63,18 @@ pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: b
         {
             return Err(error);
         }
+
         let epoch = Epoch(descriptor.epoch.0 + 1);
         let left = ShardDescriptor { end: at.to_vec(), epoch, ..ShardDescriptor::clone(&descriptor) };
         let id = ShardId(0);
         let right = ShardDescriptor { id, start: at.to_vec(), epoch, ..ShardDescriptor::clone(&descriptor) };
         return Ok(SplitReport { left: details_of(node, &left), right: ShardDetails::of(&right) });
     }
+
     let request = SplitAsk { shard, at: at.to_vec() };
     let begun = ask_leader(node, &request).await?;
+
+    // The split is in the catalog now, and continues even if this wait times out.
     let mut changes = node.member().directory_changes();
     loop {
         changes.borrow_and_update();
@@ -91,7 +97,7 @@ pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: b
     }
 }
 
-/// The encoded key at which to cut.
+/// The encoded key at which the right part begins.
 async fn place_of(node: &Node, entry: &Arc<TableEntry>, shard: &ShardDescriptor, at: SplitPoint) -> Result<Bytes> {
     match at {
         SplitPoint::Key(key) => Ok(entry.layout.cut_before(&key)),
@@ -122,6 +128,7 @@ fn parts(node: &Node, directory: &Directory, shard: ShardId, at: &Bytes) -> Opti
 pub async fn split_here(writer: &CatalogWriter, request: SplitAsk) -> Result<Begun> {
     let at = Bytes::from(request.at);
     let begun = begin_split(writer, request.shard, &at, false).await?;
+
     let directory = writer.node().directory();
     let intent = match begun {
         Some(intent) => {

@@ -29,6 +29,7 @@ pub async fn slow_entries(node: &Node, last: Duration) -> (Vec<SlowEntry>, Vec<N
 pub async fn table_loads(node: &Node) -> TableLoads {
     let (nodes, missing) = gather(node, &LoadAsk).await;
     let directory = node.directory();
+
     let tables = directory.tables().filter(|entry| entry.descriptor.id != TableId::SYSTEM).map(|entry| {
         let id = entry.descriptor.id;
         let sizes = || entry.shards.iter().map(|shard| nodes.iter().find_map(|node| node.shards.get(&shard.id)));

@@ -21,6 +21,7 @@ pub fn notes(reports: &BTreeMap<NodeId, NodeReport>) -> Vec<String> {
             format!("the clock of node {} is {} the clocks of the other members: synchronize it", node.0, apart(off_ms))
         })
         .collect();
+
     let led = reports.values().flat_map(|report| &report.shards).filter(|shard| shard.part == "leader");
     let ahead: Vec<&ShardReport> = led.filter(|shard| shard.ahead_ms > SHARD_AHEAD_NOTED_MS).collect();
     if let Some(furthest) = ahead.iter().max_by_key(|shard| shard.ahead_ms) {

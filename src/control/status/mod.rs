@@ -73,6 +73,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
         let lagging = lag::find(node, &directory, &reports, began, |id| reports[&id].disk.is_none()).await;
         (directory, reports, lagging)
     };
+
     // Without a leader of the catalog there is no balance report. The problems are reported all the same.
     let ((directory, reports, lagging), balance, of_links, (of_mirror, role)) = futures::join!(
         survey,
@@ -82,6 +83,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     );
     let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
     let balance = balance.and_then(Result::ok);
+
     let mut findings = problems_in_catalog(node, &directory);
     for id in &ids {
         match reports.get(id) {
@@ -90,6 +92,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
             None => findings.push(problems::node_down(*id)),
         }
     }
+
     let mut tables = Vec::new();
     let mut system = None;
     let mut of_shards = ShardProblems::default();
@@ -105,6 +108,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
             None => tables.push(TableDetails { table: entry.descriptor.clone(), shards: vec![details] }),
         }
     }
+
     // A node that a majority needs cannot be decommissioned, which the usual remedy suggests.
     let can_return = |node: NodeId| !recovery::is_given_up(&directory, node);
     let is_down =
@@ -114,13 +118,16 @@ pub async fn status(node: &Node) -> ClusterStatus {
             problem.remedy = "Start the node or repair its network.".to_owned();
         }
     }
+
     findings.extend(of_shards.into_problems(&directory));
     findings.extend(lagging.iter().map(|(id, shards)| lag::problem(&directory, *id, shards)));
     findings.extend(zones::pending_changes(&directory, &reports, balance.as_ref(), is_current));
     findings.extend(of_links);
     findings.extend(of_mirror);
+
     tables.retain(|table| table.table.id != TableId::SYSTEM);
     let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
+
     let mut nodes = nodes(node, |id| reports.contains_key(&id));
     let used: BTreeSet<ShardId> = directory.shards().filter_map(|shard| shard.carrier).collect();
     for details in &mut nodes {
@@ -133,6 +140,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
         };
         (details.replicas, details.leaders) = (count(false), count(true));
     }
+
     let mut notes = balance.as_ref().map(|report| notes::of_balance(&directory, report, &reports)).unwrap_or_default();
     let now_ms = node.clock().wall_ms();
     notes.extend(role);
@@ -143,12 +151,14 @@ pub async fn status(node: &Node) -> ClusterStatus {
     notes.extend(zones::note(&directory));
     notes.extend(holds::notes(&directory, now_ms));
     notes.extend(clocks::notes(&reports));
+
     // Several nodes may report the same view.
     let mut seen = BTreeSet::new();
     findings.retain(|problem| seen.insert(problem.sentence.clone()));
     findings.sort_by_key(|problem| problem.severity);
     let errors = findings.iter().filter(|problem| problem.severity == Severity::Error);
     let problems: Vec<String> = errors.map(|problem| problem.sentence.clone()).collect();
+
     ClusterStatus {
         findings,
         notes,

@@ -15,11 +15,13 @@ pub fn of_balance(directory: &Directory, balance: &BalanceReport, reports: &Repo
     if !directory.shard(ShardId::SYSTEM).is_some_and(|catalog| has_majority(catalog, responds)) {
         return Vec::new();
     }
+
     let of_node = |share: &NodeShare| match share.silent {
         Some(silent) => of_silent_node(share, silent, Prospects::of(directory, share.node, responds), balance.paused),
         None => of_running_node(share, reports),
     };
     let mut notes: Vec<String> = balance.nodes.iter().filter_map(of_node).collect();
+
     if !balance.moving.is_empty() {
         notes.push(format!("the members of {} are changing", count(balance.moving.len(), "shard")));
     }
@@ -43,6 +45,7 @@ fn of_silent_node(share: &NodeShare, silent: Duration, prospects: Prospects, pau
         format!("{} of its {}", prospects.replaceable, count(share.replicas as usize, "replica"))
     };
     let seconds = share.replaced_in.unwrap_or_default().as_secs();
+
     Some(match (share.replicas, prospects.replaceable) {
         (0, _) if share.lost => format!(
             "{state}, and all its replicas were replaced on other nodes: if it will not come back, `trivet node \

@@ -1,7 +1,7 @@
 //! Probes a page of Raft groups on request, and collects the nodes' counts of client calls. `trivet drill` uses both.
 //!
-//! The nodes divide the groups among them, differently for each request. So repeated requests try the way from every node to
-//! every leader.
+//! The nodes divide the groups among them, differently for each request. So repeated requests test the path from every
+//! node to every leader.
 
 use std::time::Duration;
 
@@ -22,6 +22,7 @@ pub async fn probe(node: &Node, first: ShardId) -> ProbeReport {
         groups_from(&directory, first).map(|group| group.id).take(PROBED_GROUPS_MAX + 1).collect();
     let next = groups.get(PROBED_GROUPS_MAX).copied();
     groups.truncate(PROBED_GROUPS_MAX);
+
     let nodes: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
     let offset = random_u64().checked_rem(nodes.len() as u64).unwrap_or(0) as usize;
     let mut asked = Vec::new();
@@ -34,6 +35,7 @@ pub async fn probe(node: &Node, first: ShardId) -> ProbeReport {
             if id == node.id() { peers.ask(id, &share).await } else { peers.ask_often(id, &share, timeout).await }
         });
     }
+
     let answers = join_all(asked).await;
     let missing = nodes.iter().zip(&answers).filter(|(_, answer)| answer.is_err()).map(|(id, _)| *id).collect();
     ProbeReport { nodes: answers.into_iter().flatten().collect(), missing, next }

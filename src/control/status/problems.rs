@@ -41,11 +41,13 @@ pub fn problems_seen_here(node: &Node) -> Vec<Problem> {
     let report = node.report();
     let mut problems = problems_in_catalog(node, &directory);
     problems.extend(of_node(&report));
+
     // Two followers may have no reason to exchange messages. Only the leader of the catalog expects some from every
     // node, and so do the candidates for that role.
     let expects_all = member.leads_system() || node.reach().check_catalog().is_err();
     let is_down = |node: &NodeId| expects_all && !report.hears.contains(node);
     problems.extend(directory.nodes().map(|row| row.id).filter(is_down).map(node_down));
+
     let hosted: BTreeMap<ShardId, &ShardReport> = report.shards.iter().map(|shard| (shard.shard, shard)).collect();
     for shard in directory.shards() {
         let reported = hosted.get(&shard.id);
@@ -55,6 +57,7 @@ pub fn problems_seen_here(node: &Node) -> Vec<Problem> {
             // A node with a working replica reports the shard, if one is left.
             _ => shard.replicas.iter().all(|replica| replica.node == report.node || is_down(&replica.node)),
         };
+
         problems.extend(failure);
         if unled {
             problems.push(no_leader(shard.id));
@@ -77,6 +80,7 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
         let sentence = format!("the cluster is not bootstrapped yet: {step}");
         problems.push(Problem::new(ProblemCode::NotBootstrapped, sentence));
     }
+
     if let Bootstrap::Found { peers } = &node.options().bootstrap {
         // An initial member that was decommissioned is not missing.
         for &id in peers.keys().filter(|&&id| directory.node(id).is_none() && directory.left(id).is_none()) {
@@ -85,11 +89,13 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
             problems.push(Problem::new(ProblemCode::NodeNotJoined, sentence).on(id));
         }
     }
+
     problems.extend(copies::note(directory).map(|note| Problem::new(ProblemCode::ReplicasMissing, note)));
     problems.extend(zones::problems(directory, node.clock().wall_ms()));
     problems.extend(zones::critical(directory));
     let overdue = holds::notes(directory, node.clock().wall_ms());
     problems.extend(overdue.into_iter().map(|note| Problem::new(ProblemCode::BackupOverdue, note)));
+
     for table in directory.tables().map(|entry| &entry.descriptor) {
         if table.view.as_ref().is_some_and(|view| view.rebuilding) {
             problems

@@ -25,6 +25,7 @@ const FIRST_PAUSE: Duration = Duration::from_millis(20);
 pub async fn collect(node: &Node) -> (Arc<Directory>, Reports) {
     let deadline = node.clock().now() + GATHER_TIMEOUT;
     let (mut directory, mut reports) = round(node).await;
+
     let mut pause = FIRST_PAUSE;
     while directory.shards().any(|shard| is_in_transition(shard, &reports)) {
         let next = async {

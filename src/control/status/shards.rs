@@ -39,6 +39,7 @@ impl ShardProblems {
         let replicas: Vec<(NodeId, &ShardReport)> =
             reports.values().filter_map(|report| Some((report.node, of_shard(report, shard.id)?))).collect();
         self.failed.extend(replicas.iter().filter_map(|(node, replica)| problems::failed(*node, replica)));
+
         // If several replicas claim to lead, the newest term wins: an older leader may not know yet that it was replaced.
         let leader = replicas.iter().filter(|(_, one)| one.part == "leader").max_by_key(|(_, one)| one.term);
         let responds = |node: NodeId| reports.contains_key(&node);
@@ -53,6 +54,7 @@ impl ShardProblems {
         } else if leader.is_none() {
             self.electing.push(shard.id);
         }
+
         let Some(&(node, led)) = leader else { return details };
         details.leader = Some(node);
         details.term = Some(led.term);
@@ -62,6 +64,7 @@ impl ShardProblems {
         let sum = |of: fn(&ShardReport) -> u64| replicas.iter().map(|(_, one)| of(one)).sum::<u64>();
         details.load =
             Some(ShardLoad { bytes: led.bytes, requests: sum(|one| one.requests), written: sum(|one| one.written) });
+
         // A replica that moves, or adds to enough others, puts nothing at risk. One that replaces a lost copy does.
         let desired = shard.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).count();
         let is_safe = running == led.voters.len() && running >= desired.min(REPLICATION_DEFAULT as usize);
@@ -87,10 +90,12 @@ impl ShardProblems {
             problems
                 .push(Problem { remedy: LOST_MAJORITY.to_owned(), ..Problem::new(ProblemCode::NoLeader, sentence) });
         }
+
         if !self.electing.is_empty() {
             let sentence = format!("there is no leader for {}", name_shards(directory, &self.electing));
             problems.push(Problem::new(ProblemCode::NoLeader, sentence));
         }
+
         for ((severity, node), shards) in self.joining {
             // The replicas on such a node only mark the places for those of new nodes.
             if is_given_up(directory, node) {

@@ -96,17 +96,21 @@ async fn round(writer: &CatalogWriter) -> bool {
     if !directory.nodes().any(|row| is_better(&row.id)) {
         return true;
     }
+
     let mut groups: Vec<(ShardId, Vec<NodeId>)> = Vec::new();
     for shard in node.replicas().groups().iter().filter(|shard| shard.is_leader()) {
         let voters = directory.shard(shard.id()).map(|row| row.voter_nodes().filter(is_better).collect::<Vec<_>>());
         groups.extend(voters.filter(|voters| !voters.is_empty()).map(|voters| (shard.id(), voters)));
     }
+
+    // Each candidate confirms its priority, because its catalog cache or clock may differ from this node's.
     let asked: BTreeSet<NodeId> = groups.iter().flat_map(|(_, voters)| voters.iter().copied()).collect();
     let answers = join_all(asked.into_iter().filter(|&other| node.member().is_alive(other)).map(|other| async move {
         let priority = node.member().peers().ask_for(other, &PriorityAsk, PRIORITY_TIMEOUT).await.ok()??;
         (priority > own).then_some((other, priority))
     }));
     let accepting = answers.await.into_iter().flatten().collect();
+
     order_successors(&mut groups, &accepting);
     let transfers: Vec<_> = groups.into_iter().map(|(shard, successors)| transfer(writer, shard, successors)).collect();
     let moved: Vec<bool> = futures::stream::iter(transfers).buffer_unordered(TRANSFERS_AT_ONCE_MAX).collect().await;

@@ -49,6 +49,7 @@ pub async fn change_zones(node: &Node, change: ZoneChange, dry_run: bool) -> Res
     let directory = node.directory();
     let now_ms = node.clock().wall_ms();
     let alive = reports.keys().copied().collect();
+
     // The leader checks again. A leader of an older release could not explain a refusal.
     let row = change::plan_zones(&directory, &change, now_ms, &alive)?;
     if dry_run {
@@ -56,6 +57,7 @@ pub async fn change_zones(node: &Node, change: ZoneChange, dry_run: bool) -> Res
         let report = report::describe_with_lag(node, &directory.with_zones(row), &reports, began).await;
         return Ok(ZoneReport { changed, ..report });
     }
+
     let (changed, revision) = ask_leader(node, &ZonesAsk { change, alive }).await?;
     wait_for_revision(node, revision).await?;
 

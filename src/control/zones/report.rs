@@ -36,6 +36,7 @@ pub fn describe(directory: &Directory, reports: &BTreeMap<NodeId, NodeReport>, n
         misplaced: 0,
     };
     let mut nodes: BTreeMap<NodeId, ZoneNode> = directory.nodes().map(|row| (row.id, entry(row))).collect();
+
     let mut electing = 0;
     for shard in directory.shards().filter(|shard| !directory.is_dropped(shard.table)) {
         let has_quorum = has_majority(shard, is_alive);
@@ -47,6 +48,7 @@ pub fn describe(directory: &Directory, reports: &BTreeMap<NodeId, NodeReport>, n
         leader.leaders += 1;
         leader.misplaced += u32::from(has_quorum && has_better && follows_priorities(directory, leader.id));
     }
+
     ZoneReport {
         nodes: nodes.into_values().collect(),
         evacuations: directory.zones().active(now_ms).cloned().collect(),
@@ -101,8 +103,8 @@ pub fn critical(directory: &Directory) -> impl Iterator<Item = Problem> {
     })
 }
 
-/// A warning if the balancer is about to add voters or spread them over the zones, so that `cluster status --wait` waits for it.
-/// So does a `directory` that is not known to be current.
+/// A warning that keeps `cluster status --wait` waiting: the balancer is about to add voters or spread them over the
+/// zones, or the `directory` is not known to be current.
 pub fn pending_changes(
     directory: &Directory,
     reports: &BTreeMap<NodeId, NodeReport>,

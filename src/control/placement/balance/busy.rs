@@ -56,10 +56,12 @@ impl Machines {
                 *costs.entry(replica.node).or_default() += cost * part;
             }
         }
+
         for machine in 0..self.machines {
             let here = costs.iter().filter(|(node, _)| node.0 % self.machines == machine);
             most = most.min(self.cores / here.map(|(_, cost)| cost).sum::<f64>());
         }
+
         let most = costs.values().fold(most, |most, cost| most.min(self.threads / cost));
         costs.values_mut().for_each(|cost| *cost *= most);
         (most * PER_CORE, costs)
@@ -83,6 +85,7 @@ impl Machines {
             cluster.add_node(node, "z", 1, false);
         }
         cluster.add_table(1, 1, self.nodes.min(3) as usize)?;
+
         let mut parts = BTreeMap::from([(ShardId(1), 1.0)]);
         let mut seen = Vec::new();
         for _ in 0..SPLITS_MAX {
@@ -100,11 +103,13 @@ impl Machines {
                 }
                 cluster.run()?;
             }
+
             let leaders: BTreeSet<_> = cluster.picture.shards.iter().map(|shard| shard.leader).collect();
             seen.push(Stage { shards: parts.len(), leaders: leaders.len(), answered });
             let work = work(&cluster.picture);
             let due = cluster.picture.shards.iter().filter(|shard| work[&shard.shard].is_too_much);
             let Some(hottest) = due.max_by_key(|shard| (shard.load, shard.shard)).cloned() else { return Ok(seen) };
+
             let pieces = 1 << halvings(&cluster.picture, hottest.load);
             let piece = parts[&hottest.shard] / f64::from(pieces);
             parts.insert(hottest.shard, piece);

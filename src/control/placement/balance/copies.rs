@@ -23,6 +23,7 @@ pub fn remove_surplus(model: &mut Model<'_>) {
         } else {
             continue;
         };
+
         let others = known.replicas.iter().enumerate();
         let others = others.filter(
             |(_, other)| {
@@ -34,6 +35,7 @@ pub fn remove_surplus(model: &mut Model<'_>) {
             crowd(one.node).cmp(&crowd(two.node)).then_with(|| emptier(model, shard, one.node, two.node))
         });
         let Some((replica, _)) = surplus else { continue };
+
         if model.is_full() {
             model.held_back = true;
             return;
@@ -71,6 +73,7 @@ fn add(model: &mut Model<'_>, lacking: impl Iterator<Item = usize>, voter: bool,
         let candidates: Vec<usize> = (0..model.nodes.len()).filter(free).collect();
         let crowd = |node: usize| crowd(model, shard, node, voter);
         let Some(least) = candidates.iter().map(|&node| crowd(node)).min() else { continue };
+
         let best = (candidates.into_iter())
             .filter(|&node| crowd(node) == least && model.allows_move(leader, node))
             .min_by(|&one, &two| emptier(model, shard, one, two));
@@ -79,6 +82,7 @@ fn add(model: &mut Model<'_>, lacking: impl Iterator<Item = usize>, voter: bool,
             _ => waits = true,
         }
     }
+
     model.held_back |= waits;
     waits
 }

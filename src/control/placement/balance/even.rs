@@ -19,6 +19,7 @@ pub fn spread_replicas(model: &mut Model<'_>) {
     for table in 0..model.tables.len() {
         waits |= is_uneven(model, table) && spread(model, Some(table));
     }
+
     // If a table still waits for moves, these moves will also change the total counts of the nodes. So do not balance
     // the totals yet.
     if !waits {
@@ -62,10 +63,12 @@ fn next(model: &Model<'_>, table: Option<usize>) -> Next {
     let mut targets: Vec<usize> = (0..model.nodes.len()).filter(|&node| model.nodes[node].is_evened()).collect();
     targets.sort_by(|&one, &two| fullness[one].total_cmp(&fullness[two]).then(one.cmp(&two)));
     let sources: Vec<usize> = targets.iter().rev().copied().collect();
+
     let change_in_all = |from: usize, to: usize| {
         let side = |node: usize| (model.nodes[node].band, model.nodes[node].held);
         change(side(from), side(to))
     };
+
     // Moves that help both nodes come first.
     for gain in [-2, -1] {
         for &from in &sources {
@@ -77,6 +80,7 @@ fn next(model: &Model<'_>, table: Option<usize>) -> Next {
                 if change != gain {
                     continue;
                 }
+
                 let Some((shard, replica)) = choose(model, from, to, table) else { continue };
                 if model.is_full() {
                     return Next::Later;
@@ -88,6 +92,7 @@ fn next(model: &Model<'_>, table: Option<usize>) -> Next {
             }
         }
     }
+
     if waits { Next::Later } else { Next::Nothing }
 }
 
@@ -110,6 +115,7 @@ fn choose(model: &Model<'_>, from: usize, to: usize, table: Option<usize>) -> Op
         if !fits || model.tables[shard.table].group.is_some() || !model.is_steady(at) || model.holds(at, to) {
             continue;
         }
+
         let Some(replica) = shard.replicas.iter().position(|replica| replica.node == from) else { continue };
         let crowd = |node: usize| model.crowd(at, replica, model.nodes[node].zone);
         let leads = shard.leader == Some(from);
@@ -119,6 +125,7 @@ fn choose(model: &Model<'_>, from: usize, to: usize, table: Option<usize>) -> Op
         if leaves_preferred || crowd(to) > crowd(from) || !model.bears_replica(to, shard.load, leads) {
             continue;
         }
+
         let here = model.nodes[from].bytes.saturating_sub(shard.bytes);
         let there = model.nodes[to].bytes.saturating_add(shard.bytes);
         let key = (leads, here.abs_diff(there), at);

@@ -35,6 +35,8 @@ pub fn spread_leaders(model: &mut Model<'_>) {
             }
         }
     }
+
+    // Then balance the totals, with only those transfers that keep each table within its bands.
     loop {
         let links = Links::new(model, |shard, from, to| {
             let table = model.shards[shard].table;
@@ -64,6 +66,7 @@ pub fn bands(model: &Model<'_>, table: usize) -> Vec<Band> {
             most: spread.voters[node].max(spread.led[node]) as f64,
         })
         .collect();
+
     let total: u64 = leading.iter().map(|&node| spread.led[node]).sum();
     let mut bands = vec![Band::default(); model.nodes.len()];
     for (&node, share) in leading.iter().zip(fill(&parts, total as f64)) {
@@ -107,6 +110,7 @@ impl Links {
             let load = |node: usize, other: usize| model.nodes[node].led * model.nodes[other].capacity;
             load(two, one).cmp(&load(one, two)).then(one.cmp(&two))
         });
+
         let longest = model.bounds.transfers_max.max(1);
         starts.into_iter().find_map(|start| self.chain_from(start, longest, &gains))
     }
@@ -120,6 +124,8 @@ impl Links {
         if !(0..self.nodes).any(|to| to != start && gains(start, to)) {
             return None;
         }
+
+        // Breadth-first search. `reached` has, for each node, the previous node and the shard that it passes on.
         let mut reached: Vec<Option<(usize, usize)>> = vec![None; self.nodes];
         let mut queue = VecDeque::from([(start, 0)]);
         while let Some((from, length)) = queue.pop_front() {
@@ -134,6 +140,7 @@ impl Links {
                 chain.reverse();
                 return Some(chain);
             }
+
             for to in (0..self.nodes).filter(|&to| to != start && length < longest) {
                 if let Some(shard) = self.shards[from * self.nodes + to]
                     && reached[to].is_none()
@@ -154,6 +161,7 @@ fn pass_on(model: &mut Model<'_>, chain: Option<Vec<(usize, usize)>>) -> bool {
         model.held_back = true;
         return false;
     }
+
     for (shard, to) in chain {
         model.transfer(shard, to, Why::LeadersUneven);
     }

@@ -38,11 +38,13 @@ impl Model<'_> {
         } else {
             self.total_load as f64 * capacity as f64 / self.serving_capacity as f64
         };
+
         // Some node has to lead the heaviest shard. In a large cluster that is more than any fair share, and without
         // this floor no node could take a shard from a leader that has no processor time left.
         let heaviest = if self.nodes[node].reports_work { self.heaviest } else { 0 };
         let least = self.bounds.load_min.max(heaviest).saturating_mul(LEADING);
         let line = |part: f64| ((fair * (1.0 + self.bounds.load_tolerance * part)) as u64).max(least);
+
         // With few shards for each node, one leadership is more than the usual distance to the lower limit. A node
         // that leads too few could then never take one.
         let one_more = fair as u64 + (LEADING - FOLLOWING) * heaviest;
@@ -77,6 +79,7 @@ pub fn spread_load(model: &mut Model<'_>) {
     let mut hot: Vec<usize> =
         (0..model.nodes.len()).filter(|&node| model.nodes[node].can_lead() && above(model, node) > 0).collect();
     hot.sort_by_key(|&node| (std::cmp::Reverse(above(model, node)), node));
+
     for node in hot {
         let mut handed_over = false;
         while model.load_above_lower(node) > 0 && hand_over(model, node) {
@@ -103,6 +106,7 @@ fn warm(model: &Model<'_>, node: usize, part: u64) -> Vec<usize> {
         let load = shard.load * part;
         shard.leader == Some(node) && !shard.is_guest && load > 0 && load <= excess && load * WORTH >= excess
     };
+
     let mut warm: Vec<usize> = (model.on[node].iter().copied())
         .filter(|&shard| worth(&model.shards[shard]) && model.is_steady(shard))
         .collect();
@@ -123,6 +127,7 @@ fn hand_over(model: &mut Model<'_>, node: usize) -> bool {
                 (model.nodes[successor].load * 1_000 / model.nodes[successor].capacity, successor)
             });
         let Some(successor) = successor else { continue };
+
         if model.transfers_left() == 0 {
             model.held_back = true;
             return false;
@@ -143,6 +148,7 @@ fn move_away(model: &mut Model<'_>, node: usize) -> bool {
         let Some(replica) = model.shards[shard].replicas.iter().position(|replica| replica.node == node) else {
             continue;
         };
+
         let crowd = |at: usize| model.crowd(shard, replica, model.nodes[at].zone);
         let to = (0..model.nodes.len())
             .filter(|&to| model.nodes[to].is_evened() && model.nodes[to].can_lead() && !model.holds(shard, to))
@@ -153,6 +159,7 @@ fn move_away(model: &mut Model<'_>, node: usize) -> bool {
                 (above, model.nodes[to].load * 1_000 / model.nodes[to].capacity, to)
             });
         let Some(to) = to else { continue };
+
         if model.is_full() || !model.allows_move(node, to) {
             model.held_back = true;
             return true;
@@ -169,6 +176,7 @@ fn report(model: &mut Model<'_>, node: usize) {
     if model.nodes[node].reports_work {
         return;
     }
+
     let hottest = (model.on[node].iter().copied())
         .filter(|&shard| model.shards[shard].leader == Some(node) && !model.shards[shard].taken)
         .filter(|&shard| !model.shards[shard].is_guest)
@@ -177,6 +185,7 @@ fn report(model: &mut Model<'_>, node: usize) {
     if shard.load * LEADING <= excess(model, node) {
         return;
     }
+
     let load = model.nodes[node].load;
     let fair = model.lines(node).fair.max(1);
     model.stuck.push(format!(

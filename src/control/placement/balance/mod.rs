@@ -100,42 +100,42 @@ pub enum Step {
     /// Create a replica of the same role on node `to`, then remove `replica`. If `replica` leads, its replacement
     /// becomes the leader.
     Move {
-        /// The shard.
+        /// The shard whose replica moves.
         shard: ShardId,
         /// The replica to remove.
         replica: ReplicaId,
         /// The node for the new replica. It has no replica of the shard yet.
         to: NodeId,
-        /// The reason.
+        /// The need that the move fulfils.
         why: Why,
     },
     /// Create one more replica.
     Add {
-        /// The shard.
+        /// The shard that gets the replica.
         shard: ShardId,
         /// The node of the new replica, which has no replica of the shard yet.
         to: NodeId,
         /// Whether the new replica votes. If not, it is a read replica.
         voter: bool,
-        /// The reason.
+        /// The need that the new replica fulfils.
         why: Why,
     },
     /// Remove a replica without a replacement.
     Remove {
-        /// The shard.
+        /// The shard that loses the replica.
         shard: ShardId,
         /// The replica to remove.
         replica: ReplicaId,
-        /// The reason.
+        /// The need that the removal fulfils.
         why: Why,
     },
     /// Transfer the leadership.
     Transfer {
-        /// The shard.
+        /// The shard that gets another leader. For a guest, its whole carrier does.
         shard: ShardId,
         /// The new leader's node, which has a voter.
         to: NodeId,
-        /// The reason.
+        /// The need that the transfer fulfils.
         why: Why,
     },
 }
@@ -209,7 +209,7 @@ impl fmt::Display for Why {
 /// A count on one node, compared with the node's fair share.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ShareOf {
-    /// The node's count.
+    /// The replicas, leaderships or requests per second that the node has.
     pub count: u64,
     /// The node's fair share.
     pub fair: f64,
@@ -232,9 +232,9 @@ impl ShareOf {
 /// A node's replicas, leaderships and load, as if the moves in progress were complete.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct NodeParts {
-    /// The node.
+    /// The node's id in the inventory.
     pub node: NodeId,
-    /// The node's replicas.
+    /// Voters and read replicas on the node, without that of shard 0.
     pub replicas: ShareOf,
     /// Shards that the node leads. The fair share depends on capacity alone, even if the node has too few voters to
     /// lead so many.
@@ -268,7 +268,7 @@ impl Plan {
     }
 }
 
-/// The nodes that respond, but would refuse or return what they are given.
+/// The nodes that respond, but must get no replicas or no leaderships.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Faults {
     /// Nodes with a full disk. They get neither replicas nor leaderships.
@@ -286,6 +286,7 @@ pub fn plan(picture: &Inventory, bounds: &Bounds) -> Plan {
 pub(crate) fn plan_around(faults: &Faults, groups: &[BTreeSet<TableId>], picture: &Inventory, bounds: &Bounds) -> Plan {
     let mut model = Model::new(faults, groups, picture, bounds);
     let nodes = parts(&model);
+
     // If a need has to wait, the weaker needs up to `spread_replicas` are skipped. Otherwise their moves could use up
     // the limits, or move the very replicas that the stronger need will move.
     let mut waits = repair::leave_nodes(&mut model);
@@ -301,8 +302,10 @@ pub(crate) fn plan_around(faults: &Faults, groups: &[BTreeSet<TableId>], picture
         model.share_out();
         even::spread_replicas(&mut model);
     }
+
     load::spread_load(&mut model);
     leadership::spread_leaders(&mut model);
+
     Plan {
         settled: model.steps.is_empty() && !model.busy && !model.held_back,
         steps: model.steps,
@@ -316,6 +319,7 @@ fn parts(model: &Model<'_>) -> Vec<NodeParts> {
     let part_of = |whole: u64, capacity: u64| {
         if model.serving_capacity == 0 { 0.0 } else { whole as f64 * capacity as f64 / model.serving_capacity as f64 }
     };
+
     (model.nodes.iter())
         .map(|node| {
             let capacity = if model.serves(node) { node.capacity } else { 0 };

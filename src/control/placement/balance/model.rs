@@ -86,11 +86,11 @@ pub struct Replica {
     pub id: ReplicaId,
     pub node: usize,
     pub voter: bool,
-    /// A read replica.
+    /// Whether it is a read replica. A new voter that its group has not accepted yet is neither that nor a voter.
     pub reader: bool,
 }
 
-/// A shard.
+/// A shard of the inventory. It names its table, nodes and zone by their positions in the model.
 pub struct Shard {
     pub id: ShardId,
     pub table: usize,
@@ -174,8 +174,10 @@ impl<'a> Model<'a> {
             moving_at: Vec::new(),
             transfers: 0,
         };
+
         let positions = model.read_nodes(picture, faults);
         model.read_shards(picture, groups, &positions);
+
         model.total_load = model.nodes.iter().map(|node| node.load).sum();
         model.heaviest = model.shards.iter().map(|shard| shard.load).max().unwrap_or(0);
         model.serving_capacity = model.nodes.iter().filter(|node| model.serves(node)).map(|node| node.capacity).sum();
@@ -189,6 +191,8 @@ impl<'a> Model<'a> {
             *zone = number;
         }
         self.zones = zones.len().max(1);
+
+        // Replicas may lie on nodes that the inventory does not list. These nodes count as lost.
         let mut known: BTreeMap<NodeId, Option<&NodeEntry>> =
             picture.nodes.iter().map(|node| (node.node, Some(node))).collect();
         for shard in &picture.shards {
@@ -199,6 +203,7 @@ impl<'a> Model<'a> {
                 known.entry(moving.to).or_insert(None);
             }
         }
+
         self.nodes = known
             .iter()
             .map(|(&id, node)| Node {
@@ -225,6 +230,7 @@ impl<'a> Model<'a> {
                 band: Band::default(),
             })
             .collect();
+
         self.on = vec![Vec::new(); self.nodes.len()];
         self.moving_at = vec![0; self.nodes.len()];
         known.into_keys().enumerate().map(|(at, id)| (id, at)).collect()
@@ -247,6 +253,7 @@ impl<'a> Model<'a> {
                 bands: vec![Band::default(); nodes],
             })
             .collect();
+
         let mut sorted: Vec<_> = users().collect();
         sorted.sort_by_key(|shard| shard.shard);
         for shard in sorted {
@@ -261,6 +268,7 @@ impl<'a> Model<'a> {
                 })
                 .collect();
             let mut leader = shard.leader.and_then(|leader| positions.get(&leader).copied());
+
             if shard.is_busy() {
                 self.busy = true;
                 self.moving += 1;
@@ -279,6 +287,7 @@ impl<'a> Model<'a> {
                     leader = leader.map(|node| if node == from { to } else { node });
                 }
             }
+
             let leader = leader.filter(|&at| replicas.iter().any(|member| member.node == at));
             self.shards.push(Shard {
                 id: shard.shard,
@@ -299,6 +308,7 @@ impl<'a> Model<'a> {
                 taken: shard.is_busy(),
             });
         }
+
         for at in 0..self.shards.len() {
             for replica in self.shards[at].replicas.clone() {
                 self.put(at, replica);
@@ -315,11 +325,14 @@ impl<'a> Model<'a> {
             .filter(|(_, node)| node.is_evened())
             .map(|(at, node)| Sharer { node: at, zone: node.zone, capacity: node.capacity })
             .collect();
+
+        // Zones without a staying node, or with only empty spares, need no voters.
         let mut in_use = vec![false; self.zones];
         for node in self.nodes.iter().filter(|node| node.stays() && (!node.spare || node.held > 0)) {
             in_use[node.zone] = true;
         }
         let zones_in_use = (in_use.iter().filter(|&&used| used).count() as u64).max(1);
+
         let mut wholes = vec![Whole { fixed: vec![0; self.zones], ..Whole::default() }; self.tables.len()];
         for shard in &self.shards {
             let whole = &mut wholes[shard.table];
@@ -329,6 +342,8 @@ impl<'a> Model<'a> {
             whole.zone.low += voters / zones_in_use;
             whole.zone.high += voters.div_ceil(zones_in_use) + (shard.replicas.len() as u64 - voters);
         }
+
+        // Replicas that never move for evenness count as their node's share. The others are divided.
         let mut all = vec![0.0; self.nodes.len()];
         let mut shares = vec![0.0; self.nodes.len()];
         for (table, whole) in self.tables.iter_mut().zip(&mut wholes) {
@@ -348,6 +363,7 @@ impl<'a> Model<'a> {
                 all[at] += share;
             }
         }
+
         for (node, share) in self.nodes.iter_mut().zip(all) {
             node.share = share;
             node.band = Band::around(share, self.bounds.tolerance);
@@ -440,10 +456,12 @@ impl<'a> Model<'a> {
             !self.shards[shard].taken && !self.holds(shard, to),
             "a shard has one change at a time and one replica per node"
         );
+
         self.steps.push(Step::Move { shard: self.shards[shard].id, replica: id, to: self.nodes[to].id, why });
         self.moving += 1;
         self.moving_at[from] += 1;
         self.moving_at[to] += 1;
+
         let led = self.shards[shard].leader == Some(from);
         if led {
             self.clear_leader(shard);
@@ -464,12 +482,14 @@ impl<'a> Model<'a> {
             !self.shards[shard].taken && !self.holds(shard, to),
             "a shard has one change at a time and one replica per node"
         );
+
         self.steps.push(Step::Add { shard: self.shards[shard].id, to: self.nodes[to].id, voter, why });
         self.moving += 1;
         self.moving_at[to] += 1;
         if let Some(leader) = self.shards[shard].leader {
             self.moving_at[leader] += 1;
         }
+
         // The replica gets its id when the step is carried out.
         let replica = Replica { id: ReplicaId(0), node: to, voter, reader: !voter };
         self.shards[shard].replicas.push(replica);
@@ -503,6 +523,7 @@ impl<'a> Model<'a> {
         self.tables[table].held[node] += 1;
         self.tables[table].voters[node] += u64::from(voter);
         self.on[node].push(shard);
+
         let node = &mut self.nodes[node];
         node.held += 1;
         node.bytes = node.bytes.saturating_add(bytes);
@@ -514,6 +535,7 @@ impl<'a> Model<'a> {
         self.tables[table].held[node] -= 1;
         self.tables[table].voters[node] -= u64::from(voter);
         self.on[node].retain(|&held| held != shard);
+
         let node = &mut self.nodes[node];
         node.held -= 1;
         node.bytes = node.bytes.saturating_sub(bytes);

@@ -24,17 +24,17 @@ pub enum NodeState {
     Lost,
 }
 
-/// A node.
+/// A node of the catalog, with what the balancer has observed about it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeEntry {
-    /// The node.
+    /// The id by which replicas and steps name the node.
     pub node: NodeId,
     /// The node's failure zone.
     pub zone: String,
     /// The node's weight relative to other nodes: 1 for an ordinary node; with 0 it is treated as draining. Values
     /// above [`CAPACITY_MAX`](crate::placement::CAPACITY_MAX) have the same effect as `CAPACITY_MAX`.
     pub capacity: u32,
-    /// The node's state.
+    /// Whether the node's replicas may stay.
     pub standing: NodeState,
     /// Whether the node has responded lately. A node that is silent but not lost yet neither gets nor gives replicas,
     /// because it will most likely return before a copy would be complete.
@@ -53,7 +53,7 @@ pub struct NodeEntry {
 pub struct ReplicaEntry {
     /// The replica's id in the group.
     pub replica: ReplicaId,
-    /// The replica's node.
+    /// The node that holds the replica. It counts as lost if the inventory does not list it.
     pub node: NodeId,
     /// Whether the replica votes.
     pub voter: bool,
@@ -70,12 +70,12 @@ pub struct Moving {
     pub to: NodeId,
 }
 
-/// A shard.
+/// A shard with its present members, its desired numbers of replicas, and its load.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShardEntry {
-    /// The shard.
+    /// The id by which steps name the shard.
     pub shard: ShardId,
-    /// The shard's table.
+    /// The shards of one table are spread evenly before all tables together are.
     pub table: TableId,
     /// The members of the shard's group. During a move, the new replica may or may not be listed.
     pub replicas: Vec<ReplicaEntry>,

@@ -64,17 +64,21 @@ pub fn work(picture: &Inventory) -> HashMap<ShardId, Work> {
             *loads.entry(replica.node).or_default() += part * shard.load;
         }
     }
+
+    // A shard uses the same part of its leader's processor time as it has of that node's load.
     let of = |node: NodeId| picture.nodes.iter().find(|known| known.node == node)?.processors;
     let work = |leader: NodeId, load: u64| {
         let processors = of(leader)?;
         let whole = loads.get(&leader).copied().filter(|&whole| whole > 0)?;
         let cores = processors.used * LEADING * load / whole;
+
         let mut left_anywhere = serving(picture).filter_map(|node| Some(node.processors?.left()));
         let left = processors.left();
         let helps = |there: u64| (left < SHORT && there >= left + MORE) || (cores >= CORE && there >= IDLE);
         let weight = cores * WORTH_SPLITTING / processors.worth();
         Some(Work { weight, is_too_much: weight >= WORTH_SPLITTING && left_anywhere.any(helps) })
     };
+
     let known = picture.shards.iter().filter_map(|shard| Some((shard.shard, work(shard.leader?, shard.load)?)));
     known.collect()
 }

@@ -29,6 +29,7 @@ fn hand_leaders_away(model: &mut Model<'_>) {
         if node.state != NodeState::Draining || !node.reachable || model.shards[shard].taken {
             continue;
         }
+
         let table = &model.tables[model.shards[shard].table];
         let weight = |count: u64, node: usize| (count + 1) as f64 / model.nodes[node].capacity as f64;
         let successor = (model.shards[shard].replicas.iter())
@@ -39,6 +40,7 @@ fn hand_leaders_away(model: &mut Model<'_>) {
                 let in_all = || weight(model.nodes[one].led, one).total_cmp(&weight(model.nodes[two].led, two));
                 in_table.then_with(in_all).then(one.cmp(&two))
             });
+
         // Without a successor, the leadership moves together with the replica.
         let Some(successor) = successor else { continue };
         if model.transfers_left() == 0 {
@@ -84,6 +86,7 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
             waits = true;
             continue;
         }
+
         let voters = || shard.replicas.iter().filter(|replica| replica.voter).map(|replica| &model.nodes[replica.node]);
         let majority = voters().count() / 2 + 1;
         let mut lost: Vec<NodeId> = voters().filter(|node| node.state == NodeState::Lost).map(|node| node.id).collect();
@@ -94,12 +97,15 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
             }
             continue;
         }
+
         match voters().filter(|node| node.reachable).count().checked_sub(majority) {
             Some(margin) => displaced.push((margin, at, replica)),
             // The shard lacks a majority only because some nodes are silent. They will return, or count as lost later.
             None => waits = true,
         }
     }
+
+    // The shards that are closest to losing their quorum come first.
     displaced.sort_unstable();
     let mut nowhere: BTreeMap<NodeId, Trouble> = BTreeMap::new();
     for (_, shard, replica) in displaced {
@@ -115,6 +121,7 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
         }
     }
     model.held_back |= waits;
+
     for (lost, trouble) in no_quorum {
         let lost: Vec<String> = lost.iter().map(|node| format!("node {}", node.0)).collect();
         model.stuck.push(format!(
@@ -146,6 +153,7 @@ fn may_go(model: &Model<'_>, shard: usize, replica: usize) -> bool {
     if reader {
         return shard.readers() > shard.desired_readers;
     }
+
     let mut others = shard.replicas.iter().filter(|member| member.voter && member.node != from);
     let led_by_another = shard.leader.is_some_and(|leader| leader != from);
     let beyond = voter && shard.voters() > shard.least;
@@ -171,6 +179,7 @@ fn refuge(model: &Model<'_>, shard: usize, replica: usize) -> Refuge {
         let later = (0..model.nodes.len()).filter(silent).any(|node| free(&node));
         return if later { Refuge::Later } else { Refuge::Nowhere };
     };
+
     // In a worse zone, the replica would have to move again later. So it waits for a node in the best zone.
     let best = (candidates.into_iter())
         .filter(|&node| crowd(node) == least && model.allows_move(from, node))
@@ -199,6 +208,7 @@ pub fn spread_over_zones(model: &mut Model<'_>) -> bool {
     for &node in &targets {
         open[model.nodes[node].zone] = true;
     }
+
     for shard in 0..model.shards.len() {
         if !model.is_steady(shard) {
             continue;
@@ -223,11 +233,15 @@ fn zone_move(model: &Model<'_>, shard: usize, targets: &[usize], open: &[bool]) 
     for replica in replicas.iter().filter(|replica| replica.voter && model.nodes[replica.node].stays()) {
         counts[model.nodes[replica.node].zone] += 1;
     }
+
+    // With a difference of one, a move would only swap the roles of the two zones.
     let least = counts.iter().zip(open).filter(|&(_, &open)| open).map(|(&count, _)| count).min()?;
     let most = counts.iter().copied().max()?;
     if most < least + 2 {
         return None;
     }
+
+    // Prefer a follower, and then the voter on the fullest node.
     let leads = |at: usize| model.shards[shard].leader == Some(replicas[at].node);
     let replica = (0..replicas.len())
         .filter(|&at| {
@@ -238,6 +252,7 @@ fn zone_move(model: &Model<'_>, shard: usize, targets: &[usize], open: &[bool]) 
             let full = |at: usize| model.fullness(replicas[at].node);
             leads(one).cmp(&leads(two)).then_with(|| full(two).total_cmp(&full(one))).then(one.cmp(&two))
         })?;
+
     let crowd = |node: usize| counts[model.nodes[node].zone];
     let to = (targets.iter().copied())
         .filter(|&node| crowd(node) + 2 <= most && !model.holds(shard, node))

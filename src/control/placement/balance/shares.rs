@@ -12,7 +12,7 @@ const ROUNDING: f64 = 1e-6;
 /// A participant in a division: its weight and its limits.
 #[derive(Clone, Copy, Debug)]
 pub struct Participant {
-    /// The participant's weight.
+    /// The weight: without limits, the participants get parts in this proportion.
     pub capacity: f64,
     /// The least that the participant gets.
     pub least: f64,
@@ -25,6 +25,7 @@ pub struct Participant {
 pub fn fill(parts: &[Participant], total: f64) -> Vec<f64> {
     let at_level = |part: &Participant, level: f64| (level * part.capacity).clamp(part.least, part.most);
     let sum = |level: f64| parts.iter().map(|part| at_level(part, level)).sum::<f64>();
+
     // `sum` grows linearly with the level, except where a participant reaches one of its limits.
     let mut levels: Vec<f64> = parts
         .iter()
@@ -32,6 +33,7 @@ pub fn fill(parts: &[Participant], total: f64) -> Vec<f64> {
         .flat_map(|part| [part.least / part.capacity, part.most / part.capacity])
         .collect();
     levels.sort_by(f64::total_cmp);
+
     let above = levels.partition_point(|&level| sum(level) < total);
     let level = match (above.checked_sub(1).map(|below| levels[below]), levels.get(above)) {
         (Some(below), Some(&above)) => {
@@ -42,6 +44,7 @@ pub fn fill(parts: &[Participant], total: f64) -> Vec<f64> {
         (None, Some(&level)) | (Some(level), None) => level,
         (None, None) => 0.0,
     };
+
     parts.iter().map(|part| at_level(part, level)).collect()
 }
 
@@ -93,9 +96,9 @@ pub fn change(from: (Band, u64), to: (Band, u64)) -> i64 {
 pub struct Sharer {
     /// The node's position among the cluster's nodes.
     pub node: usize,
-    /// The node's zone.
+    /// The position of the node's zone in [`Whole::fixed`].
     pub zone: usize,
-    /// The node's weight.
+    /// The node's weight within its zone.
     pub capacity: u64,
 }
 
@@ -127,6 +130,8 @@ pub fn divide(whole: &Whole, sharers: &[Sharer], shares: &mut [f64]) {
         zone.least = zone.most.min(whole.zone.low.saturating_sub(fixed) as f64);
     }
     let by_zone = fill(&zones, whole.replicas as f64);
+
+    // Divide each zone's part among its nodes.
     let mut members: Vec<Vec<Sharer>> = vec![Vec::new(); zones.len()];
     for sharer in sharers {
         members[sharer.zone].push(*sharer);

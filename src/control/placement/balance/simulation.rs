@@ -64,6 +64,7 @@ impl Measure {
             let outside = (0..model.nodes.len()).filter(|node| !home.contains(node));
             apart += outside.map(|node| model.grouped_on(group, node)).sum::<u64>();
         }
+
         let mut measure =
             Measure { displaced: 0, missing: 0, zone_pairs: 0, apart, load: 0, replicas: (0, 0), leaders: (0, 0.0) };
         for shard in &model.shards {
@@ -79,6 +80,7 @@ impl Measure {
                 measure.zone_pairs += mates.count() as u64 - 1;
             }
         }
+
         for (at, node) in model.nodes.iter().enumerate() {
             if node.can_lead() {
                 measure.load += model.load_above_lower(at);
@@ -88,6 +90,7 @@ impl Measure {
                 measure.replicas.1 += node.band.distance(node.held);
             }
         }
+
         for (table, spread) in model.tables.iter().enumerate() {
             let bands = leadership::bands(&model, table);
             for (at, node) in model.nodes.iter().enumerate() {
@@ -153,9 +156,11 @@ impl Cluster {
                 Candidate { node: node.node, zone: node.zone.clone(), capacity: node.capacity, load, leaders }
             })
             .collect();
+
         let first = self.picture.shards.iter().map(|shard| shard.shard.0).max().unwrap_or(0) + 1;
         let ids: Vec<ShardId> = (first..first + shards).map(ShardId).collect();
         let placed = place(&candidates, &ids, replication, 0.0).map_err(|error| error.to_string())?;
+
         for (shard, nodes) in ids.into_iter().zip(placed) {
             let replicas = nodes.iter().map(|&node| self.replica(node, true)).collect();
             self.picture.shards.push(ShardEntry {
@@ -196,6 +201,7 @@ impl Cluster {
         let node = self.node(id);
         node.reachable = false;
         node.standing = state;
+
         let living: BTreeSet<NodeId> =
             self.picture.nodes.iter().filter(|node| node.reachable).map(|node| node.node).collect();
         for (at, shard) in self.picture.shards.iter_mut().enumerate() {
@@ -227,6 +233,7 @@ impl Cluster {
             stuck: Vec::new(),
             returned: 0,
         };
+
         let mut left = BTreeSet::new();
         for rounds in 0..ROUNDS_MAX {
             self.finish_moves();
@@ -239,6 +246,7 @@ impl Cluster {
             if plan.steps.is_empty() && self.done.is_empty() {
                 return Err(format!("planning waits although nothing is in progress: {:?}", plan.stuck));
             }
+
             let before = Measure::of(self);
             self.begin(&plan.steps, &mut run, &mut left)?;
             let after = Measure::of(self);
@@ -256,6 +264,7 @@ impl Cluster {
         if transfers > self.bounds.transfers_max {
             return Err(format!("{transfers} leaderships are transferred at once"));
         }
+
         for step in steps {
             let nodes = self.picture.nodes.clone();
             let target = |to: NodeId| nodes.iter().find(|node| node.node == to);
@@ -266,6 +275,7 @@ impl Cluster {
             if shard.is_busy() {
                 return fault("the shard has a change in progress");
             }
+
             match *step {
                 Step::Move { shard: id, replica, to, why } => {
                     let Some(target) = target(to) else { return fault("there is no such node") };
@@ -281,6 +291,7 @@ impl Cluster {
                     if shard.replicas.iter().any(|member| member.node == to) {
                         return fault("the node has one already");
                     }
+
                     let line = ancestors.get(&replica).copied().unwrap_or(replica);
                     left.insert((line, from.node));
                     run.returned += usize::from(left.contains(&(line, to)));
@@ -301,6 +312,7 @@ impl Cluster {
                     if shard.replicas.iter().filter(|member| member.voter == voter).count() >= desired {
                         return fault("it has as many as desired");
                     }
+
                     // The catalog lists the new replica at once.
                     shard.busy = true;
                     let added = self.replica(to, voter);
@@ -346,10 +358,12 @@ impl Cluster {
             let shard = self.shard(id);
             shard.busy = false;
             let Some(Moving { replica, to }) = shard.moving.take() else { continue };
+
             self.replicas_given += 1;
             let given = ReplicaId(self.replicas_given);
             let line = self.ancestors.get(&replica).copied().unwrap_or(replica);
             self.ancestors.insert(given, line);
+
             let shard = self.shard(id);
             let old = shard.replicas.iter_mut().find(|member| member.replica == replica).expect("a member is moved");
             if shard.leader == Some(old.node) {
@@ -370,6 +384,7 @@ impl Cluster {
         if moving.len() > self.bounds.moves_max {
             return Err(format!("{} shards are moving", moving.len()));
         }
+
         for node in self.picture.nodes.iter().filter(|node| node.standing != NodeState::Lost) {
             let here = moving.iter().filter(|&&(_, from, to)| from == node.node || to == node.node).count();
             if here > self.bounds.moves_per_node_max {
@@ -400,6 +415,7 @@ impl Cluster {
             let all: Vec<String> = counts.iter().map(one).collect();
             if all.is_empty() { "none".to_owned() } else { all.join(", ") }
         };
+
         if let Some(run) = run {
             let _ = writeln!(out, "settled after {} rounds", run.rounds);
             let _ = writeln!(out, "moves: {}; at least {} were needed", list(&run.moves), run.least_moves);
@@ -411,6 +427,7 @@ impl Cluster {
                 let _ = writeln!(out, "stuck: {stuck}");
             }
         }
+
         let plan = plan(&self.picture, &self.bounds);
         let part = |part: ShareOf| format!("{} of {:.1}", part.count, part.fair);
         if plan.nodes.len() <= 8 {
@@ -442,6 +459,7 @@ impl Cluster {
                 }
             }
         }
+
         let mut zones: BTreeMap<(usize, usize), usize> = BTreeMap::new();
         for shard in &self.picture.shards {
             *zones.entry(self.zones_of(shard)).or_default() += 1;

@@ -69,7 +69,7 @@ pub struct Shard {
     pub group: Group,
     /// The carrier whose guest it is.
     pub carrier: Option<ShardId>,
-    /// Its epoch.
+    /// A change of the epoch restarts the wait before the shard joins a carrier.
     pub epoch: Epoch,
     /// Whether it has ever left a carrier.
     pub has_left: bool,
@@ -79,10 +79,10 @@ pub struct Shard {
     pub load: u64,
 }
 
-/// A carrier.
+/// A shard without keys, whose log its guests share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Carrier {
-    /// The carrier's group.
+    /// The members and the leader, which all its guests share.
     pub group: Group,
     /// Whether its guests are changing.
     pub is_changing: bool,
@@ -159,6 +159,7 @@ impl Loaded<'_> {
     fn half(&self, bound: &BTreeSet<ShardId>, quantity: impl Fn(&Shard) -> u64) -> Vec<ShardId> {
         let mut guests = self.guests.clone();
         guests.sort_by_key(|guest| (Reverse(quantity(guest)), guest.group.id));
+
         let mut rest = guests.iter().map(|guest| quantity(guest)).sum::<u64>() / 2;
         let mut half = Vec::new();
         for guest in guests.into_iter().filter(|guest| quantity(guest) > 0 && !bound.contains(&guest.group.id)) {
@@ -191,6 +192,7 @@ impl Planner {
                 Loaded { carrier, guests, bytes, is_taken: carrier.is_changing }
             })
             .collect();
+
         // The carrier of bound shards, or else the fullest one, takes guests first, and gives them up last.
         let has_bound = |one: &Loaded<'_>| one.guests.iter().any(|guest| self.bound.contains(&guest.group.id));
         loaded.sort_by_cached_key(|one| (!has_bound(one), Reverse(one.guests.len()), one.id()));
@@ -204,12 +206,14 @@ impl Planner {
                 plan.steps.push(Step::Leave(leaving));
             }
         }
+
         if let Some(after) = sizes.gather_after {
             let others = self.gather_bound(shards, &mut loaded, after, now, &mut plan);
             self.gather(&others, &mut loaded, after, now, &mut plan);
             self.unite(&mut loaded, &mut plan);
             spread_leaders(&mut loaded, &self.avoided, &mut plan);
         }
+
         let unused = |one: &&Loaded<'_>| !one.is_taken && self.empty.get(&one.id()).is_some_and(|&since| since < now);
         plan.steps.extend(loaded.iter().filter(unused).map(|one| Step::Remove(one.id())));
         plan
@@ -222,11 +226,14 @@ impl Planner {
             (shard.group.id, (state, known.map_or(now, |(_, since)| *since)))
         });
         self.calm = calm.collect();
+
         let hot = loaded.iter().filter(|one| one.carrier.group.is_hot);
         self.hot_for =
             hot.map(|one| (one.id(), self.hot_for.get(&one.id()).map_or(1, |n| n.saturating_add(1)))).collect();
+
         let empty = loaded.iter().filter(|one| one.guests.is_empty());
         self.empty = empty.map(|one| (one.id(), self.empty.get(&one.id()).copied().unwrap_or(now))).collect();
+
         for shard in shards.iter().filter(|shard| shard.group.is_hot) {
             self.spread.insert(shard.group.members.clone(), now);
         }
@@ -239,12 +246,14 @@ impl Planner {
         if sizes.gather_after.is_none() || (one.carrier.needs_snapshot && one.bytes > SNAPSHOT_BYTES_MAX) {
             return one.ids();
         }
+
         if self.hot_for.get(&one.id()).is_some_and(|&plans| plans >= sizes.split_observations) {
             self.hot_for.remove(&one.id());
             self.relieved.insert(one.id(), now);
             self.spread.insert(one.carrier.group.members.clone(), now);
             return one.half(&self.bound, |guest| guest.load);
         }
+
         if one.bytes > BYTES_MAX { one.half(&self.bound, |guest| guest.bytes) } else { Vec::new() }
     }
 
@@ -311,10 +320,12 @@ impl Planner {
                 sets.entry((members, leader.filter(|_| self.spread.contains_key(members)))).or_default().push(shard);
             }
         }
+
         let is_due = |shard: &&Shard| {
             let wait = if shard.has_left { after.saturating_mul(REJOIN_FACTOR) } else { after };
             self.calm.get(&shard.group.id).is_some_and(|&(_, since)| now.saturating_sub(since) >= wait)
         };
+
         for ((members, leader), set) in sets {
             let due: Vec<&Shard> = set.iter().copied().filter(is_due).collect();
             let bytes = due.first().map_or(0, |shard| shard.bytes);
@@ -324,6 +335,8 @@ impl Planner {
                 let is_led = leader.is_none() || group.leader.is_none() || group.leader == leader;
                 group.members == *members && is_led && !self.relieved.contains_key(&one.id()) && one.has_space(1, bytes)
             };
+
+            // Without a fitting carrier, create one as soon as two shards are due.
             let Some(one) = loaded.iter_mut().find(fits) else {
                 plan.waits |= set.len() > 1;
                 if let [first, _, ..] = due[..] {
@@ -335,10 +348,12 @@ impl Planner {
                 }
                 continue;
             };
+
             plan.waits = true;
             if due.is_empty() || std::mem::replace(&mut one.is_taken, true) || !one.carrier.group.is_steady {
                 continue;
             }
+
             let mut joining = Vec::new();
             for shard in due {
                 if one.has_space(1, shard.bytes) {
@@ -359,6 +374,7 @@ impl Planner {
             if one.is_taken || one.guests.is_empty() || !group.is_steady || self.spread.contains_key(&group.members) {
                 continue;
             }
+
             let takes_all = |other: &&mut Loaded<'_>| {
                 let is_beside = other.carrier.group.members == group.members && other.carrier.group.is_steady;
                 is_beside && !other.is_taken && other.has_space(one.guests.len(), one.bytes.saturating_mul(2))
@@ -386,6 +402,7 @@ fn spread_leaders(loaded: &mut [Loaded<'_>], avoided: &BTreeSet<NodeId>, plan: &
         let least = voters.filter(|node| !avoided.contains(node)).min_by_key(|&node| led_guests(loaded, node))?;
         (led_guests(loaded, leader) > led_guests(loaded, least) + one.guests.len()).then_some(least)
     };
+
     if let Some((at, to)) = loaded.iter().enumerate().find_map(|(at, one)| Some((at, better(one)?))) {
         loaded[at].is_taken = true;
         plan.steps.push(Step::Transfer(loaded[at].id(), to));
