@@ -46,6 +46,7 @@ pub fn unhex(text: &str) -> Result<Bytes, String> {
             show_within(text.as_bytes(), Some(40))
         ));
     }
+
     let nibble = |digit: u8| (digit as char).to_digit(16).unwrap_or_default() as u8;
     Ok(digits.chunks_exact(2).map(|pair| nibble(pair[0]) << 4 | nibble(pair[1])).collect())
 }

@@ -84,6 +84,7 @@ impl Policy {
             PolicyChange::CreateRole(name, grants) => {
                 let mut role = Role::default();
                 role.grant(grants)?;
+                // A cluster may define its own role `mirror` while no user or token has the built-in one.
                 if name != MIRROR_ROLE || self.holder_of(&name).is_some() {
                     self.own_role(&name)?;
                 }
@@ -104,6 +105,7 @@ impl Policy {
                 }
                 next.roles.remove(&name);
             }
+
             PolicyChange::CreateUser(name, user) => {
                 self.check_roles(&user.roles)?;
                 create(&mut next.users, self.users.len(), "user", &name, user)?;
@@ -120,6 +122,7 @@ impl Policy {
                 next.users.remove(&name);
                 next.end_logins(&name);
             }
+
             PolicyChange::CreateToken(name, token) => {
                 self.check_roles(&token.roles)?;
                 let of_programs = self.tokens.values().filter(|token| token.user.is_none()).count();
@@ -129,6 +132,8 @@ impl Policy {
                 known(&mut next.tokens, "token", &name)?;
                 next.tokens.remove(&name);
             }
+
+            // The repeat of a login whose answer was lost.
             PolicyChange::Login { name, token, .. } if self.tokens.get(&name) == Some(&token) => {}
             PolicyChange::Login { name, token, checked, new_password_hash } => {
                 let user = token.user.as_deref().unwrap_or_default();
@@ -139,6 +144,7 @@ impl Policy {
                 next.prune_logins(user, now_ms);
                 next.tokens.insert(name, token);
             }
+
             PolicyChange::Enforce(on) => next.settings.enforced = Some(on),
             PolicyChange::Audit(patterns) => {
                 check_length(patterns.len(), "patterns")?;
@@ -146,9 +152,11 @@ impl Policy {
                 next.settings.audited = patterns;
             }
         }
+
         Ok(next)
     }
 
+    /// Returns the name, unless it is that of a built-in role.
     fn own_role<'a>(&self, name: &'a str) -> Result<&'a str> {
         if built_in_roles().contains_key(name) && !self.roles.contains_key(name) {
             let text = format!("the role {name} is built in and cannot be changed: create another one");
@@ -189,6 +197,7 @@ impl Policy {
     fn prune_logins(&mut self, user: &str, now_ms: u64) {
         let mut pruned = 0..PRUNED_MAX;
         self.tokens.retain(|_, token| token.user.is_none() || !token.has_expired(now_ms) || pruned.next().is_none());
+
         let own = || self.tokens.iter().filter(|(_, token)| token.user.as_deref() == Some(user));
         if own().count() >= LOGINS_MAX
             && let Some(oldest) = own().min_by_key(|(_, token)| token.created_ms).map(|(name, _)| name.clone())
@@ -199,6 +208,7 @@ impl Policy {
 }
 
 impl Role {
+    /// The grant that has the same tables and prefix as `other`.
     fn like(&mut self, other: &Grant) -> Option<&mut Grant> {
         self.grants.iter_mut().find(|grant| grant.tables == other.tables && grant.prefix == other.prefix)
     }
@@ -223,11 +233,13 @@ impl Role {
             })?;
             known.allow.retain(|right| !grant.allow.contains(right));
         }
+
         self.grants.retain(|grant| !grant.allow.is_empty());
         Ok(())
     }
 }
 
+/// Adds an entry unless an equal one exists. `count` is the number of entries that count against the limit.
 fn create<T: PartialEq>(all: &mut BTreeMap<String, T>, count: usize, kind: &str, name: &str, new: T) -> Result<()> {
     check_name(name)?;
     match all.get(name) {

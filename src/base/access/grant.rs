@@ -86,7 +86,7 @@ pub struct Grant {
     pub tables: String,
     /// The beginning of the keys; empty for all keys.
     pub prefix: String,
-    /// The rights.
+    /// The rights on these keys. A valid grant has at least one.
     pub allow: BTreeSet<Right>,
 }
 
@@ -100,6 +100,7 @@ impl Grant {
         if self.prefix.len() > PREFIX_BYTES_MAX || self.prefix.chars().any(char::is_control) {
             return Err(Error::invalid(format!("a prefix is at most {PREFIX_BYTES_MAX} bytes of printable text")));
         }
+
         for right in &self.allow {
             if !self.prefix.is_empty() && !matches!(right, Right::Read | Right::Write) {
                 return Err(Error::invalid(format!("'{right}' cannot be limited to a prefix: grant it separately")));

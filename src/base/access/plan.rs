@@ -79,7 +79,7 @@ impl PlanStep {
 /// The requests that a caller has proposed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Plan {
-    /// The caller.
+    /// The only caller that may use the plan.
     pub proposer: Proposer,
     /// When the plan expires, in milliseconds since 1970.
     pub expires_ms: u64,

@@ -13,7 +13,7 @@ pub struct Policy {
     pub settings: Settings,
     /// The roles, without the built-in ones.
     pub roles: BTreeMap<String, Role>,
-    /// The users.
+    /// The people who log in, and the programs with a client certificate.
     pub users: BTreeMap<String, User>,
     /// The tokens of programs and of logins.
     pub tokens: BTreeMap<String, Token>,
@@ -68,7 +68,7 @@ impl Token {
 /// The proof of identity that a caller has presented.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Credential {
-    /// No proof.
+    /// The caller has presented neither a token nor a certificate.
     Anonymous,
     /// A valid node certificate.
     Node,

@@ -23,6 +23,7 @@ impl Keys<'_> {
             (_, None) => true,
             (Keys::Under(key), _) => key.starts_with(prefix),
             (Keys::Between(from, to), Some((last, head))) => {
+                // The end is exclusive, so it may also be the first key after the prefix.
                 let ends_at_next = to.split_last().is_some_and(|to| (Some(*to.0), to.1) == (last.checked_add(1), head));
                 from.starts_with(prefix) && (to.starts_with(prefix) || ends_at_next)
             }
@@ -62,6 +63,7 @@ impl Policy {
             Some(user) => Ok((name.as_str(), &user.roles[..])),
             None => Err(refused(format!("there is no user {name}: `trivet user create {name}` adds one"))),
         };
+
         let (name, roles): (&str, &[String]) = match credential {
             Credential::Anonymous => ("anonymous", &[]),
             Credential::Node => ("node", &[]),
@@ -81,6 +83,7 @@ impl Policy {
                 }
             }
         };
+
         Ok(Principal { name, roles, credential, policy: self })
     }
 }
@@ -134,6 +137,7 @@ impl Principal<'_> {
         let name = self.name;
         // The name of the table has not been checked yet.
         let shown = |table: &str| table.escape_default().take(128).collect::<String>();
+
         match need {
             _ if *self.credential == Credential::Anonymous => MissingCredential::IdentityForAccess.error().message,
             Need::Cluster(right) => format!("{name} lacks the right '{right}': {ASK}"),

@@ -33,6 +33,7 @@ pub(super) fn set(
         };
         Ok(())
     }
+
     match path.split_once('/').unwrap_or((path, "")) {
         ("settings", _) => policy.settings = value.map(|value| decode_row(key, value)).transpose()?.unwrap_or_default(),
         ("role", name) => entry::<Role>(&mut policy.roles, key, name, value)?,
@@ -54,6 +55,7 @@ pub fn hide_secrets(keys: &[Bytes], response: &mut Response) {
             *value = HIDDEN;
         }
     };
+
     match response {
         Response::Values(values) => {
             for (key, answer) in keys.iter().zip(values) {

@@ -123,6 +123,7 @@ impl Directory {
                 next.set(&key, version, value.as_deref(), &mut touched)?;
             }
         }
+
         next.lend_replicas(&mut touched);
         next.refresh(&touched);
         Ok(next)
@@ -143,7 +144,7 @@ impl Directory {
         self.cluster.as_ref().map(|stored| &stored.row)
     }
 
-    /// The row of a node.
+    /// The row of a member of the cluster. `None` for an unknown or decommissioned node.
     pub fn node(&self, id: NodeId) -> Option<&NodeRow> {
         self.nodes.get(&id).map(|stored| &stored.row)
     }
@@ -455,6 +456,7 @@ impl Directory {
         self.names.get(name).map(|stored| stored.row)
     }
 
+    /// Stores or deletes one row. Adds the tables whose derived entries it affects to `touched`.
     fn set(
         &mut self,
         key: &RowKey,
@@ -544,12 +546,14 @@ impl Directory {
         if touched.is_empty() {
             return;
         }
+
         let mut shards: BTreeMap<TableId, Vec<Arc<ShardDescriptor>>> = BTreeMap::new();
         for shard in self.shards() {
             if touched.contains(&shard.table) {
                 shards.entry(shard.table).or_default().push(shard.clone());
             }
         }
+
         for &id in touched {
             let entry = self.descriptor(id).filter(|table| table.state == TableState::Ready).and_then(|descriptor| {
                 let layout = Layout::of(descriptor);
@@ -565,6 +569,7 @@ impl Directory {
                 None => self.tables.remove(&id),
             };
         }
+
         let named = |(name, stored): (&String, &Stored<TableId>)| Some((name.clone(), self.table(stored.row)?.clone()));
         self.by_name = self.names.iter().filter_map(named).collect();
     }

@@ -1,4 +1,4 @@
-//! What the mirror row means for the tables of a cluster.
+//! Derives from the mirror row which tables are copied, and which writer may change them.
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -52,6 +52,7 @@ impl Directory {
     /// Describes the cluster to a runner, without the tables if their fingerprint is `known`.
     pub fn mirror_schema(&self, known: Option<u64>, now_ms: u64) -> MirrorSchema {
         let recovered_ms = self.recovery().map_or(0, |recovery| recovery.made_ms);
+
         // The counter and the versions also reveal a change that was undone.
         let mut hasher = DefaultHasher::new();
         (self.cluster(), recovered_ms, self.next_id(Counter::Table)).hash(&mut hasher);
@@ -64,6 +65,7 @@ impl Directory {
             level.0.hash(&mut hasher);
         }
         let fingerprint = hasher.finish();
+
         let describe = |entry: &Arc<TableEntry>| MirroredTable {
             table: entry.descriptor.clone(),
             shards: entry.shards.len() as u32,

@@ -37,9 +37,9 @@ impl PlanState {
 
 /// A plan that has not expired, in one state of the catalog.
 pub struct CurrentPlan<'a> {
-    /// The id.
+    /// The random id by which commands name the plan.
     pub id: &'a str,
-    /// The proposal.
+    /// The stored proposal, which never changes.
     pub plan: &'a Plan,
     /// The progress. Started steps that have taken effect count as used, and dropped users are no approvers.
     pub progress: PlanProgress,
@@ -54,16 +54,19 @@ impl Directory {
         plans
     }
 
-    /// One plan.
+    /// The plan with this id, unless it has expired.
     ///
     /// Errors: `UNKNOWN_DOCUMENT`.
     pub fn plan(&self, id: &str, now_ms: u64) -> Result<CurrentPlan<'_>> {
         let found = self.approvals().plans.get_key_value(id).filter(|(_, plan)| plan.expires_ms > now_ms);
         let text = "no plan has this id: it may have expired or been withdrawn; `trivet plan list` shows the plans";
         let (id, plan) = found.ok_or_else(|| Error::new(Reason::UnknownDocument, text))?;
+
         let progress = self.approvals().progress.get(id).map(|stored| (**stored).clone()).unwrap_or_default();
         let mut current = CurrentPlan { id, plan, progress, directory: self };
         current.progress.approvers.retain(|user| self.policy().users.contains_key(user));
+
+        // A node may have failed after the call of a step, and before it recorded the outcome.
         for at in current.progress.started.clone() {
             if plan.steps.get(at).is_some_and(|step| current.has_taken_effect(step)) {
                 current.use_step(at);
@@ -81,6 +84,7 @@ impl Directory {
                 // A view counts as replaced from the start of its replacement.
                 let next = self.named(&format!("{name}.next")).and_then(|id| self.descriptor(id));
                 let next = next.filter(|next| next.view.as_ref().is_some_and(|view| view.replaces == Some(table.id)));
+
                 let TableDescriptor { history_ms, default_ttl_ms, read_replicas, read_replica_zone, .. } = table;
                 let id = next.unwrap_or(table).id.0;
                 let voters = table.desired_replication.unwrap_or(table.replication);

@@ -119,6 +119,7 @@ impl RowKey {
                 format!("the system table holds a key that no version of Trivet writes: {key}"),
             )
         };
+
         let Ok(text) = std::str::from_utf8(key) else {
             return Ok(None);
         };
@@ -152,12 +153,14 @@ impl RowKey {
             },
             _ => return Ok(None),
         };
+
+        // Only the canonical form is valid, so that no row has two keys.
         let parsed = parsed.ok_or_else(broken)?;
         if parsed.encode() == key { Ok(Some(parsed)) } else { Err(broken()) }
     }
 }
 
-/// The cluster itself.
+/// The identity of the cluster, written once at the bootstrap.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ClusterRow {
     /// A random id, drawn when the cluster was bootstrapped.
@@ -166,7 +169,7 @@ pub struct ClusterRow {
     pub created_ms: u64,
 }
 
-/// One node.
+/// A member of the cluster. The node updates its addresses, zone and version when it joins again.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct NodeRow {
     /// The node's id, chosen by its operator.
@@ -244,7 +247,7 @@ pub struct BalancingRow {
 /// The feature level of the cluster. Without this row, it is the first one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct LevelRow {
-    /// The active level.
+    /// The level whose features the cluster may use.
     pub level: Level,
     /// The level to which the cluster is being raised. Nodes whose builds do not know it cannot join any more.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -274,7 +277,7 @@ pub struct HistoryRow {
 /// History that is kept beyond the history windows of tables, because a backup still needs it.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct HoldRow {
-    /// The tables.
+    /// The tables that the backup copies.
     pub tables: Vec<TableId>,
     /// The version from which the history is kept.
     pub from: Timestamp,
@@ -307,7 +310,7 @@ pub struct RecoveryRow {
 /// A node that was given up in a recovery.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct LostNode {
-    /// The node.
+    /// The id that the node had.
     pub node: NodeId,
     /// Identifies the node's data directory.
     pub incarnation: Incarnation,
@@ -318,7 +321,7 @@ pub struct LostNode {
 /// A shard that continues from one replica.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct RecoveredShard {
-    /// The shard.
+    /// The shard, which keeps its id.
     pub shard: ShardId,
     /// The surviving replica, under its new id: the only member of the group.
     pub heir: RecoveredReplica,
@@ -336,7 +339,7 @@ pub struct RecoveredShard {
 pub struct RecoveredReplica {
     /// The replica's id. No other replica has ever had it.
     pub id: ReplicaId,
-    /// The replica's node.
+    /// The surviving node that hosts the replica.
     pub node: NodeId,
     /// Identifies the node's data directory.
     pub incarnation: Incarnation,
@@ -360,11 +363,13 @@ impl RecoveryRow {
         let mut merged = self.clone();
         let forgotten = before.lost.iter().filter(|lost| !self.lost.contains(lost));
         merged.lost.extend(forgotten.cloned());
+
         let done = |shard: &RecoveredShard| self.shards.iter().any(|mine| mine.shard == shard.shard);
         merged
             .shards
             .extend(before.shards.iter().filter(|shard| !done(shard) && !self.gone.contains(&shard.shard)).cloned());
         merged.gone.extend(before.gone.iter().filter(|shard| !self.gone.contains(shard)));
+
         let mine = self.next_ids;
         let theirs = before.next_ids;
         merged.next_ids = NextIds {

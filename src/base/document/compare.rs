@@ -44,7 +44,7 @@ pub fn tested_fields(tests: &[&FieldTest], document: &Bytes) -> Vec<TestedField>
     fields_at(&paths, &wanted_of(&paths), document)
 }
 
-/// Gives some texts another one by which they are compared.
+/// Maps a text to the text by which it is compared. `None` compares the text itself.
 type SortText = fn(&str) -> Option<String>;
 
 /// For each document, whether it passes all tests. Parses each test once, and scans each document once.
@@ -74,6 +74,7 @@ fn fields_at<'a>(paths: &'a [Vec<String>], wanted: &Rc<Wanted<'a>>, document: &'
     let Some(mut root) = Node::document(document, wanted) else {
         return vec![TestedField::NoDocument; paths.len()];
     };
+
     let field = |steps: &Vec<String>| match root.find(steps) {
         None => TestedField::Absent,
         Some(Node::Written(json)) if !matches!(json.first(), Some(b'{' | b'[')) => {
@@ -95,6 +96,7 @@ fn satisfies(field: &TestedField, comparison: Comparison, operand: &[u8], sort_t
         TestedField::Absent | TestedField::Container => None,
         TestedField::Scalar(json) => compare(json, operand, sort_text),
     };
+
     match comparison {
         Comparison::Present => *field != TestedField::Absent,
         Comparison::Absent => *field == TestedField::Absent,
@@ -116,12 +118,14 @@ fn parse(test: &FieldTest) -> Result<&[u8], String> {
         }
         return Ok(&[]);
     }
+
     let operand = scan::single_value(&test.operand, 0)
         .ok_or("the operand must be a JSON number, a text in quotes, true, false or null")?;
     let number = Number::parse(operand);
     if number.is_some_and(|number| !number.is_comparable()) {
         return Err(format!("the exponent of the operand is beyond {EXPONENT_MAX}"));
     }
+
     let has_order = number.is_some() || operand.starts_with(b"\"");
     if !has_order && !matches!(test.comparison, Comparison::Equal | Comparison::NotEqual) {
         return Err("true, false and null have no order: test them for equality".to_owned());
@@ -139,6 +143,7 @@ fn compare(field: &[u8], operand: &[u8], sort_text: SortText) -> Option<Ordering
         });
         return Some(field.cmp(&operand));
     }
+
     match (Number::parse(field), Number::parse(operand)) {
         (Some(field), Some(operand)) => Some(field.compare(operand)),
         _ => (field == operand).then_some(Ordering::Equal),

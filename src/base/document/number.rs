@@ -25,6 +25,7 @@ impl<'a> Number<'a> {
     /// `None` unless the text is exactly one JSON number.
     pub fn parse(json: &'a [u8]) -> Option<Number<'a>> {
         scan::number_end(json, 0).filter(|&end| end == json.len())?;
+
         let unsigned = json.strip_prefix(b"-").unwrap_or(json);
         let mut parts = unsigned.split(|byte| byte.eq_ignore_ascii_case(&b'e'));
         let mantissa = parts.next()?;
@@ -32,6 +33,7 @@ impl<'a> Number<'a> {
         let mut parts = mantissa.split(|&byte| byte == b'.');
         let whole = parts.next()?;
         let fraction = parts.next().unwrap_or_default();
+
         let digits = power.iter().filter(|byte| byte.is_ascii_digit());
         let size = digits.fold(0_i64, |size, &digit| (size * 10 + i64::from(digit - b'0')).min(EXPONENT_CLAMP));
         let exponent = if power.starts_with(b"-") { -size } else { size };
@@ -54,6 +56,7 @@ impl<'a> Number<'a> {
         while digits.last() == Some(&0) {
             digits.pop();
         }
+
         match (digits.is_empty(), self.negative) {
             (true, _) => (0, 0, digits),
             (false, true) => (-1, power, digits),
@@ -80,6 +83,7 @@ impl<'a> Number<'a> {
         if written == 0 {
             return Some(0);
         }
+
         let shift = u32::try_from(i64::from(places) - self.places()).ok()?;
         let units = written.checked_mul(10_i128.checked_pow(shift)?).filter(|&units| fits(units))?;
         Some(if self.negative { -units } else { units })
@@ -90,6 +94,7 @@ impl<'a> Number<'a> {
     pub fn plus(self, other: Number<'_>) -> Option<String> {
         let places = u32::try_from(self.places().max(other.places()).max(0)).ok().filter(|&it| it <= DIGITS_MAX)?;
         let sum = self.units(places)?.checked_add(other.units(places)?).filter(|&sum| fits(sum))?;
+
         let sign = if sum < 0 { "-" } else { "" };
         let size = sum.unsigned_abs();
         let one = 10_u128.pow(places);

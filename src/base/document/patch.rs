@@ -48,18 +48,23 @@ pub fn patched(document: &[u8], changes: &[FieldChange], bytes_max: usize) -> Re
         let text = format!("the value is not a JSON object of at most {DEPTH_MAX} levels: replace it with a put");
         return Err(Error::new(Reason::NotADocument, text));
     };
+
     for (index, change) in changes.iter().enumerate() {
         change.apply(index, &mut root).map_err(|cause| failure(Reason::NotADocument, index, &cause))?;
     }
+
+    // The white space around the document is kept too.
     let inside = document.trim_ascii_start();
     let mut out = Vec::with_capacity(document.len() + added_bytes);
     out.extend(document.iter().take(document.len() - inside.len()));
     root.write(&mut out);
     out.extend(inside.iter().skip(inside.trim_ascii_end().len()));
+
     if out.len() > bytes_max {
         let text = format!("the patched document would have {} bytes; at most {bytes_max} are allowed", out.len());
         return Err(Error::new(Reason::ValueTooLarge, text));
     }
+
     // The caller counts the length as the memory of the value.
     out.shrink_to_fit();
     Ok(out.into())
@@ -116,6 +121,7 @@ impl<'a> Change<'a> {
                     Node::Open(_) => None,
                 };
                 let number = number.ok_or("the field is not a number: set it instead of adding to it")?;
+
                 let sum = number.plus(amount).ok_or_else(|| {
                     format!("the exact sum needs more than {DIGITS_MAX} digits: set the field instead of adding to it")
                 })?;

@@ -7,6 +7,7 @@ pub fn steps(path: &str) -> Result<Vec<String>, String> {
     if path.len() > PATH_BYTES_MAX {
         return Err(format!("is longer than {PATH_BYTES_MAX} bytes"));
     }
+
     let mut steps = Vec::new();
     let mut step = String::new();
     let mut characters = path.chars();
@@ -21,6 +22,7 @@ pub fn steps(path: &str) -> Result<Vec<String>, String> {
         }
     }
     steps.push(step);
+
     if steps.iter().any(String::is_empty) {
         return Err("has an empty name: write it like address.city".to_owned());
     }

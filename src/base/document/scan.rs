@@ -50,6 +50,7 @@ fn container_end(json: &[u8], start: usize, close: u8, depth: usize) -> Option<u
     if json.get(at) == Some(&close) {
         return Some(at + 1);
     }
+
     loop {
         if close == b'}' {
             at = colon_end(json, string_end(json, at)?)?;
@@ -80,6 +81,7 @@ pub fn string_end(json: &[u8], start: usize) -> Option<usize> {
     if json.get(start) != Some(&b'"') {
         return None;
     }
+
     let mut at = start + 1;
     loop {
         at = match *json.get(at)? {
@@ -131,6 +133,7 @@ pub fn decode_string(string: &[u8]) -> Cow<'_, [u8]> {
     if !text.contains(&b'\\') {
         return Cow::Borrowed(text);
     }
+
     let mut decoded = Vec::with_capacity(text.len());
     let mut at = 0;
     while let Some(&byte) = text.get(at) {
@@ -140,10 +143,13 @@ pub fn decode_string(string: &[u8]) -> Cow<'_, [u8]> {
             continue;
         };
         at = end;
+
+        // A high surrogate and a following low one form one code point.
         if let (0xD800..0xDC00, Some((low @ 0xDC00..0xE000, end))) = (point, escape(text, at)) {
             point = 0x1_0000 + (point - 0xD800) * 0x400 + (low - 0xDC00);
             at = end;
         }
+
         match char::from_u32(point) {
             Some(character) => decoded.extend(character.encode_utf8(&mut [0; 4]).bytes()),
             None => decoded.extend([0xED, 0x80 | ((point >> 6) & 0x3F) as u8, 0x80 | (point & 0x3F) as u8]),

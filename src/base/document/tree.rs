@@ -42,7 +42,7 @@ pub struct Member<'a> {
     span: Option<Range<usize>>,
     /// All bytes between the preceding comma or bracket and the value.
     before: Cow<'a, [u8]>,
-    /// The value.
+    /// The current value, which a change may replace.
     pub value: Node<'a>,
     /// Whether an earlier field has the same name.
     is_repeat: bool,
@@ -123,8 +123,10 @@ impl<'a> Container<'a> {
             } else {
                 (scan::blank_end(inside, start), wanted.element(index))
             };
+
             if let Some(paths) = paths {
                 let (value, end) = Node::scan(inside, at, depth, paths)?;
+                // If an object has a name twice, the last one counts.
                 let earlier = members.iter().position(|member| Rc::ptr_eq(&member.wanted, paths));
                 let is_repeat = earlier.map(|place| members.swap_remove(place)).is_some();
                 let span = Some(start..scan::blank_end(inside, end));
@@ -134,6 +136,7 @@ impl<'a> Container<'a> {
             } else {
                 value_end = scan::value_end(inside, at, depth)?;
             }
+
             next = scan::blank_end(inside, value_end);
             has_more = *inside.get(next)? == b',';
             start = next + 1;
@@ -191,6 +194,7 @@ impl<'a> Container<'a> {
 
     fn write(&self, out: &mut Vec<u8>) {
         out.push(if self.is_object { b'{' } else { b'[' });
+
         let mut commas = Commas::default();
         let length = self.text.len();
         let mut copied = 0;
@@ -206,6 +210,7 @@ impl<'a> Container<'a> {
             }
         }
         self.copy(copied..length, &mut commas, out);
+
         out.extend_from_slice(self.end);
         out.push(if self.is_object { b'}' } else { b']' });
     }

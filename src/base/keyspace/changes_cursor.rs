@@ -41,6 +41,7 @@ impl Part {
     /// search.
     pub fn cut(self, at: &Bytes) -> (Part, Part) {
         assert!(self.start < *at && *at < self.end, "the split key lies inside the part");
+
         let mut left = self.position.clone();
         let mut right = self.position;
         for (position, start, end) in [(&mut left, &self.start, at), (&mut right, at, &self.end)] {
@@ -54,6 +55,7 @@ impl Part {
                 *step = None;
             }
         }
+
         let right = Part { start: at.clone(), end: self.end, position: right };
         (Part { start: self.start, end: at.clone(), position: left }, right)
     }
@@ -97,6 +99,7 @@ impl ChangesCursor {
         out.put_u8(FORMAT);
         out.put_u32(fingerprint(layout, bounds, false));
         put_number(&mut out, self.parts.len() as u64);
+
         let mut before: &[u8] = &[];
         for part in &self.parts {
             // Parts are nearly always adjacent. If so, the start of a part is the end of the previous one, and is left
@@ -112,6 +115,7 @@ impl ChangesCursor {
                 put_bytes(&mut out, &part.start);
             }
             put_bytes(&mut out, &part.end);
+
             if let Some(Position { after, step }) = &part.position {
                 out.put_u64(after.0);
                 if let Some(Step { upto, before, .. }) = step {
@@ -121,6 +125,7 @@ impl ChangesCursor {
             }
             before = &part.end;
         }
+
         out.put_u32(crc32fast::hash(&out));
         Bytes::from(out)
     }
@@ -132,10 +137,12 @@ impl ChangesCursor {
             let text = format!("the cursor {what}: start following the changes again, without a cursor");
             Error::new(Reason::InvalidCursor, text)
         };
+
         let Some((body, checksum)) = bytes.split_last_chunk::<4>() else { return Err(refuse("is too short")) };
         if u32::from_be_bytes(*checksum) != crc32fast::hash(body) {
             return Err(refuse("was altered"));
         }
+
         let mut rest = bytes.slice(..body.len());
         if rest.try_get_u8().ok() != Some(FORMAT) {
             return Err(refuse("is of another version"));
@@ -148,6 +155,8 @@ impl ChangesCursor {
             return Err(Error::new(Reason::InvalidCursor, text));
         }
         let parts = read_parts(&mut rest).filter(|_| rest.is_empty()).ok_or_else(|| refuse("cannot be decoded"))?;
+
+        // A valid checksum proves nothing about a forged cursor, so each part must lie within the followed keys.
         let plan = layout.scan_range(bounds)?;
         let inside = |part: &Part| {
             let covers = |(start, end): &(Bytes, Bytes)| *start <= part.start && part.end <= *end;
@@ -189,6 +198,7 @@ fn read_parts(rest: &mut Bytes) -> Option<Vec<Part>> {
         let kind = rest.try_get_u8().ok()?;
         let start = if kind & 4 != 0 { before } else { take_bytes(rest)? };
         let end = take_bytes(rest)?;
+
         let position = match kind & 3 {
             0 => None,
             kind @ (1 | 2) => {
@@ -208,6 +218,7 @@ fn read_parts(rest: &mut Bytes) -> Option<Vec<Part>> {
         if kind > 7 {
             return None;
         }
+
         before = end.clone();
         parts.push(Part { start, end, position });
     }

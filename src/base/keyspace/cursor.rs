@@ -37,12 +37,14 @@ impl ScanCursor {
     pub fn decode(bytes: &[u8], layout: &Layout, bounds: &ScanBounds, reverse: bool) -> Result<ScanCursor> {
         let refuse =
             |what: &str| Err(Error::new(Reason::InvalidCursor, format!("the cursor {what}: begin the scan again")));
+
         let Some((body, checksum)) = bytes.split_last_chunk::<4>() else {
             return refuse("is too short");
         };
         if u32::from_be_bytes(*checksum) != crc32fast::hash(body) {
             return refuse("was altered");
         }
+
         let Some((&FORMAT, body)) = body.split_first() else {
             return refuse("is of another version");
         };
@@ -52,6 +54,7 @@ impl ScanCursor {
         if u32::from_be_bytes(*scan) != fingerprint(layout, bounds, reverse) {
             return refuse("belongs to a scan of another table, of other bounds or in the other direction");
         }
+
         let next = CursorCut::split_off(next).map_or(next, |(key, _)| key);
         let plan = layout.scan_range(bounds.unfiltered())?;
         if !plan.ranges.iter().any(|(start, end)| &start[..] <= next && next <= &end[..]) {
@@ -104,6 +107,7 @@ pub(super) fn fingerprint(layout: &Layout, bounds: &ScanBounds, reverse: bool) -
     out.put_u32(layout.table.0);
     out.put_u8(u8::from(layout.partitioning == Partitioning::Hash));
     out.put_u8(u8::from(reverse));
+
     // Length first, so that two different pairs of bounds never give the same bytes.
     let mut put = |bytes: Option<&Bytes>| match bytes {
         None => out.put_u8(0),
@@ -130,6 +134,7 @@ pub(super) fn fingerprint(layout: &Layout, bounds: &ScanBounds, reverse: bool) -
             put(to.as_ref());
         }
     }
+
     crc32fast::hash(&out)
 }
 

@@ -34,6 +34,7 @@ impl Layout {
             (Partitioning::Hash, Some(slot)) => slot.checked_add(1).map(|next| self.slot_start(Slot(next))),
             _ => None,
         };
+
         if let Some(cut) =
             [Some(before), behind].into_iter().flatten().find(|at| self.check_cut(start, end, at).is_ok())
         {
@@ -53,6 +54,7 @@ impl Layout {
                 self.describe(start, end)
             )));
         }
+
         let fits = match self.partitioning {
             Partitioning::Hash => slot_of(at).is_some_and(|slot| self.slot_start(Slot(slot)) == at),
             Partitioning::Range { .. } => self.decode(at).is_ok_and(|key| self.atom(&key) == &key[..]),

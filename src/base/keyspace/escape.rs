@@ -40,6 +40,7 @@ pub(super) fn take_with(escaped: &[u8], own: impl FnOnce(&[u8]) -> Bytes) -> Res
     if !body.contains(&0) {
         return Ok(own(body));
     }
+
     let mut key = Vec::with_capacity(body.len());
     let mut bytes = body.iter();
     while let Some(&byte) = bytes.next() {

@@ -14,7 +14,7 @@ const KEY_TRIES_MAX: u32 = 1 << 21;
 /// Encodes and decodes the keys of one table. Only this type distinguishes hash tables from range tables.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Layout {
-    /// The table.
+    /// The id with which every encoded key begins.
     pub table: TableId,
     /// Hash or range partitioning.
     pub partitioning: Partitioning,
@@ -54,6 +54,7 @@ impl Layout {
         let foreign = |what: &str| {
             Error::new(Reason::Corruption, format!("a stored key of table {} is corrupt: {what}", self.table))
         };
+
         let rest =
             encoded.strip_prefix(&self.table.0.to_be_bytes()).ok_or_else(|| foreign("it belongs to another table"))?;
         match self.partitioning {
@@ -118,6 +119,7 @@ impl Layout {
                 self.split_at(split_points)?
             }
         };
+
         let (start, end) = self.table_range();
         let starts = std::iter::once(start).chain(inner.iter().cloned());
         let ends = inner.iter().cloned().chain(std::iter::once(end));
@@ -210,6 +212,7 @@ impl Layout {
             if point.is_empty() {
                 return Err(Error::invalid(format!("split point {number} is empty")));
             }
+
             let bound = self.encode(self.atom(point));
             if bounds.last().is_some_and(|before| *before >= bound) {
                 return Err(Error::invalid(format!(

@@ -111,11 +111,11 @@ impl Layout {
     }
 }
 
-/// Only the definition of a view can translate a lookup into keys, and nodes do that only for scans.
 fn filter_has_no_keys() -> Error {
     Error::invalid("only scans and lookups take a filter: leave it out")
 }
 
+/// Only the definition of a view can translate a lookup into keys, and nodes do that only for scans.
 fn lookup_has_no_keys() -> Error {
     Error::invalid("a lookup can only read rows: to follow the changes of a partition, name its tag")
 }
@@ -127,10 +127,12 @@ fn whole_group(group: &[u8], delimiter: Option<&str>) -> Result<Vec<u8>> {
             "the table is ordered and has no groups: scan a prefix or a range instead of a tag",
         ));
     };
+
     let mut whole = group.to_vec();
     if !group.ends_with(delimiter.as_bytes()) {
         whole.extend_from_slice(delimiter.as_bytes());
     }
+
     let first = whole.windows(delimiter.len()).position(|window| window == delimiter.as_bytes());
     if first.map(|at| at + delimiter.len()) != Some(whole.len()) {
         return Err(Error::invalid(

@@ -24,6 +24,7 @@ impl ShardMap {
     {
         let mut shards: Vec<Arc<ShardDescriptor>> = shards.into_iter().map(Into::into).collect();
         shards.sort_by(|one, two| (&one.start, one.id).cmp(&(&two.start, two.id)));
+
         let wrong = |what: String| Err(Error::internal(format!("the shard map of table {} {what}", layout.table)));
         let (first, last) = layout.table_range();
         let mut covered = &first[..];
@@ -46,6 +47,7 @@ impl ShardMap {
         if covered != &last[..] || shards.is_empty() {
             return wrong("does not end where the table ends".to_owned());
         }
+
         let by_id: HashMap<ShardId, usize> = shards.iter().enumerate().map(|(at, shard)| (shard.id, at)).collect();
         if by_id.len() != shards.len() {
             return wrong("holds one shard twice".to_owned());

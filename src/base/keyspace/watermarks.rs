@@ -43,6 +43,7 @@ impl Watermark {
             end: end.clone(),
             position: Some(Position::BEGINNING),
         };
+
         let mut found = Vec::new();
         let mut reached = start.clone();
         for part in self.parts.iter().filter(|part| part.start < *end && *start < part.end) {
@@ -53,6 +54,7 @@ impl Watermark {
             reached = part.end.clone();
             found.push(part);
         }
+
         if reached < *end {
             found.push(beginning(&reached, end));
         }
@@ -66,6 +68,7 @@ impl Watermark {
 
     /// Sets the position of `[start, end)` of a source.
     fn set(&mut self, start: &Bytes, end: &Bytes, position: &Position) {
+        // Keep what lies outside of the range, and insert the new part in key order.
         let mut parts = Vec::with_capacity(self.parts.len() + 2);
         let mut put = Some(Part { start: start.clone(), end: end.clone(), position: Some(position.clone()) });
         for part in self.parts.drain(..) {
@@ -82,6 +85,7 @@ impl Watermark {
             }
         }
         parts.extend(put);
+
         // Join adjacent parts at the same position, unless a search of the stored versions is in progress there.
         for part in parts {
             let still = part.position.as_ref().is_some_and(|position| position.step.is_none());
@@ -122,6 +126,7 @@ impl Watermarks {
         let mut reached = start.clone();
         let nothing =
             |start: &Bytes, end: &Bytes| Watermark { start: start.clone(), end: end.clone(), parts: Vec::new() };
+
         for section in self.sections.iter().filter(|section| section.start < *end && *start < section.end) {
             let from = section.start.clone().max(start.clone());
             let to = section.end.clone().min(end.clone());
@@ -131,6 +136,7 @@ impl Watermarks {
             reached = to.clone();
             found.push(Watermark { start: from, end: to, parts: section.parts.clone() });
         }
+
         if reached < *end {
             found.push(nothing(&reached, end));
         }
@@ -170,11 +176,14 @@ impl Watermarks {
             }
             return is_at;
         }
+
         if !self.is_at(view, source, from) {
             return false;
         }
         let mut moved = self.sections(view.0, view.1);
         moved.iter_mut().for_each(|section| section.set(source.0, source.1, to));
+
+        // Replace the sections of the range. `append` joins the neighbours that have become equal.
         let mut left = std::mem::take(self);
         let right = left.split_off(view.1);
         left.split_off(view.0);
@@ -230,6 +239,7 @@ impl Watermarks {
         if self.sections.is_empty() {
             return Bytes::new();
         }
+
         let mut out = vec![FORMAT];
         put_count(&mut out, self.sections.len());
         for section in &self.sections {
@@ -254,6 +264,7 @@ impl Watermarks {
         if rest.try_get_u8().ok()? != FORMAT {
             return None;
         }
+
         let count = take_count(&mut rest)?;
         let mut sections: Vec<Watermark> = Vec::with_capacity(count);
         for _ in 0..count {
@@ -271,6 +282,7 @@ impl Watermarks {
             }
             sections.push(Watermark { start, end, parts });
         }
+
         rest.is_empty().then_some(Watermarks { sections })
     }
 }

@@ -39,7 +39,7 @@ const FORGOTTEN_AFTER: Duration = Duration::from_secs(1);
 /// Number of different ranks, plus one because they begin with 1.
 const RANKS: usize = Rank::TOP.number() as usize + 1;
 
-/// Guards one queue.
+/// Decides which calls may enter one queue. Threads can share it without a lock.
 pub struct Admission {
     /// Longest wait, in seconds, that the queue may impose on all calls.
     wait_max: f64,
@@ -92,6 +92,7 @@ impl Admission {
         if self.still_admits(rank) {
             return true;
         }
+
         // If all calls are refused, nothing waits in the queue, and no wait is measured.
         self.turn(now().into(), UNMEASURED);
         self.still_admits(rank)
@@ -121,14 +122,18 @@ impl Admission {
         if passed < least {
             return None;
         }
+
         control.since = now;
         let shortest = match self.shortest_us.swap(u64::MAX, Ordering::Relaxed) {
             u64::MAX => Duration::ZERO,
             micros => Duration::from_micros(micros),
         };
+
+        // A window ends only when a call passes, so its length varies. Scale the counts to one `WINDOW`.
         let per_window = WINDOW.as_secs_f64() / passed.as_secs_f64();
         let completed = f64::from(self.completed.swap(0, Ordering::Relaxed)) * per_window;
         let arrived = self.arrived.iter().map(|count| f64::from(count.swap(0, Ordering::Relaxed)) * per_window);
+
         let refused_below = if passed >= FORGOTTEN_AFTER {
             control.forget()
         } else {
@@ -155,6 +160,8 @@ impl Control {
             *demand = if *demand == 0.0 { arrived } else { (*demand + arrived) / 2.0 };
         }
         self.capacity = completed.max(self.capacity * MEMORY);
+
+        // One window with long waits may be a burst. Only the second in a row lowers the admitted load.
         let strained = std::mem::replace(&mut self.strained, shortest > 1.0);
         if shortest <= 1.0 {
             let growth = if shortest < IDLE { GROWTH_IDLE } else { GROWTH };
@@ -163,8 +170,11 @@ impl Control {
             let part = 1.0 - (shortest - 0.5) / DRAIN;
             self.admitted = Some(self.capacity * part.clamp(ADMITTED.0, ADMITTED.1));
         }
+
         let Some(admitted) = &mut self.admitted else { return 0 };
         *admitted = admitted.max(ADMITTED_MIN);
+
+        // Admit the ranks from the highest one down, until their demand exceeds the admitted load.
         let mut sum = 0.0;
         for (rank, demand) in self.demand.iter().enumerate().rev() {
             sum += demand;
@@ -172,6 +182,7 @@ impl Control {
                 return rank as u16 + 1;
             }
         }
+
         self.admitted = None;
         0
     }

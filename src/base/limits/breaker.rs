@@ -15,7 +15,7 @@ const PAUSE_FACTOR_MAX: u64 = 32;
 /// The recent calls to a table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Health {
-    /// Number of calls.
+    /// Number of all calls, including the failed ones.
     pub calls: u64,
     /// How many of them the cluster failed to serve. Mistakes of callers do not count.
     pub faults: u64,
@@ -38,11 +38,13 @@ impl Health {
         if calls < u64::from(auto.min_calls.max(1)) {
             return None;
         }
+
         let exceeds = |errors: &u16| faults.saturating_mul(1_000) > calls.saturating_mul((*errors).into());
         if let Some(errors) = auto.errors_per_mille.filter(exceeds) {
             let allowed = f64::from(errors) / 10.0;
             return Some(format!("{} of {calls} calls to {table} failed, more than {allowed}%", faults.min(calls)));
         }
+
         let average_ms = (micros / calls).div_ceil(1_000);
         let allowed = auto.latency_ms.filter(|allowed| average_ms > *allowed)?;
         let [average, allowed] = [average_ms, allowed].map(show_duration_ms);
@@ -82,12 +84,14 @@ impl Breaker {
             None if rule.is_on(wall_ms) && rule.planned.is_none() => Phase::Armed,
             None => Phase::Idle,
         };
+
         let complaint = health.complaint(auto);
         let is_healthy = complaint.is_none();
         let unchanged = self.steady.filter(|(known, was_healthy, _)| (*known, *was_healthy) == (phase, is_healthy));
         let since = unchanged.map_or(now, |(.., since)| since);
         self.steady = Some((phase, is_healthy, since));
         let has_lasted = |ms: u64| now.saturating_sub(since) >= Duration::from_millis(ms);
+
         let changed = match (phase, complaint) {
             (Phase::Armed, Some(reason)) if has_lasted(auto.after_ms) => {
                 let relapse = self.recovered.filter(|(at, _)| now.saturating_sub(*at) < RELAPSE_WITHIN);
@@ -102,6 +106,7 @@ impl Breaker {
             (Phase::Overruled, None) if has_lasted(auto.pause_ms) => Some(Rule { overruled: false, ..rule.clone() }),
             _ => None,
         };
+
         // An operator may undo the change before the next observation. The wait must then begin again.
         self.steady = self.steady.filter(|_| changed.is_none());
         changed

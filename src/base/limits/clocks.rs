@@ -78,6 +78,7 @@ fn majority(clocks: impl Iterator<Item = i64>, members: usize) -> Option<i64> {
         let end = clocks.partition_point(|&clock| clock <= clocks[first] || clocks_agree(clock, clocks[first]));
         &clocks[first..end]
     });
+
     // If several sets are equally large, the one with the smallest spread wins.
     let spread = |set: &[i64]| set.last().zip(set.first()).map_or(0, |(last, first)| last.abs_diff(*first));
     let largest = sets.max_by_key(|set| (set.len(), std::cmp::Reverse(spread(set))))?;
@@ -107,6 +108,7 @@ impl ClockJudge {
         // If this machine's clock is close to the right time, use this clock.
         let followed = |right: i64| if machine.abs_diff(right) <= CLOCK_NOTED_MS { machine } else { right };
         let confirmed = others.iter().filter_map(|clocks| clocks.kept);
+
         if !self.confirmed {
             // The cluster's versions are already stamped with the confirmed times of other members, so a majority of
             // these times decides. The machine clocks count only if there is no such majority.
@@ -114,6 +116,7 @@ impl ClockJudge {
             self.confirmed = right.is_some();
             return Judgement { kept: followed(right.unwrap_or(kept)), agreed, disputed: false };
         }
+
         let others_keep = majority(confirmed.chain([kept]), members).filter(|&right| !clocks_agree(right, kept));
         let (kept, disputed) = match agreed {
             Some(agreed) if clocks_agree(agreed, kept) => (followed(agreed), false),
@@ -124,6 +127,7 @@ impl ClockJudge {
             }
             None => (followed(others_keep.unwrap_or(kept)), false),
         };
+
         if !disputed {
             self.disputed_since = None;
         }

@@ -56,6 +56,7 @@ impl Sliding {
             *self = Sliding::new(now);
             return 0.0;
         }
+
         if passed >= period {
             (self.since, self.before, self.now) = (self.since + period, self.now, 0);
             passed -= period;
@@ -70,6 +71,7 @@ impl Sliding {
 /// equally. So a node that receives less than its equal part need not know the others.
 pub fn part(allowed: f64, others: &mut [f64]) -> f64 {
     others.sort_by(f64::total_cmp);
+
     let mut left = allowed;
     let mut nodes = others.len() + 1;
     for wanted in others {

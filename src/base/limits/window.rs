@@ -13,8 +13,8 @@ const INTERVAL: Duration = Duration::from_millis(100);
 const SAMPLES: u32 = 3;
 /// If every call that could continue waits longer than this for its turn, the node is busy.
 const TURN_MAX: Duration = Duration::from_millis(10);
-/// How long a busy node may take to answer a call. Fewer calls in progress would make its log entries smaller, and so its
-/// throughput. More would wait until their callers give up.
+/// How long a busy node may take to answer a call. With fewer calls in progress, log entries would be smaller and
+/// throughput lower. With more, calls would wait until their callers give up.
 const ANSWER_MAX: Duration = Duration::from_millis(200);
 /// The smallest and the largest window.
 const LEAST: f64 = 4.0;
@@ -92,7 +92,7 @@ impl Window {
         self.most = self.most.max(calls);
     }
 
-    /// Counts an answer.
+    /// Counts an answer for the rate from which a busy node derives the window.
     pub fn note_answer(&mut self) {
         self.answered += 1;
     }
@@ -107,8 +107,10 @@ impl Window {
         if self.samples < SAMPLES || passed < INTERVAL {
             return None;
         }
+
         let rate = f64::from(self.answered) / passed.as_secs_f64();
         self.rate = if self.rate == 0.0 { rate } else { self.rate + NEWEST * (rate - self.rate) };
+
         let shortest = self.shortest;
         self.size = if Window::is_busy(shortest) {
             // By Little's law, the node answers this many calls in progress in time.
@@ -120,6 +122,7 @@ impl Window {
             self.size.min((self.size * UNUSED).max(Window::FIRST as f64))
         }
         .clamp(LEAST, GREATEST);
+
         self.begin(now);
         Some(shortest)
     }

@@ -19,7 +19,7 @@ impl Backoff {
         Backoff { first, longest, step: first }
     }
 
-    /// The next pause.
+    /// Returns the next pause, and doubles the step.
     #[allow(clippy::should_implement_trait, reason = "the pauses never end")]
     pub fn next(&mut self) -> Duration {
         let pause = jitter(self.step);

@@ -32,7 +32,7 @@ impl<S, G> Guarded<S, G> {
         Guarded { stream, guard }
     }
 
-    /// The guard.
+    /// The guard, which lives as long as the stream.
     pub fn guard(&self) -> &G {
         &self.guard
     }

@@ -12,12 +12,12 @@ use tokio::sync::watch;
 pub struct Live<T>(watch::Sender<T>);
 
 impl<T: Clone + PartialEq> Live<T> {
-    /// Creates the value.
+    /// Starts with this value.
     pub fn new(value: T) -> Live<T> {
         Live(watch::Sender::new(value))
     }
 
-    /// The current value.
+    /// A copy of the current value. Takes a shared lock.
     pub fn get(&self) -> T {
         self.0.borrow().clone()
     }

@@ -26,7 +26,7 @@ impl Seen {
         Timestamp(self.0.load(Ordering::Relaxed))
     }
 
-    /// Notes a version.
+    /// Remembers a version, unless a newer one is known.
     pub fn note(&self, version: Timestamp) {
         self.0.fetch_max(version.0, Ordering::Relaxed);
     }

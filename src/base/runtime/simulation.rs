@@ -89,6 +89,7 @@ pub fn enter(settings: Settings) -> Entered {
         let before = cell.borrow_mut().replace(world);
         assert!(before.is_none(), "a thread runs one simulation at a time");
     });
+
     CURRENT.set(0);
     ACTIVE.set(true);
     Entered(())
@@ -282,6 +283,7 @@ impl<T> Future for Scoped<T> {
                 world.scopes[scope].parked.push(context.waker().clone());
                 return true;
             }
+
             let put_off = world.settings.put_off_per_mille;
             let put_off = put_off > 0 && world.random() % 1_000 < put_off;
             if put_off {
@@ -289,6 +291,7 @@ impl<T> Future for Scoped<T> {
             }
             put_off
         });
+
         if put_off {
             return Poll::Pending;
         }

@@ -36,7 +36,7 @@ pub enum Wait {
 }
 
 impl Wait {
-    /// All waits.
+    /// All waits, in the order of the variants.
     pub const ALL: [Wait; 8] = [
         Wait::Queue,
         Wait::Forward,
@@ -111,7 +111,9 @@ impl Stopwatch {
         WAIT.set(Wait::Other);
         let outer_place = PLACE.replace(self.place);
         let outer_trace = TRACE.replace(trace);
+
         let polled = poll();
+
         TRACE.set(outer_trace);
         self.begin(WAIT.get(), clock.now());
         self.place = PLACE.replace(outer_place);

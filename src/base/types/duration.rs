@@ -8,17 +8,21 @@ const UNITS: [(&str, u64); 5] = [("ms", 1), ("s", 1_000), ("m", 60_000), ("h", 3
 /// Parses durations such as `500ms`, `2s`, `1h30m` or `7d`. A number without a unit is refused because it is ambiguous.
 pub fn parse_duration(text: &str) -> Result<Duration, String> {
     let refuse = || format!("'{text}' is not a duration: write a number with a unit, such as 500ms, 2s, 1h30m or 7d");
+
     let mut rest = text;
     let mut total_ms: u64 = 0;
     while !rest.is_empty() {
         let digits = rest.find(|c: char| !c.is_ascii_digit()).ok_or_else(refuse)?;
         let number: u64 = rest[..digits].parse().map_err(|_| refuse())?;
         rest = &rest[digits..];
+
         let letters = rest.find(|c: char| c.is_ascii_digit()).unwrap_or(rest.len());
         let (_, unit_ms) = UNITS.iter().find(|(unit, _)| *unit == &rest[..letters]).ok_or_else(refuse)?;
         rest = &rest[letters..];
+
         total_ms = number.checked_mul(*unit_ms).and_then(|ms| total_ms.checked_add(ms)).ok_or_else(refuse)?;
     }
+
     if text.is_empty() { Err(refuse()) } else { Ok(Duration::from_millis(total_ms)) }
 }
 

@@ -45,7 +45,7 @@ pub struct Feed {
 }
 
 impl Feed {
-    /// Adds a row.
+    /// Adds a row, and keeps `expires_ms` aligned with `rows`. A value of `None` deletes the key.
     pub fn push(&mut self, key: Bytes, value: Option<Bytes>, expires_ms: Option<u64>) {
         if expires_ms.is_some() {
             self.expires_ms.resize(self.rows.len(), None);

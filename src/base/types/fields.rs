@@ -7,7 +7,7 @@ use bytes::Bytes;
 pub struct FieldChange {
     /// The field, such as `address.city`.
     pub path: String,
-    /// The change.
+    /// Whether to set the field, remove it or add to it.
     pub edit: FieldEdit,
 }
 

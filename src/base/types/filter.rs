@@ -23,7 +23,7 @@ const SIGNS: [(&str, Comparison); 7] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct FilteredBounds {
-    /// Never filtered themselves.
+    /// The bounds without the tests. They are never [`ScanBounds::Filtered`].
     keys: ScanBounds,
     tests: Vec<FieldTest>,
 }
@@ -107,6 +107,7 @@ fn operand_of(value: &str) -> Result<Bytes> {
     if serde_json::from_str::<IgnoredAny>(value).is_ok() {
         return Ok(value.to_owned().into());
     }
+
     // Such a value is more likely a mistake than a text, and would silently match nothing.
     if value.starts_with(['\'', '"']) || [" ", "&&", "||"].iter().any(|sign| value.contains(sign)) {
         return Err(Error::invalid("put a text in double quotes, and give each condition separately"));

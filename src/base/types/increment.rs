@@ -31,6 +31,7 @@ impl BoundedIncrement {
         let down = steps(distance, -i128::from(i64::MIN)).map(|step| -step);
         let up = steps(distance, i64::MAX.into());
         let deltas = std::iter::once(i128::from(self.delta)).chain(down).chain(up);
+
         let increment = |delta| {
             let delta = i64::try_from(delta).expect("no step is longer than an integer");
             Operation { key: self.key.clone(), action: Action::Increment { delta } }

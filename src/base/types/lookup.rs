@@ -67,6 +67,7 @@ impl Lookup {
         if let [value] = &self.partition[..] {
             return percent_encoded(value.as_bytes());
         }
+
         let escaped = self.partition.iter().map(|value| value.replace('\\', r"\\").replace(',', r"\,"));
         percent_encoded(escaped.collect::<Vec<_>>().join(",").as_bytes())
     }
@@ -101,11 +102,11 @@ pub struct ViewKey {
 /// A row that a lookup has found.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ViewRow {
-    /// The key.
+    /// The row's `order_by` fields and its source, decoded from the stored key.
     pub key: ViewKey,
     /// The version of the row in the view.
     pub timestamp: Timestamp,
-    /// The value.
+    /// The row's content as the view defines it.
     pub value: Bytes,
 }
 

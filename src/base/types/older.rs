@@ -25,6 +25,7 @@ impl Request {
         if matches!(self.level()?, ReadLevel::AsOf(_) | ReadLevel::AtLeast(_)) {
             return None;
         }
+
         let older = if age == Duration::MAX { ReadLevel::Any } else { ReadLevel::MaxAge(age) };
         let mut request = self.clone();
         match &mut request {

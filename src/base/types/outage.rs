@@ -92,6 +92,7 @@ impl Error {
         for part in self.message.split_inclusive([' ', '(', ')', ',', ':', ';']) {
             let word = part.trim_end_matches([' ', '(', ')', ',', ':', ';']);
             let id = word.split_at_checked(1).and_then(|(kind, number)| Some((kind, number.parse::<u64>().ok()?)));
+
             match id.filter(|_| !matches!(before, "table" | "view")) {
                 Some(("n" | "r" | "s", number)) if matches!(before, "node" | "replica" | "shard" | "carrier") => {
                     message += &number.to_string();
@@ -101,6 +102,7 @@ impl Error {
                 Some(("s", number)) => message += &shard(ShardId(number)),
                 _ => message += word,
             }
+
             message += &part[word.len()..];
             before = word;
         }

@@ -49,6 +49,7 @@ impl Write {
         let is_new =
             |action: &Action| matches!(action, Action::Add { .. } | Action::Patch { .. } | Action::Expire { .. });
         let compares_field = self.conditions.iter().any(|condition| matches!(condition.test, Test::Field(_)));
+
         if self.operations.iter().any(|operation| matches!(operation.action, Action::Replace { .. })) {
             Level::REPLACING
         } else if compares_field || self.operations.iter().any(|operation| is_new(&operation.action)) {
@@ -64,7 +65,7 @@ impl Write {
 pub struct Operation {
     /// The user's key (in a command inside a shard: the encoded key).
     pub key: Bytes,
-    /// The change.
+    /// What happens to the key if all conditions of the batch hold.
     pub action: Action,
 }
 
@@ -138,7 +139,7 @@ impl Action {
 pub struct Condition {
     /// The user's key (in a command inside a shard: the encoded key).
     pub key: Bytes,
-    /// The test.
+    /// What the key's state must be before the batch.
     pub test: Test,
 }
 
@@ -199,9 +200,9 @@ pub type Outcomes = Vec<Result<Outcome, super::Error>>;
 /// A value with its version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Versioned {
-    /// The version.
+    /// The version, which [`Test::Version`] compares.
     pub timestamp: Timestamp,
-    /// The value.
+    /// The bytes that this version stores.
     pub value: Bytes,
     /// When the value expires, in milliseconds since 1970.
     pub expires_ms: Option<u64>,
@@ -212,7 +213,7 @@ pub struct Versioned {
 pub struct Row {
     /// The user's key.
     pub key: Bytes,
-    /// The version.
+    /// The version that set this value or deleted the key.
     pub timestamp: Timestamp,
     /// The value, or `None` for a deletion.
     pub value: Option<Bytes>,
@@ -249,7 +250,7 @@ pub enum ReadLevel {
 pub struct Read {
     /// The keys, in the order of the response.
     pub keys: Vec<Bytes>,
-    /// Required freshness.
+    /// How fresh the values must be.
     pub level: ReadLevel,
     /// Allows the replica on the contacted node to answer a `Linearizable` read instead of the leader. The replica
     /// first asks the leader which log entry it must have applied.
@@ -289,7 +290,7 @@ pub struct ScanRequest {
     pub cursor: Option<Bytes>,
     /// Only count the rows; do not return them.
     pub count_only: bool,
-    /// Required freshness.
+    /// How fresh the rows must be.
     pub level: ReadLevel,
     /// As in [`Read::any_replica`].
     pub any_replica: bool,
@@ -343,7 +344,7 @@ pub enum ChangeKind {
 pub struct Change {
     /// The user's key.
     pub key: Bytes,
-    /// The version.
+    /// The version that the change created.
     pub timestamp: Timestamp,
     /// The value, or `None` for a deletion.
     pub value: Option<Bytes>,
@@ -379,13 +380,13 @@ pub enum Role {
 /// Where a response came from and how old it can be. Every response has a header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Header {
-    /// The cluster.
+    /// The cluster that answered.
     pub cluster: ClusterId,
     /// The node whose replica answered.
     pub node: NodeId,
-    /// The shard.
+    /// The shard whose replica answered.
     pub shard: ShardId,
-    /// The shard's epoch.
+    /// The shard's epoch, which increases when its range or carrier changes.
     pub epoch: Epoch,
     /// Role of the replica that answered.
     pub role: Role,
@@ -422,7 +423,7 @@ pub enum Request {
     Scan(ScanRequest),
     /// Versions of one key, newest first; answered by [`Response::Page`].
     History {
-        /// The key.
+        /// The user's key, which may be deleted by now.
         key: Bytes,
         /// Only versions older than this.
         before: Option<Timestamp>,

@@ -54,7 +54,7 @@ pub enum Partitioning {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TableState {
-    /// Serving.
+    /// The table serves requests.
     Ready,
     /// Being dropped: its shards are being removed. Its id is never reused.
     Dropping,
@@ -154,7 +154,7 @@ pub struct ReplicaDescriptor {
 pub struct ShardDescriptor {
     /// The shard's id, never reused.
     pub id: ShardId,
-    /// The shard's table.
+    /// The shard's table, or [`TableId::CARRIERS`] for a carrier.
     pub table: TableId,
     /// First encoded key of the shard's range.
     #[serde(with = "hex_bytes")]

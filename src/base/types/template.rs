@@ -40,6 +40,7 @@ impl Template {
                     if name.is_empty() {
                         return Err(format!("the template '{text}' has a field without a name"));
                     }
+
                     if !literal.is_empty() {
                         parts.push(Segment::Text(std::mem::take(&mut literal)));
                     }
@@ -56,6 +57,7 @@ impl Template {
         if !literal.is_empty() {
             parts.push(Segment::Text(literal));
         }
+
         let template = Template { parts };
         if template.fields().next().is_none() {
             return Err(format!("the template '{text}' has no field; write one in braces, such as '{{order_id}}'"));
@@ -118,6 +120,8 @@ impl Template {
             values.push(Some(&rest[..length]).filter(|value| !value.is_empty())?);
             rest = &rest[length..];
         }
+
+        // A field that occurs twice must have the same value in both places.
         let named = || self.fields().zip(&values);
         let repeats_agree = named().all(|one| named().all(|other| one.0 != other.0 || one.1 == other.1));
         repeats_agree.then_some(values)

@@ -29,6 +29,7 @@ pub fn percent_decoded(text: &[u8]) -> Option<Vec<u8>> {
             rest = after;
             continue;
         }
+
         let (code, after) = after.split_at_checked(2)?;
         let digits =
             std::str::from_utf8(code).ok().filter(|code| code.bytes().all(|digit| digit.is_ascii_hexdigit()))?;

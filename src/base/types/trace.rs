@@ -33,15 +33,18 @@ impl TraceParent {
         if text.is_empty() {
             return None;
         }
+
         let mut fields = text.split('-');
         let mut hex = |digits: usize| {
             let lower = |field: &&str| field.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
             u128::from_str_radix(fields.next().filter(|field| field.len() == digits).filter(lower)?, 16).ok()
         };
+
         let version = hex(2)?;
         let trace = hex(32)?;
         let span = u64::try_from(hex(16)?).ok()?;
         let flags = hex(2)?;
+
         // Later versions of the standard may append fields.
         let valid = version != 0xff && trace != 0 && span != 0 && (version > 0 || fields.next().is_none());
         valid.then_some(TraceParent { trace: trace.to_be_bytes(), span: span.to_be_bytes(), sampled: flags & 1 == 1 })

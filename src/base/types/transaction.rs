@@ -38,13 +38,13 @@ impl Failed {
 }
 
 impl Transaction {
-    /// Adds a condition.
+    /// Adds a condition that must hold for the transaction to take effect.
     pub fn when(mut self, table: impl Into<String>, key: impl Into<Bytes>, test: Test) -> Transaction {
         self.conditions.push((table.into(), Condition { key: key.into(), test }));
         self
     }
 
-    /// Adds an operation.
+    /// Adds an operation, which sees the effects of those before it.
     pub fn then(mut self, table: impl Into<String>, key: impl Into<Bytes>, action: Action) -> Transaction {
         self.operations.push((table.into(), Operation { key: key.into(), action }));
         self

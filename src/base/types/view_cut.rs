@@ -9,7 +9,7 @@ use super::{TableId, Timestamp};
 /// A state of a view that equals one snapshot of its tables. The default is the empty state before the first round.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ViewCut {
-    /// The number of the round that leads to it.
+    /// The number of the round that leads to this cut.
     pub number: u64,
     /// The number of the cut from which that round begins; 0 if it derives all rows again.
     pub base: u64,
@@ -22,7 +22,7 @@ pub struct ViewCut {
 }
 
 impl ViewCut {
-    /// The version of a table.
+    /// The version of a table in this cut. Zero for a table that the cut lacks.
     pub fn version_of(&self, table: TableId) -> Timestamp {
         self.tables.get(&table).copied().unwrap_or_default()
     }

@@ -21,11 +21,13 @@ pub fn change_access(directory: &Directory, change: PolicyChange, now_ms: u64) -
     if change == PolicyChange::Enforce(false) && directory.approvals().on {
         return Err(Error::invalid("approvals need callers with an identity: run `trivet auth approvals off` first"));
     }
+
     let old = directory.policy();
     let new = old.changed(change, now_ms)?;
     if new == *old {
         return Ok(None);
     }
+
     let mut draft = Draft::new(directory);
     // Every change rewrites this row, so that two concurrent changes cannot both take effect.
     draft.put(&settings_key(), &new.settings);

@@ -54,6 +54,7 @@ pub fn alter_table(
 ) -> Result<(TableDescriptor, Option<Write>)> {
     let former = alterable(directory, name)?;
     let mut table = former.clone();
+
     if let Some(voters) = request.replication {
         if voters == 0 || voters > REPLICATION_MAX {
             return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {voters}")));
@@ -62,12 +63,14 @@ pub fn alter_table(
         // The balancer removes no voter below this number.
         table.replication = table.replication.min(voters);
     }
+
     if let Some(readers) = request.read_replicas {
         if readers > READ_REPLICAS_MAX {
             return Err(Error::invalid(format!(
                 "a shard has at most {READ_REPLICAS_MAX} read replicas, not {readers}"
             )));
         }
+
         let nodes = directory.nodes().filter(|node| node.standing.is_serving()).count();
         let needed = table.desired_voters().saturating_add(readers) as usize;
         if readers > table.read_replicas && needed > nodes {
@@ -83,11 +86,13 @@ pub fn alter_table(
     if let Some(zone) = &request.read_replica_zone {
         table.read_replica_zone = Some(zone.clone()).filter(|zone| !zone.is_empty());
     }
+
     table.history_ms = request.history_ms.unwrap_or(table.history_ms);
     if request.default_ttl_ms.is_some() {
         table.default_ttl_ms = default_ttl(directory, request.default_ttl_ms, table.view.is_some())?;
         refuse_expiry(directory, &table)?;
     }
+
     let mut draft = Draft::new(directory);
     if let Some(new) = request.name.as_deref().filter(|new| *new != name) {
         table = rename(&mut draft, vec![(table, new)])?.remove(0);
@@ -95,6 +100,7 @@ pub fn alter_table(
     if table == former {
         return Ok((table, None));
     }
+
     draft.put(&RowKey::Table(table.id), &table);
     Ok((table, Some(draft.finish()?)))
 }
@@ -114,6 +120,7 @@ pub fn rename_tables(directory: &Directory, renamings: &[Renaming]) -> Result<Op
         }
         tables.push((table, new_name.as_str()));
     }
+
     let mut draft = Draft::new(directory);
     for table in rename(&mut draft, tables)? {
         draft.put(&RowKey::Table(table.id), &table);
@@ -143,6 +150,7 @@ fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result
     if new_names.len() < tables.len() {
         return Err(Error::invalid("a table or a new name occurs twice: give each table one name of its own"));
     }
+
     let replaces = |entry: &TableDescriptor| entry.view.as_ref().and_then(|view| view.replaces);
     for (table, new) in &tables {
         check_table_name(new)?;
@@ -155,6 +163,8 @@ fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result
             return Err(Error::new(Reason::TableInUse, text));
         }
     }
+
+    // The definition of a view names its sources, so it must change in the same write.
     let ids: BTreeSet<TableId> = tables.iter().map(|(table, _)| table.id).collect();
     for TableEntry { descriptor, .. } in directory.tables().map(|entry| &**entry) {
         let is_derived = descriptor.view.iter().flat_map(|view| &view.sources).any(|source| ids.contains(source));
@@ -162,6 +172,8 @@ fn rename(draft: &mut Draft<'_>, tables: Vec<(TableDescriptor, &str)>) -> Result
             draft.put(&RowKey::Table(descriptor.id), &with_names(descriptor.clone(), &names)?);
         }
     }
+
+    // A name that passes to another table keeps its row, which the next loop overwrites.
     for old in names.keys().filter(|old| !new_names.contains(old.as_str())) {
         draft.delete(&RowKey::TableName(old.clone()));
     }
@@ -182,6 +194,7 @@ fn with_names(mut table: TableDescriptor, names: &BTreeMap<String, &str>) -> Res
         rename_tables_of_view(&mut definition, |old| names.get(old).copied());
         view.definition = definition.to_string();
     }
+
     if let Some(own) = own {
         own.clone_into(&mut table.name);
     }

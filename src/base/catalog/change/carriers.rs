@@ -28,12 +28,15 @@ pub fn create_carrier(directory: &Directory, like: ShardId, leader: NodeId) -> R
         return Err(Error::invalid(format!("carriers need {}: run `trivet cluster upgrade` first", Level::CARRIERS)));
     }
     let like = directory.shard(like).ok_or_else(|| unknown(like))?;
+
     let mut draft = Draft::new(directory);
     let id = ShardId(draft.take(Counter::Shard));
     let mut replicas = beside(&mut draft, &like.replicas);
+    // The first voter of the list bootstraps the group.
     replicas.sort_by_key(|replica| (replica.role != ReplicaRole::Voter, replica.node != leader));
     replicas.iter().for_each(|replica| draft.rely_on(&RowKey::Node(replica.node)));
     let founders = replicas.iter().filter(|one| one.role == ReplicaRole::Voter).map(|one| one.id).collect();
+
     let (start, end) = side::carrier_range(id);
     let row = ShardDescriptor::new(id, TableId::CARRIERS, (start.to_vec(), end.to_vec()), replicas);
     draft.put_fresh(&RowKey::Shard(row.table, id), &ShardDescriptor { founders, ..row });
@@ -47,6 +50,7 @@ pub fn create_carrier(directory: &Directory, like: ShardId, leader: NodeId) -> R
 /// Errors: `UNKNOWN_SHARD`; `CONFLICT` if the guests of the carrier are changing.
 pub fn begin_joining(directory: &Directory, carrier: ShardId, shards: &[ShardId]) -> Result<Option<Write>> {
     let row = at_rest(directory, carrier)?;
+
     let is_beside = |one: &ReplicaDescriptor| {
         row.replica_on(one.node).is_some_and(|there| (there.incarnation, there.role) == (one.incarnation, one.role))
     };
@@ -56,6 +60,7 @@ pub fn begin_joining(directory: &Directory, carrier: ShardId, shards: &[ShardId]
     });
     let joining: Vec<_> = joining.take(JOINING_MAX).collect();
     let Some(newest) = joining.iter().map(|shard| shard.epoch).max() else { return Ok(None) };
+
     let mut draft = Draft::new(directory);
     for &shard in &joining {
         put(
@@ -63,6 +68,7 @@ pub fn begin_joining(directory: &Directory, carrier: ShardId, shards: &[ShardId]
             ShardDescriptor { founded: true, merging_into: Some(carrier), ..ShardDescriptor::clone(shard) },
         );
     }
+
     let joining = joining.iter().map(|shard| shard.id).collect();
     let intent = ExchangeIntent { sealed: next(newest.max(row.epoch)), joining, leaving: Vec::new() };
     put(&mut draft, ShardDescriptor { founded: true, exchange: Some(intent), ..row.clone() });
@@ -81,6 +87,7 @@ pub fn begin_leaving(directory: &Directory, carrier: ShardId, shards: &[ShardId]
     if leaving.is_empty() {
         return Ok(None);
     }
+
     let intent = ExchangeIntent { sealed: next(row.epoch), joining: Vec::new(), leaving };
     put(&mut draft, ShardDescriptor { exchange: Some(intent), ..row.clone() });
     draft.finish().map(Some)
@@ -92,6 +99,7 @@ pub fn finish_exchange(directory: &Directory, carrier: ShardId, epoch: Epoch, do
     let Some(row) = directory.shard(carrier).filter(|row| row.epoch == epoch) else { return Ok(None) };
     let Some(intent) = &row.exchange else { return Ok(None) };
     let mut draft = Draft::new(directory);
+
     // A shard has no row if its table was dropped meanwhile.
     for shard in intent.joining.iter().filter_map(|&shard| directory.shard(shard)) {
         let mut shard =
@@ -102,6 +110,7 @@ pub fn finish_exchange(directory: &Directory, carrier: ShardId, epoch: Epoch, do
         }
         put(&mut draft, shard);
     }
+
     for (shard, replicas) in intent.leaving.iter().filter(|_| done) {
         let Some(guest) = directory.shard(*shard) else { continue };
         let epoch = next(guest.epoch);
@@ -112,6 +121,7 @@ pub fn finish_exchange(directory: &Directory, carrier: ShardId, epoch: Epoch, do
             ShardDescriptor { epoch, generation, replicas, carrier: None, ..ShardDescriptor::clone(guest) },
         );
     }
+
     let epoch = if done { next(intent.sealed) } else { intent.sealed };
     put(&mut draft, ShardDescriptor { epoch, exchange: None, ..ShardDescriptor::clone(row) });
     draft.finish().map(Some)
@@ -124,6 +134,7 @@ pub fn remove_carrier(directory: &Directory, carrier: ShardId, epoch: Epoch) -> 
     if !directory.shard(carrier).is_some_and(|row| is_unused(row)) || directory.guests_of(carrier).next().is_some() {
         return Ok(None);
     }
+
     let mut draft = Draft::new(directory);
     draft.delete(&RowKey::Shard(TableId::CARRIERS, carrier));
     draft.finish().map(Some)

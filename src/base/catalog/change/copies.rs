@@ -31,6 +31,7 @@ const NOTED_MAX: usize = super::CHANGE_MAX / 4;
 pub fn add_replica(directory: &Directory, shard: ShardId, to: NodeId, role: ReplicaRole) -> Result<Option<Write>> {
     let row = known(directory, to)?;
     let (table, mut wanted) = changeable(directory, shard)?;
+
     let desired = match role {
         ReplicaRole::Voter => table.desired_voters(),
         ReplicaRole::Learner => table.read_replicas,
@@ -41,6 +42,7 @@ pub fn add_replica(directory: &Directory, shard: ShardId, to: NodeId, role: Repl
     if wanted.replica_on(to).is_some() {
         return Err(Error::invalid(format!("{shard} has a replica on {to} already")));
     }
+
     let mut draft = Draft::new(directory);
     let id = ReplicaId(draft.take(Counter::Replica));
     wanted.replicas.push(ReplicaDescriptor { id, node: to, incarnation: row.incarnation, role });
@@ -57,6 +59,7 @@ pub fn remove_replica(directory: &Directory, shard: ShardId, replica: ReplicaId)
     let (table, mut wanted) = changeable(directory, shard)?;
     let Some(at) = wanted.replicas.iter().position(|member| member.id == replica) else { return Ok(None) };
     let role = wanted.replicas.remove(at).role;
+
     let least = match role {
         ReplicaRole::Voter => table.replication,
         ReplicaRole::Learner => table.read_replicas,
@@ -64,6 +67,7 @@ pub fn remove_replica(directory: &Directory, shard: ShardId, replica: ReplicaId)
     if count(&wanted, role) < least {
         return Ok(None);
     }
+
     let mut draft = Draft::new(directory);
     draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     draft.finish().map(Some)
@@ -95,6 +99,7 @@ fn guess_desired(directory: &Directory, table: &TableDescriptor) -> u32 {
         .into_iter()
         .flat_map(|system| &system.replicas)
         .filter(|replica| serves(replica.node) && first.is_some_and(|first| replica.id < *first));
+
     if nodes_then.count() > table.replication as usize {
         table.replication
     } else {
@@ -113,6 +118,7 @@ fn changeable(directory: &Directory, shard: ShardId) -> Result<(&TableDescriptor
     if shard == ShardId::SYSTEM {
         return Err(Error::invalid("the system table has a replica on every node"));
     }
+
     let table = directory.descriptor(row.table).filter(|table| table.state == TableState::Ready);
     let Some(table) = table else {
         return Err(Error::new(Reason::UnknownTable, format!("the table of {shard} is being dropped")));
@@ -123,6 +129,7 @@ fn changeable(directory: &Directory, shard: ShardId) -> Result<(&TableDescriptor
             format!("{shard} is being split or merged; try again when that is done"),
         ));
     }
+
     Ok((table, ShardDescriptor { founded: true, ..ShardDescriptor::clone(row) }))
 }
 

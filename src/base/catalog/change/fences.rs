@@ -1,4 +1,4 @@
-//! The rows with which a table gives up its name. `control::fences` describes the steps.
+//! The rows with which a table gives up its name. `control/catalog_writes/fences.rs` describes the steps.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::types::{Error, Level, Reason, Result, TableId, Timestamp};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ReleasedName {
-    /// The name.
+    /// The name, which is free or belongs to another table after the write.
     pub name: String,
     /// The table that has it before the write.
     pub table: TableId,
@@ -41,11 +41,13 @@ impl Fenced {
     }
 }
 
-/// The names for which a write needs a fence. It looks at the finished write, so it covers every kind of change.
+/// The names for which a write needs a fence. This function inspects the finished write, so it covers every kind of
+/// change.
 pub fn released_names(directory: &Directory, write: &Write) -> Vec<ReleasedName> {
     if directory.level().level < Level::FENCES {
         return Vec::new();
     }
+
     let released = |key: &[u8]| {
         let row = RowKey::parse(key).ok()??;
         let since = directory.version(&row)?;

@@ -20,6 +20,8 @@ const PLACE_BYTES_MAX: usize = 512;
 pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, now_ms: u64) -> Result<Option<Write>> {
     let key = RowKey::Hold(place.to_owned());
     let mut draft = Draft::new(directory);
+
+    // The hold of an overdue backup stays for a while, so that the status can report it.
     let mentioned_ms = |other: &HoldRow| if other.awaits_next { OVERDUE_MS_MAX } else { 0 };
     let has_ended = |other: &HoldRow| other.until_ms.saturating_add(mentioned_ms(other)) <= now_ms;
     let others = directory.holds().filter(|(name, _)| *name != place);
@@ -27,12 +29,14 @@ pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, 
     for (name, _) in ended {
         draft.delete(&RowKey::Hold(name.to_owned()));
     }
+
     let Some(hold) = hold else {
         if directory.version(&key).is_some() {
             draft.delete(&key);
         }
         return if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) };
     };
+
     let level = directory.level().level;
     if level < Level::HISTORY_HOLDS {
         return Err(Error::invalid(format!(
@@ -48,6 +52,7 @@ pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, 
             "history is kept for {HOLDS_MAX} places already: take a backup without --hold in one that is not used any more"
         )));
     }
+
     draft.put(&key, hold);
     draft.finish().map(Some)
 }

@@ -14,6 +14,7 @@ pub fn check_level(directory: &Directory, known: Level) -> Result<()> {
     if known >= required {
         return Ok(());
     }
+
     let version = required.since().map(|since| format!(" ({since} or later)")).unwrap_or_default();
     let text = format!(
         "the cluster is at {required}, and the build of this node knows only {known}: start the node with a newer \

@@ -22,6 +22,7 @@ const KEEP_STEP_MS: u64 = 60_000;
 pub fn check_link<'a>(directory: &'a Directory, name: &str, link: &Link) -> Result<Option<&'a TableDescriptor>> {
     directory.level().level.require(Level::LINKS, "links")?;
     link.check(name)?;
+
     if let Some(row) = directory.link(name) {
         let text = format!(
             "the link '{name}' exists with another definition: choose another name, change it with `trivet link \
@@ -29,6 +30,7 @@ pub fn check_link<'a>(directory: &'a Directory, name: &str, link: &Link) -> Resu
         );
         return if row.link == *link { Ok(None) } else { Err(Error::invalid(text)) };
     }
+
     if directory.links().count() >= LINKS_MAX {
         return Err(Error::invalid(format!("there can be at most {LINKS_MAX} links: drop one first")));
     }
@@ -96,6 +98,7 @@ pub fn create_link(
     if kind.has_folders() {
         refuse_shared_folder(directory, name, link)?;
     }
+
     let row = LinkRow {
         id,
         link: link.clone(),
@@ -172,6 +175,7 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
         let role = mirror.role.in_words();
         return Err(Error::invalid(format!("this cluster is {role}, so its links do not run: use the primary")));
     }
+
     let key = RowKey::Link(name.to_owned());
     let mut draft = Draft::new(directory);
     match action {
@@ -204,6 +208,7 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
             return draft.finish().map(Some);
         }
     }
+
     draft.put(&key, &row);
     draft.finish().map(Some)
 }
@@ -237,6 +242,7 @@ pub(super) fn refuse_linked(directory: &Directory, table: &TableDescriptor) -> R
         let text = format!("the mirror needs {LINKS_TABLE}: run `trivet mirror drop` first");
         return Err(Error::new(Reason::TableInUse, text));
     }
+
     let needing = directory.links().filter(|(_, row)| row.uses(table) || table.name == LINKS_TABLE);
     let names: Vec<&str> = needing.map(|(name, _)| name).collect();
     let text = match names[..] {

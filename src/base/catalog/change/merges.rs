@@ -38,6 +38,7 @@ pub fn begin_merge(directory: &Directory, shard: ShardId) -> Result<(MergeIntent
     if let Some(intent) = left.merge {
         return Ok((intent, None));
     }
+
     let Some(right) = directory.shards_of(left.table).find(|other| other.start == left.end) else {
         return Err(Error::invalid(format!(
             "{shard} is the last shard of its table, so it has no right neighbour to absorb; `trivet shard list` \
@@ -51,6 +52,9 @@ pub fn begin_merge(directory: &Directory, shard: ShardId) -> Result<(MergeIntent
             return Err(Error::new(Reason::Conflict, why));
         }
     }
+
+    // Each replica of the left shard absorbs one on its own node. So the right shard gets the same placement, and keeps
+    // the replicas that are already there.
     let mut draft = Draft::new(directory);
     let intent = MergeIntent { right: right.id, sealed: Epoch(left.epoch.max(right.epoch).0 + 1) };
     let replicas = left.replicas.iter().map(|member| {
@@ -59,6 +63,7 @@ pub fn begin_merge(directory: &Directory, shard: ShardId) -> Result<(MergeIntent
         ReplicaDescriptor { id, ..*member }
     });
     let replicas = replicas.collect();
+
     let right =
         ShardDescriptor { replicas, founded: true, merging_into: Some(left.id), ..ShardDescriptor::clone(right) };
     let left = ShardDescriptor { founded: true, merge: Some(intent), ..ShardDescriptor::clone(left) };
@@ -80,12 +85,14 @@ pub fn finish_merge(directory: &Directory, shard: ShardId, epoch: Epoch) -> Resu
             intent.right
         )));
     };
+
     let one = ShardDescriptor {
         end: right.end.clone(),
         epoch: Epoch(intent.sealed.0 + 1),
         merge: None,
         ..ShardDescriptor::clone(left)
     };
+
     let mut draft = Draft::new(directory);
     draft.put(&RowKey::Shard(one.table, one.id), &one);
     draft.delete(&RowKey::Shard(right.table, right.id));
@@ -105,9 +112,11 @@ pub fn abandon_merge(directory: &Directory, shard: ShardId, epoch: Epoch) -> Res
             intent.right
         )));
     };
+
     let left = ShardDescriptor { epoch: intent.sealed, merge: None, ..ShardDescriptor::clone(left) };
     let epoch = Epoch(intent.sealed.0 + 1);
     let right = ShardDescriptor { epoch, merging_into: None, ..ShardDescriptor::clone(right) };
+
     let mut draft = Draft::new(directory);
     draft.put(&RowKey::Shard(left.table, left.id), &left);
     draft.put(&RowKey::Shard(right.table, right.id), &right);

@@ -34,6 +34,8 @@ pub fn change_mirror(
     if let Some(next) = &mut next {
         next.drops.retain(|&table| directory.table(table).is_some());
     }
+
+    // The consequences for other rows take effect in the same write as the new role.
     match (row, &next) {
         (None, Some(new)) if !new.is_primary() => {
             require_empty(&mut draft)?;
@@ -43,10 +45,12 @@ pub fn change_mirror(
         (Some(old), None) if old.superseded => pause_links(&mut draft),
         (Some(_), Some(_)) if *change == MirrorChange::Discard => {
             discard_tables(&mut draft)?;
+            // The row stays until a repeat finds no table left.
             next = next.filter(|_| !draft.is_empty());
         }
         _ => {}
     }
+
     match &next {
         _ if next.as_ref() == row && draft.is_empty() => return Ok((next, None)),
         Some(next) => draft.put(&RowKey::Mirror, next),
@@ -106,6 +110,7 @@ fn discard_tables(draft: &mut Draft<'_>) -> Result<()> {
         let text = format!("the link {name} needs a table of the copy: run `trivet link drop {name}` first");
         return Err(Error::new(Reason::TableInUse, text));
     }
+
     draft.rely_on(&RowKey::Counter(Counter::Table));
     let tables: Vec<_> = directory.mirrored_tables().map(|entry| &entry.descriptor).collect();
     // A view has a greater id than its sources.

@@ -146,10 +146,12 @@ impl<'a> Draft<'a> {
         self.operations.is_empty() && self.counters.is_empty()
     }
 
+    /// Stores the counters from which ids were allocated, and returns the write.
     fn finish(mut self) -> Result<Write> {
         for (counter, next) in std::mem::take(&mut self.counters) {
             self.put(&RowKey::Counter(counter), &next);
         }
+
         let size = self.conditions.len() + self.operations.len();
         if size > CHANGE_MAX {
             return Err(Error::invalid(format!(

@@ -38,6 +38,7 @@ pub fn system_shard(founders: &[NodeRow]) -> ShardDescriptor {
             role: if number < SYSTEM_VOTERS_MAX { ReplicaRole::Voter } else { ReplicaRole::Learner },
         })
         .collect();
+
     let voters = replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter);
     let founders = voters.map(|replica| replica.id).collect();
     let (start, end) = Layout::system().table_range();
@@ -50,10 +51,12 @@ pub fn bootstrap_cluster(cluster: ClusterId, created_ms: u64, founders: &[NodeRo
     if founders.is_empty() {
         return Err(Error::invalid("a cluster needs at least one initial member"));
     }
+
     let empty = Directory::empty();
     let mut draft = Draft::new(&empty);
     draft.put(&RowKey::Cluster, &ClusterRow { id: cluster, created_ms });
     draft.put(&RowKey::Level, &LevelRow { level: Level::NEWEST, next: None });
+
     let mut nodes: Vec<&NodeRow> = founders.iter().collect();
     nodes.sort_by_key(|node| node.id);
     for pair in nodes.windows(2) {
@@ -67,6 +70,7 @@ pub fn bootstrap_cluster(cluster: ClusterId, created_ms: u64, founders: &[NodeRo
     for node in nodes {
         draft.put(&RowKey::Node(node.id), node);
     }
+
     let shard = system_shard(founders);
     let table = TableDescriptor {
         id: TableId::SYSTEM,
@@ -84,6 +88,7 @@ pub fn bootstrap_cluster(cluster: ClusterId, created_ms: u64, founders: &[NodeRo
     draft.put(&RowKey::Table(table.id), &table);
     draft.put(&RowKey::TableName(table.name.clone()), &table.id);
     draft.put(&RowKey::Shard(shard.table, shard.id), &shard);
+
     draft.counters.insert(Counter::Table, FIRST_TABLE);
     draft.counters.insert(Counter::Shard, FIRST_SHARD);
     draft.counters.insert(Counter::Replica, FIRST_REPLICA + shard.replicas.len() as u64);
@@ -118,6 +123,7 @@ pub fn join_node(directory: &Directory, row: &NodeRow) -> Result<Option<Write>> 
     // The caller has checked that the node's build knows the feature level of the cluster. If the level is raised
     // meanwhile, this write fails.
     draft.rely_on(&RowKey::Level);
+
     let row = match directory.node(row.id) {
         None if directory.left(row.id).is_some_and(|left| left.incarnation == row.incarnation) => {
             return Err(Error::new(
@@ -140,6 +146,7 @@ pub fn join_node(directory: &Directory, row: &NodeRow) -> Result<Option<Write>> 
             ));
         }
     };
+
     if directory.node(row.id) != Some(&row) {
         draft.put(&RowKey::Node(row.id), &row);
     }
@@ -166,9 +173,11 @@ pub fn replace_incarnation(directory: &Directory, row: &NodeRow) -> Result<Write
         }
         Some(_) => {}
     }
+
     // The node keeps the state that the operator requested.
     let state = directory.node(row.id).map_or_else(NodeState::default, |known| known.standing);
     let row = &NodeRow { standing: state, ..row.clone() };
+
     let mut draft = Draft::new(directory);
     draft.rely_on(&RowKey::Level);
     draft.put(&RowKey::Node(row.id), row);
@@ -203,6 +212,7 @@ pub fn remove_node(
         return Ok(None);
     }
     let row = known(directory, node)?;
+
     let on_it = |shard: &ShardDescriptor| {
         let child = shard.split.as_ref().is_some_and(|split| split.replicas.iter().any(|child| child.node == node));
         shard.replica_on(node).is_some() || child
@@ -219,6 +229,7 @@ pub fn remove_node(
             node.0
         )));
     }
+
     let mut draft = Draft::new(directory);
     relieve_system_into(&mut draft, node, is_alive)?;
     draft.delete(&RowKey::Node(node));

@@ -36,11 +36,11 @@ pub enum PlanChange {
     Propose {
         /// A new random id.
         id: String,
-        /// The caller.
+        /// The only caller that may use the plan.
         proposer: Proposer,
         /// The hash of the steps.
         hash: String,
-        /// The steps.
+        /// The requests that need approval.
         steps: Vec<PlanStep>,
     },
     /// Adds an approval.
@@ -90,6 +90,7 @@ pub fn change_plans(directory: &Directory, change: &PlanChange, now_ms: u64) -> 
     let mut plans = directory.plans(now_ms);
     let mut on = stored.on;
     let mut outcome = PlanOutcome::Done;
+
     match change {
         PlanChange::Require(true) => {
             check_two_can_approve(directory, now_ms)?;
@@ -119,10 +120,12 @@ pub fn change_plans(directory: &Directory, change: &PlanChange, now_ms: u64) -> 
             None => {}
         },
     }
+
     write_differences(&mut draft, &plans);
     if draft.is_empty() && on == stored.on {
         return Ok((outcome, None));
     }
+
     // Every change rewrites these rows, so that no concurrent change of plans or users can take effect too.
     draft.put(&RowKey::Access("approvals".into()), &on);
     draft.put(&RowKey::Access("settings".into()), &directory.policy().settings);
@@ -135,6 +138,7 @@ fn check_two_can_approve(directory: &Directory, now_ms: u64) -> Result<()> {
     if policy.settings.enforced != Some(true) {
         return Err(Error::invalid("approvals need callers with an identity: run `trivet auth enforce` first"));
     }
+
     let able = policy.users.iter().filter(|&(name, user)| {
         let credential = Credential::Certificate(name.clone());
         user.password_hash.is_some()
@@ -159,6 +163,7 @@ fn store(draft: &mut Draft<'_>, plans: &mut Vec<CurrentPlan<'_>>, id: &str, plan
     if draft.directory.approvals().plans.contains_key(id) {
         return Err(Error::new(Reason::Conflict, "another plan has the new id; try again"));
     }
+
     let bytes = encode_row(plan).len();
     if plan.steps.len() > PLAN_STEPS_MAX || bytes > PLAN_BYTES_MAX {
         return Err(Error::invalid(format!(
@@ -170,11 +175,13 @@ fn store(draft: &mut Draft<'_>, plans: &mut Vec<CurrentPlan<'_>>, id: &str, plan
     if own.len() >= OPEN_PLANS_MAX {
         return Err(full(plan.proposer.name()));
     }
+
     let mut total = bytes + plans.iter().map(|current| encode_row(current.plan).len()).sum::<usize>();
     while plans.len() >= PLANS_MAX || total > PLANS_BYTES_MAX {
         let ended = plans.iter().position(|current| !current.state().is_open()).ok_or_else(|| full("the cluster"))?;
         total -= encode_row(plans.remove(ended).plan).len();
     }
+
     draft.put(&key("plan", id), plan);
     Ok(id.to_owned())
 }
@@ -189,10 +196,12 @@ fn approve(current: &mut CurrentPlan<'_>, user: &str) -> Result<()> {
         let cause = staleness(current).unwrap_or_else(|| format!("plan {id} is used"));
         return Err(Error::new(Reason::PreconditionFailed, format!("{cause}: ask for a new proposal")));
     }
+
     current.progress.approvers.insert(user.to_owned());
     Ok(())
 }
 
+/// Starts the step in the first plan of this proposer that lets it run now.
 fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) -> Result<PlanOutcome> {
     let mut cause = "this change needs approval".to_owned();
     let mut refusal = None;
@@ -202,6 +211,8 @@ fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) ->
             cause = format!("plan {id} has already made this change, and a repeat needs approval");
             continue;
         };
+
+        // Steps that share an object run in the order of the plan, unless both only read it.
         let objects: BTreeSet<&String> = step.objects.iter().collect();
         let first = current.unused().find(|(_, other)| {
             other.all_objects().any(|object| objects.contains(object))
@@ -218,9 +229,11 @@ fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) ->
             return Ok(PlanOutcome::Started(id.to_owned(), at));
         }
     }
+
     refusal.map_or(Ok(PlanOutcome::Unplanned(cause)), |text| Err(Error::new(Reason::ApprovalRequired, text)))
 }
 
+/// Explains why a plan is stale. `None` if it is not.
 fn staleness(current: &CurrentPlan<'_>) -> Option<String> {
     let object =
         current.changed_object()?.trim_start_matches("access/").replace("table-id/", "table/").replacen('/', " ", 1);

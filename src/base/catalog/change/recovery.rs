@@ -27,6 +27,7 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
     }
     let row = before.map_or_else(|| recovery.clone(), |before| recovery.after(before));
     let mut draft = Draft::new(directory);
+
     let mut least = row.next_ids;
     // Plans of 0.3.0 took the reserved table id of carriers for an allocated one.
     if least.table > u64::from(TableId::RESERVED) {
@@ -39,6 +40,8 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
             draft.counters.insert(counter, least);
         }
     }
+
+    // A shard or carrier without a surviving replica cannot end its merge or exchange. Release its partners.
     let is_gone = |shard: &&Arc<ShardDescriptor>| row.gone.contains(&shard.id);
     for left in directory.shards().filter(is_gone) {
         let Some(intent) = left.merge else { continue };
@@ -60,6 +63,7 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
             draft.put(&RowKey::Shard(still.table, still.id), &still);
         }
     }
+
     draft.put(&RowKey::Recovery, &row);
     draft.finish().map(Some)
 }
@@ -70,6 +74,7 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
 pub fn adopt_survivor(directory: &Directory, shard: ShardId, epoch: Epoch) -> Result<Option<Write>> {
     let Some(row) = directory.recovery() else { return Ok(None) };
     let Some(recovered) = row.of(shard) else { return Ok(None) };
+
     let mut draft = Draft::new(directory);
     if let Some(known) = directory.shard(shard) {
         let is_split = known.split.is_some() && epoch > known.epoch;
@@ -78,6 +83,7 @@ pub fn adopt_survivor(directory: &Directory, shard: ShardId, epoch: Epoch) -> Re
         if known.merge.is_some() || known.merging_into.is_some() || is_split || changes_carrier {
             return Ok(None);
         }
+
         // If a merge has ended since `epoch` was reported, the row has a later epoch.
         let epoch = epoch.max(known.epoch);
         let mut wanted = ShardDescriptor { epoch, founded: true, split: None, ..ShardDescriptor::clone(known) };
@@ -91,6 +97,7 @@ pub fn adopt_survivor(directory: &Directory, shard: ShardId, epoch: Epoch) -> Re
         // The shard is the child of a split, and the split is not recorded yet.
         return Ok(None);
     }
+
     let rest = row.shards.iter().filter(|known| known.shard != shard).cloned().collect();
     draft.put(&RowKey::Recovery, &RecoveryRow { shards: rest, ..row.clone() });
     draft.finish().map(Some)
@@ -117,17 +124,20 @@ fn around_survivor(draft: &mut Draft<'_>, replicas: &mut Vec<ReplicaDescriptor>,
     let lost = |replica: &ReplicaDescriptor| {
         directory.recovery().is_some_and(|row| row.has_lost(replica.node, replica.incarnation))
     };
+
     // The row may list no replica on that node, because the surviving replica was being moved away. In that case the
     // surviving replica takes the place of a lost voter.
     let place = (replicas.iter().position(|replica| replica.node == survivor.node))
         .or_else(|| replicas.iter().position(|replica| lost(replica) && replica.role == ReplicaRole::Voter));
     let former = place.map(|at| replicas[at].role);
+
     for (at, replica) in replicas.iter_mut().enumerate() {
         if Some(at) != place {
             replica.id = ReplicaId(draft.take(Counter::Replica));
             replica.incarnation = directory.node(replica.node).map_or(replica.incarnation, |row| row.incarnation);
         }
     }
+
     let survivor = ReplicaDescriptor {
         id: survivor.id,
         node: survivor.node,
@@ -138,6 +148,7 @@ fn around_survivor(draft: &mut Draft<'_>, replicas: &mut Vec<ReplicaDescriptor>,
         Some(at) => replicas[at] = survivor,
         None => replicas.push(survivor),
     }
+
     // If the surviving replica was a learner, a voter becomes a learner instead, so that the numbers of voters and
     // learners stay the same.
     if former == Some(ReplicaRole::Learner)

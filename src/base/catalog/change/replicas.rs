@@ -71,6 +71,7 @@ pub fn move_replica(
         let why = format!("{shard} is being merged into {left} and moves with it; try again when the merge is done");
         return Err(Error::new(Reason::Conflict, why));
     }
+
     let mut wanted = ShardDescriptor::clone(known);
     wanted.founded = true;
     if let Some(there) = wanted.replica_on(to).filter(|there| there.id != replica) {
@@ -80,10 +81,12 @@ pub fn move_replica(
         return Err(Error::invalid(format!("{shard} has no replica {replica}")));
     };
     refuse_guest(known)?;
+
     let mut draft = Draft::new(directory);
     let id = ReplicaId(draft.take(Counter::Replica));
     let from = old.node;
     *old = ReplicaDescriptor { id, node: to, incarnation: node.incarnation, role: old.role };
+
     // The child of a split is created on the nodes of the parent's members, so the child's replica moves too.
     if let Some(child) =
         wanted.split.as_mut().and_then(|split| split.replicas.iter_mut().find(|child| child.node == from))
@@ -91,6 +94,7 @@ pub fn move_replica(
         let id = ReplicaId(draft.take(Counter::Replica));
         *child = ReplicaDescriptor { id, node: to, incarnation: node.incarnation, role: child.role };
     }
+
     // The replica of the merge's right shard on the same node moves too, because the moved replica will absorb it.
     if let Some(right) = wanted.merge.and_then(|intent| directory.shard(intent.right)) {
         let mut right = ShardDescriptor::clone(right);
@@ -100,6 +104,7 @@ pub fn move_replica(
         }
         draft.put(&RowKey::Shard(right.table, right.id), &right);
     }
+
     draft.rely_on(&RowKey::Node(to));
     draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     Ok((id, draft.finish()?))
@@ -113,6 +118,7 @@ pub(super) fn replace_stale_into(draft: &mut Draft<'_>, row: &NodeRow) {
     let going = |shard: &ShardDescriptor| {
         directory.descriptor(shard.table).is_some_and(|table| table.state == TableState::Dropping)
     };
+
     let torn = directory.groups().filter(|shard| shard.replicas.iter().any(is_stale) && !going(shard));
     for shard in torn.take(REPLACEMENTS_MAX) {
         let mut wanted = ShardDescriptor::clone(shard);
@@ -133,6 +139,7 @@ pub(super) fn system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Resul
     if system.replica_on(row.id).is_some() {
         return Ok(());
     }
+
     let role = role_of_newcomer(draft.directory, system, row);
     let id = ReplicaId(draft.take(Counter::Replica));
     let mut wanted = ShardDescriptor::clone(system);
@@ -150,6 +157,7 @@ pub(super) fn relieve_system_into(
     let Some(system) = draft.directory.shard(ShardId::SYSTEM) else {
         return Err(Error::new(Reason::NotReady, "the cluster is still being bootstrapped; try again in a moment"));
     };
+
     let mut wanted = ShardDescriptor::clone(system);
     wanted.founded = true;
     wanted.replicas.retain(|replica| replica.node != node);

@@ -40,6 +40,7 @@ pub fn set_rules(directory: &Directory, rules: &BTreeMap<String, Option<Rule>>) 
             }
         }
     }
+
     if number > RULES_MAX {
         return Err(Error::invalid(format!("there can be at most {RULES_MAX} rules: drop some first")));
     }
@@ -48,5 +49,6 @@ pub fn set_rules(directory: &Directory, rules: &BTreeMap<String, Option<Rule>>) 
     if bytes > RULES_BYTES_MAX {
         return Err(Error::invalid(format!("all rules together may have {RULES_BYTES_MAX} bytes: shorten the lists")));
     }
+
     if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
 }

@@ -23,6 +23,7 @@ pub fn set_settings(directory: &Directory, values: &BTreeMap<String, Option<Stri
     if draft.is_empty() {
         return Ok(None);
     }
+
     directory.level().level.require(Level::SETTINGS, "cluster settings")?;
     draft.finish().map(Some)
 }

@@ -37,11 +37,14 @@ pub fn begin_split(
         }
         return Err(Error::new(Reason::Conflict, format!("{shard} is being split already; try again when it is done")));
     }
+
+    // The child's replicas are created beside those of the parent, so no data moves.
     let mut draft = Draft::new(directory);
     let child = ShardId(draft.take(Counter::Shard));
     let beside = |replica: &ReplicaDescriptor, id: u64| ReplicaDescriptor { id: ReplicaId(id), ..*replica };
     let replicas = parent.replicas.iter().map(|replica| beside(replica, draft.take(Counter::Replica))).collect();
     let intent = SplitIntent { at: at.to_vec(), child, replicas, unasked: automatic };
+
     let wanted = ShardDescriptor { split: Some(intent.clone()), ..ShardDescriptor::clone(parent) };
     draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     Ok((intent, Some(draft.finish()?)))
@@ -54,6 +57,7 @@ pub fn finish_split(directory: &Directory, shard: ShardId, epoch: Epoch) -> Resu
         return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
     };
     let Some(intent) = parent.split.as_ref().filter(|_| parent.epoch == epoch) else { return Ok(None) };
+
     let next = Epoch(epoch.0 + 1);
     let range = (intent.at.clone(), parent.end.clone());
     let child = ShardDescriptor {
@@ -62,6 +66,7 @@ pub fn finish_split(directory: &Directory, shard: ShardId, epoch: Epoch) -> Resu
         ..ShardDescriptor::new(intent.child, parent.table, range, intent.replicas.clone())
     };
     let wanted = ShardDescriptor { end: intent.at.clone(), epoch: next, split: None, ..ShardDescriptor::clone(parent) };
+
     let mut draft = Draft::new(directory);
     draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
     draft.put(&RowKey::Shard(child.table, child.id), &child);
@@ -81,6 +86,7 @@ fn splittable<'a>(directory: &'a Directory, shard: ShardId, at: &Bytes) -> Resul
     let Some(table) = table else {
         return Err(Error::new(Reason::UnknownTable, format!("the table of {shard} is being dropped")));
     };
+
     Layout::of(table).check_cut(&parent.start, &parent.end, at)?;
     refuse_guest(parent)?;
     Ok(parent)

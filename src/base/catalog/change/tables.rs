@@ -35,7 +35,7 @@ const REPAIRED_TABLE_ID: u64 = 1 << 31;
 /// A request for a new table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewTable {
-    /// The table's name.
+    /// A name that no table has, unless `empties` is set.
     pub name: String,
     /// How the table's keys are partitioned.
     pub partitioning: Partitioning,
@@ -64,7 +64,7 @@ pub struct NewTable {
 /// A new table, as it will be once its write has taken effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Creation {
-    /// The table.
+    /// The table's catalog row, with its new id.
     pub table: TableDescriptor,
     /// The table's shards in key order.
     pub shards: Vec<ShardDescriptor>,
@@ -109,6 +109,7 @@ pub fn create_table(
         }
         return Err(Error::new(Reason::TableExists, format!("there is a table {} already", request.name)));
     }
+
     if request.replication == 0 || request.replication > REPLICATION_MAX {
         return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {}", request.replication)));
     }
@@ -121,10 +122,12 @@ pub fn create_table(
     if request.shards as usize > SHARDS_MAX || request.split_points.len() >= SHARDS_MAX {
         return Err(Error::invalid(format!("a table is created with at most {SHARDS_MAX} shards")));
     }
+
     let mut draft = Draft::new(directory);
     if let Some(view) = &request.view {
         rely_on_sources(&mut draft, view)?;
     }
+
     if directory.next_id(Counter::Table) > u64::from(TableId::RESERVED) {
         draft.counters.insert(Counter::Table, REPAIRED_TABLE_ID);
     }
@@ -142,17 +145,20 @@ pub fn create_table(
         state: TableState::Ready,
         view: request.view.clone(),
     };
+
     let ranges = Layout::of(&table).initial_ranges(request.shards, &request.split_points)?;
     let ids: Vec<ShardId> = ranges.iter().map(|_| ShardId(draft.take(Counter::Shard))).collect();
     let placed = place(&ids)?;
     if placed.len() != ids.len() {
         return Err(Error::internal("placement did not choose nodes for every shard"));
     }
+
     if let Some(former) = former {
         draft.put(&RowKey::Table(former.id), &TableDescriptor { state: TableState::Dropping, ..former.clone() });
     }
     draft.put(&RowKey::Table(table.id), &table);
     draft.put(&RowKey::TableName(table.name.clone()), &table.id);
+
     let mut shards = Vec::with_capacity(ids.len());
     for ((id, (start, end)), nodes) in ids.into_iter().zip(ranges).zip(placed) {
         let replicas = found_replicas(&mut draft, &nodes, request)?;
@@ -163,6 +169,7 @@ pub fn create_table(
         draft.put_fresh(&RowKey::Shard(table.id, id), &shard);
         shards.push(shard);
     }
+
     Ok(Creation { table, shards, write: draft.finish()? })
 }
 
@@ -189,6 +196,7 @@ fn rely_on_sources(draft: &mut Draft<'_>, view: &ViewDescriptor) -> Result<()> {
         let Some(row) = serving else {
             return Err(Error::new(Reason::UnknownTable, format!("a source of the view, {source}, was dropped")));
         };
+
         if row.view.is_some() {
             let text = format!("{} is a view and cannot be a source: use the tables that it is derived from", row.name);
             return Err(Error::invalid(text));
@@ -236,9 +244,12 @@ pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(Stri
     let Some(view) = &mut descriptor.view else {
         return Err(Error::invalid(format!("{} is a table, not a view", descriptor.name)));
     };
+
     view.ready = true;
     view.rebuilding = false;
     let former = view.replaces.take();
+
+    // The view takes the name only from the view that it replaces, or if the name is free.
     let mut draft = Draft::new(directory);
     let wanted = descriptor.name.strip_suffix(NEXT).unwrap_or(&descriptor.name).to_owned();
     let holder = directory.named(&wanted);
@@ -252,6 +263,7 @@ pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(Stri
         restart_history(&mut draft, next);
         descriptor.name = wanted;
     }
+
     draft.put(&RowKey::Table(next), &descriptor);
     Ok((descriptor.name, draft.finish()?))
 }
@@ -264,6 +276,7 @@ pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(Stri
 pub fn mark_ready(directory: &Directory, seen: &TableDescriptor) -> Result<Option<(String, Write)>> {
     let now = directory.descriptor(seen.id).filter(|now| now.state == TableState::Ready && now.view == seen.view);
     let Some(now) = now else { return Ok(None) };
+
     if now.view.as_ref().is_some_and(|view| view.replaces.is_some()) {
         return replace_former_view(directory, now.id).map(Some);
     }
@@ -286,6 +299,7 @@ pub fn change_view(
     if descriptor == entry.descriptor {
         return Ok((descriptor, None));
     }
+
     let mut draft = Draft::new(directory);
     draft.put(&RowKey::Table(descriptor.id), &descriptor);
     Ok((descriptor, Some(draft.finish()?)))
@@ -300,6 +314,7 @@ fn found_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], request: &NewTable) -
         let text = format!("placement chose {} nodes for {voters} voters and {learners} learners", nodes.len());
         return Err(Error::internal(text));
     }
+
     let mut replicas: Vec<ReplicaDescriptor> = Vec::with_capacity(nodes.len());
     for &node in nodes {
         let Some(row) = draft.directory.node(node) else {
@@ -308,6 +323,7 @@ fn found_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], request: &NewTable) -
         if replicas.iter().any(|replica| replica.node == node) {
             return Err(Error::internal(format!("placement chose {node} twice for one shard")));
         }
+
         let incarnation = row.incarnation;
         draft.rely_on(&RowKey::Node(node));
         let id = ReplicaId(draft.take(Counter::Replica));
@@ -332,6 +348,7 @@ fn droppable<'a>(directory: &'a Directory, name: &str) -> Result<&'a TableDescri
             "the system table holds the state of the cluster and cannot be dropped",
         ));
     }
+
     refuse_linked(directory, descriptor)?;
     let derived: Vec<&str> = (directory.tables())
         .filter(|entry| entry.descriptor.view.as_ref().is_some_and(|view| view.sources.contains(&descriptor.id)))
@@ -365,11 +382,14 @@ pub fn finish_drop(directory: &Directory, table: TableId) -> Result<Write> {
         }
         Some(_) => {}
     }
+
     let mut draft = Draft::new(directory);
     let mut shards = directory.shards_of(table);
     for shard in shards.by_ref().take(REMOVALS_MAX) {
         draft.delete(&RowKey::Shard(table, shard.id));
     }
+
+    // The table's row goes last, because it marks the drop as unfinished.
     if shards.next().is_some() {
         draft.rely_on(&RowKey::Table(table));
     } else {

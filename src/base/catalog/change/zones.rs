@@ -59,6 +59,7 @@ pub fn set_zones(directory: &Directory, row: &ZonesRow) -> Result<Option<Write>>
     if directory.zones() == row {
         return Ok(None);
     }
+
     let mut draft = Draft::new(directory);
     if row.is_empty() {
         draft.delete(&RowKey::Zones);
@@ -95,6 +96,7 @@ fn end_of(for_ms: Option<u64>, drill: Option<u64>, now_ms: u64) -> Result<Option
 fn evacuate(directory: &Directory, row: &mut ZonesRow, new: Evacuation, alive: &BTreeSet<NodeId>) -> Result<()> {
     let former = row.evacuations.iter().position(|other| other.site == new.site);
     let is_renewal = former.is_some_and(|at| row.evacuations[at].drill == new.drill);
+    // A drill must not replace another evacuation, which would then end with the drill.
     if new.drill.is_some()
         && !is_renewal
         && let Some(Evacuation { site, .. }) =
@@ -102,16 +104,19 @@ fn evacuate(directory: &Directory, row: &mut ZonesRow, new: Evacuation, alive: &
     {
         return Err(Error::invalid(format!("{site} is evacuated already: wait, or run `{}`", site.serve_command())));
     }
+
     if let Some(at) = former {
         row.evacuations[at] = Evacuation { since_ms: row.evacuations[at].since_ms, ..new };
         return Ok(());
     }
+
     if row.evacuations.len() >= EVACUATIONS_MAX {
         return Err(Error::invalid(format!(
             "{EVACUATIONS_MAX} evacuations are active: end one with `trivet zone serve`"
         )));
     }
     check_voters(directory, &new.site, new.since_ms, alive)?;
+
     row.evacuations.push(new);
     row.evacuations.sort_by(|one, two| one.site.cmp(&two.site));
     Ok(())
@@ -122,6 +127,7 @@ fn serve(directory: &Directory, row: &mut ZonesRow, site: &Site) -> Result<()> {
     if row.evacuations.iter().all(|other| other.site != *site) {
         check_exists(directory, site)?;
     }
+
     row.evacuations.retain(|other| !covers(directory, site, &other.site));
     match row.evacuations.iter().find(|other| covers(directory, &other.site, site)) {
         Some(Evacuation { site: zone, .. }) => {
@@ -175,11 +181,13 @@ fn check_voters(directory: &Directory, site: &Site, now_ms: u64, alive: &BTreeSe
     };
     let mut stranded = directory.shards().filter(|shard| !directory.is_dropped(shard.table) && is_stranded(shard));
     let Some(first) = stranded.next() else { return Ok(()) };
+
     let table = directory.descriptor(first.table).map_or("a table", |table| &table.name);
     let shards = match stranded.count() {
         0 => format!("shard {} of {table}", first.id.0),
         more => format!("shard {} of {table} and {more} more", first.id.0),
     };
+
     let state = |node: NodeId| match directory.evacuation_of(node, now_ms) {
         _ if !alive.contains(&node) => format!("node {} is down", node.0),
         Some(_) => format!("node {} is evacuated", node.0),

@@ -26,7 +26,7 @@ const SWEEP_EVERY_MS: RangeInclusive<u64> = 1_000..=30 * 86_400_000;
 /// The fields of one sort of link, besides `from.table` or `from.connections`.
 struct Form {
     name: &'static str,
-    /// Each with an example.
+    /// The fields that must be set, each with an example for the error message.
     required: &'static [(&'static str, &'static str)],
     optional: &'static [&'static str],
 }
@@ -75,6 +75,7 @@ impl Link {
         self.check_connections()?;
         self.check_other_end()?;
         self.to.key.iter().try_for_each(|key| self.check_key(key)).map_err(|why| about("to.key", &why))?;
+
         check_duration("from.sweep_every", self.from.sweep_every.as_deref(), SWEEP_EVERY_MS)?;
         check_duration("to.interval", self.to.interval.as_deref(), INTERVAL_MS)?;
         check_duration("max_lag", self.max_lag.as_deref(), LAG_MS)?;
@@ -82,6 +83,7 @@ impl Link {
             let text = format!("`to.batch_rows` must lie between {} and {}", BATCH_ROWS.start(), BATCH_ROWS.end());
             return Err(Error::invalid(text));
         }
+
         if name.starts_with(['.', '-']) {
             return Err(Error::invalid("begin its name with a letter or a digit"));
         }
@@ -147,6 +149,7 @@ impl Link {
     fn check_form(&self) -> Result<()> {
         let Form { name, required, optional } = self.form()?;
         let Link { from, to, .. } = self;
+
         for (field, is_set) in [
             ("from.tables", from.tables.is_some()),
             ("from.topic", from.topic.is_some()),
@@ -180,6 +183,7 @@ impl Link {
         if self.connections().len() > CONNECTIONS_MAX {
             return Err(Error::invalid(format!("`from.connections` can have at most {CONNECTIONS_MAX} names")));
         }
+
         let mut seen = BTreeSet::new();
         for name in self.connections() {
             Link::check_connection_name(name)?;
@@ -240,6 +244,7 @@ fn check_duration(field: &str, text: Option<&str>, allowed_ms: RangeInclusive<u6
     if u64::try_from(duration.as_millis()).is_ok_and(|ms| allowed_ms.contains(&ms)) {
         return Ok(());
     }
+
     let least = show_duration_ms(*allowed_ms.start());
     let most = show_duration_ms(*allowed_ms.end());
     Err(Error::invalid(format!("`{field}` must lie between {least} and {most}")))

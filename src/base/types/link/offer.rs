@@ -11,11 +11,11 @@ use crate::types::{ClusterId, Error, Level, Result};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum ConnectionKind {
-    /// An HTTP server.
+    /// An HTTP server that receives the changes.
     Webhook,
-    /// A directory.
+    /// A directory on the runner's machine.
     Files,
-    /// A bucket.
+    /// A bucket of an object store with the S3 API.
     S3,
     /// A MySQL or MariaDB server.
     Mysql,
@@ -140,6 +140,7 @@ impl RunnerOffer {
             let text = format!("the connection '{name}' is a Trivet cluster: use it with `trivet mirror create`");
             return Err(Error::invalid(text));
         }
+
         let Some(connection) = self.connections.get(name) else {
             return Err(Error::invalid(format!("there is no connection '{name}': add it to the connections file")));
         };

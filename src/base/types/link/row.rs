@@ -72,7 +72,7 @@ pub enum LinkAction {
 pub struct LinkRow {
     /// The id of the link.
     pub id: LinkId,
-    /// Its definition.
+    /// The definition as the operator last wrote it.
     pub link: Link,
     /// The kind that its connections had when it was created, if known.
     #[serde(default)]

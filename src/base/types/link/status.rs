@@ -110,7 +110,7 @@ impl LinkStatus {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RetainedLog {
-    /// Its size.
+    /// The size of the log that the database cannot discard yet.
     pub bytes: u64,
     /// The size at which the database discards it. Zero if there is no limit.
     pub bytes_max: u64,

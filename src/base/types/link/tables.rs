@@ -69,6 +69,8 @@ impl SourceTable {
         if pattern.len() > PATTERN_BYTES_MAX {
             return Err(Error::invalid(format!("use at most {PATTERN_BYTES_MAX} bytes")));
         }
+
+        // Each group multiplies the names, so the limit for the next group shrinks.
         let mut names = vec![String::new()];
         let mut rest = pattern;
         while let Some((before, after)) = rest.split_once('{') {
@@ -99,6 +101,7 @@ fn choices(group: &str, count_max: usize) -> Result<Vec<String>> {
         None if group.contains(',') && !group.contains('{') => group.split(',').map(|it| it.trim().into()).collect(),
         None => return Err(wrong_group()),
     };
+
     if texts.len() > count_max {
         return Err(Error::invalid(format!(
             "the number of names times the number of connections exceeds {TABLES_MAX}: name fewer tables"

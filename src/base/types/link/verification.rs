@@ -46,6 +46,7 @@ impl Verification {
             Difference::Different => (&mut self.different, "different"),
         };
         *count = count.saturating_add(1);
+
         if self.examples.len() < Verification::EXAMPLES_MAX {
             let (start, rest) = key.split_at(key.len().min(KEY_BYTES_MAX));
             let parts = start.utf8_chunks().map(|part| format!("{}{}", part.valid(), part.invalid().escape_ascii()));

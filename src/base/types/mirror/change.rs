@@ -62,7 +62,7 @@ pub enum MirrorChange {
     EndSwitch {
         /// The number of the switch.
         number: u64,
-        /// The cause.
+        /// Why the switch did not happen. It becomes [`MirrorRow::switch_error`].
         error: String,
     },
     /// Stops the primary's writes for the switch that this row of the mirror requests, unless it was cancelled.

@@ -67,6 +67,7 @@ impl MirrorCut {
         let schema = CutSchema { names: names.collect(), ..self.schema.clone() };
         let fed_until_ms = self.fed_until_ms.keys().filter_map(|id| Some((*self.tables.get(id)?, None))).collect();
         let requests = self.requests.clone();
+
         MirrorCut {
             source: self.local,
             local: self.source,

@@ -71,7 +71,7 @@ pub struct MirrorStatus {
     pub sweeps: u64,
     /// The result of the last comparison.
     pub verification: Option<MirrorVerification>,
-    /// What a switch would meet. `None` from a runner or node of version 0.4.0.
+    /// The obstacles and consequences of a switch. `None` from a runner or node of version 0.4.0.
     pub review: Option<SwitchReview>,
 }
 
@@ -82,12 +82,12 @@ impl MirrorStatus {
     }
 }
 
-/// The result of the runner's last look at both clusters.
+/// The result of the runner's last check whether the clusters can switch their roles.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 #[non_exhaustive]
 pub struct SwitchReview {
-    /// When the look began, in milliseconds since 1970 by the mirror's clock. Zero before the first one.
+    /// When the check began, in milliseconds since 1970 by the mirror's clock. Zero before the first one.
     pub began_ms: u64,
     /// Why the runner would refuse a switch, with the next step.
     pub obstacle: Option<String>,
@@ -132,7 +132,7 @@ pub struct MirrorReport {
     pub cluster: ClusterId,
     /// Its time, in milliseconds since 1970.
     pub now_ms: u64,
-    /// Its row.
+    /// The role and the term of the reporting cluster.
     pub row: MirrorRow,
     /// The cut at which the cluster answers reads, if its role has one.
     pub cut: Option<MirrorCut>,
@@ -175,7 +175,7 @@ impl MirrorReport {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MirrorSchema {
-    /// The cluster.
+    /// The cluster that this answer describes.
     pub cluster: ClusterId,
     /// Its time, in milliseconds since 1970.
     pub now_ms: u64,

@@ -88,7 +88,7 @@ pub struct MirrorRow {
     pub connection: Option<String>,
     /// The number of the primary, from 1. Each switch and promotion adds one.
     pub term: u64,
-    /// The role.
+    /// Decides whether the cluster accepts writes, and at which version it answers reads.
     pub role: MirrorRole,
     /// When the role began, in milliseconds since 1970.
     pub since_ms: u64,

@@ -18,7 +18,7 @@ const CUT_TABLES_MAX: usize = 16_384;
 /// What a change needs to know beside the row.
 #[derive(Clone, Copy, Debug)]
 pub struct MirrorFacts {
-    /// This cluster.
+    /// The cluster whose row changes.
     pub cluster: ClusterId,
     /// Its time, in milliseconds since 1970.
     pub now_ms: u64,
@@ -42,6 +42,7 @@ impl MirrorChange {
     pub fn apply(&self, row: Option<&MirrorRow>, seen: LinkId, facts: MirrorFacts) -> Result<Option<MirrorRow>> {
         self.check()?;
         let Some(row) = row else { return self.first_row(facts) };
+
         match self {
             _ if self.is_repeated(row, seen) => Ok(Some(row.clone())),
             MirrorChange::Accept { mirror, .. } if *mirror == facts.cluster => Err(own_cluster()),
@@ -53,6 +54,7 @@ impl MirrorChange {
             MirrorChange::Drop { force } => check_drop(row, *force).map(|()| None),
             _ => {
                 let mut next = self.next_row(row, facts)?;
+                // A new role gets a new id, so that late changes and feeds for the former role are refused.
                 if next.role != row.role {
                     next.link = LinkId(facts.random);
                     next.previous_link = Some(row.link);
@@ -77,6 +79,7 @@ impl MirrorChange {
         let link = LinkId(facts.random);
         let keep_from = MirrorRow::with_margin(Timestamp::from_millis(facts.now_ms));
         let new = MirrorRow { term: 1, since_ms: facts.now_ms, link, keep_from, ..MirrorRow::default() };
+
         match *self {
             MirrorChange::Create { ref connection, hold_ms } => {
                 Ok(Some(MirrorRow { pair: facts.random, connection: Some(connection.clone()), hold_ms, ..new }))
@@ -94,6 +97,7 @@ impl MirrorChange {
     fn is_repeated(&self, row: &MirrorRow, seen: LinkId) -> bool {
         let follows = row.previous_link == Some(seen);
         let is_near = follows || row.link == seen;
+
         match self {
             Self::Create { connection, hold_ms } => {
                 row.role == MirrorRole::Mirror && row.connection.as_ref() == Some(connection) && row.hold_ms == *hold_ms
@@ -119,6 +123,7 @@ impl MirrorChange {
             let is_peer = row.peer.is_some() && peer.pair == row.pair && peer.peer == Some(facts.cluster);
             require(is_peer, "the other cluster is not the peer of this one: check the connection")?;
         }
+
         let mut next = row.clone();
         match (self, row.role) {
             _ if row.discarding => return Err(wrong_role(row)),
@@ -129,12 +134,16 @@ impl MirrorChange {
             }
             // Until the mirror knows its peer, the connection decides which cluster that is.
             (Self::Connect(connection), _) if row.peer.is_some() => next.connection = Some(connection.clone()),
+
+            // Requests of operators to the runner.
             (Self::Resume { number, drops }, Mirror) => {
                 next.resumes += u64::from(*number > row.resumes);
                 next.drops.extend(drops);
             }
             (Self::Verify(number), Mirror) => next.verifies += u64::from(*number > row.verifies),
             (Self::Sweep(number), Mirror) => next.sweeps += u64::from(*number > row.sweeps),
+
+            // A switch.
             (Self::RequestSwitch(number), Mirror) => {
                 if *number > row.switches && row.switch_requested_ms.is_none() {
                     next.switches += 1;
@@ -166,6 +175,8 @@ impl MirrorChange {
                 require(has_yielded && peer.cut.is_some(), "the primary has not handed over: request a switch")?;
                 next = begin(row, Primary, peer.term, peer.cut.as_ref().map(|cut| cut.reversed(facts.now_ms)))?;
             }
+
+            // A promotion, and the return of the old primary.
             (Self::Promote, Mirror) => {
                 let text = "the mirror has no cut yet, so its tables are incomplete: wait with `trivet mirror wait`, \
                             or delete the copy with `trivet mirror drop --discard`";
@@ -191,6 +202,7 @@ impl MirrorChange {
             }
             (Self::BeginRejoin, Fenced) if row.superseded => next.rejoining = true,
             (Self::FinishRejoin(cut), Fenced) if row.rejoining => next = begin(row, Mirror, row.term, cut.clone())?,
+
             (Self::Discard, _) if !leads_term(row) => (next.role, next.discarding) = (Fenced, true),
             _ => return Err(wrong_role(row)),
         }
@@ -208,6 +220,7 @@ fn begin(row: &MirrorRow, role: MirrorRole, term: u64, cut: Option<MirrorCut>) -
     if cut.as_ref().is_some_and(|cut| cut.tables.len() > CUT_TABLES_MAX) {
         return Err(Error::invalid(format!("a cut has at most {CUT_TABLES_MAX} tables: drop some first")));
     }
+
     let MirrorRow { pair, peer, connection, since_ms, link, previous_link, keep_from, hold_ms, .. } = row.clone();
     let new = MirrorRow { role, term, cut, ..MirrorRow::default() };
     Ok(MirrorRow { pair, peer, connection, since_ms, link, previous_link, keep_from, hold_ms, ..new })

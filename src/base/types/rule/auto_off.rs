@@ -53,6 +53,7 @@ impl Rule {
             let has_state = self.tripped.is_some() || self.overruled;
             return if has_state { Err("`tripped` and `overruled` need `auto_off`".to_owned()) } else { Ok(()) };
         };
+
         let why = if self.has_effect() {
             "it is only for switches: remove the effect on calls"
         } else if check_table_name(&auto.table).is_err() {

@@ -15,9 +15,9 @@ pub const QUOTAS_TABLE: &str = "trivet.quotas";
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct RateLimit {
-    /// Number of calls.
+    /// The calls that one period allows; at least one.
     pub calls: u32,
-    /// The period.
+    /// The time over which calls are counted.
     pub period: Period,
     /// Which calls share the limit.
     pub per: Sharing,
@@ -26,11 +26,11 @@ pub struct RateLimit {
 /// The period of a limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Period {
-    /// A second.
+    /// A sliding second, written `s`.
     Second,
-    /// A minute.
+    /// A sliding minute, written `min`.
     Minute,
-    /// An hour.
+    /// A sliding hour, written `h`.
     Hour,
     /// A calendar day in UTC.
     Day,
@@ -74,6 +74,7 @@ impl FromStr for RateLimit {
                 "'{text}' is not a limit: write for example 20/s per user, 600/min per key, or 1000/day"
             ))
         };
+
         let (rate, per) = text.split_once(" per ").unwrap_or((text, "all"));
         let (calls, unit) = rate.split_once('/').ok_or_else(invalid)?;
         let calls = calls.trim().parse().ok().filter(|calls| *calls > 0).ok_or_else(invalid)?;

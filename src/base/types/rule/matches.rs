@@ -55,6 +55,7 @@ impl From<Stored> for Matches {
         if verb.is_empty() && !action.is_empty() {
             verb.push(Verb::Check);
         }
+
         let mut address = Vec::new();
         let mut network = Vec::<IpNet>::new();
         for source in sources {
@@ -63,6 +64,8 @@ impl From<Stored> for Matches {
                 Source::Range(range) => network.push(range),
             }
         }
+
+        // `covers_address` uses a binary search, so the ranges must be sorted, and none may contain another.
         network.sort_unstable_by_key(|range| (range.network(), range.prefix_len()));
         network.dedup_by(|inner, outer| outer.contains(&*inner));
         Matches { table, verb, user, class, address, network, action }
@@ -94,6 +97,7 @@ impl FromStr for Source {
         if let Ok(single) = text.parse() {
             return Ok(Source::Single(single));
         }
+
         match text.parse::<IpNet>() {
             // The addresses of callers are compared in their IPv4 form.
             Ok(range) if range.addr().to_canonical() != range.addr() => {
@@ -162,7 +166,7 @@ pub struct Facts<'a> {
 pub enum Verb {
     /// Reads of single keys.
     Read,
-    /// Writes.
+    /// Batches, transactions with operations, and the claims and feeds of links.
     Write,
     /// Scans and counts.
     Scan,
@@ -207,6 +211,7 @@ impl Matches {
         fn has<T: Borrow<U>, U: Ord + ?Sized>(list: &[T], value: Option<&U>) -> bool {
             list.is_empty() || value.is_some_and(|value| list.binary_search_by(|one| one.borrow().cmp(value)).is_ok())
         }
+
         !self.is_empty()
             && self.covers_table(call.table)
             && has(&self.verb, Some(&call.verb))

@@ -51,10 +51,10 @@ pub struct Rule {
     /// The rule applies to this many of every 1,000 users.
     #[serde(default = "all_users", skip_serializing_if = "is_all_users")]
     pub share_per_mille: u16,
-    /// Refuses the calls.
+    /// Refuses each call with `REFUSED_BY_RULE`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refuse: bool,
-    /// Limits the calls.
+    /// Refuses the calls beyond this rate with `RATE_LIMITED`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<RateLimit>,
     /// Refuses writes while the rows of the tables in `matches` take more bytes than this.
@@ -84,7 +84,7 @@ pub struct Rule {
     /// Lets a switch return to this state at `until_ms`, instead of ending.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub afterwards: Option<Afterwards>,
-    /// Makes the rule a plan, which turns other rules while it is on.
+    /// Makes the rule a plan, which turns other rules on or off while it is on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub plan: Option<Plan>,
     /// The plans that decide `on` at present.
@@ -245,6 +245,7 @@ impl Rule {
         if let Some(plan) = self.planned.as_ref().and_then(|planned| planned.plans.last()) {
             return Some(format!("the plan {plan} has turned it {}", if self.on { "on" } else { "off" }));
         }
+
         let AutoOff { table, pause_ms, .. } = self.auto_off.as_ref()?;
         let healthy = |pause_ms: u64| format!("when {table} has been healthy for {}", show_duration_ms(pause_ms));
         match &self.tripped {
@@ -286,6 +287,8 @@ impl Rule {
             }
             return self;
         }
+
+        // A definition that brings its own state, as one from a backup does, keeps that state.
         if self.planned.is_some() || self.tripped.is_some() {
             return self;
         }
@@ -304,6 +307,7 @@ impl Rule {
     /// Errors: `INVALID_REQUEST` with the reason.
     pub fn check(&self, name: &str) -> Result<()> {
         check_name(name, "a rule")?;
+
         let invalid = |why: String| Err(Error::invalid(format!("rule {name}: {why}")));
         if !(1..=1_000).contains(&self.share_per_mille) {
             return invalid("a share lies between 0.1% and 100%".to_owned());
@@ -314,6 +318,7 @@ impl Rule {
         if self.fallback && self.names_addresses() {
             return invalid("`fallback` cannot depend on addresses, because clients apply it".to_owned());
         }
+
         if self.wait_ms > 0 && self.limit.is_none() {
             return invalid("`wait` needs a `limit`".to_owned());
         }
@@ -326,6 +331,7 @@ impl Rule {
         if self.wait_ms > 0 && self.has_daily_limit() {
             return invalid("`wait` cannot spread a limit per day: add a rule with a limit per second".to_owned());
         }
+
         if self
             .afterwards
             .as_ref()
@@ -333,6 +339,7 @@ impl Rule {
         {
             return invalid("the cluster writes `afterwards`: remove it, and use `trivet rule on --for`".to_owned());
         }
+
         self.check_quota().or_else(invalid)?;
         self.check_actions().and_then(|()| self.check_plan()).and_then(|()| self.check_auto_off()).or_else(invalid)
     }
@@ -346,6 +353,7 @@ impl Rule {
             let advice = "name the actions instead of the verb `check`: match = { action = \"login\" }";
             return if matches.verb.contains(&Verb::Check) { Err(advice.to_owned()) } else { Ok(()) };
         }
+
         matches.action.iter().try_for_each(|action| check_name(action, "an action")).map_err(|error| error.message)?;
         if matches.verb != [Verb::Check]
             || !(matches.table.is_empty() && except.table.is_empty() && except.verb.is_empty())

@@ -1,4 +1,4 @@
-//! Plans: several rules that are turned together.
+//! Rule plans: several rules that are turned on or off together.
 //!
 //! A plan writes `on` into the rows of its rules, in the same change as its own row. So clients need not know plans.
 //! Each of these rules remembers its own state, and gets it back when its last plan ends.
@@ -49,7 +49,8 @@ pub struct Planned {
 }
 
 impl Planned {
-    /// The own state of a rule that no plan has turned. `auto_off` judges anew after a plan.
+    /// The state of a rule before any plan changes it. A tripped switch counts as on, because `auto_off` decides again
+    /// after the plan.
     pub(super) fn of(rule: &Rule) -> Planned {
         Planned { plans: Vec::new(), was_on: rule.on || rule.tripped.is_some(), was_off_until_ms: rule.off_until_ms }
     }
@@ -67,6 +68,7 @@ impl Rule {
         if self.share_per_mille != all_users() {
             return Err("a plan is for all users: give its rules a share instead".to_owned());
         }
+
         let bare = Rule { on: self.on, until_ms: self.until_ms, plan: self.plan.clone(), ..Rule::default() };
         if *self != bare {
             return Err("a plan only turns other rules: move its other fields into a rule that it names".to_owned());
@@ -101,6 +103,7 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
             plan.since_ms = None;
         }
     }
+
     for (name, rule) in rules.iter_mut().filter(|(_, rule)| rule.plan.is_none()) {
         let was_planned = rule.planned.is_some();
         let mut planned = rule.planned.take().unwrap_or_else(|| Planned::of(rule));
@@ -112,6 +115,8 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
                 planned.plans.push(plan.clone());
             }
         }
+
+        // The plan that began last decides. Without a plan, the rule gets its own state back.
         if let Some((last, _)) = planned.plans.last().and_then(|last| in_force.get(last)) {
             rule.on = last.on.contains(name);
             rule.off_until_ms = None;
@@ -133,6 +138,7 @@ pub fn check_plan_members(name: &str, rules: &BTreeMap<String, Rule>) -> Result<
     if rule.off_until_ms.is_some() {
         return invalid("a plan does not begin by itself: turn it off without a duration".to_owned());
     }
+
     for member in plan.members() {
         match rules.get(member) {
             None => {

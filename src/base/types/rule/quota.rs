@@ -18,7 +18,7 @@ impl Rule {
         self.quota_bytes.is_some() && self.matches.covers_table(table) && !is_excepted && !is_own
     }
 
-    /// Whether the tables of its quota took more than that when they were last measured.
+    /// Whether the tables exceeded the quota when they were last measured.
     pub fn exceeds_quota(&self) -> bool {
         self.quota_bytes.is_some() && self.used_bytes > self.quota_bytes
     }
@@ -96,6 +96,7 @@ fn adds_bytes<'a>(
     if is_queue && conditions.any(|condition| matches!(condition.test, Test::Version(_))) {
         return false;
     }
+
     operations.any(|operation| match &operation.action {
         Action::Delete | Action::Expire { .. } => false,
         Action::Patch { changes } => changes.iter().any(|change| change.edit != FieldEdit::Remove),

@@ -55,10 +55,12 @@ fn rule(value: Value, is_json: bool, until: &dyn Fn(&str) -> Result<u64, String>
     let Value::Object(mut fields) = value else {
         return Err("write a table for each rule, such as [crawlers]".to_owned());
     };
+
     convert(&mut fields, "share", "share_per_mille", per_mille)?;
     convert(&mut fields, "quota", "quota_bytes", parse_size)?;
     convert(&mut fields, "wait", "wait_ms", millis)?;
     convert(&mut fields, "until", "until_ms", until)?;
+
     check_names(fields.keys().filter(|field| !(is_json && STATE_FIELDS.contains(&field.as_str()))), &FIELDS)?;
     read_plan(&mut fields, is_json).map_err(|error| format!("plan: {error}"))?;
     read_auto_off(&mut fields).map_err(|error| format!("auto_off: {error}"))?;
@@ -69,11 +71,13 @@ fn rule(value: Value, is_json: bool, until: &dyn Fn(&str) -> Result<u64, String>
                 .map_err(|error| format!("{list}: {error}"))?;
         }
     }
+
     // The stored form cannot distinguish an empty list, which describes no call, from a missing one.
     if let Some(list) = empty_list(&fields, "match") {
         return Err(format!("match: the list `{list}` is empty, so no call matches: drop the rule, or add a value"));
     }
     let excepts_nothing = empty_list(&fields, "except").is_some();
+
     let rule: Rule = serde_json::from_value(Value::Object(fields)).map_err(|error| error.to_string())?;
     Ok(if excepts_nothing { Rule { except: Matches::default(), ..rule } } else { rule })
 }
@@ -87,6 +91,7 @@ fn read_plan(fields: &mut Map<String, Value>, is_json: bool) -> Result<(), Strin
     if is_on {
         return Ok(());
     }
+
     let turns = fields.insert("on".to_owned(), false.into()).is_some_and(|on| on != false || !is_json);
     if turns || fields.contains_key("until_ms") {
         return Err("remove `on` and `until` beside it: `trivet rule on` and `trivet rule off` turn a plan".to_owned());
