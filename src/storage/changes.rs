@@ -65,7 +65,7 @@ pub struct PageLimits {
 /// A page of the changes in an interval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Page {
-    /// The changes.
+    /// The changes by descending key. Those of one key are oldest first.
     pub changes: Vec<ChangedVersion>,
     /// Exclusive end of the range for the next page. It can lie between two versions of a key. `None` if the interval
     /// has no more changes.
@@ -91,12 +91,14 @@ pub fn page(
     // The last key of which a version was skipped, and the number of its skipped versions.
     let mut skipping = Vec::new();
     let mut skipped = 0;
+
     cursor.seek_last();
     while let Some((data_key, stored)) = cursor.entry() {
         let (encoded, timestamp) =
             version::split(data_key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))?;
         steps += 1;
         visited_bytes += stored.len();
+
         let is_outside = timestamp <= interval.after || timestamp > interval.upto;
         if is_outside && skipping != encoded {
             encoded.clone_into(&mut skipping);
@@ -131,12 +133,14 @@ pub fn page(
             let change = ChangedVersion { key, version, replaced };
             bytes += change.bytes();
             page.changes.push(change);
+
             if page.changes.len() >= limits.changes_max || bytes >= limits.bytes_max {
                 page.next = Some(Bytes::copy_from_slice(data_key));
                 break;
             }
             cursor.previous();
         }
+
         if (steps >= SCAN_STEPS_MAX || visited_bytes >= VISITED_BYTES_MAX)
             && let Some((data_key, _)) = cursor.entry()
         {
@@ -148,6 +152,7 @@ pub fn page(
             break;
         }
     }
+
     cursor.status()?;
     let count = page.changes.len();
     let changes_max = limits.changes_max.max(1);

@@ -60,7 +60,7 @@ impl Mutation {
 /// Changes that are applied atomically, in their order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Batch {
-    /// The changes.
+    /// If two changes concern the same key, the later one wins.
     pub changes: Vec<Mutation>,
 }
 

@@ -74,6 +74,7 @@ impl Trimmer {
             let horizon = self.trimmable.horizon(anchor)?;
             return Some(request.issued_ms < horizon.outcomes_before_ms);
         }
+
         let (encoded, timestamp) = version::split(key)?;
         let horizon = self.trimmable.horizon(encoded)?;
         if timestamp > horizon.history {
@@ -82,6 +83,8 @@ impl Trimmer {
         if self.any_settled && self.settled == encoded {
             return Some(true);
         }
+
+        // This is the key's newest version at or below the horizon.
         self.any_settled = true;
         self.settled.clear();
         self.settled.extend_from_slice(encoded);

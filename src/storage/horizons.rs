@@ -62,6 +62,7 @@ impl Spans {
         {
             return Some(span);
         }
+
         let at = self.0.partition_point(|span| span.end <= encoded);
         *hint = at;
         self.0.get(at).filter(|span| holds(span))
@@ -158,6 +159,7 @@ impl Horizons {
         if start >= end {
             return;
         }
+
         let mut latest = self.latest.lock();
         if let Some((old_end, old)) = latest.ranges.get(start)
             && old_end == end
@@ -168,6 +170,7 @@ impl Horizons {
         } else {
             carve(&mut latest.ranges, start, end);
         }
+
         latest.ranges.insert(Bytes::copy_from_slice(start), (Bytes::copy_from_slice(end), horizon));
         self.changed.store(true, Ordering::Release);
     }
@@ -178,8 +181,10 @@ impl Horizons {
         if start >= end {
             return;
         }
+
         let mut latest = self.latest.lock();
         carve(&mut latest.ranges, start, end);
+
         // Start from the list in effect, because `latest` also holds horizons that must not take effect before the next
         // sync.
         let mut effective: Ranges =
@@ -223,6 +228,7 @@ impl Horizons {
         if !self.changed.load(Ordering::Acquire) {
             return None;
         }
+
         let mut latest = self.latest.lock();
         self.changed.store(false, Ordering::Release);
         latest.taken += 1;
@@ -242,6 +248,7 @@ impl Horizons {
         if number < latest.in_effect {
             return;
         }
+
         latest.in_effect = number;
         // Skip ranges that were cleared or reassigned during the sync, so that their old horizons do not return.
         let still =
@@ -273,6 +280,7 @@ fn carve(ranges: &mut Ranges, start: &[u8], end: &[u8]) {
         .take_while(|(_, (old_end, _))| &old_end[..] > start)
         .map(|(old_start, _)| old_start.clone())
         .collect();
+
     for old_start in overlapping {
         let (old_end, horizon) = ranges.remove(&old_start).expect("it was found just now");
         if &old_end[..] > end {

@@ -70,15 +70,15 @@ pub type Done = Box<dyn FnOnce(Result<()>) + Send>;
 
 /// One operation on one group's log.
 pub struct LogOp {
-    /// The group.
+    /// The shard or carrier whose log changes.
     pub group: ShardId,
-    /// The operation.
+    /// The change, which also decides when the operation is complete.
     pub change: LogChange,
-    /// Callback for the result.
+    /// Receives the result. `None` if no caller waits for it.
     pub done: Option<Done>,
 }
 
-/// A queued operation.
+/// An operation in the queue, with what the writer publishes once the operation is written.
 pub(super) struct Queued {
     pub(super) op: LogOp,
     pub(super) written: Arc<Written>,
@@ -115,6 +115,7 @@ impl Queue {
             count += 1;
         }
         let ops = self.ops.drain(..count).collect();
+
         // A hint may refer to entries queued before it, so hints are written only by a batch that leaves no operation
         // in the queue.
         let hints = if self.ops.is_empty() { std::mem::take(&mut self.hints) } else { HashMap::new() };

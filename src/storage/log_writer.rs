@@ -113,10 +113,12 @@ impl LogWriter {
             delays: Mutex::default(),
         });
         let worker = Worker { shared: shared.clone(), fatal, metrics: LogMetrics::new(), clock: Clock::system() };
+
         if simulation::active() {
             spawn(worker.run_as_task());
             return Ok(LogWriter { life: Arc::new(Life { shared: shared.clone(), thread: Mutex::default() }), shared });
         }
+
         let thread = std::thread::Builder::new()
             .name("log-writer".to_owned())
             .spawn(move || worker.run())
@@ -135,6 +137,8 @@ impl LogWriter {
             drop(queue);
             return refuse(op);
         }
+
+        // A hint that no caller waits for needs no batch of its own, so it does not wake the thread.
         let op = match op {
             LogOp { change: LogChange::Committed(hint), done: None, .. } => {
                 queue.hints.insert(group, hint);
@@ -142,9 +146,11 @@ impl LogWriter {
             }
             op => op,
         };
+
         let written = match queue.groups.get(&group) {
             Some(written) => written.clone(),
             None => {
+                // Finding the end of the log reads the disk, so the lock must be free meanwhile.
                 drop(queue);
                 let written = self.written(group);
                 queue = self.shared.queue.lock();
@@ -155,8 +161,11 @@ impl LogWriter {
                 written
             }
         };
+
         let (generation, reaches) = written.submit(&op.change);
         let queued = self.shared.bytes.fetch_add(bytes, Ordering::Relaxed) + bytes;
+
+        // If the thread delays its batch for some groups, wake it when the last of them has arrived.
         if !queue.awaited.is_empty() {
             queue.awaited.remove(&group);
             if op.change.is_urgent() || queued >= BATCH_BYTES_MAX {
@@ -164,6 +173,7 @@ impl LogWriter {
             }
             queue.asleep |= queue.awaited.is_empty();
         }
+
         queue.ops.push_back(Queued { op, written, generation, reaches, bytes });
         if queue.asleep {
             queue.asleep = false;
@@ -183,6 +193,7 @@ impl LogWriter {
         if let Some(written) = self.shared.queue.lock().groups.get(&group) {
             return written.clone();
         }
+
         let last = last_index(&*self.shared.engine, group);
         let fresh = Written::new(last);
         self.shared.queue.lock().groups.entry(group).or_insert_with(|| Arc::new(fresh)).clone()
@@ -262,6 +273,7 @@ impl Worker {
                 break;
             }
         }
+
         self.close(Vec::new(), &Error::Stopped);
         drop(alarm);
     }
@@ -289,12 +301,14 @@ impl Worker {
                 self.shared.woken.notified().await;
                 continue;
             };
+
             self.shared.begin_batch(self.clock.now());
             simulation::disk_writes().await;
             let written = match self.write(ops, hints) {
                 Ok(written) => written,
                 Err((error, ops)) => return self.close(ops, &error),
             };
+
             simulation::disk_syncs().await;
             if let Err((error, ops)) = self.finish(written) {
                 return self.close(ops, &error);
@@ -318,6 +332,7 @@ impl Worker {
             self.shared.fall_asleep(&mut queue);
             let is_idle = self.shared.wake.wait_for(&mut queue, IDLE_CHECK_EVERY).timed_out();
             queue.asleep = false;
+
             if is_idle && let Err(error) = self.shared.engine.ensure_unbroken() {
                 drop(queue);
                 (self.fatal)(&error);
@@ -325,6 +340,8 @@ impl Worker {
                 return None;
             }
         }
+
+        // Under load, wait a moment for the other busy groups, so that they share the sync.
         let now = self.clock.now();
         if let Some(due) = pace.due(&self.shared.crowd).filter(|&due| due > now)
             && queue.ops.iter().map(|queued| queued.bytes).sum::<usize>() < BATCH_BYTES_MAX
@@ -339,6 +356,7 @@ impl Worker {
             }
             queue.awaited.clear();
         }
+
         let (ops, hints) = queue.take_batch();
         drop(queue);
         pace.took(ops.iter().map(|queued| queued.op.group), self.clock.now(), &self.shared.crowd);
@@ -349,6 +367,7 @@ impl Worker {
         self.shared.begin_batch(self.clock.now());
         let written = self.write(ops, hints)?;
         self.finish(written)?;
+
         // Under this lock, so that `slow_within` counts the batch exactly once.
         let mut delays = self.shared.delays.lock();
         if let Some(began) = self.shared.outstanding.lock().take() {
@@ -370,11 +389,14 @@ impl Worker {
         }
         let left = self.shared.bytes.fetch_sub(bytes, Ordering::Relaxed) - bytes;
         self.metrics.queue_bytes.set(left as f64);
+
+        // From here on, the replicas may apply the entries.
         for queued in &ops {
             queued.written.publish(queued.generation, queued.reaches);
         }
         let written = self.clock.now();
         self.metrics.write_seconds.record(written.duration_since(begun));
+
         let mut ops = ops;
         complete_early(&mut ops);
         Ok(WrittenBatch { ops, needs_sync, written })
@@ -402,6 +424,7 @@ impl Worker {
             std::mem::take(&mut queue.ops)
         };
         self.shared.bytes.store(0, Ordering::Relaxed);
+
         for queued in taken.into_iter().chain(left) {
             if let Some(done) = queued.op.done {
                 done(Err(error.clone()));
@@ -461,6 +484,7 @@ fn gather(ops: &[Queued], hints: HashMap<ShardId, Bytes>) -> Batch {
         })
         .sum();
     let mut batch = Batch { changes: Vec::with_capacity(entries + hints.len()) };
+
     // All entry keys share one allocation.
     let mut keys = BytesMut::with_capacity(entries * log_keys::ENTRY_BYTES);
     for Queued { op, .. } in ops {
@@ -485,6 +509,7 @@ fn gather(ops: &[Queued], hints: HashMap<ShardId, Bytes>) -> Batch {
             LogChange::Barrier => {}
         }
     }
+
     for (group, hint) in hints {
         batch.put(Family::Raft, log_keys::committed(group), hint);
     }

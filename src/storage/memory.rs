@@ -226,6 +226,8 @@ impl Engine for Memory {
         for path in files {
             read_table(path, &mut entries)?;
         }
+
+        // An install is durable at once, so it changes both states, after all earlier writes.
         self.sync()?;
         let mut state = self.state.write();
         state.sync();
@@ -237,6 +239,7 @@ impl Engine for Memory {
             families.of_mut(Family::Data).extend(entries.iter().cloned());
         }
         drop(state);
+
         self.installs.fetch_add(1, Ordering::Relaxed);
         for path in files {
             std::fs::remove_file(path).map_err(|error| Error::io("cannot remove", path, error))?;
@@ -260,6 +263,7 @@ impl Engine for Memory {
             .filter(|(key, value)| trimmer.judge(key, value) == Fate::Drop)
             .map(|(key, _)| key.clone())
             .collect();
+
         state.write(Batch { changes: doomed.into_iter().map(|key| Mutation::Delete(Family::Data, key)).collect() });
         Ok(())
     }
@@ -291,6 +295,7 @@ impl TableWriter for MemoryTable {
             return Err(Error::Invalid("keys must be added to a table file in ascending order".to_owned()));
         }
         self.last = Some(Bytes::copy_from_slice(key));
+
         for part in [key, value] {
             self.bytes.put_u32(u32::try_from(part.len()).expect("keys and values are far below 4 GiB"));
             self.bytes.put_slice(part);

@@ -46,6 +46,7 @@ pub fn describe() {
     describe_histogram!(BATCH_OPERATIONS, Unit::Count, "Log operations of all groups in one batch");
     describe_histogram!(BATCH_BYTES, Unit::Bytes, "Bytes of log operations in one batch");
     describe_gauge!(QUEUE_BYTES, Unit::Bytes, "Bytes of log operations waiting for the log writer");
+
     describe_gauge!(MEMTABLE_BYTES, Unit::Bytes, "Written data not yet in a table file, all families");
     describe_gauge!(LOG_TABLE_BYTES, Unit::Bytes, "Table files of the log family");
     describe_gauge!(DATA_TABLE_BYTES, Unit::Bytes, "Table files of the data family");
@@ -56,6 +57,7 @@ pub fn describe() {
     describe_gauge!(SNAPSHOTS, Unit::Count, "Open storage snapshots: of readers, snapshot transfers and checksums");
     describe_gauge!(BLOCK_CACHE_BYTES, Unit::Bytes, "Block cache in use");
     describe_gauge!(ROW_CACHE_BYTES, Unit::Bytes, "Row cache in use");
+
     describe_gauge!(FREE_BYTES, Unit::Bytes, "Free space on the storage device; NaN until the store is open");
     metrics::gauge!(FREE_BYTES).set(f64::NAN);
 }

@@ -66,6 +66,7 @@ pub async fn read(engine: &Arc<dyn Engine>, keys: &[Bytes], at: Timestamp) -> Op
     if let ([key], Some(misses)) = (keys, engine.misses()) {
         return Some(vec![misses.read(engine, key, at).await?]);
     }
+
     let wanted: Vec<_> = keys.iter().take(BATCH_KEYS_MAX).map(|key| (key.clone(), at)).collect();
     let engine = engine.clone();
     THREADS.run(move || read_batch(&*engine, &wanted, || false)).await
@@ -115,6 +116,7 @@ impl Misses {
             waiting.push(miss);
             return None;
         }
+
         let batch = Arc::new(Mutex::new(Some(vec![miss])));
         *newest = Arc::downgrade(&batch);
         Some(batch)
@@ -124,6 +126,7 @@ impl Misses {
     async fn serve(self: Arc<Self>, engine: Arc<dyn Engine>, batch: Arc<Waiting>) {
         // One confirmation of leadership releases many readers. Let them all join.
         yield_now().await;
+
         let reading = THREADS.run(move || {
             let mut waiting = batch.lock().take().unwrap_or_default();
             waiting.retain(|miss| !miss.answer.is_closed());
@@ -131,6 +134,7 @@ impl Misses {
             (waiting, self.read_timed(&*engine, &wanted))
         });
         let Some((waiting, answers)) = reading.await else { return };
+
         let mut answers = answers.into_iter();
         for miss in waiting {
             // An error means that the reader has given up.

@@ -48,7 +48,7 @@ const EXPIRES_BYTES: usize = 8;
 /// The request that wrote a version. It is stored with the version, which thus also records the request's outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Origin {
-    /// The request.
+    /// The id by which a repeat of the request finds this version.
     pub request: RequestId,
     /// Fingerprint of the request's contents.
     pub fingerprint: u32,
@@ -63,6 +63,7 @@ impl Origin {
             EXPIRING => rest.get(EXPIRES_BYTES..)?,
             _ => return None,
         };
+
         (rest.len() >= ORIGIN_BYTES).then(|| Origin {
             request: RequestId { client: rest.get_u64(), sequence: rest.get_u64(), issued_ms: rest.get_u64() },
             fingerprint: rest.get_u32(),
@@ -95,6 +96,7 @@ impl Version {
     /// Encodes the stored value. A deletion includes no origin.
     pub fn encode_from(&self, origin: Option<&Origin>) -> Bytes {
         let Some(value) = &self.value else { return Bytes::from_static(&[DELETION]) };
+
         let mut bytes = BytesMut::with_capacity(1 + EXPIRES_BYTES + ORIGIN_BYTES + value.len());
         let carries = if origin.is_some() { ORIGIN } else { 0 };
         match self.expires_ms {
@@ -104,6 +106,7 @@ impl Version {
                 bytes.put_u64(expires);
             }
         }
+
         if let Some(origin) = origin {
             bytes.put_u64(origin.request.client);
             bytes.put_u64(origin.request.sequence);
@@ -124,6 +127,7 @@ impl Version {
             DELETION if stored.is_empty() => return Ok(Version { timestamp, value: None, expires_ms: None }),
             _ => return Err(malformed()),
         };
+
         if kind >= ORIGIN {
             if stored.len() < ORIGIN_BYTES {
                 return Err(malformed());
@@ -182,6 +186,7 @@ pub fn written_by(
     let mut end = version::key(encoded, from).to_vec();
     end.push(0);
     let mut cursor = reader.cursor(Family::Data, &version::key(encoded, to), &end);
+
     cursor.seek_first();
     while let Some((key, stored)) = cursor.entry() {
         if let Some(origin) = Origin::of(stored)
@@ -191,6 +196,7 @@ pub fn written_by(
         }
         cursor.next();
     }
+
     cursor.status()?;
     Ok(None)
 }
@@ -320,6 +326,7 @@ impl Page {
             || self.steps >= self.steps_max
     }
 
+    /// Adds the visible version of a key to the page, unless it is a deletion or has expired.
     fn take(&mut self, encoded: &[u8], timestamp: Timestamp, stored: &[u8]) -> Result<()> {
         if self.limits.count_only {
             let now = Timestamp::from_millis(self.now_ms);
@@ -330,6 +337,7 @@ impl Page {
                 return Ok(());
             }
         }
+
         let version = Version::decode(timestamp, self.copy(stored))?;
         if version.lives_at(self.now_ms) {
             self.bytes += encoded.len() + stored.len();
@@ -348,6 +356,7 @@ fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()>
     let mut decided: Vec<u8> = Vec::new();
     let mut any_decided = false;
     let mut passed = 0;
+
     cursor.seek_first();
     while let Some((key, stored)) = cursor.entry() {
         page.steps += 1;
@@ -362,11 +371,13 @@ fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()>
             }
             continue;
         }
+
         // A page ends only between two keys, and only after its first key. So every page makes progress.
         if page.is_full() {
             page.result.next = Some(Bytes::copy_from_slice(encoded));
             return Ok(());
         }
+
         if timestamp > at {
             // This version is too new. Seek to the newest one at or before `at`.
             let from = version::key(encoded, at);
@@ -388,6 +399,7 @@ fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()>
             decided.clear();
             decided.extend_from_slice(encoded);
         }
+
         any_decided = true;
         passed = 0;
         cursor.next();
@@ -398,6 +410,7 @@ fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()>
 fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()> {
     let mut key_in_hand: Vec<u8> = Vec::new();
     let mut best: Vec<u8> = Vec::new();
+
     cursor.seek_last();
     loop {
         // Here the cursor is at the oldest version of the next key in descending order.
@@ -409,6 +422,7 @@ fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()
         }
         key_in_hand.clear();
         key_in_hand.extend_from_slice(encoded);
+
         // Go from old to new, and keep the newest version at or before `at`.
         let mut found: Option<Timestamp> = None;
         let mut passed = 0;
@@ -437,6 +451,7 @@ fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()
         if let Some(timestamp) = found {
             page.take(&key_in_hand, timestamp, &best)?;
         }
+
         // Go to the previous key: step over the remaining versions of this one, or seek if there are many.
         let mut passed = 0;
         while let Some((key, _)) = cursor.entry() {
@@ -475,9 +490,11 @@ pub fn history(
     if before == Timestamp::ZERO {
         return Ok(Vec::new());
     }
+
     let mut cursor = reader.cursor(Family::Data, &version::key(encoded, before.previous()), &after_versions(encoded));
     let mut versions = Vec::new();
     let mut bytes = 0;
+
     cursor.seek_first();
     while versions.len() < rows_max
         && bytes < bytes_max
@@ -489,6 +506,7 @@ pub fn history(
         versions.push(version);
         cursor.next();
     }
+
     cursor.status()?;
     Ok(versions)
 }

@@ -70,6 +70,7 @@ impl<'a> Spill<'a> {
             Some(file) => file,
             none => none.insert(SpillFile::create(directory, FILE_BYTES.max(value.len()))?),
         };
+
         // A write through the mapping would report a full disk by a signal.
         file.file.write_all_at(value, file.used as u64)?;
         let spilled = SpilledValue { mapping: file.mapping.clone(), start: file.used, length: value.len() };
@@ -92,6 +93,7 @@ impl PageRelease {
         if self.copied_bytes < RELEASE_EVERY_BYTES {
             return;
         }
+
         self.copied_bytes = 0;
         for mapping in MAPPINGS.lock().iter().filter_map(Weak::upgrade) {
             // SAFETY: the range is a live, shared mapping of a file, so the next access finds the same content.

@@ -32,6 +32,7 @@ impl Survey {
         // The current key, and whether its newest version at or before the horizon has been seen.
         let mut key_in_hand: Option<Vec<u8>> = None;
         let mut settled = false;
+
         let mut cursor = reader.bulk_cursor(Family::Data, start, end);
         cursor.seek_first();
         while let Some((key, stored)) = cursor.entry() {
@@ -45,6 +46,7 @@ impl Survey {
                 key_in_hand = Some(encoded.to_vec());
                 settled = false;
             }
+
             let bytes = (key.len() + stored.len()) as u64;
             survey.bytes += bytes;
             if timestamp <= horizon {
@@ -53,9 +55,11 @@ impl Survey {
                 }
                 settled = true;
             }
+
             seen += 1;
             cursor.next();
         }
+
         cursor.status()?;
         Ok(survey)
     }

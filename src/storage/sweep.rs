@@ -41,6 +41,7 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
     // deleted.
     let mut key_in_hand: Option<Vec<u8>> = None;
     let mut doomed: Vec<Bytes> = Vec::new();
+
     let mut cursor = engine.bulk_cursor(Family::Data, start, end);
     cursor.seek_first();
     while let Some((key, stored)) = cursor.entry() {
@@ -48,11 +49,13 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
             version::split(key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))?;
         let is_older = key_in_hand.as_deref() == Some(encoded);
         if !is_older {
+            // A batch may end only here, between two keys.
             removed += u64::from(delete(&mut batch, &mut doomed));
             if batch.changes.len() >= BATCH_CHANGES_MAX {
                 engine.write(std::mem::take(&mut batch))?;
             }
         }
+
         if let Some(horizon) = trimmable.horizon(encoded)
             && timestamp <= horizon.history
         {
@@ -72,6 +75,7 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
     }
     cursor.status()?;
     drop(cursor);
+
     removed += u64::from(delete(&mut batch, &mut doomed));
     engine.write(batch)?;
     Ok(removed)
@@ -89,6 +93,7 @@ fn delete(batch: &mut Batch, versions: &mut Vec<Bytes>) -> bool {
         batch.delete_range(Family::Data, newest.clone(), after);
         versions.clear();
     }
+
     for version in versions.drain(..) {
         batch.delete(Family::Data, version);
     }

@@ -78,6 +78,7 @@ impl Written {
             "a log operation of generation {generation} was written out of order: {submitted:?}"
         );
         submitted.published = generation;
+
         if submitted.generation == generation && self.index.fetch_max(reaches, Ordering::AcqRel) < reaches {
             drop(submitted);
             self.changed.notify_waiters();

@@ -12,7 +12,7 @@ use std::sync::{Arc, Weak};
 
 use parking_lot::{Mutex, MutexGuard};
 
-/// An eviction looks at all caches, so it frees one of this many parts of the limit at once.
+/// An eviction visits all caches, so it also frees the limit divided by this number. That makes evictions rare.
 const EVICTION_PARTS: usize = 32;
 
 /// A cache that can give up memory whenever it is not locked.
@@ -130,7 +130,7 @@ pub struct Reserved {
 }
 
 impl Reserved {
-    /// The reserved bytes.
+    /// The bytes that the share has granted, which may be fewer than requested.
     pub fn bytes(&self) -> usize {
         self.bytes
     }

@@ -114,6 +114,7 @@ impl Pacer {
         if used < SLICE {
             return;
         }
+
         let mut state = self.state.lock();
         let resume_at = state.charge(used, read(ClockId::ProcessCPUTime));
         while self.is_on() && read(ClockId::ProcessCPUTime) < resume_at {
@@ -124,6 +125,7 @@ impl Pacer {
             self.ended.wait_for(&mut state, CHECK_EVERY);
         }
         drop(state);
+
         ::metrics::counter!(super::metrics::BACKGROUND_PAUSES).increment(1);
         PAUSED_AT.set(read(ClockId::ThreadCPUTime));
     }

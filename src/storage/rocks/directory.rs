@@ -46,6 +46,7 @@ impl Directory {
     pub(super) fn open(path: &Path) -> Result<Directory> {
         fs::create_dir_all(path).map_err(|error| Error::io("cannot create", path, error))?;
         let lock = lock(path)?;
+
         let format = path.join("FORMAT");
         let foreign = |why: String| Error::Foreign { directory: path.to_owned(), why };
         let content = fs::read_to_string(&format);
@@ -68,6 +69,7 @@ impl Directory {
             }
             Err(error) => return Err(Error::io("cannot read", &format, error)),
         };
+
         let database = path.join("db");
         let mark = if is_new {
             if Mark::exists(path) && Mark::open(path)?.sequence() > 0 {
@@ -92,6 +94,7 @@ impl Directory {
             }
             Mark::open(path)?
         };
+
         let level = level.unwrap_or(Level::FIRST);
         let directory = Directory { path: path.to_owned(), _lock: lock, is_new, level, mark };
         directory.empty_staging()?;

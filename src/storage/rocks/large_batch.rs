@@ -26,6 +26,7 @@ impl<'a> LargeBatch<'a> {
             Mutation::Delete(Family::Data, key) => Some((key, None)),
             _ => None,
         });
+
         let mut last = BTreeMap::new();
         let mut bytes = 0;
         for change in changes {
@@ -51,6 +52,7 @@ impl<'a> LargeBatch<'a> {
     fn write(self, path: &std::path::Path, options: &rocksdb::Options) -> Result<()> {
         let mut writer = SstFileWriter::create(options);
         writer.open(path)?;
+
         let mut pages = PageRelease::default();
         for (key, value) in self.0 {
             match value {

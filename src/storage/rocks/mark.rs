@@ -59,6 +59,7 @@ impl Mark {
             .write(true)
             .open(&path)
             .map_err(|error| Error::io("cannot open", &path, error))?;
+
         let newest = (0..2).filter_map(|slot| read_slot(&file, slot).map(|sequence| (sequence, slot))).max();
         let Some((sequence, slot)) = newest else {
             return Err(Error::Corruption(format!("{} holds no valid sequence number", path.display())));
@@ -76,6 +77,7 @@ impl Mark {
         if sequence <= self.sequence {
             return Ok(());
         }
+
         self.write(sequence)?;
         self.updates += 1;
         if self.updates >= UPDATES_PER_SYNC {

@@ -113,18 +113,22 @@ impl Rocks {
     pub fn open(options: &Options) -> Result<Arc<Rocks>> {
         let path = options.directory.clone();
         let mut directory = Directory::open(&path)?;
+
         let horizons = Arc::new(Horizons::new());
         let cache = Cache::new_lru_cache(options.block_cache_capacity());
         let mut database_options = options::database(options);
         database_options.create_if_missing(directory.is_new);
         let families = options::families(options, directory.level, &cache, &horizons);
         let db = DB::open_cf_descriptors(&database_options, directory.database(), families)?;
+
+        // RocksDB drops everything after a damaged record without an error. Only the mark reveals such a loss.
         let recovered = db.latest_sequence_number();
         let synced = directory.mark.sequence();
         if recovered < synced {
             return Err(Error::LogShrank { directory: path, synced, recovered });
         }
         directory.finish_creation()?;
+
         let mut writes = WriteOptions::default();
         writes.set_sync(false);
         Ok(Arc::new(Rocks {
@@ -181,12 +185,14 @@ impl Rocks {
         let mut options = CompactOptions::default();
         options.set_exclusive_manual_compaction(false);
         options.set_bottommost_level_compaction(BottommostLevelCompaction::ForceOptimized);
+
         // RocksDB's C interface does not return the result of a compaction, but its count of background errors reveals
         // a failure.
         let failures = || self.db().property_int_value("rocksdb.background-errors").ok().flatten();
         let before = failures();
         let (start, end) = range.unzip();
         self.db().compact_range_cf_opt(self.database.family(family), start, end, &options);
+
         if failures() == before {
             return Ok(());
         }
@@ -224,6 +230,7 @@ impl Rocks {
             if start >= end {
                 continue;
             }
+
             let path = staging.join(format!("{name}.deletion-{number}.sst"));
             let mut writer = SstFileWriter::create(&options);
             writer.open(&path)?;
@@ -300,6 +307,7 @@ impl Engine for Rocks {
             return Ok(());
         }
         self.ensure_unbroken()?;
+
         let families = [Family::Log, Family::Raft, Family::Data].map(|family| self.database.family(family));
         let bytes: usize = batch.changes.iter().map(|change| change.bytes() + CHANGE_OVERHEAD_BYTES).sum();
         if bytes > LARGE_BATCH_BYTES
@@ -319,6 +327,7 @@ impl Engine for Rocks {
                 Mutation::DeleteRange(..) => {}
             }
         }
+
         let written = self.db().write_opt(writes, &self.writes);
         PACER.written(bytes);
         self.rows.written(&batch);
@@ -328,6 +337,7 @@ impl Engine for Rocks {
 
     fn sync(&self) -> Result<()> {
         self.ensure_unbroken()?;
+
         // Get the number before the sync. Every write up to it is already in the log's buffer, so the sync covers it.
         let sequence = self.db().latest_sequence_number();
         let pending = self.database.horizons.before_sync();
@@ -337,6 +347,7 @@ impl Engine for Rocks {
             marked.inspect_err(|error| self.break_with(error))?;
             self.synced.fetch_max(sequence, Ordering::AcqRel);
         }
+
         self.database.horizons.after_sync(pending);
         Ok(())
     }
@@ -354,6 +365,7 @@ impl Engine for Rocks {
         let begun: Vec<_> = wanted.iter().map(|(key, _)| self.rows.begin(key)).collect();
         let create = || reader::versions(self.db(), self.database.family(Family::Data), None, Tier::Disk);
         let mut iterator = None;
+
         let _ = wanted.iter().zip(begun).try_for_each(|((key, at), cached)| {
             let read = |from: &[u8]| reader::seek_version(iterator.get_or_insert_with(create), key, from);
             let found = self.rows.finish(cached, key, &version::key(key, *at), read);
@@ -378,6 +390,7 @@ impl Engine for Rocks {
     fn install(&self, name: &str, ranges: &Ranges, files: &[PathBuf]) -> Result<()> {
         let _hurry = PACER.hurry();
         let _one_at_a_time = self.replacing.lock();
+
         // The ingested files are durable at once, so earlier writes must become durable first.
         self.sync()?;
         let mut paths = self.write_deletions(name, ranges).inspect_err(|error| self.break_if_io(error))?;
@@ -385,6 +398,7 @@ impl Engine for Rocks {
         if paths.is_empty() {
             return Ok(());
         }
+
         let mut options = IngestExternalFileOptions::default();
         options.set_move_files(true);
         options.set_snapshot_consistency(true);
@@ -392,8 +406,10 @@ impl Engine for Rocks {
         options.set_allow_blocking_flush(true);
         let ingested =
             self.db().ingest_external_file_cf_opts(self.database.family(Family::Data), &options, paths.clone());
+        // The files bypass `write`, so any cached row may be outdated.
         self.rows.clear();
         ingested.map_err(Error::from).inspect_err(|error| self.break_if_io(error))?;
+
         for path in &paths {
             match std::fs::remove_file(path) {
                 Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
@@ -402,6 +418,7 @@ impl Engine for Rocks {
                 _ => {}
             }
         }
+
         self.sync()?;
         tracing::info!(name, files = files.len(), "installed the files of a snapshot");
         Ok(())
@@ -435,6 +452,7 @@ impl Engine for Rocks {
             let _not_while_replacing = self.replacing.lock();
             sweep::sweep(self, self.horizons(), start, end)?;
         }
+
         self.compact_range(Family::Data, Some((start, end)))?;
         let beside = [side::outcome_range(start, end), side::pending_range(start, end)];
         beside.iter().try_for_each(|(start, end)| self.compact_range(Family::Data, Some((&start[..], &end[..]))))
@@ -478,6 +496,7 @@ impl Engine for Rocks {
             let filled = if flushing { self.property(family, "rocksdb.cur-size-active-mem-table") } else { 0 };
             (memtable_bytes / 100 * MEMTABLE_URGENT_PERCENT).saturating_sub(filled as usize)
         };
+
         let memtable = self.options.memtable_bytes();
         // Family `Raft` gets few of the bytes, but its flush waits behind those of the other families.
         let urgent = spare(Family::Raft, self.options.raft_memtable_bytes()) == 0;
@@ -488,6 +507,7 @@ impl Engine for Rocks {
         let property = |family, name: &str| self.property(family, name) as f64;
         let sum =
             |name: &str| [Family::Log, Family::Raft, Family::Data].map(|family| property(family, name)).iter().sum();
+
         vec![
             (metrics::MEMTABLE_BYTES, sum("rocksdb.cur-size-all-mem-tables")),
             (metrics::LOG_TABLE_BYTES, property(Family::Log, "rocksdb.total-sst-files-size")),

@@ -115,6 +115,7 @@ pub(super) fn name(family: Family) -> &'static str {
 pub(super) fn database(options: &Options) -> rocksdb::Options {
     let mut db = rocksdb::Options::default();
     db.create_missing_column_families(true);
+
     // A torn tail is dropped. The mark (`mark.rs`) then shows whether synced records were lost with it.
     db.set_wal_recovery_mode(DBRecoveryMode::PointInTime);
     db.set_track_and_verify_wals_in_manifest(true);
@@ -122,6 +123,7 @@ pub(super) fn database(options: &Options) -> rocksdb::Options {
     db.set_manual_wal_flush(true);
     db.set_recycle_log_file_num(RECYCLED_LOG_FILES);
     db.set_max_total_wal_size(LOG_FILES_BYTES_MAX);
+
     db.set_db_write_buffer_size(options.write_buffer_bytes);
     db.set_max_background_jobs(i32::from(options.background_jobs.max(1)));
     // The compaction filter must see all versions of a key in one pass, so a compaction must not be split.
@@ -129,10 +131,12 @@ pub(super) fn database(options: &Options) -> rocksdb::Options {
     db.set_bytes_per_sync(WRITEBACK_BYTES);
     db.set_max_open_files(OPEN_FILES_MAX);
     db.set_max_file_opening_threads(2);
+
     // A node has few writers and few cores. A writer that spins while it waits for the write queue takes the core from
     // the writer that holds the queue.
     db.set_enable_write_thread_adaptive_yield(false);
     db.set_avoid_unnecessary_blocking_io(true);
+
     db.set_log_level(LogLevel::Warn);
     db.set_keep_log_file_num(2);
     db.set_max_log_file_size(1 << 20);
@@ -206,6 +210,7 @@ fn tables(cache: &Cache, compression: DBCompressionType, filter: KeyFilter) -> r
     let mut table = BlockBasedOptions::default();
     table.set_block_cache(cache);
     table.set_block_size(BLOCK_BYTES);
+
     // Indexes and filters are kept in the block cache too, so that its size limits their memory. Those of the newest
     // files are pinned. All are partitioned, because a whole index takes several hundred kilobytes. One segment of the
     // cache could hold only a few whole indexes, so reads would decompress them over and over.
@@ -214,12 +219,14 @@ fn tables(cache: &Cache, compression: DBCompressionType, filter: KeyFilter) -> r
     table.set_cache_index_and_filter_blocks(true);
     table.set_cache_index_and_filter_blocks_with_high_priority(true);
     table.set_pin_l0_filter_and_index_blocks_in_cache(true);
+
     if filter == KeyFilter::Bloom {
         table.set_bloom_filter(BLOOM_BITS, false);
         // The prefix filter is enough: it serves seeks for versions as well as point reads of absent keys.
         table.set_whole_key_filtering(false);
         table.set_optimize_filters_for_memory(true);
     }
+
     let mut options = rocksdb::Options::default();
     options.set_block_based_table_factory(&table);
     options.set_compression_type(compression);

@@ -27,6 +27,7 @@ impl Probes {
         if failures >= FAILURES_MAX && !self.skipped.fetch_add(1, Ordering::Relaxed).is_multiple_of(SAMPLE_ONE_IN) {
             return Ok(Lookup::NeedsDisk);
         }
+
         let found = probe()?;
         let failures = if matches!(found, Lookup::NeedsDisk) { failures + 1 } else { failures.saturating_sub(1) };
         self.failures.store(failures.min(2 * FAILURES_MAX), Ordering::Relaxed);

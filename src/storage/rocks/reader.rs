@@ -90,6 +90,7 @@ pub(super) fn seek_version(
         padded.resize(length, 0);
         &padded
     };
+
     iterator.seek(sought);
     while let Some((key, value)) = iterator.item() {
         if !key.starts_with(prefix) {
@@ -100,6 +101,7 @@ pub(super) fn seek_version(
         }
         iterator.next();
     }
+
     match iterator.status() {
         Ok(()) => Ok(Lookup::Missing),
         Err(error) if error.kind() == ErrorKind::Incomplete => Ok(Lookup::NeedsDisk),
@@ -141,6 +143,7 @@ pub(super) fn cursor<'a>(
     if let Some(snapshot) = snapshot {
         options.set_snapshot(snapshot);
     }
+
     Box::new(RocksCursor { iterator: db.raw_iterator_cf_opt(family, options), is_empty })
 }
 

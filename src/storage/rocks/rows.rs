@@ -106,6 +106,8 @@ impl Rows {
             Cached::Miss(writes) => {
                 let found = read(&version::key(prefix, Timestamp::MAX))?;
                 let Lookup::Found(row) = found else { return Ok(found) };
+
+                // After a concurrent write, the row may be outdated and must not be cached.
                 let (mut segment, counter) = self.lock(prefix);
                 if segment.writes[counter] == writes {
                     segment.put(prefix, &row.0, &row.1);
@@ -113,6 +115,8 @@ impl Rows {
                 row
             }
         };
+
+        // The newest version is the answer, unless it is newer than the reader's timestamp.
         if newest.0 >= from { Ok(Lookup::Found(newest)) } else { read(from) }
     }
 

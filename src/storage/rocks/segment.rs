@@ -50,8 +50,11 @@ impl Segment {
         if key.len() + stored.len() > ROW_BYTES_MAX.min(self.rows.capacity() as usize / 2) {
             return self.remove(prefix);
         }
+
         let row = Bytes::from([key, stored].concat());
         self.rows.insert(row.slice(..prefix.len()), row);
+
+        // The cache weighs only the rows, so a growing index must lower its capacity.
         let index = self.index_bytes().next_multiple_of((self.bytes_max / INDEX_STEPS).max(1));
         let capacity = self.bytes_max.saturating_sub(index) as u64;
         if capacity < self.rows.capacity() {

@@ -51,6 +51,7 @@ impl Rocks {
                 again.changes.push(change.clone());
             }
         }
+
         self.write(again)?;
         self.sync()
     }
@@ -61,6 +62,7 @@ impl Rocks {
             return Ok(false);
         }
         self.sync()?;
+
         // RocksDB can free a file of the write-ahead log only when every family has flushed its records in that file.
         // The smaller families are flushed first: this may free older files, whose space the next flush may need.
         for family in [Family::Raft, Family::Log, Family::Data] {
@@ -70,9 +72,12 @@ impl Rocks {
             }
             self.db().flush_cf(self.database.family(family))?;
         }
+
         if self.log_bytes() >= LOG_BYTES_MIN {
             self.cut_log_files()?;
         }
+
+        // `&` runs the second rewrite even if the first one lacks the disk space.
         Ok(self.rewrite_log(urgent)? & self.rewrite_data(unowned, urgent)?)
     }
 
@@ -107,6 +112,7 @@ impl Rocks {
         if !is_worth(total.saturating_sub(alive), total, urgent) {
             return Ok(true);
         }
+
         // A compaction keeps everything that a snapshot sees, even purged entries.
         let most = if self.snapshots() > 0 { total } else { alive };
         if !self.fits(Family::Log, ReadTier::All, most)? {
@@ -127,6 +133,7 @@ impl Rocks {
         if !self.fits(Family::Data, ReadTier::All, files.saturating_sub(garbage))? {
             return Ok(false);
         }
+
         tracing::info!(garbage, files, "rewriting files to free the disk space of removed data");
         for (start, end) in &ranges {
             if self.file_bytes(Family::Data, &[(start, end)]) > 0 {
@@ -153,6 +160,7 @@ impl Rocks {
         let name = options::name(Family::Data);
         let files: Vec<_> =
             self.db().live_files()?.into_iter().filter(|file| file.column_family_name == name).collect();
+
         let below = files.iter().map(|file| file.level).filter(|&level| level > 0).min();
         let overlaps = |file: &rocksdb::LiveFile| {
             let (Some(first), Some(last)) = (&file.start_key, &file.end_key) else { return true };
@@ -176,6 +184,7 @@ impl Rocks {
             cursor.seek(&range.1);
             groups.push(range);
         }
+
         cursor.status()?;
         Ok(groups)
     }
@@ -198,11 +207,13 @@ impl Rocks {
         if self.snapshots() > 0 {
             return Ok(false);
         }
+
         let mut options = ReadOptions::default();
         options.set_total_order_seek(true);
         options.set_read_tier(tier);
         let mut entries = self.db().raw_iterator_cf_opt(self.database.family(family), options);
         entries.seek_to_first();
+
         let mut alive = 0;
         // The loop ends when the entries exceed the free space. On a full disk this happens soon.
         while alive <= free_space
