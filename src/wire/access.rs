@@ -34,6 +34,7 @@ impl From<&Policy> for AccessList {
         let roles = roles
             .into_iter()
             .map(|(name, role)| RoleInfo { name, grants: role.grants.iter().map(Into::into).collect() });
+
         let users = users.into_iter().map(|(name, user)| UserInfo {
             name,
             roles: user.roles,
@@ -46,6 +47,7 @@ impl From<&Policy> for AccessList {
             created_ms: token.created_ms,
             expires_ms: token.expires_ms,
         });
+
         AccessList {
             roles: built_in.chain(roles).collect(),
             users: users.collect(),

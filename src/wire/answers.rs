@@ -22,6 +22,7 @@ pub fn encode_header(header: Header) -> v1::Header {
         Role::Follower => v1::Role::Follower,
         Role::Learner => v1::Role::Learner,
     };
+
     v1::Header {
         cluster: header.cluster.0,
         node: header.node.0,
@@ -48,6 +49,7 @@ pub(super) fn decode_header(header: Option<v1::Header>) -> Result<Header> {
         v1::Role::Learner => Role::Learner,
         v1::Role::Unspecified => return Err(bad_response("its header names no role")),
     };
+
     Ok(Header {
         cluster: ClusterId(header.cluster),
         node: NodeId(header.node),
@@ -151,6 +153,7 @@ impl TryFrom<Response> for v1::ScanResponse {
             value: row.value,
             expires_ms: row.expires_ms,
         });
+
         Ok(v1::ScanResponse {
             header: Some(encode_header(header)),
             rows: rows.collect(),
@@ -173,6 +176,7 @@ impl TryFrom<Response> for v1::ChangesResponse {
             expires_ms: change.expires_ms,
             previous: change.previous.map(encode_versioned),
         });
+
         Ok(v1::ChangesResponse {
             header: Some(encode_header(header)),
             changes: changes.collect(),

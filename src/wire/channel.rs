@@ -97,6 +97,7 @@ pub async fn resolve(address: &str) -> io::Result<Vec<String>> {
 fn behind(name: &str, mut found: Vec<SocketAddr>) -> Vec<String> {
     found.sort_unstable();
     found.dedup();
+
     // One IPv4 and one IPv6 address usually belong to the same machine. Its name is kept, because it stays valid when
     // the addresses change.
     let per_family = |v4: bool| found.iter().filter(|found| found.is_ipv4() == v4).count();
@@ -126,6 +127,7 @@ pub fn why_not(error: &(dyn std::error::Error + 'static)) -> String {
     if cause::<Unresolved>(error).is_some() {
         return "has a name that cannot be resolved".to_owned();
     }
+
     let kind = chain().find_map(|error| error.downcast_ref::<io::Error>()).map(io::Error::kind);
     match kind {
         Some(io::ErrorKind::ConnectionRefused) => "refuses connections: no node listens there".to_owned(),
@@ -212,6 +214,7 @@ impl Service<http::Request<Body>> for Channel {
         if let Some(token) = &self.token {
             request.headers_mut().insert(http::header::AUTHORIZATION, token.0.clone());
         }
+
         match &mut self.way {
             Way::Tcp(channel) => {
                 let answering = channel.call(request);

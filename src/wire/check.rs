@@ -103,6 +103,7 @@ fn check_transaction(transaction: &Transaction, limits: &Limits) -> Result<()> {
     let too_large = |what: String| {
         Err(Error::new(Reason::BatchTooLarge, format!("the transaction has {what}: split it into smaller ones")))
     };
+
     let count = transaction.operations.len() + transaction.conditions.len();
     let count_max = TRANSACTION_OPERATIONS_MAX.min(limits.batch_operations_max);
     if count > count_max {
@@ -111,6 +112,7 @@ fn check_transaction(transaction: &Transaction, limits: &Limits) -> Result<()> {
     if transaction.keys().any(|(table, _)| table.is_empty()) {
         return Err(Error::invalid("the table name is missing in an operation or condition of the transaction"));
     }
+
     let conditions = transaction.conditions.iter().map(|(_, condition)| condition);
     let operations = transaction.operations.iter().map(|(_, operation)| operation);
     let bytes = check_parts(transaction.request, conditions, operations, limits)?;
@@ -131,6 +133,7 @@ fn check_parts<'a>(
     if request.is_some_and(|id| id.issued_ms == 0) {
         return Err(Error::invalid("request.issued_ms is missing: set the time of the first attempt"));
     }
+
     let mut total = 0;
     for Condition { key, test } in conditions {
         check_key(key, limits)?;

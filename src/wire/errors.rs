@@ -126,6 +126,7 @@ fn status_with_code(code: Code, error: &Error) -> Status {
     if let Some(wait) = advised_wait(error) {
         details.set_retry_info(Some(wait));
     }
+
     let mut trailers = MetadataMap::new();
     trailers.insert(REASON_TRAILER, MetadataValue::from_static(error.reason.as_str()));
     Status::with_error_details_and_metadata(code, bounded(&error.message), details, trailers)
@@ -136,6 +137,7 @@ fn bounded(message: &str) -> Cow<'_, str> {
     if message.len() <= MESSAGE_BYTES_MAX {
         return Cow::Borrowed(message);
     }
+
     let start = prefix(message, MESSAGE_BYTES_MAX - MESSAGE_END_BYTES - GAP.len());
     let end = (message.len() - MESSAGE_END_BYTES..).find_map(|at| message.get(at..)).unwrap_or_default();
     Cow::Owned([start, GAP, end].concat())
@@ -148,6 +150,7 @@ pub fn explain(status: &Status) -> Option<Status> {
     if status.get_details_error_info().is_some() {
         return None;
     }
+
     match status.code() {
         Code::OutOfRange | Code::ResourceExhausted => {
             let text = format!("the message is too long: {}", clip(status.message()));
@@ -175,6 +178,7 @@ pub fn explain(status: &Status) -> Option<Status> {
 pub fn error_of_status(status: &Status, write: bool) -> Error {
     let info = status.get_details_error_info().filter(|info| info.domain == DOMAIN);
     let retry_after = status.get_details_retry_info().and_then(|retry| retry.retry_delay);
+
     match info {
         // This client calls only methods that its own release has.
         Some(_) if status.code() == Code::Unimplemented && status.message().starts_with(NO_SUCH_METHOD) => {

@@ -34,6 +34,7 @@ pub(super) fn check_feed(feed: &Feed, limits: &Limits) -> Result<()> {
             return Err(Error::new(Reason::BatchTooLarge, text));
         }
     }
+
     let mut keys = HashSet::with_capacity(feed.rows.len());
     for (key, value) in &feed.rows {
         check_key(key, limits)?;

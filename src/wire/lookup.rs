@@ -68,6 +68,7 @@ impl TryFrom<Response> for v1::LookupResponse {
         else {
             return Err(bad_response("not a page of a lookup"));
         };
+
         let rows = rows.into_iter().zip(keys).map(|(row, key)| v1::ViewRow {
             order_by: key.order_by,
             source: key.source,

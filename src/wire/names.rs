@@ -76,10 +76,12 @@ impl Names {
         let (running, lookup) = watch::channel(());
         let look_up = self.look_up.clone();
         let name = name.to_owned();
+
         spawn_blocking(move || {
             let clock = Clock::system();
             let began = clock.now();
             let found = look_up(&name);
+
             let mut entry = entry.lock();
             entry.is_slow = clock.now() - began > LOOKUP_WAIT;
             entry.failure = found.as_ref().err().map(ToString::to_string);
@@ -99,11 +101,14 @@ impl Names {
             locked.lookup = Some(lookup.clone());
             (lookup, !locked.addresses.is_empty(), locked.is_slow)
         };
+
+        // Only a name without addresses must wait for its lookup. Others wait briefly, unless the name server is slow.
         if !is_known {
             let _ = lookup.changed().await;
         } else if !is_slow {
             timeout(LOOKUP_WAIT, lookup.changed()).await;
         }
+
         let locked = entry.lock();
         if locked.addresses.is_empty() {
             let why = locked.failure.clone().unwrap_or_else(|| "it has no address".into());
@@ -145,6 +150,7 @@ async fn first_to_accept(addresses: Vec<SocketAddr>) -> io::Result<TcpStream> {
     let mut untried = addresses.into_iter();
     let mut attempts = FuturesUnordered::new();
     let mut failure = io::Error::from(io::ErrorKind::AddrNotAvailable);
+
     loop {
         attempts.extend(untried.next().map(TcpStream::connect));
         match timeout(NEXT_ADDRESS_AFTER, attempts.next()).await {

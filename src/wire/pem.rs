@@ -72,6 +72,7 @@ pub fn certified_key(directory: &Path) -> Result<Arc<CertifiedKey>> {
     let path = directory.join(KEY_FILE);
     let key = PrivateKeyDer::from_pem_slice(&read(&path)?)
         .map_err(|_| unusable(&path, "it holds no unencrypted private key in PEM format"))?;
+
     CertifiedKey::from_der(chain, key, &provider()).map(Arc::new).map_err(|error| match error {
         rustls::Error::InconsistentKeys(_) => {
             Error::invalid(format!("{KEY_FILE} does not belong to {CERTIFICATE_FILE} in {}", directory.display()))
@@ -109,6 +110,7 @@ fn unusable(path: &Path, why: impl std::fmt::Display) -> Error {
 pub fn flaw(error: &rustls::Error) -> String {
     use CertificateError as E;
     let rustls::Error::InvalidCertificate(flaw) = error else { return format!("is refused ({error})") };
+
     match flaw {
         E::Expired | E::ExpiredContext { .. } => "has expired: renew it with `trivet cert`".into(),
         E::NotValidYet | E::NotValidYetContext { .. } => "is not valid yet: check the clocks".into(),

@@ -54,6 +54,7 @@ pub fn waits_for_changes(call: &v1::Call) -> bool {
 
 /// Decodes and checks a call. An invalid call keeps its id, so that the error reaches the caller.
 pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
+    // `decode` consumes the message, so first take the options that a `Request` has no place for.
     let single = matches!(call.call, Some(call::Call::Get(_)));
     let unless_version = match &call.call {
         Some(call::Call::Get(question)) => question.unless_version,
@@ -73,6 +74,7 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         Some(call::Call::BatchGet(question)) => question.freshness(),
         _ => None,
     };
+
     let question = match call.call {
         Some(call::Call::Get(question)) => question.decode(limits),
         Some(call::Call::Write(question)) => question.decode(limits),
@@ -88,6 +90,7 @@ pub fn call(call: v1::Call, limits: &Limits) -> IncomingCall {
         Some(call::Call::Changes(question)) => question.decode(limits),
         None => Err(Error::invalid("the call has no request, or one this server does not know")),
     };
+
     IncomingCall {
         id: call.id,
         question: Limits::check_user(&call.user).and(question),
@@ -164,6 +167,7 @@ pub fn encode_call<'a>(
             partial: true,
         }),
     };
+
     let table_id = table_id.map_or(0, |id| id.0);
     let deadline_ms = encode_timeout(timeout);
     v1::Call { id, call: Some(call), deadline_ms, forwarded, table_id, ..v1::Call::default() }

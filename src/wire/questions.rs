@@ -106,6 +106,7 @@ impl Question for v1::CompareAndSwapRequest {
             (None, None) => Action::Delete,
             (None, Some(_)) => return Err(Error::invalid("ttl_ms needs a new_value: without one the key is deleted")),
         };
+
         let write = Write {
             request: self.request.map(request_id),
             conditions: vec![Condition { key: self.key.clone(), test }],
@@ -150,6 +151,7 @@ impl Question for v1::ChangesRequest {
             v1::ChangeKind::Put => Some(ChangeKind::Put),
             v1::ChangeKind::Delete => Some(ChangeKind::Delete),
         };
+
         let changes = ChangesRequest {
             bounds: match self.bounds {
                 None => ScanBounds::All,
@@ -252,6 +254,7 @@ pub(super) fn encode_scan(table: &str, scan: &ScanRequest) -> call::Call {
             Some(scan_request::Bounds::Range(v1::ScanRange { from: from.clone(), to: to.clone() }))
         }
     };
+
     call::Call::ScanPage(v1::ScanRequest {
         table: table.to_owned(),
         bounds,
@@ -279,6 +282,7 @@ pub(super) fn encode_changes(table: &str, changes: &ChangesRequest) -> v1::Chang
         Some(ChangeKind::Put) => v1::ChangeKind::Put,
         Some(ChangeKind::Delete) => v1::ChangeKind::Delete,
     };
+
     v1::ChangesRequest {
         table: table.to_owned(),
         bounds,

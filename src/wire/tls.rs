@@ -108,20 +108,24 @@ impl Tls {
 
     pub(super) async fn connect(&self, address: &str) -> io::Result<Either<Box<TlsStream<TcpStream>>, TcpStream>> {
         let stream = dial(address).await?;
+
         // During a renewal the files may not fit together. The last usable ones stay in use.
         if let Some(Ok(pem)) = self.0.files.as_ref().map(|(ca, own)| Pem::read(ca, own.as_deref())) {
             self.replace(pem);
         }
+
         let connector = self.0.current.lock().1.clone();
         let error = match connector.connect(self.0.name.clone(), stream).await {
             Ok(stream) => return Ok(Either::Left(Box::new(stream))),
             Err(error) => error,
         };
+
         if let Some(invalid @ rustls::Error::InvalidCertificate(_)) =
             error.get_ref().and_then(|cause| cause.downcast_ref())
         {
             return Err(io::Error::other(Distrust(format!("presents a certificate that {}", pem::flaw(invalid)))));
         }
+
         // A node without TLS closes the connection when it sees a handshake.
         if !matches!(error.kind(), io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset) {
             return Err(error);
@@ -151,6 +155,7 @@ fn connector(pem: &Pem) -> TlsConnector {
         Some(own) => builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(own.clone()))),
         None => builder.with_no_client_auth(),
     };
+
     config.alpn_protocols = vec![b"h2".to_vec()];
     // A resumed session would skip the check of the node's certificate.
     config.resumption = rustls::client::Resumption::disabled();

@@ -121,6 +121,7 @@ pub(super) fn encode_transaction(transaction: &Transaction) -> v1::TransactReque
         table: table.clone(),
         operation: Some(encode_operation(operation)),
     });
+
     v1::TransactRequest {
         request: transaction.request.map(encode_request_id),
         conditions: conditions.collect(),
@@ -201,6 +202,7 @@ pub fn explain_old_node(error: Error, request: &Request) -> Error {
     if error.reason != Reason::InvalidRequest || !error.message.ends_with(NOT_KNOWN) {
         return error;
     }
+
     let lacking = match request {
         Request::Transact(_) => "transactions",
         Request::Scan(scan) if !scan.bounds.tests().is_empty() => "filters",

@@ -19,14 +19,14 @@ pub struct BalanceReport {
     pub steps: Vec<String>,
     /// Problems that the balancer cannot solve. Each is one sentence that says what the operator can do.
     pub stuck: Vec<String>,
-    /// The nodes.
+    /// The actual and the fair share of each node.
     pub nodes: Vec<NodeShare>,
 }
 
 /// A node's replicas, leaderships and load, compared with its fair share.
 #[derive(Clone, Debug, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct NodeShare {
-    /// The node.
+    /// The node that these numbers describe.
     pub node: NodeId,
     /// The node's desired state: `serving`, `spare` or `draining`.
     pub standing: String,

@@ -8,9 +8,9 @@ use crate::proto::v1;
 /// The checksum of one replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaChecksum {
-    /// The replica.
+    /// The replica's id in the group.
     pub replica: ReplicaId,
-    /// The replica's node.
+    /// The node that hosts the replica.
     pub node: NodeId,
     /// The checksum, or why the replica could not compute it.
     pub content: Result<Content>,
@@ -30,7 +30,7 @@ pub struct Content {
 /// The checksums of all replicas of a shard, all after the same log entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChecksumReport {
-    /// The shard.
+    /// The shard whose replicas were compared.
     pub shard: ShardId,
     /// Whether every replica responded and all checksums are equal.
     pub equal: bool,

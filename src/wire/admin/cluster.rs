@@ -8,13 +8,13 @@ use crate::proto::v1;
 /// A node as described to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeDetails {
-    /// The node's id.
+    /// The id that the operator gave the node.
     pub id: NodeId,
     /// `host:port` of the node's gRPC server.
     pub address: String,
     /// `host:port` of the node's HTTP server.
     pub http_address: String,
-    /// The node's zone.
+    /// The node's failure zone. Empty if it has none.
     pub zone: String,
     /// Identifies the node's data directory.
     pub incarnation: Incarnation,
@@ -67,12 +67,12 @@ impl From<v1::NodeInfo> for NodeDetails {
 /// Everything that a client needs for routing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topology {
-    /// The cluster.
+    /// The id of the cluster, which tells it from another one at the same address.
     pub cluster: ClusterId,
     /// Revision of the catalog at the node that sent the topology. Of two topologies, the one with the higher revision
     /// is newer.
     pub revision: u64,
-    /// The nodes.
+    /// All members, including those that do not respond.
     pub nodes: Vec<NodeDetails>,
     /// The tables that serve requests.
     pub tables: Vec<TableDetails>,
@@ -111,7 +111,7 @@ impl TryFrom<v1::TopologyResponse> for Topology {
 /// The state of the cluster as one node sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterStatus {
-    /// The cluster.
+    /// The cluster to which the reporting node belongs.
     pub cluster: ClusterId,
     /// The node that reports the status.
     pub node: NodeId,
@@ -123,9 +123,9 @@ pub struct ClusterStatus {
     pub findings: Vec<Problem>,
     /// Current activities that are not problems, one sentence each.
     pub notes: Vec<String>,
-    /// The nodes.
+    /// All members, including those that do not respond.
     pub nodes: Vec<NodeDetails>,
-    /// The tables.
+    /// The tables, each with its shards and their leaders.
     pub tables: Vec<TableDetails>,
     /// The system table's shard.
     pub system: Option<ShardDetails>,

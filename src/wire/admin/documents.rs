@@ -118,6 +118,7 @@ impl From<ViewDocuments> for v1::ViewDocuments {
             field: of.field,
             nearest: of.nearest.unwrap_or_default(),
         };
+
         v1::ViewDocuments {
             documents: found.documents,
             complete: found.complete,
@@ -145,6 +146,7 @@ impl From<v1::ViewDocuments> for ViewDocuments {
             field: of.field,
             nearest: Some(of.nearest).filter(|field| !field.is_empty()),
         };
+
         ViewDocuments {
             documents: found.documents,
             complete: found.complete,

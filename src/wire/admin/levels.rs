@@ -9,7 +9,7 @@ use crate::proto::v1;
 /// The feature level of the cluster, and the newest one that it can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct LevelReport {
-    /// The active level.
+    /// The level whose features the cluster may use.
     pub level: Level,
     /// The newest level that the builds of all nodes know.
     pub newest: Level,

@@ -36,6 +36,7 @@ impl v1::CreateLinkRequest {
         if self.definition.contains("://") {
             return Err(Error::invalid("a link cannot contain a URL: write it only into the connections file"));
         }
+
         let link: Link = serde_json::from_str(&self.definition)
             .map_err(|error| Error::invalid(format!("the definition is not the JSON text of a link: {error}")))?;
         link.check(&self.name).map(|()| link)

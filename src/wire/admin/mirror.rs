@@ -12,7 +12,7 @@ impl v1::GetMirrorRequest {
         v1::GetMirrorRequest { intended: intended.map(encode) }
     }
 
-    /// The intended change.
+    /// Parses the change that the caller intends, if it names one.
     pub fn decoded(&self) -> Result<Option<MirrorChange>> {
         self.intended.as_deref().map(|change| decode("intended", change)).transpose()
     }
@@ -43,7 +43,7 @@ impl v1::GetMirrorSchemaResponse {
         v1::GetMirrorSchemaResponse { schema: encode(schema) }
     }
 
-    /// The schema.
+    /// Parses the schema. `INVALID_REQUEST` if this release cannot read it.
     pub fn decoded(&self) -> Result<MirrorSchema> {
         decode("schema", &self.schema)
     }
@@ -55,7 +55,7 @@ impl v1::ChangeMirrorRequest {
         v1::ChangeMirrorRequest { link: link.0, change: encode(change) }
     }
 
-    /// The change.
+    /// Parses and checks the change. `INVALID_REQUEST` if this release cannot read it.
     pub fn decoded(&self) -> Result<MirrorChange> {
         let change: MirrorChange = decode("change", &self.change)?;
         change.check().map(|()| change)

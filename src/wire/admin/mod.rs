@@ -1,7 +1,6 @@
-//! Plain forms of administrative data: tables to create (`table_requests`), tables and shards (`tables`), nodes,
-//! topology and cluster status (`cluster`), checksums (`checksums`), splits (`splits`), balance (`balance`), feature
-//! levels and history holds (`levels`), rules (`rules`), slow calls and table loads (`monitoring`, `slow`),
-//! views (`views`, `documents`), links (`links`), and what backups and restores need (`backup`).
+//! Plain forms of administrative data, such as tables, shards, nodes, rules, views and links. Each file has one topic.
+//!
+//! A new message needs no plain form: use the generated type, as `settings.rs` does for its responses.
 //!
 //! Servers fill these types from the catalog and from their replicas. Clients use them for routing and for reports. On
 //! the wire, a shard lists its members, but not their incarnations (the ids of their data directories). So the

@@ -21,7 +21,7 @@ pub struct Probe {
 /// One node's part of a [`ProbeReport`].
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct NodeProbes {
-    /// The node.
+    /// The node that sent the probes and counted the calls.
     pub node: NodeId,
     /// The probes that the node has sent for this report.
     pub probes: Vec<Probe>,
@@ -51,6 +51,7 @@ impl From<ProbeReport> for v1::ProbeResponse {
             failed_calls: calls.faults,
             calls_took_us: calls.micros,
         };
+
         v1::ProbeResponse {
             nodes: nodes.into_iter().map(node).collect(),
             missing: missing.into_iter().map(|node| node.0).collect(),
@@ -70,6 +71,7 @@ impl From<v1::ProbeResponse> for ProbeReport {
             probes: part.probes.into_iter().map(probe).collect(),
             calls: Health { calls: part.calls, faults: part.failed_calls, micros: part.calls_took_us },
         };
+
         ProbeReport {
             nodes: nodes.into_iter().map(node).collect(),
             missing: missing.into_iter().map(NodeId).collect(),

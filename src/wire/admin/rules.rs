@@ -50,6 +50,8 @@ impl RuleSwitch {
             rule.until_ms = None;
         }
         rule.share_per_mille = self.share_per_mille.unwrap_or(rule.share_per_mille);
+
+        // A rule that is off for a time stays `on`, so that it returns without another write.
         let end = self.lasts.map(|lasts| now_ms.saturating_add(u64::try_from(lasts.as_millis()).unwrap_or(u64::MAX)));
         (rule.on, rule.off_until_ms, rule.until_ms) = match (self.on, end) {
             (on, None) => (on, None, rule.until_ms),
@@ -65,7 +67,7 @@ impl RuleSwitch {
 /// The rules after a change, or what they would do.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RulesReport {
-    /// All rules.
+    /// All rules of the cluster, not only the changed ones.
     pub rules: RuleSet,
     /// For a dry run: what the rules would do.
     pub forecasts: Vec<RuleForecast>,
@@ -80,12 +82,12 @@ pub struct RulesPreview {
     pub after: Option<RuleSet>,
 }
 
-/// The calls of some seconds, as far as a rule concerns them.
+/// What a rule would have done to the calls that a dry run observed for some seconds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct RuleForecast {
     /// The name of the rule.
     pub name: String,
-    /// Number of calls.
+    /// Number of calls that the rule concerns.
     pub calls: u64,
     /// How many of them the rule would refuse.
     pub refused: u64,
@@ -177,6 +179,7 @@ impl v1::SwitchesResponse {
             until_ms: rule.until_ms,
             reason: rule.reason().unwrap_or_default(),
         };
+
         let present = set.rules.iter().filter(|(_, rule)| !rule.has_ended(now_ms));
         let switches = present.map(|(name, rule)| switch(name, &rule.at(now_ms))).collect();
         v1::SwitchesResponse { revision: set.revision, time_ms: now_ms, switches }

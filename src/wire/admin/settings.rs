@@ -41,6 +41,7 @@ impl TryFrom<v1::ChangeSettingsRequest> for SettingsChange {
         if set.len() + reset.len() > KEYS_MAX {
             return Err(Error::invalid(format!("a request may name at most {KEYS_MAX} settings: send fewer")));
         }
+
         let keys = || set.iter().map(|setting| &setting.key).chain(&reset);
         let is_invalid = |text: &String| text.len() > TEXT_BYTES_MAX || text.chars().any(char::is_control);
         if keys().chain(set.iter().map(|setting| &setting.value)).any(is_invalid) {
@@ -48,10 +49,12 @@ impl TryFrom<v1::ChangeSettingsRequest> for SettingsChange {
                 "the key and the value of a setting must each be at most {TEXT_BYTES_MAX} bytes of printable text"
             )));
         }
+
         let mut named = BTreeSet::new();
         if let Some(key) = keys().find(|key| !named.insert(*key)) {
             return Err(Error::invalid(format!("{key}: is named twice; name each setting once")));
         }
+
         let set = set.into_iter().map(|setting| (setting.key, setting.value)).collect();
         Ok(SettingsChange { set, reset, dry_run })
     }

@@ -25,7 +25,8 @@ pub struct SlowDetails {
     pub address: Option<String>,
     /// The end user that the call named.
     pub user: Option<String>,
-    /// The first key of the call, or where its scan begins: text, or `0x` and hex digits. A cut key ends with `…`.
+    /// The first key of the call, or where its scan begins: text, or `0x` and hex digits. A shortened key ends with
+    /// `…`.
     pub key: Option<String>,
     /// The number of keys that the call named; 0 for a scan.
     pub keys: u32,
@@ -57,7 +58,7 @@ impl SlowEntry {
         self.call.waits.first().map_or(Wait::Other.as_str(), |(name, _)| name)
     }
 
-    /// Removes the details.
+    /// Removes the details for a reader without the right to see them.
     pub fn hide(&mut self) {
         self.details = SlowDetails::default();
         self.hidden = true;
@@ -78,13 +79,13 @@ pub struct SlowFilter {
     pub node: Option<NodeId>,
     /// The method, such as `batch`.
     pub method: Option<String>,
-    /// The table.
+    /// The table to which the call was routed.
     pub table: Option<String>,
     /// The longest wait, such as `disk`.
     pub cause: Option<String>,
     /// The name or the IP address of the caller.
     pub caller: Option<String>,
-    /// The end user.
+    /// The end user that the call named.
     pub user: Option<String>,
     /// The beginning of the key, as [`SlowDetails::key`] shows it.
     pub key: Option<String>,
@@ -108,6 +109,7 @@ impl SlowFilter {
         let call = &entry.call;
         let details = &entry.details;
         let is = |wanted: &Option<String>, found: Option<&str>| wanted.is_none() || wanted.as_deref() == found;
+
         Duration::from_micros(call.took_us) >= self.at_least
             && self.node.is_none_or(|node| node == call.node)
             && is(&self.method, Some(&call.method))
@@ -123,7 +125,7 @@ impl SlowFilter {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct SlowGroup {
-    /// The method.
+    /// The method, as in [`SlowCall::method`].
     pub method: String,
     /// The table, if it is known.
     pub table: Option<String>,
@@ -180,12 +182,14 @@ fn groups(newest_first: &[SlowEntry]) -> Vec<SlowGroup> {
             last_ms: call.time_ms,
             ..SlowGroup::default()
         });
+
         group.count += 1;
         group.failed += u32::from(call.failure.is_some());
         group.worst_us = group.worst_us.max(call.took_us);
         group.total_us = group.total_us.saturating_add(call.took_us);
         group.problem = group.problem.take().or_else(|| call.problem.clone());
     }
+
     let mut groups: Vec<SlowGroup> = groups.into_values().collect();
     groups.sort_by_key(|group| Reverse(group.total_us));
     groups.truncate(REPORTED_MAX);

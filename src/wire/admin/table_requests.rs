@@ -63,6 +63,7 @@ impl NewTable {
     pub fn decode(request: v1::CreateTableRequest, limits: &Limits) -> Result<NewTable> {
         check_table_name(&request.name)?;
         let partitioning = decode_partitioning(request.partitioning, request.group_delimiter)?;
+
         let given = request.shards;
         let shards = match partitioning {
             Partitioning::Hash if !request.split_points.is_empty() => {
@@ -85,6 +86,7 @@ impl NewTable {
         if shards > SHARDS_MAX {
             return Err(Error::invalid(format!("{shards} shards; a table can start with at most {SHARDS_MAX}")));
         }
+
         if request.read_replica_zone.is_some() && request.read_replicas == 0 {
             return Err(Error::invalid(
                 "read_replica_zone is set, but read_replicas is 0: set the number of read replicas too",
@@ -100,6 +102,7 @@ impl NewTable {
                 return Err(Error::new(Reason::KeyTooLarge, text));
             }
         }
+
         Ok(NewTable {
             name: request.name,
             partitioning,

@@ -71,6 +71,7 @@ impl ShardDetails {
             node: replica.node,
             voter: replica.role == ReplicaRole::Voter,
         });
+
         ShardDetails {
             id: shard.id,
             table: shard.table,
@@ -109,6 +110,7 @@ impl From<ShardDetails> for v1::ShardInfo {
             node: replica.node.0,
             voter: replica.voter,
         });
+
         v1::ShardInfo {
             id: shard.id.0,
             table: shard.table.0,
@@ -134,6 +136,7 @@ impl From<v1::ShardInfo> for ShardDetails {
             node: NodeId(replica.node),
             voter: replica.voter,
         });
+
         ShardDetails {
             id: ShardId(shard.id),
             table: TableId(shard.table),

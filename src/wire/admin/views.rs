@@ -46,6 +46,7 @@ impl NewView {
                 "a definition of {bytes} bytes; at most {DEFINITION_BYTES_MAX} are allowed"
             )));
         }
+
         Ok(NewView {
             definition: request.definition,
             replication: Some(request.replication).filter(|&voters| voters != 0),
@@ -114,7 +115,7 @@ impl ViewState {
     }
 }
 
-/// A view.
+/// A view as described to clients.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ViewDetails {
     /// The table that holds the view's rows.
@@ -123,7 +124,7 @@ pub struct ViewDetails {
     pub definition: String,
     /// Names of the view's sources.
     pub sources: Vec<String>,
-    /// The view's state.
+    /// Whether the view is complete and follows its sources.
     pub state: ViewState,
     /// The sources whose changes the view has not applied yet. None if the lag was not requested.
     pub lags: Option<Vec<ViewLag>>,
@@ -352,6 +353,7 @@ fn encode_shard((ShardId(shard), found): (ShardId, ViewVerification)) -> v1::Sha
         unfit_samples: examples,
         ..
     } = found.into();
+
     v1::ShardVerification {
         shard,
         rows,
@@ -377,6 +379,7 @@ fn decode_shard(found: v1::ShardVerification) -> Result<(ShardId, ViewVerificati
         unfit: bad,
         unfit_samples: examples,
     } = found;
+
     let shards = Vec::new();
     let found = v1::VerifyViewResponse {
         rows,

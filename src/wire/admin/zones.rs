@@ -71,6 +71,7 @@ impl From<ZoneReport> for v1::ZoneReport {
             until_ms,
             drill,
         };
+
         v1::ZoneReport {
             nodes: report.nodes.into_iter().map(node).collect(),
             evacuations: report.evacuations.into_iter().map(evacuation).collect(),
@@ -100,6 +101,7 @@ impl TryFrom<v1::ZoneReport> for ZoneReport {
         let evacuation = |v1::Evacuation { site, since_ms, until_ms, drill }| {
             Site::try_from(site.unwrap_or_default()).map(|site| Evacuation { site, since_ms, until_ms, drill })
         };
+
         Ok(ZoneReport {
             nodes: report.nodes.into_iter().map(node).collect(),
             evacuations: report.evacuations.into_iter().map(evacuation).collect::<Result<_>>()?,
