@@ -28,10 +28,13 @@ impl Client {
         let request = Request::Transact(transaction);
         let Request::Transact(transaction) = &request else { unreachable!("it was built above") };
         let (table, anchor) = transaction.require_anchor()?;
+
+        // A consumer of changes that this client has just created must see this transaction.
         for (written, _) in &transaction.operations {
             core.beginnings.settled(written).await;
         }
         let result = core.execute(table, &request, Anchor::Key(anchor), ReadFrom::Leader, &self.origin, deadline).await;
+
         if let Some(near) = &core.near
             && result.as_ref().err().is_none_or(|error| error.kind().leaves_open())
         {
@@ -42,6 +45,7 @@ impl Client {
                 }
             }
         }
+
         match result? {
             Response::Written(answer) => Ok(answer),
             _ => Err(Error::internal("unexpected response: not a write response")),

@@ -34,6 +34,7 @@ impl Admin {
     pub async fn ensure_view(&self, view: NewView) -> Result<Vec<String>> {
         let create = || self.create_view(view.clone());
         let created = if view.replace { create().await } else { settled(create).await };
+
         let warnings = match created {
             Err(error) if error.reason == Reason::TableExists && !view.replace => {
                 Vec::from_iter(self.view_difference("", &view.definition).await?)
@@ -57,6 +58,7 @@ impl Admin {
             if view.state == ViewState::Ready && !is_being_replaced {
                 return Ok(view);
             }
+
             if self.core.clock.now() >= until {
                 let text = format!("the view {name} exists, but is not ready: see `trivet view describe {name}`");
                 return Err(Error::new(Reason::ViewBehind, text));

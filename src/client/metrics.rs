@@ -4,15 +4,15 @@
 pub const CALLS: &str = "trivet_client_calls_total";
 /// Messages that carried pipelined calls.
 pub const FLUSHES: &str = "trivet_client_flushes_total";
-/// Retried attempts.
+/// Attempts after the first one of a call.
 pub const RETRIES: &str = "trivet_client_retries_total";
 /// Retries delayed because the retry budget was empty.
 pub const THROTTLED: &str = "trivet_client_retries_throttled_total";
 /// Attempts that got no response in time.
 pub const TIMED_OUT: &str = "trivet_client_attempts_timed_out_total";
-/// Topology fetches.
+/// Requests for a newer cluster map.
 pub const REFRESHES: &str = "trivet_client_topology_refreshes_total";
-/// Connections made.
+/// Connections that were opened, also after a break.
 pub const CONNECTED: &str = "trivet_client_connections_made_total";
 /// Connections that broke or could not be made.
 pub const BROKEN: &str = "trivet_client_connections_broken_total";

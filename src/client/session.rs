@@ -86,6 +86,7 @@ impl Seen {
     pub(super) fn note(&self, header: &Header) {
         let mut state = self.state.lock();
         state.newest = state.newest.max(header.as_of);
+
         let has_space = state.shards.len() < SHARDS_MAX;
         match state.shards.get_mut(&header.shard) {
             Some((epoch, seen)) => {
@@ -115,6 +116,7 @@ impl Seen {
                 _ => state.newest,
             },
         };
+
         assert!(
             timestamp <= state.newest,
             "a read needs version {timestamp}, but the session's token covers only {}",

@@ -72,6 +72,7 @@ impl Client {
         let names: Vec<String> = tables.iter().map(|&name| name.to_owned()).collect();
         let clock = self.core.clock.clone();
         let until = clock.now() + self.admin_deadline();
+
         let asked = &names;
         let beyond_cut = self.origin.beyond_cut;
         let chosen = self
@@ -80,6 +81,8 @@ impl Client {
         if let Some(version) = chosen {
             return Ok(version);
         }
+
+        // The node is too old to choose a snapshot.
         choose(&Reads { core: self.core.clone(), origin: self.origin.clone() }, &names, &clock, until).await
     }
 
@@ -113,6 +116,7 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
             }
             probes => probes?,
         };
+
         let asked = stream::iter(probes).map(|probe: Probe| async move {
             let header = reads.read(&probe.table, probe.key.clone(), ReadLevel::Linearizable, until).await?;
             // If the shard's range has changed, the newest version may not cover all keys of this map's shard.
@@ -120,6 +124,7 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
             Ok::<_, Error>(same.then_some(header.as_of))
         });
         let newest: Vec<Option<Timestamp>> = asked.buffer_unordered(READS_MAX).try_collect().await?;
+
         match newest.into_iter().collect::<Option<Vec<Timestamp>>>() {
             Some(newest) => break newest.into_iter().fold(reads.present(), Timestamp::max).end_of_millisecond(),
             None if clock.now() >= until => {
@@ -164,6 +169,7 @@ fn probes(tables: Vec<SnapshotTable>, names: &[String]) -> Result<Vec<Probe>> {
             )));
         }
     }
+
     let wanted = tables.into_iter().filter(|table| match names {
         [] => !table.is_view && table.layout.table != TableId::SYSTEM,
         names => names.contains(&table.name),

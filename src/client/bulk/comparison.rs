@@ -15,11 +15,11 @@ use super::reader::TableReader;
 /// A key whose value or expiry differs between two tables.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mismatch {
-    /// The key.
+    /// The key as clients write it, not encoded.
     pub key: Bytes,
-    /// Its row in the table that is right.
+    /// The row in the table that is the reference; `None` if that table lacks the key.
     pub wanted: Option<Row>,
-    /// Its row in the other table.
+    /// The row in the table that is checked; `None` if that table lacks the key.
     pub found: Option<Row>,
 }
 
@@ -128,6 +128,8 @@ fn differences(wanted: BTreeMap<Bytes, Row>, mut found: BTreeMap<Bytes, Row>) ->
             mismatches.insert(encoded, Mismatch { key: row.key.clone(), wanted: Some(row), found });
         }
     }
+
+    // The remaining rows exist only in the checked table.
     for (encoded, row) in found {
         mismatches.insert(encoded, Mismatch { key: row.key.clone(), wanted: None, found: Some(row) });
     }

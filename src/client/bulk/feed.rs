@@ -45,18 +45,23 @@ impl Table {
     ///
     /// Errors: `PRECONDITION_FAILED` if a greater token has claimed a shard, or if the link does not feed the table.
     pub async fn claim(&self, link: LinkId, token: u64) -> Result<Claimed> {
+        // The first claim also brings the table into the client's map.
         let first = self.claim_shard(Claim { link, token, start: Bytes::new() }).await?;
         let entry = self.core.topologies.current().as_ref().and_then(|map| map.table(&self.name).cloned());
         let entry =
             entry.ok_or_else(|| Error::new(Reason::UnknownTable, format!("table '{}' was dropped", self.name)))?;
         let layout = entry.layout.clone();
         let (_, end) = layout.table_range();
+
+        // The map may be outdated, so these parallel claims only save time. The loop below ensures that no range is
+        // left out.
         let starts: Vec<Bytes> =
             entry.shards.iter().skip(1).map(|shard| Bytes::copy_from_slice(&shard.start)).collect();
         let claims = stream::iter(starts).map(|start: Bytes| async move {
             self.claim_shard(Claim { link, token, start: start.clone() }).await.map(|shard| (start, shard))
         });
         let mut claimed: BTreeMap<Bytes, ClaimedShard> = claims.buffer_unordered(CLAIMS_MAX).try_collect().await?;
+
         let ClaimedShard { mut ranges, mut key_bytes_max, mut value_bytes_max } = first;
         // Each answer names the start of the next shard, so splits and merges meanwhile leave no gap.
         while let Some(start) = ranges.last().map(|last| last.end.clone()).filter(|start| *start < end) {
@@ -68,6 +73,7 @@ impl Table {
             key_bytes_max = key_bytes_max.min(next.key_bytes_max);
             value_bytes_max = value_bytes_max.min(next.value_bytes_max);
         }
+
         Ok(Claimed { layout, ranges, key_bytes_max, value_bytes_max })
     }
 
@@ -90,13 +96,16 @@ impl Table {
     pub async fn feed(&self, feed: Feed) -> Result<Fed> {
         let request = Request::Feed(Box::new(feed));
         let Request::Feed(feed) = &request else { unreachable!("it was built above") };
+
         self.core.beginnings.settled(&self.name).await;
         let result = self.send_to_range(&feed.start, &request).await;
+
         if let (Some(near), Some(id)) = (&self.core.near, self.core.table_id(&self.name)) {
             for (key, _) in &feed.rows {
                 near.forget(&(id, key.clone()));
             }
         }
+
         match result? {
             Response::Fed(answer) => Ok(answer.body),
             _ => Err(Error::internal("unexpected response: not the outcome of a feed")),

@@ -6,6 +6,9 @@
 //! - A [`RowWriter`] writes rows with their expiry times, also if the local clock is wrong.
 //!
 //! Each caller decides how many requests are in flight, and how it saves its progress.
+//!
+//! Two groups of methods of [`Table`](crate::Table) also lie here: `rollback` returns many keys to an earlier moment,
+//! and `feed` has the writes of a link's runner.
 
 mod comparison;
 pub(crate) mod feed;

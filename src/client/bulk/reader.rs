@@ -99,7 +99,7 @@ impl TableReader {
         ScanCursor { next: position }.encode(&self.layout, &self.pages.bounds, false)
     }
 
-    /// The position of a cursor.
+    /// The inverse of [`TableReader::cursor_at`]. Fails for a cursor of another table or of other bounds.
     pub fn position_of(&self, cursor: &[u8]) -> Result<Bytes> {
         Ok(ScanCursor::decode(cursor, &self.layout, &self.pages.bounds, false)?.next)
     }

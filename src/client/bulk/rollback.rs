@@ -25,9 +25,9 @@ const CONFLICT_KEYS_MAX: usize = 10;
 /// A key whose present state differs from its state at the moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Difference {
-    /// The key.
+    /// The key as clients write it, not encoded.
     pub key: Bytes,
-    /// The present value.
+    /// The present value. `None` if the key is absent now.
     pub now: Option<Versioned>,
     /// The value to restore. `None` if the key was absent, or if that value has expired since.
     pub then: Option<Versioned>,
@@ -43,7 +43,7 @@ impl Difference {
     }
 }
 
-/// What a rollback has done.
+/// The result of [`Rollback::apply`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RollbackReport {
     /// Number of keys that have their earlier value again.
@@ -64,10 +64,10 @@ pub struct Rollback {
     to: Timestamp,
     limits: Limits,
     comparison: TableComparison,
-    /// The rest of the last step of the comparison.
+    /// The differences that the comparison has found, and that `next_difference` has not returned yet.
     mismatches: VecDeque<Mismatch>,
     is_tag: bool,
-    /// Operations and conditions for the differences found so far.
+    /// Number of operations and conditions for the differences found so far.
     parts: usize,
     /// Bytes of their keys and of the values to restore.
     bytes: usize,
@@ -100,6 +100,7 @@ impl Table {
             let inner = String::from_utf8_lossy(keyspace::tag(tag));
             return Err(Error::invalid(format!("no key can have this tag: leave out the braces, and write {inner}")));
         }
+
         let table = self.strict();
         let past = table.at(ReadLevel::AsOf(to));
         // Each shard trims its own history. So all of them are asked before the first one is changed.
@@ -134,6 +135,7 @@ impl Rollback {
             let then = wanted.and_then(versioned);
             let found = Difference::new(key, now, then, self.table.core.clock.wall_ms());
             if found.now.is_some() || found.then.is_some() {
+                // Each difference needs a condition and an operation, and both carry the key.
                 self.parts = self.parts.saturating_add(2);
                 let bytes = 2 * found.key.len() + found.then.as_ref().map_or(0, |then| then.value.len());
                 self.bytes = self.bytes.saturating_add(bytes);
@@ -159,10 +161,13 @@ impl Rollback {
             // The key is copied, because it would keep its whole page in memory.
             let condition = Condition { key: Bytes::copy_from_slice(&key), test };
             steps.push(Step { condition, deletes: then.is_none() });
+
+            // While one batch may still hold all changes, nothing is written.
             if !self.is_atomic() && steps.len() >= WRITES_MAX {
                 self.write_each(std::mem::take(&mut steps), &mut report).await?;
             }
         }
+
         report.atomic = self.is_atomic();
         if report.atomic && !steps.is_empty() {
             report.add(&steps, write(&self.table, self.to, &steps).await?);
@@ -179,6 +184,7 @@ impl Rollback {
             let steps = [step];
             write(table, to, &steps).await.map(|conflict| (steps, conflict))
         });
+
         let mut writes = writes.buffer_unordered(WRITES_MAX);
         while let Some(written) = writes.next().await {
             let (steps, conflict) = written?;
@@ -188,15 +194,17 @@ impl Rollback {
     }
 }
 
-/// Sends the steps as one batch. If the batch is not applied, returns the key whose condition has failed.
+/// Rolls these keys back in one batch. If the batch is not applied, returns the key whose condition has failed.
 async fn write(table: &Table, to: Timestamp, steps: &[Step]) -> Result<Option<Bytes>> {
     let conditions: Vec<Condition> = steps.iter().map(|step| step.condition.clone()).collect();
     let operation = |condition: &Condition| Operation { key: condition.key.clone(), action: Action::Rollback { to } };
     let operations = conditions.iter().map(operation).collect();
+
     let outcome = table.batch(Write { request: None, conditions, operations }).await?.body;
     if outcome.applied {
         return Ok(None);
     }
+
     let failed = outcome.observed.and_then(|observed| steps.get(observed.condition as usize));
     let failed = failed.ok_or_else(|| Error::internal("unexpected response: no failed condition"))?;
     Ok(Some(failed.condition.key.clone()))
@@ -210,6 +218,7 @@ impl RollbackReport {
             self.conflict_keys.truncate(CONFLICT_KEYS_MAX);
             return;
         }
+
         let deleted = steps.iter().filter(|step| step.deletes).count();
         self.deleted += deleted as u64;
         self.restored += (steps.len() - deleted) as u64;

@@ -64,6 +64,7 @@ impl RowWriter {
         let mut shard = None;
         for _ in 0..WRITES_MAX {
             if end_ms <= now_ms {
+                // An earlier attempt has written the row with an expiry that is too late.
                 if shard.is_some() {
                     self.table.delete(key).await?;
                 }

@@ -63,6 +63,7 @@ impl Entry {
         let end = bytes.iter().position(|&byte| byte == b'\n')?;
         let words: Vec<&str> = str::from_utf8(&bytes[..end]).ok()?.splitn(5, ' ').collect();
         let [MARK, kind, fresh_until, loading_until] = words[..] else { return None };
+
         let value = bytes.slice(end + 1..);
         let content = match kind {
             "value" => Content::Value(value),

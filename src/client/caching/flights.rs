@@ -29,7 +29,7 @@ pub(super) struct Ended {
     pub(super) is_shareable: bool,
 }
 
-/// The place of a caller in a flight.
+/// Whether a caller has started a flight or found one in progress.
 pub(super) enum Joined {
     /// The caller must run the flight.
     First(Flight, Waiter),
@@ -55,10 +55,12 @@ impl Flights {
         if let Some(waiter) = open.get(&subject) {
             return Ok(Joined::Later(waiter.clone()));
         }
+
         if open.len() >= FLIGHTS_MAX {
             let text = format!("this client already loads {FLIGHTS_MAX} keys: make fewer calls, or lower load_timeout");
             return Err(Error::new(Reason::Overloaded, text));
         }
+
         let (ended, receiver) = watch::channel(None);
         open.insert(subject.clone(), Waiter(receiver.clone()));
         Ok(Joined::First(Flight { flights: self.clone(), subject: Some(subject), ended }, Waiter(receiver)))

@@ -118,11 +118,14 @@ impl Table {
         if self.core.topologies.rules().restrict(&self.name, request, class, user, self.core.clock.wall_ms()) {
             return None;
         }
+
         let class = self.core.manner(&self.name, request, &self.origin).class.or(class);
         let subject =
             Subject { key: key.clone(), table: self.name.clone(), age_max, class, any_replica: self.any_replica() };
         let (mut outcome, is_first) = self.join(subject, request, deadline);
         let ended = async { outcome.wait_for(Option::is_some).await.ok().and_then(|result| result.clone()) };
+
+        // The shared read has the deadline of the first caller. Later callers may have less time.
         if is_first {
             return ended.await;
         }
@@ -141,12 +144,14 @@ impl Table {
         if let Some(round) = rounds.get(&subject).filter(|round| round.open || planted::is(Bug::JoinsSentRead)) {
             return (round.outcome.clone(), false);
         }
+
         let (sender, outcome) = watch::channel(None);
         let previous = rounds.insert(subject.clone(), Round { outcome: outcome.clone(), open: true });
         drop(rounds);
         if previous.is_none() {
             ::metrics::gauge!(metrics::HOT_KEYS).increment(1);
         }
+
         let shared = RoundRead { table: self.clone(), subject, outcome: outcome.clone() };
         let request = request.clone();
         // The read has its own task, so that it continues if the first caller gives up.
@@ -179,6 +184,7 @@ impl RoundRead {
             let longest = GATHER_MAX.min(deadline.saturating_duration_since(core.clock.now()) / 4);
             timeout(longest, previous.outcome.changed()).await;
         }
+
         self.close();
         self.table.read_alone(request, &self.subject.key, deadline).await
     }

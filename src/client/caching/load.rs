@@ -61,11 +61,13 @@ impl Load {
             Err(error) if is_outage(&error) => None,
             Err(error) => return flight.end(Ended { result: Err(error.into()), is_shareable: false }),
         };
+
         let loaded = match runtime::timeout(self.caching.load_timeout, AssertUnwindSafe(loader).catch_unwind()).await {
             Some(Ok(loaded)) => loaded,
             Some(Err(_)) => Err("it has panicked".into()),
             None => Err(format!("it took over {:?}: raise load_timeout", self.caching.load_timeout).into()),
         };
+
         // The next write proves that no delete precedes it. So it only speaks for callers that have joined by now.
         flight.close();
         let ended = match loaded {
@@ -86,6 +88,7 @@ impl Load {
         let wait_until = clock.now() + self.caching.load_timeout;
         let mut pause = PAUSE_FIRST;
         let mut refused = 0;
+
         loop {
             let now_ms = clock.wall_ms();
             if let Some(hit) = stored.entry.hit(now_ms) {
@@ -94,18 +97,22 @@ impl Load {
             if refused == CLAIMS_MAX {
                 return Ok(Claimed::No);
             }
+
             if stored.entry.loading_until_ms > now_ms && clock.now() < wait_until {
                 runtime::sleep(pause).await;
                 pause = (2 * pause).min(PAUSE_LONGEST);
                 *stored = Stored::decode(self.table.get(self.key.clone()).await?.body)?;
                 continue;
             }
+
             let claim = Entry { loading_until_ms: now_ms + timeout_ms, ..stored.entry.clone() };
             let ttl_ms = self.usable_ms(&stored.entry, now_ms) + 2 * timeout_ms;
             let outcome = self.write(stored.unchanged(), Some((&claim, ttl_ms))).await?;
             if outcome.applied {
                 return Ok(Claimed::Version(outcome.timestamp));
             }
+
+            // The failed condition returns the current row, which saves a read.
             *stored = Stored::decode(outcome.observed.and_then(|observed| observed.current))?;
             refused += 1;
         }
@@ -115,6 +122,7 @@ impl Load {
     async fn store(&self, claim: Option<Timestamp>, old: &Entry, value: Option<Bytes>) -> Ended {
         let result = Ok(Loaded { value: value.clone(), source: Source::Loader });
         let Some(version) = claim else { return Ended { result, is_shareable: true } };
+
         let lifetime_ms = self.caching.draw_lifetime_ms(value.is_none());
         let entry = Entry {
             content: value.map_or(Content::Absent, Content::Value),
@@ -122,6 +130,7 @@ impl Load {
             loading_until_ms: 0,
         };
         let new = (lifetime_ms > 0).then_some((&entry, lifetime_ms + millis(self.caching.stale_if_error)));
+
         match self.write(Test::Version(version), new).await {
             Ok(outcome) => Ended { result, is_shareable: outcome.applied },
             Err(error) if is_outage(&error) => Ended { result, is_shareable: true },
@@ -144,6 +153,7 @@ impl Load {
         let usable_ms = self.usable_ms(old, self.table.core.clock.wall_ms());
         let stale = old.loaded(Source::Stale).filter(|_| usable_ms > 0);
         let Some(version) = claim else { return stale };
+
         let entry = Entry { loading_until_ms: 0, ..old.clone() };
         // After an error, the claim ends by its time.
         let released = self.write(Test::Version(version), stale.is_some().then_some((&entry, usable_ms))).await;

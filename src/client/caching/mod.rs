@@ -1,4 +1,6 @@
-//! Cache-aside: [`Table::get_or_load`] returns a stored value, or loads and stores it.
+//! Three ways to save reads: a near cache in the client's memory (`near`), shared reads of hot keys (`hot`), and
+//! cache-aside. The other files implement the last: [`Table::get_or_load`] returns a stored value, or loads and stores
+//! it.
 //!
 //! Promise: a loader never overwrites a newer value, and a call that begins after a key was deleted never gets a value
 //! that was loaded before. So a plain delete invalidates a key.
@@ -81,8 +83,10 @@ impl Table {
             if let Some(hit) = stored.as_ref().and_then(|stored| stored.entry.hit(self.core.clock.wall_ms())) {
                 return Ok(hit);
             }
+
             // A copy of a claim would send later callers to the cluster for as long as it is young enough.
             self.forget_near(self.core.table_id(&self.name).map(|table| (table, key.clone())).as_slice());
+
             match self.core.flights.join(&self.name, &key)? {
                 Joined::First(flight, waiter) => {
                     let load = Load { table: self.strict(), key, caching };

@@ -68,7 +68,7 @@ struct Stored {
     proven: Instant,
     /// The part of the allowed age after which the key is read again.
     renewal: f64,
-    /// Whether a caller reads the key again in the background.
+    /// Whether a background read of the key has been started.
     renewed: bool,
 }
 
@@ -118,12 +118,13 @@ impl Near {
     /// Returns a copy that is at most this old, and whether the caller should read the key again in the background.
     fn find(&self, key: &Key, age_max: Duration) -> Option<(Found, bool)> {
         let now = self.clock.now();
-        // Most looks find an entry that needs no renewal. They take only a shared lock.
+        // Most lookups find an entry that needs no renewal. They take only a shared lock.
         let Entry::Stored(found) = self.cache.get(key)? else { return None };
         let age = found.age(now);
         if age > age_max {
             return None;
         }
+
         let is_due = |stored: &Stored| !stored.renewed && age.div_duration_f64(age_max) > stored.renewal;
         let renew = is_due(&found)
             && matches!(
@@ -145,6 +146,7 @@ impl Near {
         {
             return Start::Alone;
         }
+
         let mut reading = self.reading.lock();
         if let Some(ended) = reading.get(key) {
             return Start::Join(ended.clone());
@@ -153,7 +155,8 @@ impl Near {
         Start::First(Reading { near: self, key: key.clone() })
     }
 
-    /// Stores the answer to a read that was sent at this time, unless the cache knows better.
+    /// Stores the answer to a read that was sent at this time, unless the entry is fresher or the key bypasses the
+    /// cache.
     fn store(&self, key: &Key, answer: &Found, asked: Instant) {
         let now = self.clock.now();
         let new = match answer.header.age.and_then(|age| asked.checked_sub(age)) {
@@ -169,6 +172,7 @@ impl Near {
                 Entry::Stored(Stored { answer, proven, renewal, renewed: false })
             }
         };
+
         let key = (key.0, Bytes::copy_from_slice(&key.1));
         let stored = self.cache.entry(&key, Some(Duration::ZERO), |_, entry| {
             let keeps = match (&*entry, &new) {
@@ -186,8 +190,8 @@ impl Near {
         }
     }
 
-    /// Removes the copy of a key that this client writes, and prevents that a read which does not see the write brings
-    /// it back.
+    /// Removes the copy of a key that this client writes. The key then bypasses the cache for a while, so that a read
+    /// that misses the write cannot bring the old value back.
     pub(crate) fn forget(&self, key: &Key) {
         if self.cache.contains_key(key) || self.reading.lock().contains_key(key) {
             self.cache.insert(key.clone(), Entry::PassedBy(self.clock.now() + WRITTEN));
@@ -232,12 +236,14 @@ impl Table {
         if age_max < AGE_MIN {
             return self.get_from_cluster(key, level).await;
         }
+
         let place = (table, key.clone());
         let begun = self.core.clock.now();
         let deadline = begun + self.timeout;
         if let Some(answer) = self.find_near(near, &place, age_max) {
             return Ok(answer);
         }
+
         ::metrics::counter!(metrics::NEAR, "result" => "miss").increment(1);
         match near.start(&place) {
             Start::First(_reading) => {
@@ -253,6 +259,8 @@ impl Table {
             }
             Start::Alone => {}
         }
+
+        // The cache cannot help, so the caller reads for itself in its remaining time.
         let rest = deadline.saturating_duration_since(self.core.clock.now());
         self.within(rest).get_from_cluster(key, level).await
     }
@@ -263,6 +271,7 @@ impl Table {
         let (Some(near), Some(table)) = (near, self.core.table_id(&self.name)) else {
             return self.batch_get_from_cluster(keys).await;
         };
+
         let copies: Vec<_> = keys.iter().map(|key| self.find_near(near, &(table, key.clone()), age_max)).collect();
         let missing = keys.iter().zip(&copies).filter(|(_, copy)| copy.is_none());
         let missing: Vec<Bytes> = missing.map(|(key, _)| key.clone()).collect();
@@ -287,10 +296,11 @@ impl Table {
         if !answer.header.is_within_source_age(self.max_source_age) || !self.may_copy(&answer) {
             return None;
         }
+
         ::metrics::counter!(metrics::NEAR, "result" => "hit").increment(1);
         self.note(&answer.header);
         if renew {
-            // Not on behalf of this caller: it asks for nothing.
+            // The renewal serves all callers, so it has neither the session nor the user of this one.
             let mut table = Table::new(self.core.clone(), self.name.clone(), None, Origin::default());
             table.checks_expiry_itself = self.checks_expiry_itself;
             let place = place.clone();
@@ -303,6 +313,7 @@ impl Table {
     pub(crate) fn copies_for(&self, request: &Request, age_max: Duration) -> Option<Vec<Found>> {
         let (Some(near), Request::Read(Read { keys, .. })) = (&self.core.near, request) else { return None };
         let table = self.core.table_id(&self.name)?;
+
         let copy = |key: &Bytes| {
             let Entry::Stored(stored) = near.cache.get(&(table, key.clone()))? else { return None };
             let age = stored.age(near.clock.now());

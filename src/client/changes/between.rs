@@ -47,6 +47,7 @@ impl ChangesBetween {
         let table = &self.table;
         let clock = &self.table.core.clock;
         let mut progressed = clock.now();
+
         while !self.is_complete {
             let request = Request::Changes(self.request.clone());
             let Response::Changes(page) = table.execute(&request, Anchor::Changes(&self.request)).await? else {
@@ -54,6 +55,8 @@ impl ChangesBetween {
             };
             let mut page = page.body;
             self.is_complete = page.complete_until() >= self.request.until;
+
+            // An empty page is progress too, if its cursor has moved.
             if self.request.cursor.as_ref() != Some(&page.cursor) {
                 progressed = clock.now();
             } else if clock.now() >= progressed + table.timeout {
@@ -62,6 +65,7 @@ impl ChangesBetween {
             }
             self.request.cursor = Some(page.cursor);
             self.request.after = None;
+
             // A node of an older release ignores the bound.
             page.changes.retain(|change| Some(change.timestamp) <= self.request.until);
             if !page.changes.is_empty() {

@@ -1,8 +1,8 @@
 //! Follows the changes of a table, with one request in flight per shard.
 //!
 //! The first request returns at once. Its response fixes the start position and divides the followed keys into ranges,
-//! one per shard. The code calls such a range a `Piece`. A consumer that only wants changes made from now on can send
-//! this request early ([`Following::begin_ahead`]).
+//! one per shard. A consumer that only wants changes made from now on can send this request early
+//! ([`Following::begin_ahead`]).
 //!
 //! After that, each range has its own repeated request, which waits at the shard until there are changes. So a change
 //! in one range does not interrupt the requests of the others. If a shard is split, its range is divided too. If shards
@@ -144,6 +144,7 @@ impl<A: Ask> Following<A> {
                 return Ok(page);
             }
         }
+
         let until = self.clock.now() + self.request.wait;
         loop {
             // `timeout_at` polls the requests first, so an available response is returned even if the time is over.
@@ -153,6 +154,7 @@ impl<A: Ask> Following<A> {
                 runtime::sleep_until(until).await;
                 break;
             };
+
             match result.and_then(|page| self.take(number, asked, page)) {
                 Ok(changes) if changes.is_empty() => {}
                 Ok(changes) => return self.page(changes),
@@ -165,6 +167,7 @@ impl<A: Ask> Following<A> {
                 }
             }
         }
+
         self.page(Vec::new())
     }
 
@@ -202,11 +205,13 @@ impl<A: Ask> Following<A> {
             (asked, first) = self.first_answer().await;
         }
         let first = first?;
+
         let layout = self.ask.layout()?;
         // Convert the bounds again: before the first response, the client may not have known that the table is a view.
         self.write_bounds_as_stored();
         let cursor = ChangesCursor::decode(&first.body.cursor, &layout, &self.request.bounds)?;
         self.layout = Some(layout);
+
         let proven = Proven::of(&first.header, asked);
         self.header = Some(first.header);
         for part in cursor.parts {
@@ -220,16 +225,19 @@ impl<A: Ask> Following<A> {
         let unbegun = || Error::internal("a page of changes was built before the first response arrived");
         let layout = self.layout.as_ref().ok_or_else(unbegun)?;
         let mut header = self.header.clone().ok_or_else(unbegun)?;
+
         let mut pieces: Vec<&Piece> = self.pieces.iter().flatten().collect();
         // A range without a request would miss changes, and one with two requests would report them twice.
         let ranges = pieces.len();
         let requests = self.asked.len();
         assert!(ranges == requests, "{ranges} ranges are followed with {requests} requests");
         pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
+
         // The page is as old as its oldest range. If the age of any range is unknown, so is that of the page.
         let age = |oldest: Option<Option<Instant>>| Some(self.clock.now().saturating_duration_since(oldest??));
         header.age = age(pieces.iter().map(|piece| piece.proven.here).min());
         header.source_age = age(pieces.iter().map(|piece| piece.proven.source).min());
+
         let mut cursor = ChangesCursor { parts: pieces.into_iter().map(|piece| piece.part.clone()).collect() };
         cursor.join();
         let cursor: Bytes = cursor.encode(layout, &self.request.bounds);
@@ -250,6 +258,8 @@ impl<A: Ask> Following<A> {
         let cursor = ChangesCursor::decode(&page.body.cursor, layout, &self.request.bounds)?;
         let proven = Proven::of(&page.header, asked);
         self.header = Some(page.header);
+
+        // Several parts mean that the shard was split. Each of them is then followed as a range of its own.
         let same = matches!(&cursor.parts[..], [_]);
         let Some(before) = self.pieces[number].take() else { return Ok(Vec::new()) };
         for part in cursor.parts {
@@ -292,6 +302,7 @@ impl<A: Ask> Following<A> {
             Delay::None => Duration::ZERO,
             Delay::Backoff => piece.pauses.next(),
         };
+
         let clock = self.clock.clone();
         self.asked.push(Box::pin(async move {
             if !pause.is_zero() {

@@ -2,7 +2,8 @@
 //!
 //! The pages report every version exactly once, and the versions of a key in order. A program can store the cursor of a
 //! page together with its own results, and later resume from that cursor in any process. It then misses no change and
-//! gets none twice, even if nodes fail or shards are split in between. `following` implements this.
+//! gets none twice, even if nodes fail or shards are split in between. `following` implements this. `between` reads the
+//! changes between two versions, and then ends.
 //!
 //! A consumer without a start position begins with the changes made from now on. It requests its position as soon as it
 //! is created, and later writes of the same client wait until the position is known ([`Beginnings`]). So the consumer
@@ -85,6 +86,7 @@ impl Beginnings {
         if !self.are_open(table) {
             return;
         }
+
         let settled = async {
             loop {
                 let mut ended = std::pin::pin!(self.ended.notified());
@@ -168,6 +170,7 @@ impl Changes {
         let table = self.table.name.clone();
         let begins_now = self.request.cursor.is_none() && self.request.after.is_none();
         let mut following = Following::new(Questions { table: self.table }, core.clock.clone(), self.request);
+
         if begins_now && tokio::runtime::Handle::try_current().is_ok() {
             following.begin_ahead(core.beginnings.begin(&table));
         }
@@ -220,6 +223,7 @@ impl Ask for Questions {
     fn layout(&self) -> Result<Layout> {
         let map = self.table.core.topologies.current();
         let entry = map.as_ref().and_then(|map| map.table(&self.table.name).cloned());
+
         let gone = || {
             Error::new(
                 Reason::UnknownTable,

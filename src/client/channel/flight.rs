@@ -63,8 +63,8 @@ struct State {
     /// Number of `waiters` whose calls are still queued. The queue can also contain abandoned calls.
     queued: usize,
     queue: Queue,
-    /// Number of calls that were sent on the current stream and not answered, abandoned ones included: the node still
-    /// works on them. Without those in `polls`.
+    /// Number of calls that were sent on the current stream and not answered. Abandoned calls count, because the node
+    /// still works on them. The calls in `polls` do not count.
     working: usize,
     /// The ids of the sent calls that wait for changes. They need no work for most of the time.
     polls: HashSet<u64>,
@@ -121,6 +121,7 @@ impl Flight {
         }
         let now = self.clock.now();
         let (answer, receiver) = oneshot::channel();
+
         let mut state = self.state.lock();
         if let Some(refusal) = &state.refusal {
             return Err(refusal.clone());
@@ -133,6 +134,7 @@ impl Flight {
             let text = format!("too many calls to {} are in flight: retry when some have completed", self.address);
             return Err(Error::new(Reason::Overloaded, text));
         }
+
         let waiter = Waiter { answer, deadline, write, sent: None, queued: state.received, rank };
         let id = state.waiters.insert(waiter).data().as_ffi();
         call.id = id;
@@ -142,6 +144,8 @@ impl Flight {
         let wake_sweeper = !std::mem::replace(&mut state.sweeping, true);
         let taker = state.taker_with_work();
         drop(state);
+
+        // The tasks are woken without the lock, because they need it first.
         if let Some(taker) = taker {
             taker.wake();
         }
@@ -155,6 +159,7 @@ impl Flight {
     pub(super) fn deliver(&self, message: v1::PipelineResponse) {
         let v1::PipelineResponse { answers, window, .. } = message;
         let mut matched = Vec::with_capacity(answers.len());
+
         let mut state = self.state.lock();
         state.received += 1;
         state.queue.note_answers(window, answers.len());
@@ -172,6 +177,7 @@ impl Flight {
         if let Some(taker) = taker {
             taker.wake();
         }
+
         self.mark_healthy();
         for (waiter, answer) in matched {
             // The caller may have abandoned the call in the meantime.
@@ -188,14 +194,18 @@ impl Flight {
             let had_no_effect = waiter.sent.is_none() || planted::is(Bug::RefusedAfterSending);
             had_no_effect && !queue.still_admits(waiter.rank)
         });
-        // A node that says nothing gets no further calls, so calls that were never sent count too.
+
+        // An unresponsive node keeps its window full and gets no further calls. So a call that timed out in the queue
+        // is evidence too.
         let stuck = state.working > 0 && !state.queue.has_next(state.working);
         let silent = (overdue.iter())
             .any(|waiter| waiter.sent == Some(state.received) || (stuck && waiter.queued == state.received));
+
         state.assert_counts();
         let busy = !state.waiters.is_empty() || std::mem::take(&mut state.fresh);
         state.sweeping = busy;
         drop(state);
+
         if silent {
             let until = (now + SILENT_FOR).saturating_duration_since(self.created);
             let until = u64::try_from(until.as_micros()).unwrap_or(UNREACHABLE - 1);
@@ -204,6 +214,7 @@ impl Flight {
         if !overdue.is_empty() {
             ::metrics::counter!(metrics::TIMED_OUT).increment(overdue.len() as u64);
         }
+
         for waiter in refused {
             let _ = waiter.answer.send(Err(self.overloaded()));
         }
@@ -233,11 +244,13 @@ impl Flight {
         state.stream += 1;
         state.begin_stream(self.clock.now());
         let lingering = state.taker.take();
+
         let lost = state.remove(|waiter, _| waiter.sent.is_some());
         let left = state.waiters.len();
         let queued = state.queued;
         assert!(left == queued, "{left} calls are left after a stream broke, but {queued} count as queued");
         drop(state);
+
         if let Some(lingering) = lingering {
             lingering.wake();
         }
@@ -256,6 +269,7 @@ impl Flight {
         let waiters: Vec<_> = queued.into_iter().filter_map(|id| state.take(id)).collect();
         assert!(state.queued == 0, "{} queued calls were not in the queue, so they got no error", state.queued);
         drop(state);
+
         self.unhealthy_until.store(UNREACHABLE, Ordering::Relaxed);
         for waiter in waiters {
             let _ = waiter.answer.send(Err(error.clone()));
@@ -369,7 +383,7 @@ impl State {
         }
     }
 
-    /// Removes the calls that `chosen` accepts, and returns them.
+    /// Removes the calls that satisfy `chosen`, and returns their waiters.
     fn remove(&mut self, chosen: impl Fn(&Waiter, &Queue) -> bool) -> Vec<Waiter> {
         let chosen = self.waiters.iter().filter(|(_, waiter)| chosen(waiter, &self.queue));
         let ids: Vec<_> = chosen.map(|(key, _)| key.data().as_ffi()).collect();
@@ -441,6 +455,7 @@ impl Stream for Calls {
         if state.stream != this.stream {
             return Poll::Ready(None);
         }
+
         if !state.queue.has_next(state.working) {
             this.rested = false;
             if !state.taker.as_ref().is_some_and(|taker| taker.will_wake(cx.waker())) {
@@ -448,6 +463,7 @@ impl Stream for Calls {
             }
             return Poll::Pending;
         }
+
         if !this.rested {
             // If several callers are ready at the same time, the first one wakes this task before the others have run.
             // Yielding once lets them queue their calls, so that one message contains all of them.
@@ -456,9 +472,11 @@ impl Stream for Calls {
             cx.waker().wake_by_ref();
             return Poll::Pending;
         }
+
         let now = this.flight.clock.now();
         let waiters = &state.waiters;
         state.queue.drop_abandoned(|id| waiters.contains_key(key(id)));
+
         let mut calls = Vec::with_capacity(state.queue.len().min(FLUSH_CALLS_MAX));
         let mut bytes = 0;
         let mut refused = Vec::new();
@@ -473,6 +491,7 @@ impl Stream for Calls {
             let Some(waiter) = state.waiters.get_mut(key(call.id)) else { continue };
             // The errors below tell the caller that the call had no effect.
             assert!(waiter.sent.is_none(), "call {} is taken from the queue, but was sent already", call.id);
+
             if waiter.deadline <= now {
                 expired.extend(state.take(call.id));
                 continue;
@@ -481,6 +500,8 @@ impl Stream for Calls {
                 refused.extend(state.take(call.id));
                 continue;
             }
+
+            // From here on, the call may have an effect.
             waiter.sent = Some(received);
             // The node learns how much time is left now, not when the call was queued.
             call.deadline_ms = encode_timeout(waiter.deadline.saturating_duration_since(now));
@@ -495,17 +516,20 @@ impl Stream for Calls {
         }
         state.queue.note_wait(now);
         drop(locked);
+
         for waiter in refused {
             let _ = waiter.answer.send(Err(this.flight.overloaded()));
         }
         for waiter in expired {
             let _ = waiter.answer.send(Err(this.flight.late()));
         }
+
         if calls.is_empty() {
             // All these calls were abandoned or refused.
             cx.waker().wake_by_ref();
             return Poll::Pending;
         }
+
         ::metrics::counter!(metrics::FLUSHES).increment(1);
         ::metrics::counter!(metrics::CALLS).increment(calls.len() as u64);
         Poll::Ready(Some(v1::PipelineRequest { calls }))

@@ -73,7 +73,8 @@ impl Queue {
         self.bytes
     }
 
-    /// Stores what the node has said, and counts the answers that it has sent. A node of an older release gives no advice.
+    /// Stores the window that the node has sent, and counts its answers. A node of an older release sends a window of
+    /// 0.
     pub(super) fn note_answers(&mut self, window: u32, answers: usize) {
         self.window = if window == 0 { SENT_MAX } else { window as usize };
         self.admission.complete(u32::try_from(answers).unwrap_or(u32::MAX));

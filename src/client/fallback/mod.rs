@@ -2,8 +2,7 @@
 //!
 //! A read first tries to get what its level asks for, for half of its time. Then it accepts an older state from any
 //! replica, then from the near cache, and finally a default value. Such answers are marked as `degraded`. While a shard
-//! fails, only one read per second waits for it ([`Outages`](crate::fallback::outage::Outages)); the others continue with the
-//! next step at once.
+//! fails, only one read per second waits for it (`outage`). The others fall back at once.
 
 pub mod outage;
 
@@ -62,6 +61,7 @@ impl Table {
             }
             _ => self.execute_until(request, anchor, now + self.timeout).await,
         };
+
         match self.max_source_age {
             Some(max) if request.level().is_some() => response?.within_source_age(&self.name, Some(max)),
             _ => response,
@@ -81,6 +81,8 @@ impl Table {
         let copies = || self.copies_for(older.as_ref()?, self.fallback.older?);
         let prefers_older = older.is_some() && self.core.manner(&self.name, request, &self.origin).fallback;
         let mut last = None;
+
+        // First choice: the requested level. A failing shard is skipped only if the read has something to fall back on.
         if !prefers_older && (self.may_try(level, anchor, now) || (older.is_none() && !has_default)) {
             let until = if older.is_some() { now + self.timeout / 2 } else { deadline };
             match self.attempt(request, level, anchor, until).await {
@@ -88,6 +90,8 @@ impl Table {
                 done => return done,
             }
         }
+
+        // Second choice: an older state from any replica.
         if let Some(older) = &older
             && let Some(accepted) = older.level()
             && (self.may_try(accepted, anchor, now) || (!has_default && copies().is_none()))
@@ -97,6 +101,8 @@ impl Table {
                 done => return done.map(|response| response.degraded(level)),
             }
         }
+
+        // Third choice: the near cache. The caller turns the error below into the default value, if the handle has one.
         if let Some(copies) = copies() {
             return Ok(Response::Values(copies).degraded(level));
         }
@@ -136,6 +142,7 @@ impl Table {
         {
             return result;
         }
+
         self.core.execute(&self.name, request, anchor, self.read_from, &self.origin, deadline).await
     }
 
@@ -166,6 +173,7 @@ impl Table {
     pub(super) fn default_for(&self, key: &[u8], level: ReadLevel, error: &Error) -> Option<Answer<Option<Versioned>>> {
         let allowed = error.is_outage() && !matches!(level, ReadLevel::AsOf(_));
         let value = self.fallback.value.clone().filter(|_| allowed)?;
+
         let (shard, epoch) = self.core.shard_of(&self.name, key).unwrap_or_default();
         let header = Header {
             cluster: self.core.topologies.current().as_ref().map(|map| map.cluster).unwrap_or_default(),

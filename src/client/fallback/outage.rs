@@ -19,7 +19,7 @@ pub(crate) struct Outages {
     next_try: Mutex<BTreeMap<Need, Instant>>,
 }
 
-/// What a read needs from a shard. Reads with nearly the same maximum age need the same.
+/// The freshness that a read needs from a shard. Reads with nearly the same maximum age share one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Need {
     Leader,

@@ -101,6 +101,7 @@ impl Client {
             // A node reports all other faults of a transaction first, unless the missing table has the first key.
             let is_missing = reason == Some(Reason::UnknownTable);
 
+            // A transaction that would fail must not create a queue. So it is first rehearsed without its jobs.
             let is_due = (is_missing && self.level() >= Level::REHEARSALS) || reason == Some(Reason::RequestMismatch);
             let rehearses = round == 0 && is_due;
             if rehearses && let Some(failure) = self.rehearse(&transaction, &mut id, deadline).boxed().await? {
@@ -119,6 +120,7 @@ impl Client {
             }
             id = next_attempt_id(id);
         }
+
         Err(contended())
     }
 
@@ -155,13 +157,14 @@ impl Client {
         Ok(None)
     }
 
-    /// Creates the missing queues of a plan, if the cluster accepts a transaction on the caller's tables.
+    /// Creates the missing queues of the jobs, if the cluster accepts a transaction on the caller's tables.
     async fn create_queues(&self, transaction: &Transaction, plan: &Plan<'_>, deadline: Instant) -> Result<()> {
         let left = || deadline.saturating_duration_since(self.clock().now());
         for table in BTreeSet::from_iter(transaction.keys().map(|(table, _)| table)) {
             self.admin().within(left()).table(table).await?.table.check_writable()?;
         }
         self.level().require(Level::TRANSACTIONS, "transactions")?;
+
         for assumed in &plan.lanes {
             // A read of a row would count for the limits of the caller.
             let describe = || async move { self.admin().within(left()).table(assumed.table()).await }.boxed();
@@ -172,11 +175,12 @@ impl Client {
 }
 
 impl<'a> Plan<'a> {
-    /// Checks the jobs. A plan that `is_repeatable` ignores the floors that the handles of the queues know.
+    /// Checks the jobs. If the call `is_repeatable`, all floors begin at 0, whatever the handles of the queues know.
     fn new(jobs: &'a [(Queue, NewJob)], now_ms: u64, is_repeatable: bool) -> Result<Plan<'a>> {
         let mut plan = Plan { jobs: Vec::new(), lanes: Vec::new() };
         for (queue, new) in jobs {
             let job = new.clone().checked(now_ms.min(rows::NEVER_MS))?;
+
             let lane = Lane::of(&job.key);
             let is_same = |known: &Assumed<'_>| known.lane == lane && known.table() == queue.rows.table.name();
             let at = plan.lanes.iter().position(is_same).unwrap_or(plan.lanes.len());
@@ -184,6 +188,7 @@ impl<'a> Plan<'a> {
                 let floor = if is_repeatable { Floor(0) } else { queue.floor(lane) };
                 plan.lanes.push(Assumed { queue, lane, floor });
             }
+
             if plan.jobs.iter().any(|(other, of)| *of == at && other.key == job.key) {
                 let text = format!("the transaction puts the job '{}' twice: give each job its own key", job.key);
                 return Err(Error::invalid(text));
@@ -217,6 +222,7 @@ impl<'a> Plan<'a> {
             whole.conditions.extend(write.conditions.into_iter().map(|part| (assumed.table().to_owned(), part)));
             whole.operations.extend(write.operations.into_iter().map(|part| (assumed.table().to_owned(), part)));
         }
+
         let floors = self.lanes.iter().map(|assumed| (assumed.table().to_owned(), assumed.floor.holds(assumed.lane)));
         whole.conditions.extend(floors);
         whole
@@ -227,6 +233,8 @@ impl<'a> Plan<'a> {
     fn settle(&mut self, transaction: &Transaction, outcome: &mut Outcome) -> Result<bool> {
         outcome.integers.truncate(transaction.operations.len());
         let Some(observed) = &mut outcome.observed else { return Ok(true) };
+
+        // The index counts the caller's conditions, then the jobs, then the lanes, and last the operations.
         let jobs = self.jobs.len();
         let lanes = self.lanes.len();
         match (observed.condition as usize).checked_sub(transaction.conditions.len()) {

@@ -110,6 +110,7 @@ impl Queue {
             Some(start) => start,
             None => self.start(lane).await?,
         };
+
         let examined = Portion { jobs: rows_max, ..portion };
         let Front { due, mut rest, shard_ms } = self.front(schedule, head.of(priority), examined).await?;
         let found = self.rows.get_all(due.iter().map(|position| rows::job_key(&position.key)).collect()).await?;
@@ -125,6 +126,7 @@ impl Queue {
                 break;
             }
             taken += 1;
+
             let job = row.clone().map(|row| rows::decode(&position.key, row)).transpose()?;
             match job.filter(|job| schedule.has(job, &position)) {
                 Some(old) if taking.has(&old.key) => return Ok(Visit::Overdue),
@@ -144,6 +146,9 @@ impl Queue {
                 }
             }
         }
+
+        // The same batch moves the head past the examined rows. It applies only if no other worker has raised the
+        // floor.
         let next_ms = rest.due_ms;
         let leased_until_ms = leased_from_ms + portion.lease_ms;
         let (moved, raised) = head.after(floor, Scanned { priority, rest, taken, leased_until_ms, now_ms, shard_ms });
@@ -157,6 +162,7 @@ impl Queue {
             if !outcome.applied {
                 return Ok(Visit::Conflict);
             }
+
             self.learn_floor(lane, raised);
             for (key, value) in leased {
                 jobs.push(rows::decode(&key, Versioned { timestamp: outcome.timestamp, value, expires_ms: None })?);
@@ -165,12 +171,13 @@ impl Queue {
         Ok(Visit::Made { jobs, next_ms })
     }
 
-    /// Scans the due jobs of a schedule, and one job more to learn when to look again.
+    /// Scans the due jobs of a schedule, and one more job to learn when the next one is due.
     async fn front(&self, schedule: Schedule, from: Position, portion: Portion) -> Result<Front> {
         let now_ms = self.now_ms();
         let end = Position::at(now_ms + RECHECK_MS).max(from.clone());
         let bounds = ScanBounds::Range(Some(schedule.key(&from)), Some(schedule.key(&end)));
         let mut request = ScanRequest { bounds, rows_max: portion.jobs + 1, ..ScanRequest::default() };
+
         let mut due = Vec::new();
         let mut bytes = 0;
         loop {
@@ -184,6 +191,7 @@ impl Queue {
                 bytes += Summary::of(row)?.bytes as usize;
                 due.push(position);
             }
+
             request.cursor = page.body.cursor;
             if request.cursor.is_none() {
                 return Ok(Front { due, rest: end, shard_ms });

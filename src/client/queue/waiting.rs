@@ -1,7 +1,7 @@
-//! Tells waiting workers when to look at which lane.
+//! Tells waiting workers when to scan which lane.
 //!
 //! Each scan of a lane notes when its next job is due. While workers wait, one task per handle follows the changes of
-//! the schedules and notes new jobs. These notes only save time and requests: workers look at every lane at least every
+//! the schedules and notes new jobs. These notes only save time and requests: workers scan every lane at least every
 //! [`RECHECK_MS`].
 
 use std::sync::Arc;
@@ -15,16 +15,16 @@ use trivet_base::types::{ChangeKind, Result, ScanBounds};
 use super::rows::{DUE, LANES, Lane, Position};
 use super::table::OwnTable;
 
-/// Longest time between two looks at a lane, in milliseconds.
+/// Longest time between two scans of a lane, in milliseconds.
 pub(super) const RECHECK_MS: u64 = 2_000;
 /// The task that follows the changes ends if no worker has waited for this long.
 const FOLLOWED_FOR: Duration = Duration::from_millis(2 * RECHECK_MS);
-/// Timeout for a page of changes. That of the waiting worker may be shorter than the wait for a page.
+/// Timeout for a page of changes. The timeout of the waiting worker could be too short for it.
 const PAGE_WITHIN: Duration = Duration::from_secs(5);
 /// Pause after the change stream has failed.
 const FOLLOW_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-/// When each lane of a queue needs a look.
+/// The time at which each lane of a queue needs its next scan.
 pub(super) struct Timetable {
     state: Mutex<Notes>,
     /// Fires when a lane is due earlier than noted.
@@ -75,6 +75,8 @@ impl Timetable {
                 Ok(lane) => return lane,
                 Err(pause) => pause,
             };
+
+            // The first worker that has to wait starts the task.
             if self.state.lock().waited.replace(rows.clock().now()).is_none() {
                 // The task serves all workers, so a rule for the address of this one must not stop it.
                 runtime::spawn(self.clone().follow(rows.within(PAGE_WITHIN).called_from(None)));
@@ -91,6 +93,7 @@ impl Timetable {
         let Some(lane) = Lane::all_from(notes.turn).find(|lane| !waits.contains(&notes.due_ms[lane.0])) else {
             return Err(Duration::from_millis(notes.due_ms.iter().min().map_or(0, |first| first - now_ms)));
         };
+
         notes.due_ms[lane.0] = now_ms + RECHECK_MS;
         notes.turn = lane.0 + 1;
         Ok(lane)
@@ -108,6 +111,7 @@ impl Timetable {
         let start = changes.clone().every(Duration::ZERO).follow().next_page().await?.body.cursor;
         // Jobs may have arrived between the last scans and the start of the stream.
         Lane::all_from(0).for_each(|lane| self.note(lane, 0));
+
         let mut followed = changes.resume(start).follow();
         while self.is_needed(rows) {
             let changes = followed.next_page().await?.body.changes;

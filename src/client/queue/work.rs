@@ -96,6 +96,7 @@ impl Queue {
                 return Err(Error::invalid(format!("a worker handles 1 to {CONCURRENCY_MAX} jobs at a time")));
             }
             work.retry_after.map(delay_ms).transpose()?;
+
             // An error stops the other loops of this worker, but not the caller's token.
             let work = &Work { stop: work.stop.child_token(), ..work.clone() };
             let loops = work.concurrency.div_ceil(JOBS_PER_TAKE).min(TAKES_MAX);
@@ -115,6 +116,7 @@ impl Queue {
             if running.len() == places {
                 running.next().await;
             }
+
             let lane = work.stop.run_until_cancelled(self.timetable.next(&self.rows));
             let Some(lane) = beside(&mut running, lane).await else { break };
             let portion = Portion::new((places - running.len()).min(TAKE_MAX), work.lease)?;
@@ -130,6 +132,8 @@ impl Queue {
                 }
             }
         }
+
+        // A stopping worker finishes the jobs that it has taken.
         while running.next().await.is_some() {}
         result
     }
@@ -139,12 +143,14 @@ impl Queue {
         let mut receipt = job.receipt();
         let due_ms = job.due_ms;
         self.held.lock().insert(delivery.clone());
+
         let (renewals, receiver) = watch::channel(self.limit(due_ms, work.lease));
         let handled = tokio::select! {
             biased;
             handled = handler(job, Expiry(receiver)) => Ok(handled),
             error = self.keep(&mut receipt, due_ms, work.lease, &renewals) => Err(error),
         };
+
         match handled {
             Ok(handled) => self.report(&receipt, &handled, work).await,
             Err(error) => tracing::warn!(%error, "a worker has lost a job"),
@@ -157,6 +163,7 @@ impl Queue {
         let clock = self.rows.clock();
         let until = clock.now() + REPORT_TIMEOUT;
         let mut left = REPORTS_WHILE_STOPPING_MAX;
+
         loop {
             let reported = match handled {
                 Handled::Done => self.ack(receipt).await,
@@ -212,6 +219,7 @@ async fn attempt<E: Display>(handler: impl Future<Output = Result<(), E>>, expir
         Ok(Err(error)) => Handled::Failed(error.to_string()),
         Err(_) => Handled::Failed("the handler has panicked".to_owned()),
     });
+
     tokio::select! {
         biased;
         () = expiry.passed() => {

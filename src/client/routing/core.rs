@@ -54,7 +54,7 @@ pub(crate) struct Core {
     pub(crate) own_node: OnceLock<OwnNode>,
     client: u64,
     sequence: AtomicU64,
-    /// Number of calls without a user.
+    /// Counts the calls without a user, to draw a rank for each.
     drawn: AtomicU64,
     budget: Mutex<RetryBudget>,
     /// Limits the retries of calls that were refused because of overload. They would prolong it. Each class has its own
@@ -93,6 +93,7 @@ impl Core {
         let budget = Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now));
         let refused = Class::ALL
             .map(|_| Mutex::new(RetryBudget::new(ratio, RETRY_BURST, now).with_gain(REFUSED_RETRIES_PER_SECOND)));
+
         let client = random_u64();
         let sequence = AtomicU64::new(1);
         let drawn = AtomicU64::new(0);
@@ -151,7 +152,7 @@ impl Core {
         Some(state.clone())
     }
 
-    /// How the rules want a call to be sent.
+    /// The effects of the rules on how a call is sent.
     pub(crate) fn manner(&self, table: &str, request: &Request, origin: &Origin) -> Manner {
         let user = origin.user.as_deref();
         self.topologies.rules().manner(table, request, origin.class, user, || self.clock.wall_ms())
@@ -188,12 +189,15 @@ impl Core {
             Request::Transact(transaction) => (ReadLevel::Linearizable, transaction.request.is_some()),
         };
         let is_read = matches!(request, Request::Read(_) | Request::Scan(_) | Request::Changes(_));
+
+        // Each call earns a fraction of a retry.
         let mut now = self.clock.now();
         self.budget.lock().earn(now);
         let ruled = self.manner(table, request, origin).class;
         let refused = &self.refused[origin.class_of(request, ruled) as usize];
         refused.lock().earn(now);
         let mut trouble = Trouble::new(repeatable, now, deadline);
+
         let mut is_first = true;
         // Unary calls cannot read beyond the cut.
         let is_pipelined = self.options.pipelined || origin.beyond_cut;
@@ -201,6 +205,7 @@ impl Core {
         let needs_place = !is_pipelined
             && !matches!(request, Request::Changes(_))
             && origin.class_of(request, ruled) != Class::Critical;
+
         loop {
             let mut place = None;
             if needs_place {
@@ -208,6 +213,7 @@ impl Core {
                     Some(Box::pin(self.window.enter(now, deadline)).await.map_err(|error| trouble.last_word(error))?);
                 now = self.clock.now();
             }
+
             let requirements = Requirements { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
             let mut target = match self.target(table, anchor, requirements, &trouble)? {
                 Some(target) => target,
@@ -218,12 +224,15 @@ impl Core {
                     target
                 }
             };
+
+            // The attempts of a transaction with jobs go to one node, which counts them once for the limits of rules.
             if let Some(last_node) = &origin.last_node {
                 if std::mem::take(&mut is_first) {
                     self.redirect(&mut target, NodeId(last_node.load(Ordering::Relaxed)));
                 }
                 last_node.store(target.node.0, Ordering::Relaxed);
             }
+
             let until = trouble.attempt_until(now, deadline);
             let result = if is_pipelined {
                 let table = TableRef { name: table, id: Some(target.table) };
@@ -249,10 +258,12 @@ impl Core {
                 Box::pin(target.connection.call_unary_for(origin, table, request, until)).await
             };
             drop(place);
+
             // A shard's verdict, such as "too little is left", shows free capacity as well as a success does.
             if trouble.was_refused() && result.as_ref().err().is_none_or(|error| error.reason.is_verdict()) {
                 refused.lock().refund();
             }
+
             let error = match result {
                 Ok(response) => {
                     // A request for changes waits at the node until there is something to return, so its duration says
@@ -271,6 +282,7 @@ impl Core {
                 }
                 Err(error) => error,
             };
+
             now = self.clock.now();
             // A second timeout may have another cause. For example, a leader with a stalled disk still answers some
             // calls.
@@ -283,6 +295,7 @@ impl Core {
                 // Another node would only forward the call to this one.
                 trouble.avoid = None;
             }
+
             match next {
                 Next::Fail(error) => return Err(error),
                 Next::Again => self.spend(&mut trouble, &target, deadline).await,
@@ -296,6 +309,7 @@ impl Core {
                 }
                 Next::BackOff(pause) => self.back_off(refused, pause, &mut trouble).await,
             }
+
             now = self.clock.now();
             if trouble.is_late(now) {
                 return Err(trouble.give_up());
@@ -317,10 +331,12 @@ impl Core {
         let map = current.as_ref().ok_or_else(|| Error::internal("the client has no topology of the cluster"))?;
         let Some(entry) = map.table(table) else { return Ok(None) };
         let (shard, state) = entry.locate(anchor).map_err(|error| trouble.last_word(error))?;
+
         let zone = self.options.zone.as_deref();
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
         let (node, connection) = choose(map, shard, state, requirements, zone, self.topologies.rules(), trouble)
             .ok_or_else(|| trouble.last_word(nobody()))?;
+
         let responses_seen = state.responses.load(Ordering::Relaxed);
         Ok(Some(Target {
             node,
@@ -362,6 +378,7 @@ impl Core {
                 return Ok(target);
             }
         }
+
         // A secured cluster leaves out the tables that this client may not see. A node can tell the two cases apart.
         if self.options.tls.is_some()
             && let Some(node) = self.topologies.connections().first()
@@ -453,6 +470,7 @@ impl Target {
                 self.0.pausing.fetch_sub(1, Ordering::Relaxed);
             }
         }
+
         self.state.pausing.fetch_add(1, Ordering::Relaxed);
         let _counted = Pausing(&self.state);
         let sleep = std::pin::pin!(runtime::sleep(pause));

@@ -45,9 +45,11 @@ impl KnownRules {
         let applies = |rule: &Rule| (rule.class.is_some() || rule.fallback) && !rule.observe && !rule.names_addresses();
         let applied = all.rules.iter().filter(|(_, rule)| applies(rule));
         let applied = applied.map(|(name, rule)| (name.clone(), rule.clone())).collect();
+
         let restricting =
             all.rules.iter().filter(|(_, rule)| (rule.refuse || rule.limit.is_some()) && !rule.is_for_actions());
         let restricting = restricting.map(|(name, rule)| (name.clone(), rule.clone().for_any_address())).collect();
+
         let new = Arc::new(Known { all, applied, restricting });
         self.newest.rcu(|known| {
             let is_older = known.all.revision > new.all.revision && !planted::is(Bug::OlderRules);
@@ -62,7 +64,7 @@ impl KnownRules {
         }
     }
 
-    /// The evacuated nodes.
+    /// The nodes whose replicas the client avoids, according to the last message of any stream.
     pub(crate) fn evacuated(&self) -> Guard<Arc<Vec<NodeId>>> {
         self.evacuated.load()
     }
@@ -101,6 +103,7 @@ impl KnownRules {
         if known.applied.is_empty() {
             return manner;
         }
+
         let call = facts(table, request, class, user);
         let now_ms = now_ms();
         for (_, rule) in known.applied.iter().filter(|(name, rule)| rule.concerns(name, &call, now_ms)) {

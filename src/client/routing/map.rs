@@ -26,7 +26,7 @@ use crate::snapshot::SnapshotTable;
 /// Value of `leader` when no leader is known. Operators number nodes upwards from 1, so no node has this id.
 const NOBODY: u64 = u64::MAX;
 
-/// The cluster map.
+/// One version of what the client knows about the cluster.
 pub(crate) struct Map {
     /// Sequence number of this map. The client's first map has number 1.
     pub(crate) fetch: u64,
@@ -99,6 +99,7 @@ impl Pool {
         if let Some(connection) = connections.get(address) {
             return connection.clone();
         }
+
         let address: Arc<str> = address.into();
         let meant = self.meant.clone();
         let rules = self.rules.clone();
@@ -125,6 +126,7 @@ impl Map {
         pool.retain(|address| {
             seeds.iter().any(|seed| seed == address) || topology.nodes.iter().any(|node| node.address == address)
         });
+
         let known = |shard| {
             before.into_iter().flat_map(|map| map.tables.values()).find_map(|table| table.states.get(&shard).cloned())
         };
@@ -171,6 +173,7 @@ impl TableEntry {
             (shard.id, state)
         });
         let states = states.collect();
+
         let shards = ShardMap::new(details.shards.iter().map(|shard| shard.descriptor()), &layout).ok()?;
         Some(TableEntry { id: details.table.id, is_view: details.table.view.is_some(), layout, shards, states })
     }
@@ -196,6 +199,7 @@ impl TableEntry {
                 self.shards.locate(&first.unwrap_or_else(|| self.layout.table_range().0))
             }
         };
+
         // This does not fail, because every shard of the cluster map has a state.
         let state = self.states.get(&shard.id).ok_or_else(|| {
             trivet_base::types::Error::internal(format!(
@@ -216,6 +220,7 @@ impl TableEntry {
             let plan = self.layout.scan_range(&scanned_in_view(bounds))?;
             return Ok(self.shards.locate(plan.ranges.first().map_or(&start, |range| &range.0)));
         }
+
         let position = match cursor {
             Some(cursor) => Some(ScanCursor::decode(cursor, &self.layout, bounds, *reverse)?.next),
             None if *bounds == ScanBounds::All => None,
@@ -228,6 +233,7 @@ impl TableEntry {
                 }
             }
         };
+
         let first = if *reverse {
             // A descending page starts with the last key before its position.
             self.shards.overlapping(&start, &position.unwrap_or(end)).next_back()

@@ -43,6 +43,7 @@ pub(crate) fn choose(
 ) -> Option<(NodeId, Connection)> {
     let named = |node: NodeId| map.nodes.get(&node).map(|connection| (node, connection.clone()));
     let wanted = |target: &(NodeId, Connection)| trouble.avoid != Some(target.0) && target.1.is_healthy();
+
     // A read goes to the leader, unless its level or the client's choice of replica allows others.
     let any_will_do = matches!(requirements.level, ReadLevel::Any | ReadLevel::MaxAge(_))
         || requirements.read_from != ReadFrom::Leader;
@@ -51,12 +52,14 @@ pub(crate) fn choose(
     if !spread && let Some(leader) = leader.clone().filter(wanted) {
         return Some(leader);
     }
+
     let count = shard.replicas.len();
     let taken = if count == 0 { 0 } else { state.turn.fetch_add(1, Ordering::Relaxed) };
     let turn = if count == 0 { 0 } else { taken % count };
     let replicas = || shard.replicas.iter().cycle().skip(turn).take(count).filter_map(|replica| named(replica.node));
     let evacuated = rules.evacuated();
     let serving = || replicas().filter(wanted).filter(|(node, _)| !evacuated.contains(node));
+
     // Among equally good replicas, the first one is selected. `replicas` starts with a different one each time.
     let best = match requirements.read_from {
         ReadFrom::Nearest if spread => {
@@ -72,6 +75,8 @@ pub(crate) fn choose(
     if best.is_some() {
         return best;
     }
+
+    // No replica is usable, so any other node must forward the request.
     let nodes = || map.nodes.iter().map(|(&node, connection)| (node, connection.clone()));
     nodes()
         .find(wanted)

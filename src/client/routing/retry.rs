@@ -112,6 +112,7 @@ impl Trouble {
         self.count += 1;
         self.outage.note(&error);
         self.avoid = None;
+
         let next = match error.kind() {
             Kind::Invalid | Kind::Internal => Next::Fail(self.last_word(error.clone())),
             // A read does not wait for a mirror, and all nodes would give the same answer.
@@ -135,7 +136,8 @@ impl Trouble {
                 }
             }
             Kind::Refresh => self.hop(Next::Refresh, &error),
-            // Before that time, the limit would refuse the call again.
+            // The limit would refuse the call again before `retry_after`, so that pause is neither capped nor
+            // shortened.
             Kind::BackOff if error.reason == Reason::RateLimited => {
                 self.refusals += 1;
                 let asked = error.retry_after.unwrap_or_default();
@@ -163,11 +165,14 @@ impl Trouble {
                 }
             }
         };
+
         assert!(
             self.repeatable || !self.attempts.may_have_taken_effect() || matches!(next, Next::Fail(_)),
             "a write without a request id may have taken effect, but the next step is {next:?}"
         );
         self.last = Some(error);
+
+        // A call that has no time left for its retry fails now, instead of after the pause.
         match next {
             Next::Fail(error) => Next::Fail(error),
             Next::Pause(pause) | Next::BackOff(pause) if now + pause >= self.last_call => Next::Fail(self.give_up()),
@@ -191,7 +196,7 @@ impl Trouble {
         self.refusals > 0
     }
 
-    /// The pause until the next look at the budget for refused calls. It ends at the latest when a retry would be too
+    /// The pause before the budget for refused calls is checked again. It ends at the latest when a retry would be too
     /// late.
     pub(crate) fn refused_again(&mut self, now: Instant) -> Duration {
         self.refusal_pauses.next().min(self.last_call.saturating_duration_since(now))
@@ -213,6 +218,7 @@ impl Trouble {
         let Some(last) = &self.last else {
             return Error::new(Reason::DeadlineExceeded, "the deadline passed before the first attempt");
         };
+
         let reason = if self.attempts.may_have_taken_effect() { Reason::ResultUndetermined } else { last.reason };
         let mut error = self.outage.explain(Error { reason, ..last.clone() });
         if self.count > 1 {
@@ -227,6 +233,7 @@ impl Trouble {
         if self.hops <= HOPS_MAX {
             return then;
         }
+
         // Each pause allows one more retry without a pause.
         self.hops = HOPS_MAX - 1;
         Next::Pause(self.pause(error))

@@ -71,6 +71,7 @@ impl Topologies {
         for seed in seeds.iter().filter(|seed| !has_port(seed)) {
             tracing::warn!("the endpoint '{seed}' has no port, so it cannot replace the others: name it as host:port");
         }
+
         let clock = clock.with_seen_versions();
         let topologies = Arc::new(Topologies {
             seeds: seeds.to_vec(),
@@ -82,6 +83,7 @@ impl Topologies {
             turn: AtomicUsize::new(random_u64() as u16 as usize),
             closed: CancellationToken::new(),
         });
+
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         while let Err(error) = topologies.fetch(deadline).await {
             let pause = pauses.next();
@@ -92,6 +94,7 @@ impl Topologies {
             }
             runtime::sleep(pause).await;
         }
+
         let renewing = topologies.clone();
         runtime::spawn(async move {
             renewing.closed.run_until_cancelled(renewing.renew()).await;
@@ -126,6 +129,7 @@ impl Topologies {
         if *ended.borrow_and_update() > seen {
             return;
         }
+
         self.want();
         let until = deadline.min(self.clock.now() + WAIT_MAX);
         // An error means that the sender was dropped, which also ends the wait.
@@ -138,6 +142,7 @@ impl Topologies {
             if !wanted && self.connections().iter().any(Connection::is_open) {
                 continue;
             }
+
             if let Err(error) = self.fetch(self.clock.now() + WAIT_MAX).await {
                 tracing::debug!(%error, "could not refresh the topology");
             }
@@ -165,6 +170,7 @@ impl Topologies {
                 "the node is not a member of a cluster yet; its log says which nodes it waits for",
             ));
         }
+
         let before = self.current.load_full();
         if let Some(before) = &before {
             if before.cluster != topology.cluster {
@@ -179,6 +185,7 @@ impl Topologies {
                 return Ok(());
             }
         }
+
         self.pool.meant.get_or_init(|| topology.cluster);
         let fetch = before.as_ref().map_or(1, |before| before.fetch + 1);
         let map = Map::new(fetch, topology, before.as_deref(), &self.pool, &self.seeds);
@@ -194,6 +201,7 @@ impl Topologies {
         let mut left = connections.iter();
         let mut asked = FuturesUnordered::new();
         let mut troubles: Vec<String> = Vec::new();
+
         loop {
             let now = self.clock.now();
             if now >= deadline {
@@ -203,6 +211,7 @@ impl Topologies {
                 let until = deadline.min(now + ATTEMPT_MAX);
                 asked.push(async move { (connection, connection.topology(until).await) });
             }
+
             let turn = if left.as_slice().is_empty() { deadline } else { deadline.min(now + NEXT_AFTER) };
             match runtime::timeout_at(turn, asked.next()).await {
                 Some(Some((_, Ok(topology)))) => return Ok(topology),
@@ -215,6 +224,7 @@ impl Topologies {
                 None => {}
             }
         }
+
         if let Some(refusal) = Connection::refusal(&connections) {
             return Err(refusal);
         }
@@ -241,6 +251,8 @@ impl Topologies {
                 all.push(connection);
             }
         }
+
+        // The last sort is stable, so the healthy nodes keep their rotated order.
         all.sort_by(|one, two| one.address().cmp(two.address()));
         let turn = self.turn.fetch_add(1, Ordering::Relaxed) % all.len().max(1);
         all.rotate_left(turn);

@@ -1,4 +1,7 @@
 //! Operations on the data of one table.
+//!
+//! This file has the handle, with its gets and writes. Every write ends in [`Table::batch`]. `scan` reads page by page,
+//! `lookup` selects the rows of a view, and `edits` changes parts of a value.
 
 pub mod edits;
 pub mod lookup;
@@ -67,7 +70,7 @@ impl Table {
         }
     }
 
-    /// The table's name.
+    /// The name that the calls of this handle use. After a rename, it may belong to another table.
     pub fn name(&self) -> &str {
         &self.name
     }
@@ -177,6 +180,7 @@ impl Table {
         let key = self.stored(key);
         let read = Read { keys: vec![key.clone()], level: self.level_for(&key), any_replica: self.any_replica() };
         let table = Table { origin: Origin { unless_version: Some(known), ..self.origin.clone() }, ..self.clone() };
+
         let response = table.read_alone(&Request::Read(read), &key, self.core.clock.now() + self.timeout).await?;
         let Response::Values(mut values) = response else { return Err(bad_response("not the value of the key")) };
         values.pop().inspect(|value| self.note(&value.header)).ok_or_else(|| bad_response("no value"))
@@ -205,6 +209,7 @@ impl Table {
                 None => groups.push((shard, vec![at])),
             }
         }
+
         let asked = groups.iter().map(|(_, group)| async move {
             let mut values = Vec::with_capacity(group.len());
             // If the values do not fit in one message, the node returns only those of the first keys. Request the rest
@@ -227,6 +232,8 @@ impl Table {
             Ok::<_, Error>(values)
         });
         let answered = try_join_all(asked).await?;
+
+        // The answers return to the order of the keys.
         let mut answers: Vec<Option<Answer<Option<Versioned>>>> = vec![None; keys.len()];
         for ((_, group), values) in groups.iter().zip(answered) {
             if values.len() != group.len() {
@@ -287,6 +294,8 @@ impl Table {
             Err(error) if error.reason != Reason::NotAnInteger => return Err(error),
             Err(error) => error,
         };
+
+        // The write reports a sum below `min` as an overflow. A read tells that apart from a value that is no integer.
         let Answer { header, body: current } = self.exactly().get_with(key, ReadLevel::Linearizable).await?;
         let body = increment.refused(current, header.as_of).ok_or(refusal)?;
         Ok(Answer { header, body })
@@ -330,15 +339,21 @@ impl Table {
         let first = first.or(write.conditions.first().map(|condition| &condition.key));
         let anchor = first.cloned().unwrap_or_default();
         let written = self.near_keys(&write);
+
+        // All attempts send this id, so the shard applies the write at most once.
         write.request.get_or_insert_with(|| self.core.request_id());
         let request = Request::Write(write);
+
+        // A consumer of changes that this client has just created must see this write.
         self.core.beginnings.settled(&self.name).await;
         let result = self.execute(&request, Anchor::Key(&anchor)).await;
+
         // The attempts to buy a sold-out item change nothing, and must not keep its stock out of the cache. But a
         // failed condition shows that a copy may be outdated.
         if result.as_ref().err().is_none_or(|error| error.kind().leaves_open()) {
             self.forget_near(&written);
         }
+
         match result? {
             Response::Written(answer) => {
                 self.note(&answer.header);
@@ -399,12 +414,14 @@ impl Table {
                     format!("the versions exceed {HISTORY_BYTES_MAX} bytes: request fewer, or read page by page");
                 return Err(Error::invalid(text));
             }
+
             let before = all.body.rows.last().map(|row| row.timestamp);
             let next = self.history_page(key.clone(), before, rows_max.saturating_sub(all.body.rows.len())).await?;
             all.header = next.header;
             all.body.rows.extend(next.body.rows);
             all.body.cursor = next.body.cursor;
         }
+
         all.body.count = all.body.rows.len() as u64;
         all.body.cursor = None;
         Ok(all)

@@ -58,6 +58,7 @@ impl Scan {
         if self.done || self.left == Some(0) {
             return Ok(None);
         }
+
         let mut request = self.request.clone();
         if let Some(left) = self.left.and_then(|left| usize::try_from(left).ok()) {
             request.rows_max = if request.rows_max == 0 { left } else { request.rows_max.min(left) };
@@ -66,8 +67,10 @@ impl Scan {
         if page.body.cursor.is_some() && page.body.cursor == self.request.cursor && page.body.count == 0 {
             return Err(Error::internal("the scan does not advance: its cursor came back unchanged"));
         }
+
         self.request.cursor = page.body.cursor.clone();
         self.done = page.body.cursor.is_none();
+
         let rows = page.body.count.max(page.body.rows.len() as u64);
         self.empty_pages = if rows == 0 { self.empty_pages + 1 } else { 0 };
         if self.empty_pages > EMPTY_PAGES_MAX {

@@ -52,12 +52,15 @@ impl Buffer {
     pub(super) fn state(&self, table: &str, key: &Bytes) -> Option<Result<Option<Versioned>>> {
         let own = self.operations.iter().filter(|(of, operation)| of == table && operation.key == *key);
         let own: Vec<&Operation> = own.map(|(_, operation)| operation).collect();
+
+        // After a put or a delete, the stored value no longer matters, so no read is needed.
         let replaced =
             own.iter().rposition(|operation| matches!(operation.action, Action::Put { .. } | Action::Delete));
         let before = match replaced {
             Some(_) => None,
             None => self.read.get(&(table.to_owned(), key.clone()))?.clone(),
         };
+
         Some(own[replaced.unwrap_or(0)..].iter().try_fold(before, |state, operation| {
             let value = value_after(table, operation, state.map(|state| state.value))?;
             Ok(value.map(|value| Versioned { timestamp: Timestamp::ZERO, value, expires_ms: None }))
@@ -73,6 +76,7 @@ fn value_after(table: &str, operation: &Operation, before: Option<Bytes>) -> Res
         let sum = before.as_ref().map_or(Some(0), integer).and_then(|integer| integer.checked_add(delta));
         sum.ok_or_else(|| refused(Reason::NotAnInteger, "holds no decimal 64-bit integer, or the sum overflows"))
     };
+
     Ok(Some(match &operation.action {
         Action::Put { value, .. } => value.clone(),
         Action::Delete => return Ok(None),

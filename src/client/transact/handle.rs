@@ -54,6 +54,7 @@ impl Tx {
         if let Some(state) = self.with(|buffer| buffer.state(table, &key)) {
             return state;
         }
+
         let handle =
             self.client.table(table).within(self.deadline.saturating_duration_since(self.client.clock().now()));
         let answer = handle.get(key.clone()).await;
@@ -62,6 +63,7 @@ impl Tx {
             let text = format!("{table} is a view and lags behind its sources: read the sources in a transaction");
             return Err(Error::new(Reason::ReadOnlyTable, text));
         }
+
         let answer = answer?;
         self.with(|buffer| {
             if buffer.reads() >= TRANSACTION_OPERATIONS_MAX && buffer.state(table, &key).is_none() {

@@ -63,6 +63,8 @@ impl Client {
             let tx = Tx::new(self.clone(), deadline);
             let result = run(tx.clone()).await;
             let buffer = tx.end();
+
+            // An error of the closure is validated too, because inconsistent reads may have caused it.
             let version = match &result {
                 Ok(_) if buffer.needs_commit() => self.write_back(&buffer, deadline).await?,
                 _ => self.validate(&buffer, deadline).await?,
@@ -88,6 +90,8 @@ impl Client {
                 }
                 Err(error) => return Err(error),
             };
+
+        // The conditions of the reads come first. If one of them has failed, the closure runs again.
         let Some(observed) = observed else { return Ok(Some(timestamp)) };
         let at = match Failed::of(&observed, conditions) {
             Failed::Operation(at) => at,
@@ -100,6 +104,7 @@ impl Client {
                 return self.validate(buffer, deadline).await?.map_or(Ok(None), |_| Err(error));
             }
         };
+
         Err(match buffer.operations.get(at) {
             Some((table, operation)) => impossible(table, operation),
             None => {
@@ -115,6 +120,7 @@ impl Client {
         if buffer.reads() <= 1 {
             return Ok(Some(buffer.read_at));
         }
+
         match self.commit_until(buffer.validation(), deadline).await {
             Ok(answer) => Ok(answer.body.applied.then_some(answer.body.timestamp)),
             Err(error) if error.reason == Reason::ResultUndetermined => {

@@ -66,11 +66,14 @@ impl Merger {
             changes.sort_by(|(one, first), (other, second)| (one, &first.key).cmp(&(other, &second.key)));
             groups.push(ChangeGroup { version, changes });
         }
+
+        // Everything before the dropped changes is returned, so the tables can send those again.
         if self.ceiling == Some(self.position) {
             self.ceiling = None;
             self.complete.fill(self.position);
             return (groups, true);
         }
+
         while self.bytes > self.bytes_max
             && self.waiting.len() > 1
             && let Some((version, changes)) = self.waiting.pop_last()

@@ -31,7 +31,7 @@ const PAGE_EVERY: Duration = Duration::from_secs(1);
 /// All changes of one version: whole transactions, batches and single writes. Several of them can share a version.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChangeGroup {
-    /// The version.
+    /// The version that all changes of the group have.
     pub version: Timestamp,
     /// The changes, each with the name of its table, sorted by table and key.
     pub changes: Vec<(Arc<str>, Change)>,
@@ -71,6 +71,7 @@ impl Client {
         if tables.is_empty() {
             return Err(Error::invalid("name at least one table to follow"));
         }
+
         let now = self.snapshot(tables).await?;
         let mut tables: Vec<Arc<str>> = tables.iter().map(|&table| Arc::from(table)).collect();
         tables.sort_unstable();
@@ -125,6 +126,7 @@ impl FollowedTransactions {
             self.follow();
         }
         self.advance();
+
         let event = match &mut self.advancing {
             None => Either::Right(self.pages.next().await),
             Some(advancing) => match select(advancing, self.pages.next()).await {
@@ -132,6 +134,7 @@ impl FollowedTransactions {
                 Either::Right((page, _)) => Either::Right(page),
             },
         };
+
         match event {
             Either::Left(snapshot) => {
                 (self.advancing, self.advanced_at) = (None, self.client.clock().now());
