@@ -7,10 +7,9 @@
 //! How a request is routed:
 //!
 //! 1. A [`Table`] method builds a plain [`Request`](trivet_base::types::Request).
-//! 2. `core` finds the shard in the newest cluster map, which lists all nodes, tables and shards (`map`, refreshed by
-//!    `topologies`). It sends the request to the shard's leader over that node's [`Connection`].
-//! 3. After a failure, `retry` decides what to do: follow the leader hint at once, fetch a newer cluster map, try
-//!    another node, or pause.
+//! 2. `routing/core` finds the shard in the newest cluster map, which lists all nodes, tables and shards.
+//! 3. It sends the request to the shard's leader over that node's [`Connection`] (`channel`).
+//! 4. After a failure, `routing/retry` chooses between the leader hint, a newer map, another node and a pause.
 //!
 //! A budget limits the number of retries, so that clients do not overload a cluster that is already failing. A call
 //! that pauses before a retry continues early if the shard's leader has responded to another call of this client. Calls
@@ -20,8 +19,8 @@
 //!
 //! Reads whose level allows any replica to answer (`any`, `max_age`) are spread over the replicas. All other reads go
 //! to the leader. A client can also select a replica for all its reads, the nearest or the least loaded one
-//! ([`ReadFrom`], `replicas`). A replica only answers if it can prove the requested freshness. A [`Session`] remembers
-//! the newest version it has seen of each shard, and its reads return at least that version from any replica.
+//! ([`ReadFrom`]). A replica only answers if it can prove the requested freshness. A [`Session`] remembers the newest
+//! version it has seen of each shard, and its reads return at least that version from any replica.
 //!
 //! Invariants
 //! - Safety does not depend on this module: if the client's cluster map is outdated, the nodes refuse the request and
@@ -30,16 +29,20 @@
 //! - A call takes two short locks: one on the retry budget, and one on the connection's table of calls. Selecting the
 //!   least loaded replica also locks the table of calls of each replica's connection.
 //!
-//! [`Changes`] follows the changes of a table page by page (implemented in `following`). [`Client::snapshot`] chooses a
-//! version at which several tables can be read together (`snapshot`).
-//!
-//! A client can keep recent answers in its memory (`near`). Clients follow the rules of operators (`known_rules`).
-//! Reads can accept an older state or a default value during an outage (`fallback`). Callers of a hot key share
-//! their reads (`hot`). [`Table::get_or_load`] uses a table as the cache of another system (`caching`).
-//!
-//! A batch that spans shards is refused with `CROSS_SHARD`. A transaction may span shards and tables (`commit`).
-//! [`Client::transact`] builds one from a closure (`transact`). [`Client::follow_transactions`] returns the changes of
-//! each transaction together (`whole`).
+//! | module | job |
+//! |---|---|
+//! | `table` | the reads, writes and scans of one [`Table`]; a batch that spans shards fails with `CROSS_SHARD` |
+//! | `commit`, `transact` | transactions over shards and tables; [`Client::transact`] builds one from a closure |
+//! | `snapshot` | [`Client::snapshot`] chooses a version at which several tables can be read together |
+//! | `changes` | [`Changes`] follows the changes of a table page by page |
+//! | `whole` | [`Client::follow_transactions`] returns the changes of each transaction together |
+//! | `caching` | the near cache, shared reads of hot keys, and [`Table::get_or_load`] |
+//! | `fallback` | reads that accept an older state or a default value during an outage |
+//! | [`bulk`] | reads, compares, writes and rolls back many rows |
+//! | `admin`, `definitions` | the administrative operations of [`Admin`] |
+//! | `routing` | the cluster map, the choice of a node, retries, and the rules of operators |
+//! | `channel` | the connection to one node, with its pipelined stream |
+//! | [`orders`], [`queue`] | two applications that are built on the client |
 //!
 //! Not supported: hedged reads.
 
@@ -142,6 +145,7 @@ impl Client {
             admin_deadline: options.admin_deadline.min(TIMEOUT_MAX),
             ..options
         };
+
         let deadline = clock.now() + timeout.min(TIMEOUT_MAX);
         let credentials = Credentials::new(options.tls.clone(), options.token.clone())?;
         let topologies = Topologies::connect(endpoints, credentials, clock.clone(), deadline).await?;
@@ -197,7 +201,7 @@ impl Client {
         Client { core: self.core.clone(), origin: Origin { address, ..self.origin.clone() } }
     }
 
-    /// The client's clock.
+    /// The source of time for deadlines and expiries. The simulation replaces it.
     pub(crate) fn clock(&self) -> &Clock {
         &self.core.clock
     }

@@ -5,6 +5,7 @@ use std::error::Error;
 use std::path::{Path, PathBuf};
 
 use prost::Message;
+use tonic_prost_build::FileDescriptorSet;
 
 /// Streaming methods whose server traits were released with an associated type: package, service and method.
 ///
@@ -46,6 +47,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let mut served = set.clone();
     served.file.retain(|file| file.package() != "trivet.internal");
     std::fs::write(out.join("trivet_v1.bin"), served.encode_to_vec())?;
+    std::fs::write(out.join("admin_requests.rs"), admin_requests(&served))?;
 
     let builder = tonic_prost_build::configure().bytes(".").build_transport(true);
     // Each method of a server trait answers UNIMPLEMENTED by default, so a mock compiles when its service grows.
@@ -63,6 +65,24 @@ fn main() -> Result<(), Box<dyn Error>> {
         restore_stream_type(&out.join(format!("{package}.rs")), service, method)?;
     }
     Ok(())
+}
+
+/// Implements `AdminRequest` for the request of each administrative method. Two methods cannot share a request.
+fn admin_requests(set: &FileDescriptorSet) -> String {
+    let rust_path = |message: &str| message.replace(".trivet.v1.", "v1::");
+    let services = set.file.iter().filter(|file| file.package() == "trivet.v1").flat_map(|file| &file.service);
+
+    let mut code = String::new();
+    for service in services.filter(|service| service.name() != "Kv") {
+        for method in &service.method {
+            let request = rust_path(method.input_type());
+            let response = rust_path(method.output_type());
+            let path = format!("/trivet.v1.{}/{}", service.name(), method.name());
+            code += &format!("impl AdminRequest for {request} {{\n");
+            code += &format!("    type Response = {response};\n    const PATH: &'static str = {path:?};\n}}\n");
+        }
+    }
+    code
 }
 
 /// Gives a streaming method its associated type, which tonic leaves out when it generates default methods.

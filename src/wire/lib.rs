@@ -33,6 +33,7 @@ mod pipeline;
 mod questions;
 mod responses;
 pub mod tls;
+pub mod unary;
 mod writes;
 
 pub use answers::encode_header;

@@ -19,8 +19,11 @@ impl Admin {
                 all.objects.last().map(|last| (last.kind, last.name.clone())).unwrap_or_default();
             let request = &ListObjectsRequest { after_kind, after_name };
             let mut part = self
-                .ask(Some(QUESTION_MAX), |node, until| async move { node.list_objects(request.clone(), until).await })
+                .ask(Some(QUESTION_MAX), |node, until| async move {
+                    node.read_from_newer_build(request.clone(), until).await
+                })
                 .await?;
+
             all.objects.append(&mut part.objects);
             all = ListObjectsResponse { objects: all.objects, ..part };
         }
@@ -52,12 +55,16 @@ impl Admin {
         Ok(())
     }
 
+    /// A step can be repeated, so an undetermined attempt counts as an outage, after which another node gets it.
     pub(crate) async fn send_step(&self, step: &RunStepRequest) -> Result<()> {
-        let turn =
+        let relabel =
             |error: Error, kind, reason| if error.kind() == kind { Error::new(reason, error.message) } else { error };
         let repeated = self.ask(None, |node, until| async move {
-            node.run_step(step.clone(), until).await.map_err(|error| turn(error, Kind::Undetermined, Reason::NoQuorum))
+            let response = node.read_from_newer_build(step.clone(), until).await;
+            response.map(drop).map_err(|error| relabel(error, Kind::Undetermined, Reason::NoQuorum))
         });
-        repeated.await.map_err(|error| turn(error, Kind::Unavailable, Reason::ResultUndetermined))
+
+        // Any of the failed attempts may have had its effect.
+        repeated.await.map_err(|error| relabel(error, Kind::Unavailable, Reason::ResultUndetermined))
     }
 }

@@ -1,7 +1,7 @@
 //! Changes that need the approval of a second user.
 
 use trivet_base::types::{Error, Result};
-use trivet_wire::proto::v1::{ListPlansResponse, PlanInfo, ProposeRequest, ProposedStep};
+use trivet_wire::proto::v1::{self, ListPlansResponse, PlanInfo, ProposeRequest, ProposedStep};
 
 use crate::admin::Admin;
 
@@ -10,35 +10,33 @@ impl Admin {
     ///
     /// Errors: `INVALID_REQUEST` if no two users could approve; `APPROVAL_REQUIRED` for turning them off.
     pub async fn set_approvals(&self, on: bool) -> Result<()> {
-        self.ask(None, |node, until| async move { node.set_approvals(on, until).await }).await
+        self.send_repeatable(v1::SetApprovalsRequest { on }).await.map(drop)
     }
 
     /// Stores these calls as a plan for a day. After its approval, this caller can make each of them once.
     ///
     /// Errors: `INVALID_REQUEST` if approvals are off, or if no step needs approval.
     pub async fn propose(&self, steps: Vec<ProposedStep>) -> Result<PlanInfo> {
-        let request = &ProposeRequest { steps, check_only: false };
-        self.ask(None, |node, until| async move { node.propose(request, until).await }).await
+        self.send_repeatable(ProposeRequest { steps, check_only: false }).await
     }
 
     /// Checks that the caller has every approval that these calls need. Stores nothing.
     ///
     /// Errors: `APPROVAL_REQUIRED`; `INVALID_REQUEST` without TLS.
     pub async fn check_approved(&self, steps: Vec<ProposedStep>) -> Result<()> {
-        let request = &ProposeRequest { steps, check_only: true };
-        self.ask(None, |node, until| async move { node.propose(request, until).await }).await.map(drop)
+        self.send_repeatable(ProposeRequest { steps, check_only: true }).await.map(drop)
     }
 
     /// Returns whether approvals are on, and the plans that this caller may see, each with its first step.
     pub async fn plans(&self) -> Result<ListPlansResponse> {
-        self.ask(None, |node, until| async move { node.list_plans("", until).await }).await
+        self.send_repeatable(v1::ListPlansRequest::default()).await
     }
 
     /// Returns a plan with all its steps.
     ///
     /// Errors: `UNKNOWN_DOCUMENT`.
     pub async fn plan(&self, id: &str) -> Result<PlanInfo> {
-        let found = self.ask(None, |node, until| async move { node.list_plans(id, until).await }).await?;
+        let found = self.send_repeatable(v1::ListPlansRequest { id: id.into() }).await?;
         found.plans.into_iter().find(|plan| plan.id == id).ok_or_else(|| Error::invalid("name the id of a plan"))
     }
 
@@ -46,13 +44,13 @@ impl Admin {
     ///
     /// Errors: `PERMISSION_DENIED`; `UNKNOWN_DOCUMENT`; `PRECONDITION_FAILED` if the plan is stale or used.
     pub async fn approve(&self, id: &str) -> Result<PlanInfo> {
-        self.ask(None, |node, until| async move { node.approve(id, until).await }).await
+        self.send_repeatable(v1::ApproveRequest { id: id.into() }).await
     }
 
     /// Removes a plan. Its used steps stay in effect.
     ///
     /// Errors: `UNKNOWN_DOCUMENT`.
     pub async fn withdraw(&self, id: &str) -> Result<()> {
-        self.ask(None, |node, until| async move { node.withdraw(id, until).await }).await
+        self.send_repeatable(v1::WithdrawRequest { id: id.into() }).await.map(drop)
     }
 }

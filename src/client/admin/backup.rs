@@ -3,6 +3,7 @@
 use trivet_base::access::Policy;
 use trivet_base::types::{Limits, Result};
 use trivet_wire::admin::{AccessEntry, Renaming};
+use trivet_wire::proto::v1;
 
 use crate::admin::{Admin, QUESTION_MAX};
 
@@ -10,7 +11,12 @@ impl Admin {
     /// Returns the limits on writes that one of the nodes checks. The limits on reads have their default values. `None`
     /// if the node's release does not report its limits.
     pub async fn limits(&self) -> Result<Option<Limits>> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.limits(until).await }).await
+        let limits =
+            self.ask(
+                Some(QUESTION_MAX),
+                |node, until| async move { node.read_if_known(v1::LimitsRequest {}, until).await },
+            );
+        Ok(limits.await?.map(Into::into))
     }
 
     /// Renames tables and views, all together or not at all. One may get the name that another gives up.
@@ -19,12 +25,14 @@ impl Admin {
     /// being replaced, or a table that links need; `INVALID_REQUEST`, also for too many tables and from nodes of older
     /// releases; `RESULT_UNDETERMINED` if the node failed during the call.
     pub async fn rename_tables(&self, tables: &[Renaming]) -> Result<()> {
-        self.ask(None, |node, until| async move { node.rename_tables(tables, until).await }).await
+        let request = &v1::RenameTablesRequest { tables: tables.iter().cloned().map(Into::into).collect() };
+        self.ask(None, |node, until| async move { node.send_change_of_name(request.clone(), until).await }).await?;
+        Ok(())
     }
 
     /// Returns roles, users and the tokens of programs, with the hashes of their secrets. Needs the right `users`.
     pub async fn export_access(&self) -> Result<Policy> {
-        self.ask(None, |node, until| async move { node.export_access(until).await }).await
+        self.send_repeatable(v1::ExportAccessRequest {}).await?.try_into()
     }
 
     /// Creates a user or token from [`Admin::export_access`]. Needs the right `users`.
@@ -32,7 +40,6 @@ impl Admin {
     /// Errors: `KEY_TAKEN` if another user or token has the name; `UNKNOWN_DOCUMENT` for an unknown role;
     /// `INVALID_REQUEST`.
     pub async fn import_access(&self, entry: AccessEntry) -> Result<()> {
-        let entry = &entry;
-        self.ask(None, |node, until| async move { node.import_access(entry.clone(), until).await }).await
+        self.write(v1::ImportAccessRequest { entry: Some(entry) }).await.map(drop)
     }
 }

@@ -7,33 +7,33 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use trivet_base::types::{
     ClusterId, Error, Kind, LinkId, MirrorChange, MirrorReport, MirrorRow, MirrorSchema, Reason, Result, no_mirror,
 };
+use trivet_wire::proto::v1;
 
 use crate::admin::{Admin, QUESTION_MAX};
+use crate::channel::unary::CallKind;
 
 impl Admin {
     /// Returns the cluster's role and what the runners have reported. `None` if the cluster is not part of a pair.
     pub async fn mirror(&self) -> Result<Option<MirrorReport>> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror(None, until).await }).await
+        self.read(v1::GetMirrorRequest::new(None)).await?.decoded()
     }
 
     /// Checks that the caller has the rights for a change, and changes nothing. Nodes of version 0.4.0 check nothing.
     ///
     /// Errors: `PERMISSION_DENIED`.
     pub async fn check_mirror_rights(&self, change: &MirrorChange) -> Result<()> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror(Some(change), until).await })
-            .await
-            .map(drop)
+        self.read(v1::GetMirrorRequest::new(Some(change))).await.map(drop)
     }
 
     /// Returns the mirror row, and the mirrored tables and views unless their fingerprint is `known`. Needs only the
     /// catalog.
     pub async fn mirror_schema(&self, known: Option<u64>) -> Result<MirrorSchema> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror_schema(known, false, until).await }).await
+        self.read(v1::GetMirrorSchemaRequest { known, survey: false }).await?.decoded()
     }
 
     /// Like [`Admin::mirror_schema`], with [`MirrorSchema::survey`]. Needs all shards of the mirrored tables.
     pub async fn mirror_survey(&self, known: Option<u64>) -> Result<MirrorSchema> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.mirror_schema(known, true, until).await }).await
+        self.read(v1::GetMirrorSchemaRequest { known, survey: true }).await?.decoded()
     }
 
     /// Makes this cluster a mirror. Its runner then pairs it with the cluster behind the connection.
@@ -73,19 +73,23 @@ impl Admin {
     /// Repeats a change until a node reports its outcome.
     async fn send_mirror_change(&self, seen: LinkId, change: &MirrorChange) -> Result<Option<MirrorRow>> {
         let is_slow = matches!(change, MirrorChange::Create { .. } | MirrorChange::Discard);
-        let is_open = &AtomicBool::new(false);
+        let may_have_effect = &AtomicBool::new(false);
         let sent = self.ask((!is_slow).then_some(QUESTION_MAX), |node, until| async move {
-            match node.change_mirror(seen, change, until).await {
+            let response = node.send(v1::ChangeMirrorRequest::new(seen, change), CallKind::Write, until).await;
+            match response.and_then(|response| response.decoded()) {
                 Err(error) if error.kind() == Kind::Undetermined => {
-                    is_open.store(true, Ordering::Relaxed);
+                    may_have_effect.store(true, Ordering::Relaxed);
                     Err(Error { reason: Reason::NotReady, ..error })
                 }
                 answer => answer,
             }
         });
+
+        // After an attempt without a response, a later outage does not prove that nothing has changed.
         match sent.await {
             Err(error)
-                if is_open.load(Ordering::Relaxed) && !matches!(error.kind(), Kind::Invalid | Kind::NotFound) =>
+                if may_have_effect.load(Ordering::Relaxed)
+                    && !matches!(error.kind(), Kind::Invalid | Kind::NotFound) =>
             {
                 Err(Error { reason: Reason::ResultUndetermined, ..error })
             }

@@ -2,15 +2,15 @@
 //! operation fails and certainly had no effect, the client tries another node.
 
 pub mod access;
-pub mod apply;
-pub mod approvals;
-pub mod backup;
-pub mod links;
-pub mod mirror;
+mod apply;
+mod approvals;
+mod backup;
+mod links;
+mod mirror;
 pub mod mirrored_schema;
 pub mod rights;
-pub mod settings;
-pub mod zones;
+mod settings;
+mod zones;
 
 use std::future::Future;
 use std::sync::Arc;
@@ -24,7 +24,9 @@ use trivet_wire::admin::{
     TableChange, TableDetails, TableLoads, Topology, ViewDetails, ViewVerification,
 };
 use trivet_wire::proto::v1;
+use trivet_wire::unary::AdminRequest;
 
+use crate::channel::unary::CallKind;
 use crate::routing::core::Core;
 use crate::{Connection, metrics};
 
@@ -159,6 +161,7 @@ impl Admin {
                 node.send_create_table(request.clone(), until).await
             })
             .await?;
+
         if !table.dry_run {
             self.settle(&table.name, Presence::Present).await;
         }
@@ -212,6 +215,7 @@ impl Admin {
                 node.send_alter_table(request.clone(), until).await
             })
             .await?;
+
         if !request.dry_run {
             self.settle(&altered.table.name, Presence::Present).await;
         }
@@ -344,22 +348,13 @@ impl Admin {
     ///
     /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if the feature level of the cluster is too low.
     pub async fn hold_history(&self, hold: HistoryHold) -> Result<()> {
-        let asked = &hold;
-        self.ask(None, |node, until| {
-            let hold = asked.clone();
-            async move { node.hold_history(hold, until).await }
-        })
-        .await
+        self.write(v1::HoldHistoryRequest::from(hold)).await.map(drop)
     }
 
     /// A dry run of [`Admin::apply_rules`] that also returns the rules as they would be.
     pub async fn preview_rules(&self, change: RulesChange) -> Result<RulesPreview> {
-        let asked = &change;
-        self.ask(None, |node, until| {
-            let change = asked.clone();
-            async move { node.preview_rules(change, until).await }
-        })
-        .await
+        let request = v1::ApplyRulesRequest::from(RulesChange { dry_run: true, ..change });
+        self.send_repeatable(request).await.map(Into::into)
     }
 
     /// Creates, replaces, switches and drops rules, all together or not at all. For a dry run, the nodes observe for
@@ -380,6 +375,31 @@ impl Admin {
         self.ask(Some(QUESTION_MAX), |node, until| async move { node.list_rules(until).await }).await
     }
 
+    /// Sends a request that changes nothing and is answered quickly. A silent node is skipped.
+    async fn read<R: AdminRequest>(&self, request: R) -> Result<R::Response> {
+        self.send(request, CallKind::Read, Some(QUESTION_MAX)).await
+    }
+
+    /// Sends a request that changes the cluster. Without a response, it fails with `RESULT_UNDETERMINED`.
+    async fn write<R: AdminRequest>(&self, request: R) -> Result<R::Response> {
+        self.send(request, CallKind::Write, None).await
+    }
+
+    /// Sends a request that may take long, and whose repeat is harmless. After a failure, another node gets it.
+    async fn send_repeatable<R: AdminRequest>(&self, request: R) -> Result<R::Response> {
+        self.send(request, CallKind::Read, None).await
+    }
+
+    async fn send<R: AdminRequest>(
+        &self,
+        request: R,
+        kind: CallKind,
+        attempt_max: Option<Duration>,
+    ) -> Result<R::Response> {
+        let request = &request;
+        self.ask(attempt_max, |node, until| async move { node.send(request.clone(), kind, until).await }).await
+    }
+
     /// Sends the request to one node after another until one succeeds or returns an error that any other node would
     /// return too. With `attempt_max`, a node that does not respond within that time is skipped. Set `attempt_max` only
     /// for requests that change nothing.
@@ -392,12 +412,14 @@ impl Admin {
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         let mut last: Option<Error> = None;
         let mut outage = KnownOutage::default();
+
         loop {
             for node in self.core.topologies.connections() {
                 let now = self.core.clock.now();
                 if now >= deadline {
                     break;
                 }
+
                 let until = attempt_max.map_or(deadline, |max| deadline.min(now + max));
                 match question(node, until).await {
                     Ok(answer) => return Ok(answer),
@@ -413,6 +435,8 @@ impl Admin {
                 }
                 ::metrics::counter!(metrics::RETRIES).increment(1);
             }
+
+            // All nodes have failed. The last error says more than a timeout would.
             let pause = pauses.next();
             if self.core.clock.now() + pause >= deadline {
                 return Err(last.unwrap_or_else(|| {
@@ -428,6 +452,7 @@ impl Admin {
         let present = desired == Presence::Present;
         let topologies = &self.core.topologies;
         let deadline = self.core.clock.now() + SETTLE_MAX;
+
         while self.core.clock.now() < deadline {
             if topologies.current().as_ref().is_some_and(|map| map.table(name).is_some() == present) {
                 return;

@@ -160,6 +160,7 @@ impl Link {
                 }),
             }
         });
+
         opened.await.unwrap_or_else(|| Err(Failed::silent(&self.address)))
     }
 
@@ -187,14 +188,17 @@ impl Link {
                 Ok((channel, answers)) => {
                     ::metrics::counter!(metrics::CONNECTED).increment(1);
                     tracing::debug!(address = %self.address, "connected");
+
                     let since = self.clock.now();
                     self.flight.accept();
                     self.state.send_replace(State::Up(channel));
+
                     let why = self.hand_out(answers).await;
                     ::metrics::counter!(metrics::BROKEN).increment(1);
                     tracing::debug!(address = %self.address, why, "connection lost");
                     self.state.send_replace(State::Connecting);
                     self.flight.break_off(&why);
+
                     if self.clock.now().saturating_duration_since(since) >= GOOD_STREAM {
                         pauses.reset();
                     }
@@ -203,6 +207,7 @@ impl Link {
                     let why = failed.why.clone();
                     ::metrics::counter!(metrics::BROKEN).increment(1);
                     tracing::debug!(address = %self.address, why, "connecting failed");
+
                     let error = match &failed.cause {
                         Cause::Refused(error) => error.clone(),
                         Cause::Unreachable | Cause::Distrusted => self.flight.unavailable(&why),
@@ -213,6 +218,7 @@ impl Link {
                     self.flight.refuse(error);
                 }
             }
+
             runtime::sleep(pauses.next()).await;
         }
     }
@@ -260,6 +266,7 @@ pub(super) fn start(link: &Arc<Link>) {
     runtime::spawn(async move {
         connecting.closed.run_until_cancelled(connecting.keep_connected()).await;
     });
+
     let sweeping = link.clone();
     runtime::spawn(async move {
         sweeping.closed.run_until_cancelled(sweeping.sweep()).await;

@@ -18,24 +18,18 @@
 //!
 //! This module does not select the node and does not retry. The [`Client`](crate::Client) does both.
 
-mod apply;
-mod approvals;
-mod auth;
-mod backup;
+mod admin_calls;
+mod admin_methods;
 #[cfg(test)]
 pub(crate) mod fake;
 #[cfg(test)]
 mod fake_network;
 mod flight;
 mod link;
-mod link_service;
-mod mirror;
 mod queue;
-mod settings;
 #[cfg(test)]
 mod tests;
-mod unary;
-mod zones;
+pub(crate) mod unary;
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -105,7 +99,7 @@ struct Handle {
     started: AtomicBool,
     /// See [`Connection::latency_us`].
     latency_us: AtomicU64,
-    /// Number of calls without a rank of their own.
+    /// Counts the calls without a rank of their own, to draw a rank for each.
     drawn: AtomicU64,
 }
 
@@ -173,6 +167,7 @@ impl Connection {
                 _ => {}
             }
         }
+
         distrusted.first().filter(|_| distrusted.len() == all.len()).map(|why| Error::new(Reason::Unauthenticated, why))
     }
 
@@ -255,6 +250,7 @@ impl Connection {
         if timeout.is_zero() {
             return Err(late(link));
         }
+
         let weight = weigh(request)?;
         let write = request.is_write();
         let call = encode_call(table.into(), request, timeout, caller, options);
@@ -267,7 +263,7 @@ impl Connection {
         &self.handle.link
     }
 
-    /// Returns the link, and starts its tasks if they do not run yet.
+    /// Returns the stream, and starts its tasks if they do not run yet.
     fn started(&self) -> &Arc<Link> {
         let started = &self.handle.started;
         if !started.load(Ordering::Relaxed) && !started.swap(true, Ordering::Relaxed) {
@@ -316,6 +312,7 @@ pub(crate) fn weigh(request: &Request) -> Result<usize> {
         let fields = if let Action::Patch { changes } = &operation.action { changes.len() } else { 0 };
         operation.key.len() + operation.action.bytes() + AROUND * (1 + fields)
     };
+
     let weight = match request {
         Request::Read(read) => read.keys.iter().map(|key| key.len() + AROUND).sum(),
         Request::Write(write) => write.conditions.iter().map(tested).chain(write.operations.iter().map(changed)).sum(),
@@ -332,6 +329,7 @@ pub(crate) fn weigh(request: &Request) -> Result<usize> {
         Request::Claim(claim) => claim.start.len() + AROUND,
         Request::Feed(feed) => feed.bytes() + AROUND * (2 + feed.rows.len()),
     };
+
     if weight > CALL_BYTES_MAX {
         let text = format!(
             "the request has {weight} bytes, but servers accept at most {CALL_BYTES_MAX}: split it into smaller ones"

@@ -1,10 +1,18 @@
 //! Selects the node for each attempt of a call, and retries the call until its deadline.
+//!
+//! `core` runs the loop of attempts, with these parts:
+//!
+//! - `map` knows the nodes, tables and shards, and `topologies` keeps it current.
+//! - `replicas` selects the node for an attempt, and `retry` decides what follows a failed one.
+//! - `known_rules` holds the rules of operators, which can change the class of a call.
+//! - `window` limits the unary calls in progress.
+//! - `own_node` lets a client inside a node call that node without a connection.
 
 pub mod core;
+pub mod known_rules;
 pub mod map;
-pub mod topologies;
+pub mod own_node;
 pub mod replicas;
 pub mod retry;
+pub mod topologies;
 pub mod window;
-pub mod own_node;
-pub mod known_rules;
