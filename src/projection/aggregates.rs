@@ -49,6 +49,7 @@ impl FromStr for Function {
         if text == "count" {
             return Ok(Function::Count);
         }
+
         let inside = text.strip_suffix(')').and_then(|text| text.split_once('('));
         let Some((name, path)) = inside else {
             let text = format!(
@@ -62,6 +63,7 @@ impl FromStr for Function {
                 "write count without brackets: it counts the documents of a group; count_distinct(FIELD) counts values",
             ));
         }
+
         let path = path.trim().to_owned();
         check_path("an aggregate", &path)?;
         match name.trim() {
@@ -85,7 +87,7 @@ pub(crate) enum Measure {
 }
 
 impl Measure {
-    /// The field that it reads.
+    /// The field that the aggregate reads. `None` for `count`.
     pub fn path(&self) -> Option<&str> {
         match self {
             Measure::Function(function) => function.path(),

@@ -52,6 +52,7 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
                 for (total, sum) in totals.sums.iter_mut().zip(sums) {
                     *total = total.plus(*sum);
                 }
+
                 if totals.count <= 0 {
                     rows.set(totals_key, None);
                     rows.set(effect.key(), None);
@@ -67,6 +68,7 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
             }
         }
     }
+
     // A repair relies on this: it leaves a row alone only if the row has a newer version.
     let missed = effects.iter().position(|effect| !rows.changed.contains_key(&effect.key()));
     assert!(missed.is_none(), "effect {missed:?} of {} did not write its row", effects.len());
@@ -136,6 +138,7 @@ impl Above<'_> {
         let changed = from.take_while(|(key, _)| key.starts_with(prefix));
         let mut usable = changed.filter_map(|(key, value)| Some((key, value.as_ref().filter(|value| is_json(value))?)));
         let above = if last { usable.last() } else { usable.next() };
+
         let mut beyond: Option<Bytes> = None;
         let stored = loop {
             let found = if last {
@@ -149,6 +152,7 @@ impl Above<'_> {
                 found => break found,
             }
         };
+
         Ok(match (above, stored) {
             (Some(one), Some(other)) => Some(if (*one.0 < other.0) != last { one.1.clone() } else { other.1 }),
             (Some((_, value)), None) => Some(value.clone()),
@@ -157,6 +161,7 @@ impl Above<'_> {
     }
 
     fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &Totals) -> Result<Bytes> {
+        // The row begins with the values of its tag, and the aggregates follow.
         let further = values.iter().filter(|value| value.what == FunctionKind::Label).map(|value| value.name.as_str());
         let labels: Vec<&str> = std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
         let mut out = String::with_capacity(VALUE_BYTES_USUAL * (1 + values.len()));
@@ -166,6 +171,7 @@ impl Above<'_> {
             out.push(':');
             push_text(&mut out, &value);
         }
+
         let mut sums = totals.sums.iter().copied();
         let mut next_sum = || sums.next().unwrap_or_default();
         for (place, value) in values.iter().enumerate().filter(|(_, value)| value.what != FunctionKind::Label) {
@@ -187,6 +193,7 @@ impl Above<'_> {
                 }
             }
         }
+
         out.push_str(if out.is_empty() { "{}" } else { "}" });
         Ok(out.into())
     }
@@ -204,6 +211,7 @@ impl Above<'_> {
                 out.extend_from_slice(&document);
             }
         }
+
         if out.is_empty() {
             return Ok(None);
         }

@@ -16,6 +16,7 @@ pub fn average(sum: Decimal, values: Decimal) -> Option<Decimal> {
     let sum = sum.to_string();
     let (sign, digits) = sum.strip_prefix('-').map_or(("", sum.as_str()), |digits| ("-", digits));
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+
     // Long division. One more digit than is shown decides the rounding.
     let mut quotient = sign.to_owned();
     let mut rest = 0;
@@ -25,6 +26,7 @@ pub fn average(sum: Decimal, values: Decimal) -> Option<Decimal> {
         rest %= divisor;
     }
     quotient.insert(sign.len() + whole.len(), '.');
+
     // Rounding can make a value, and so an average, one digit longer than `nearest` accepts.
     Decimal::nearest(&quotient).or_else(|| Decimal::parse_total(&quotient))
 }

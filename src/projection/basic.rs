@@ -1,7 +1,8 @@
 //! Definitions with exactly the fields of release 0.4.0, and the functions that take them.
 //!
 //! Programs write these structs as literals, so they can gain no field. Each function converts them to the full types,
-//! which `trivet::projection` offers as `FullDefinition` and `FullSource`.
+//! which `trivet::projection` offers as `FullDefinition` and `FullSource`. Their methods have the same names, and
+//! describe the details.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -154,7 +155,8 @@ impl Definition {
         self.clone().into()
     }
 
-    /// See [`FullDefinition::parse`]. Also refuses a definition that this type cannot hold.
+    /// Parses and checks TOML or JSON. Unlike [`FullDefinition::parse`], it refuses settings that this type cannot
+    /// hold.
     pub fn parse(text: &str) -> Result<Definition> {
         FullDefinition::parse(text)?.try_into()
     }
@@ -164,64 +166,64 @@ impl Definition {
         FullDefinition::parse_without_expressions(text)?.try_into()
     }
 
-    /// See [`FullDefinition::check_functions`].
+    /// Refuses expressions with functions that this edition lacks.
     pub fn check_functions(&self, edition: Edition) -> Result<()> {
         self.full().check_functions(edition)
     }
 
-    /// See [`FullDefinition::check_literals`].
+    /// Refuses patterns and other literals that would fail for every document.
     pub fn check_literals(&self, edition: Edition) -> Result<()> {
         self.full().check_literals(edition)
     }
 
-    /// See [`FullDefinition::check_level`].
+    /// Checks that all nodes of a cluster at this feature level can maintain the view.
     pub fn check_level(&self, level: Level) -> Result<()> {
         self.full().check_level(level)
     }
 
-    /// See [`FullDefinition::to_json`].
+    /// The canonical form, which the catalog stores: JSON on one line.
     pub fn to_json(&self) -> String {
         self.full().to_json()
     }
 
-    /// See [`FullDefinition::source_tables`].
+    /// The names of the source tables, in the order of the definition.
     pub fn source_tables(&self) -> Vec<&str> {
         self.sources.iter().map(|source| source.table.as_str()).collect()
     }
 
-    /// See [`FullDefinition::label`].
+    /// The first of the [labels](Self::labels). Empty if all rows share one tag.
     pub fn label(&self) -> &str {
         self.labels().first().copied().unwrap_or_default()
     }
 
-    /// See [`FullDefinition::labels`].
+    /// The names under which the row of a group shows the values of its tag.
     pub fn labels(&self) -> Vec<&str> {
         self.sources.first().map(|first| labels_of(&first.partition_by, &first.partition_values)).unwrap_or_default()
     }
 
-    /// See [`FullDefinition::functions`].
+    /// The parsed `aggregates`, except `count_distinct`.
     pub fn functions(&self) -> Result<Vec<Aggregate>> {
         self.full().functions()
     }
 
-    /// See [`FullDefinition::warnings`].
+    /// Warns of settings that are valid but probably unintended. This parses the expressions.
     pub fn warnings(&self) -> Vec<String> {
         self.full().warnings()
     }
 
-    /// See [`FullDefinition::lacking`].
+    /// The fields that the definition names but no document has, in the form of [`FullDefinition::lacking`].
     pub fn lacking(&self, found: &[&Census]) -> Result<Vec<(usize, String, Option<String>)>> {
         self.full().lacking(found)
     }
 }
 
 impl Source {
-    /// See [`FullSource::partition`].
+    /// The values that make up the tag, in their order.
     pub fn partition(&self) -> Cow<'_, [PartitionValue]> {
         partition_of(&self.partition_by, &self.partition_values)
     }
 
-    /// See [`FullSource::has_row_per_element`].
+    /// Whether a re-keyed view has a row for each element of the list in `for_each`.
     pub fn has_row_per_element(&self) -> bool {
         FullSource::from(self.clone()).has_row_per_element()
     }
@@ -267,7 +269,7 @@ impl Census {
 pub struct KeyFormat(lookup::KeyFormat);
 
 impl KeyFormat {
-    /// The format of a view's keys.
+    /// The format of the keys of a view of the newest edition.
     pub fn of(definition: &Definition) -> KeyFormat {
         KeyFormat(lookup::KeyFormat::of(&definition.full()))
     }

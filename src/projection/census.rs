@@ -25,7 +25,7 @@ const DEPTH_MAX: usize = 4;
 /// Findings about the documents of one source.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Census {
-    /// Documents examined.
+    /// The number of examined documents, including excluded and bad ones.
     pub documents: u64,
     /// Documents that belong to the view.
     pub belonging: u64,
@@ -71,6 +71,7 @@ impl Surveyor {
             (edition != Edition::NEWEST).then(|| Projector::compile(definition, Edition::NEWEST)).transpose()?;
         let operands = definition.operands_of(source, edition)?;
         let census = Census { lacking: definition.fields_of(source, &operands)?, ..Census::default() };
+
         let declared = definition.sources.get(source);
         let is_counter = declared.is_some_and(|source| source.counter);
         let is_joined = declared.is_some_and(|source| !source.joins.is_empty());
@@ -79,16 +80,18 @@ impl Surveyor {
         Ok(Surveyor { source, projector, newest, is_counter, is_joined, for_each, operands, number_forms, census })
     }
 
-    /// Examines a document.
+    /// Adds a row of the source to the findings.
     pub fn add(&mut self, key: &[u8], value: &[u8]) {
         let census = &mut self.census;
         census.documents += 1;
+
         match self.projector.contributions(self.source, key, value) {
             Ok(parts) => {
                 census.belonging += u64::from(!parts.is_empty());
                 if !parts.is_empty() && census.belonging <= REMEMBERED {
                     self.number_forms.examine(value, &mut census.remarks);
                 }
+
                 let differs = |newest: &Projector| {
                     newest.contributions(self.source, key, value) != Ok(newest.without_shared_members(parts))
                 };
@@ -100,10 +103,13 @@ impl Surveyor {
                 census.outdated += u64::from(self.newest.as_ref().is_some_and(fits));
             }
         }
+
+        // Look for fields in the document that paths read: without the mark of a join, and a counter as an object.
         let value = if self.is_joined { without_mark(value).1 } else { value };
         let counter = if self.is_counter { counter_of(value).map(counter_document) } else { None };
         let value = counter.as_ref().map_or(value, |counter| counter.as_bytes());
         let list = self.for_each.as_deref();
+
         if !census.lacking.is_empty()
             && let Ok(fields) = Fields::parse(value, list)
         {
@@ -123,7 +129,7 @@ impl Surveyor {
         self.census.changed += u64::from(self.newest.as_ref().is_some_and(belongs));
     }
 
-    /// The findings.
+    /// Ends the survey, and returns the findings about all added documents.
     pub fn census(self) -> Census {
         self.census
     }
@@ -145,6 +151,7 @@ fn remember(
         if before.len() + name.len() > PATH_BYTES_MAX || name.contains('.') {
             continue;
         }
+
         let path = format!("{before}{name}");
         if value.is_array() {
             census.lists.insert(path.clone());
@@ -180,6 +187,7 @@ impl Census {
             *self = Census { changed: self.changed, ..other };
             return;
         }
+
         self.documents += other.documents;
         self.belonging += other.belonging;
         self.outdated += other.outdated;
@@ -187,6 +195,8 @@ impl Census {
         for (why, (documents, key)) in other.unfit {
             self.unfit.entry(why).or_insert((0, key)).0 += documents;
         }
+
+        // A field is lacking only if both sets of documents lack it.
         self.lacking.retain(|path| other.lacking.contains(path));
         let names = other.names.into_iter().filter(|name| name.len() <= PATH_BYTES_MAX);
         self.names.extend(names.take(NAMES_MAX.saturating_sub(self.names.len())));
@@ -206,6 +216,7 @@ impl Census {
         let wanted = plain(path);
         // Up to one letter in three may differ, so that `id` is not suggested for `at`.
         let far = wanted.len() / 3;
+
         let names = self.names.iter().filter(|name| name.len() <= PATH_BYTES_MAX);
         let distances = names.map(|name| (distance(&wanted, &plain(name)), name));
         distances.filter(|(distance, _)| *distance <= far).min().map(|(_, name)| name.as_str())

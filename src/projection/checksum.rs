@@ -150,7 +150,7 @@ impl StoredRows {
 }
 
 impl StoredSum {
-    /// Begins without rows.
+    /// Begins without rows. `buckets` must equal that of the [`ViewSum`] with which the rows are compared.
     pub fn new(projector: Projector, buckets: usize) -> StoredSum {
         let member_sets = projector.member_sets();
         let sum = ViewSum::new(projector.kind(), buckets);
@@ -176,6 +176,8 @@ impl StoredSum {
             }
             return Ok(());
         };
+
+        // The rows of one tag are adjacent, so another tag completes the open group.
         if let Some(complete) = self.open.take_if(|open| open.group.tag != tag) {
             self.check_group(complete)?;
         }

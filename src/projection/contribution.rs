@@ -34,7 +34,7 @@ type Result<T> = std::result::Result<T, String>;
 /// The contribution of one document to the rows with one tag.
 #[derive(PartialEq, Eq)]
 pub struct Contribution {
-    /// The tag.
+    /// The percent-encoded tag, without braces. It determines the shard of the rows.
     pub tag: Bytes,
     /// The rows that depend on this document alone. Each consists of the part of its key after the tag, and its value.
     pub(crate) rows: Vec<(Bytes, Bytes)>,
@@ -43,7 +43,7 @@ pub struct Contribution {
     pub(crate) sums: Vec<Decimal>,
 }
 
-/// A compiled source.
+/// A compiled source, which turns each of its rows into contributions.
 pub(crate) struct Contributor {
     declared: Source,
     /// The position of the source in the definition.
@@ -85,6 +85,7 @@ impl Contributor {
     ) -> types::Result<Contributor> {
         let declared = definition.sources[number].clone();
         let compile = |text: &str, place| Filter::compile_for(text, declared.usage(place), edition, zones.clone());
+
         let mut partition = Vec::new();
         for value in declared.partition().iter() {
             partition.push(match value {
@@ -95,6 +96,7 @@ impl Contributor {
             });
         }
         let filter = declared.filter.as_deref().map(|text| compile(text, Place::Where)).transpose()?;
+
         Ok(Contributor {
             number,
             number_in_keys: if definition.sources.len() > 1 { format!("/{number}") } else { String::new() },
@@ -140,6 +142,7 @@ impl Contributor {
         if !self.declared.counter {
             return self.of_document(key, value, value, distinct);
         }
+
         match counter_of(value) {
             Some(counter) => {
                 self.of_document(key, counter.to_string().as_bytes(), counter_document(counter).as_bytes(), distinct)
@@ -210,6 +213,7 @@ impl Contributor {
         let run = |filter: &'a Filter| filter.run_on(input.key, input.document);
         let runs = self.partition.iter().map(|(_, expression)| expression.as_ref().map(run).transpose());
         let mut runs: Vec<Option<Run<'a>>> = runs.collect::<Result<_>>()?;
+
         for element in elements {
             let mut values: Vec<Cow<'a, str>> = Vec::with_capacity(runs.len());
             for ((name, _), run) in self.partition.iter().zip(&mut runs) {
@@ -259,6 +263,7 @@ impl Contributor {
                 rest.push_str(&order_of(&sorted, order.descending, &order.path)?);
                 spellings.extend(Spelling::of(place, &written, &sorted).map(|spelling| spelling.encode()));
             }
+
             rest.extend([spellings.as_str(), self.number_in_keys.as_str(), "/", &percent_encoded(input.key)]);
             if self.declared.has_row_per_element() {
                 rest.push_str(&format!("/{:03}", together[0].index));
@@ -321,6 +326,7 @@ impl Contributor {
                 Some(raw) if raw.starts_with(['[', '{']) => not_a_number(),
                 _ => why,
             })?;
+
             let addend = match scalar {
                 Scalar::Nothing => continue,
                 Scalar::Number(text) if self.edition.is_first() => Decimal::parse(text)
@@ -333,6 +339,7 @@ impl Contributor {
                 }
                 _ => return Err(not_a_number()),
             };
+
             sum = sum.plus(addend);
             values += 1;
         }
@@ -341,7 +348,8 @@ impl Contributor {
 }
 
 impl Contribution {
-    /// Collects the values of a field, and adds an empty sum for their count. A later step fills that.
+    /// Collects the values of a field, and adds a sum of zero for their count. The step of the distinct values adds to
+    /// that sum.
     fn add_distinct_values<'a>(
         &mut self,
         input: &Input<'a>,
@@ -406,6 +414,7 @@ fn extreme<'a>(
         if scalar == Scalar::Nothing {
             continue;
         }
+
         let order = order_of(&sort_value(&scalar, edition), false, path)?;
         if found.as_ref().is_none_or(|(known, _)| if greatest { order > *known } else { order < *known }) {
             found = Some((order, input.fields.raw(path, element).unwrap_or("null")));

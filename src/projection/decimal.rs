@@ -41,6 +41,7 @@ impl Decimal {
         if number.point > WHOLE_DIGITS_MAX as i64 {
             return None;
         }
+
         let cut = number.magnitude();
         let rounds_up = number.digit(number.point + DIGITS as i64) >= 5;
         let magnitude = if rounds_up { cut.plus(Decimal { whole: 0, parts: 1 }) } else { cut };
@@ -67,7 +68,7 @@ impl Decimal {
         Some(if number.negative { magnitude.negated() } else { magnitude })
     }
 
-    /// The sum.
+    /// The exact sum, which does not depend on the order of the additions.
     pub fn plus(self, other: Decimal) -> Decimal {
         // Wraps on overflow, because a panic would stop the state machine. Only invalid bytes can contain totals that
         // are large enough to wrap.
@@ -126,6 +127,7 @@ impl fmt::Display for Decimal {
         if parts == 0 {
             return Ok(());
         }
+
         let mut fraction = parts;
         let mut digits = DIGITS;
         while fraction.is_multiple_of(10) {
@@ -177,6 +179,7 @@ impl Digits {
         if whole.is_empty() || power.is_empty() || ![whole, fraction, power].into_iter().all(all_digits) {
             return None;
         }
+
         let mut digits: Vec<u8> = whole.bytes().chain(fraction.bytes()).map(|byte| byte - b'0').collect();
         let zeros = digits.iter().take_while(|&&digit| digit == 0).count();
         digits.drain(..zeros);
@@ -187,6 +190,7 @@ impl Digits {
             // Zero, whatever the exponent.
             return Some((Digits { negative: false, point: 0, digits }, 0));
         }
+
         // JSON sets no bound on an exponent, so it may exceed an `i64`.
         let beyond = if exponent.starts_with('-') { -EXPONENT_MAX } else { EXPONENT_MAX };
         let exponent = exponent.parse::<i64>().unwrap_or(beyond).clamp(-EXPONENT_MAX, EXPONENT_MAX);

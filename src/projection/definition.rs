@@ -109,11 +109,13 @@ impl Definition {
             let text = format!("the definition has {} bytes; at most {DEFINITION_BYTES_MAX} are allowed", text.len());
             return Err(Error::invalid(text));
         }
+
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let refused = |offset: Option<usize>, cause: &str| {
             let place = offset.map(|offset| format!("{}: ", place(text, offset))).unwrap_or_default();
             Error::invalid(format!("the definition of the view cannot be read: {place}{}", clipped(cause)))
         };
+
         let mut definition: Definition = if text.trim_start().starts_with('{') {
             serde_json::from_str(text).map_err(|error| {
                 let lines = text.split_inclusive('\n').take(error.line().saturating_sub(1));
@@ -124,6 +126,8 @@ impl Definition {
         } else {
             toml::from_str(text).map_err(|error| refused(error.span().map(|span| span.start), error.message()))?
         };
+
+        // Set this before the checks, because a view with cuts has further rules.
         definition.whole_transactions |= definition.has_steps() || definition.has_fetches();
         definition.check()?;
         Ok(definition)
@@ -264,6 +268,7 @@ impl Definition {
         if self.sources.is_empty() || self.sources.len() > SOURCES_MAX {
             return Err(Error::invalid(format!("a view has 1 to {SOURCES_MAX} sources, not {}", self.sources.len())));
         }
+
         let functions = self.measures()?;
         match self.kind {
             Kind::Aggregate if functions.is_empty() || functions.len() > AGGREGATES_MAX => {
@@ -275,6 +280,8 @@ impl Definition {
             }
             _ => {}
         }
+
+        // The values of the tag and the aggregates share one row, so their names must differ.
         let labels = self.labels();
         let repeated = labels.iter().enumerate().find(|&(place, label)| labels[..place].contains(label));
         if let (Kind::Aggregate, Some((_, label))) = (self.kind, repeated) {
@@ -294,6 +301,7 @@ impl Definition {
                 return Err(Error::invalid(text));
             }
         }
+
         for (number, source) in self.sources.iter().enumerate() {
             if self.sources[..number].iter().any(|other| other.table == source.table) {
                 return Err(Error::invalid(format!("{} is named twice among the sources", source.table)));
@@ -357,6 +365,7 @@ impl Definition {
                 PartitionValue::Computed { .. } => {}
             }
         }
+
         if values.len() != self.labels().len() {
             return Err(Error::invalid(format!(
                 "partition_by has another number of values for {} than for the first source: all sources need the same",
@@ -372,6 +381,7 @@ impl Definition {
         self.check_partition(source)?;
         check_for_each(source)?;
         check_computed_names(source)?;
+
         if !source.order_by.is_empty() && self.kind != Kind::Rekeyed {
             return Err(Error::invalid(
                 "order_by belongs to a view of kind = \"rekeyed\": to sort groups, use group_by and an order_by at the top",
@@ -386,6 +396,7 @@ impl Definition {
             }
             check_include(include)?;
         }
+
         match (&source.part, self.kind) {
             (None, Kind::Merged) => {
                 Err(Error::invalid(format!("the source {of} of a merged view needs a name for its part: as = \"…\"")))
@@ -419,6 +430,7 @@ fn check_for_each(source: &Source) -> Result<()> {
     if source.counter {
         return Err(Error::invalid("a counter has no list: remove for_each or counter"));
     }
+
     match source.order_by.iter().find(|order| source.distinct && path_inside(list, &order.path).is_some()) {
         Some(order) => Err(Error::invalid(format!(
             "with distinct, a row holds several elements, so order_by cannot name {}: use a field outside {}",

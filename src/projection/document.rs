@@ -49,13 +49,13 @@ impl<'de> Visitor<'de> for DocumentVisitor {
 /// A value that is neither a list nor an object.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Scalar<'a> {
-    /// Null, or absent.
+    /// JSON's `null`. Views treat an absent field in the same way.
     Nothing,
-    /// True or false.
+    /// `true` or `false`, without quotes.
     Bool(bool),
     /// A number, as written.
     Number(&'a str),
-    /// A text.
+    /// A string without its quotes and escape sequences.
     Text(Cow<'a, str>),
 }
 
@@ -117,12 +117,14 @@ fn nest(fields: &[(Vec<&str>, &str)], depth: usize, out: &mut String) {
         if done.contains(&name) {
             continue;
         }
+
         if !done.is_empty() {
             out.push(',');
         }
         done.push(name);
         push_text(out, name);
         out.push(':');
+
         if path.len() == depth + 1 {
             out.push_str(raw);
         } else {

@@ -24,21 +24,21 @@ const FIXED_BYTES: usize = 64;
 pub struct Effect {
     /// The tag, percent-encoded, without braces.
     pub tag: Bytes,
-    /// The change.
+    /// What happens to a row with this tag.
     pub change: RowChange,
 }
 
 /// A change of rows of a view.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RowChange {
-    /// Set a row.
+    /// Write a row that depends on one document: a visible row of a re-keyed view, or a member.
     Put {
         /// The part of the row's key after the tag.
         rest: Bytes,
-        /// The value.
+        /// The row's whole new value.
         value: Bytes,
     },
-    /// Remove a row.
+    /// Remove such a row. The shard writes a deletion even if the row does not exist.
     Delete {
         /// The part of the row's key after the tag.
         rest: Bytes,
@@ -64,7 +64,7 @@ pub enum RowChange {
 /// One value in the row of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupValue {
-    /// The value's name.
+    /// The name of the value's field in the row.
     pub name: String,
     /// The function that computes the value.
     pub what: FunctionKind,
@@ -84,7 +84,7 @@ impl GroupValue {
 pub enum FunctionKind {
     /// The number of documents.
     Count,
-    /// A sum.
+    /// The sum of a field. A view with `count_distinct` keeps its counts as sums too.
     Sum,
     /// The least value of a field.
     Min,
@@ -121,11 +121,12 @@ impl Effect {
         FIXED_BYTES + self.tag.len() + change
     }
 
-    /// The stored form.
+    /// The form that log entries store. All releases must be able to read it.
     pub fn encode(&self) -> Bytes {
         let mut out = Vec::with_capacity(self.bytes());
         out.push(FORMAT);
         put_bytes(&mut out, &self.tag);
+
         match &self.change {
             RowChange::Put { rest, value } => {
                 out.push(0);
@@ -181,6 +182,7 @@ fn take(from: &mut Bytes) -> Option<Effect> {
     if tag.is_empty() || tag.iter().any(|byte| matches!(byte, b'{' | b'}')) {
         return None;
     }
+
     let rest_max = VIEW_KEY_BYTES_MAX.checked_sub(tag.len() + 2)?;
     let take_rest = |from: &mut Bytes| take_bytes(from).filter(|rest| rest.len() <= rest_max);
     let change = match from.try_get_u8().ok()? {
@@ -204,6 +206,7 @@ fn take(from: &mut Bytes) -> Option<Effect> {
                 };
                 values.push(GroupValue { name: take_text(from)?, what, shares_with });
             }
+
             let mut sums = Vec::new();
             let wanted: usize = values.iter().map(|value| value.what.sums()).sum();
             for _ in 0..take_count(from).filter(|&count| count == wanted)? {
@@ -256,6 +259,7 @@ pub fn coalesce(effects: Vec<Effect>) -> Vec<Effect> {
     let mut rows: Vec<Effect> = Vec::with_capacity(effects.len());
     // Effects that rewrite a row from hidden rows come after all changes of these hidden rows.
     let mut groups: Vec<Effect> = Vec::new();
+
     for effect in effects {
         let (list, rest) = match &effect.change {
             RowChange::Put { rest, .. } | RowChange::Delete { rest } => (&mut rows, Some(rest.clone())),
@@ -271,6 +275,7 @@ pub fn coalesce(effects: Vec<Effect>) -> Vec<Effect> {
             }
         }
     }
+
     rows.extend(groups);
     rows
 }

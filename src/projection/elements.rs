@@ -82,6 +82,7 @@ impl<'a> Fields<'a> {
         let listed = serde_json::Deserializer::from_str(list).deserialize_seq(ShortList).map_err(|_| {
             format!("the list {path} has more than {ELEMENTS_MAX} elements, which is the limit of for_each")
         })?;
+
         let element = |(index, raw): (usize, &'a RawValue)| {
             let raw = raw.get();
             Element { index, raw, fields: if raw.starts_with('{') { serde_json::from_str(raw).ok() } else { None } }
@@ -111,6 +112,7 @@ impl<'a> Fields<'a> {
             let text = if values.is_per_element { values.texts.get(element.index) } else { values.texts.last() };
             return text.map(String::as_str);
         }
+
         match self.in_element(path) {
             Some(rest) => element.raw_at(rest),
             None if self.list.is_none() => self.document.raw(path),
@@ -141,6 +143,7 @@ impl<'a> Fields<'a> {
             _ => object_of(inside.iter().filter_map(|&(path, rest)| Some((rest, self.raw(path, element)?)))),
         });
         let list = format!("[{}]", kept.collect::<Vec<_>>().join(","));
+
         // Several paths into the list give the same field, and an object takes it once.
         object_of(paths.iter().filter_map(|path| match self.in_element(path) {
             Some(_) => Some((self.list?, list.as_str())),

@@ -56,18 +56,18 @@ impl ExactNumber {
         self.units.bits() / 3 + u64::from(self.places)
     }
 
-    /// The sum.
+    /// Adds without rounding. The sum has at most the places of the longer operand.
     pub fn plus(&self, other: &ExactNumber) -> Option<ExactNumber> {
         let (one, other, places) = self.aligned(other);
         ExactNumber::new(one + other, places)
     }
 
-    /// The difference.
+    /// Subtracts `other` without rounding.
     pub fn minus(&self, other: &ExactNumber) -> Option<ExactNumber> {
         self.plus(&other.negated())
     }
 
-    /// The product.
+    /// Multiplies without rounding, so the places of the operands add up.
     pub fn times(&self, other: &ExactNumber) -> Option<ExactNumber> {
         let product = ExactNumber::new(&self.units * &other.units, self.places + other.places)?;
         if planted::is(Bug::ProductThroughDouble) {

@@ -22,6 +22,7 @@ pub fn place(text: &str, offset: usize) -> String {
     let line = 1 + before.matches('\n').count();
     let before = before.rsplit('\n').next().unwrap_or_default();
     let column = 1 + before.chars().count();
+
     let skipped = column.saturating_sub(QUOTED_MAX / 2);
     let around = before.chars().skip(skipped).chain(after.lines().next().unwrap_or_default().chars());
     let around = shortened(around.take(QUOTED_MAX + 1).collect::<String>().trim());

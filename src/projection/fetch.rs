@@ -57,6 +57,7 @@ impl Fetcher {
                 (_, Some(include)) => include.iter().map(String::as_str).collect(),
                 (_, None) => vec![""],
             };
+
             let has_whole_list = definition.kind != Kind::Aggregate && (source.distinct || source.include.is_none());
             for (name, fetch) in &source.fetches {
                 let list = source.for_each.as_deref().filter(|_| has_whole_list);
@@ -102,6 +103,7 @@ impl Fetcher {
                      aggregate, fetch by a value of partition_by or group_by"
                 )));
             }
+
             let is_fetched = |field: &&str| {
                 fetches.iter().any(|(other, _)| other != name && field.starts_with(&format!("{other}.")))
             };
@@ -111,6 +113,7 @@ impl Fetcher {
                 return Err(Error::invalid(text));
             }
 
+            // A fetch gets its number before those inside it, because their keys come from its rows.
             let number = self.fetches.len();
             let table = self.tables.iter().position(|known| *known == fetch.table).expect("the list has all tables");
             let include = fetch.include.clone();

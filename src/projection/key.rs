@@ -79,6 +79,7 @@ pub fn values_of_tag(tag: &[u8], count: usize) -> Vec<String> {
     if count <= 1 {
         return vec![text.into_owned()];
     }
+
     let mut values = Vec::with_capacity(count);
     let mut value = String::new();
     let mut signs = text.chars();

@@ -23,7 +23,7 @@
 //! *members*. When the minimum or maximum of a group or a part of a merged document is removed, the next one is found
 //! among the members.
 //!
-//! Not here: reading changes and sending effects (`views`), storing them (`shard::views`).
+//! Not here: reading changes and sending effects (`node::views`), storing them (`shard::views`).
 
 mod aggregates;
 mod apply;

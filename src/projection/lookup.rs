@@ -54,6 +54,7 @@ impl KeyFormat {
             has_elements: source.has_row_per_element(),
         });
         let sources: Vec<SourceFormat> = sources.collect();
+
         let first = sources.first().map_or(&[][..], |source| &source.order_by);
         let is_common = |(place, order): &(usize, &OrderBy)| {
             let is_alike = |other: &OrderBy| other.descending == order.descending;
@@ -82,11 +83,14 @@ impl KeyFormat {
                 "{name} is partitioned by {labels}: give one value for each of them, and no empty one"
             )));
         }
+
         let mut placed = Vec::with_capacity(lookup.conditions.len());
         for test in &lookup.conditions {
             placed.push((self.place_of(&test.path).ok_or_else(|| self.not_ordered_by(name, &test.path))?, test));
         }
         placed.sort_by_key(|(place, _)| *place);
+
+        // Each field with one value extends the prefix. Only the field after these may have bounds.
         let mut prefix = format!("{{{}}}", lookup.tag());
         let mut range = None;
         let mut equal = 0;
@@ -100,6 +104,7 @@ impl KeyFormat {
                     self.sources[0].order_by[equal].path,
                 )));
             }
+
             let descending = self.sources[0].order_by[place].descending;
             prefix.push(':');
             if tests.len() == 1 && test.comparison == Comparison::Equal {
@@ -109,6 +114,7 @@ impl KeyFormat {
                 range = Some(ends(tests, descending, self.edition)?);
             }
         }
+
         // The hidden rows of a group follow its visible row.
         let all = || (String::new(), if self.kind == Kind::Rekeyed { PAST } else { "\0" }.to_owned());
         let (start, end) = range.unwrap_or_else(all);
@@ -163,6 +169,7 @@ impl KeyFormat {
             })?);
             ends.push(values.len());
         }
+
         let values = Bytes::from(values);
         let mut start = 0;
         for (key, end) in decoded.iter_mut().zip(ends) {
@@ -178,6 +185,7 @@ impl KeyFormat {
             values.extend_from_slice(b"{}");
             return Some(ViewKey::default());
         }
+
         let number = |digits: &[u8]| std::str::from_utf8(digits).ok()?.parse::<u32>().ok();
         let after_tag = key.iter().position(|&byte| byte == b'}')? + 1;
         let mut parts = key[after_tag..].split(|&byte| byte == b'/');
@@ -186,6 +194,7 @@ impl KeyFormat {
         let spellings: Vec<Spelling> = ordered.map(Spelling::decode).collect::<Option<_>>()?;
         let source = if self.sources.len() > 1 { number(parts.next()?)? } else { 0 };
         let format = self.sources.get(source as usize)?;
+
         values.push(b'{');
         for (place, (name, field)) in format.names.iter().zip(&format.order_by).enumerate() {
             if place > 0 {
@@ -196,6 +205,7 @@ impl KeyFormat {
             write_json(order.next()?, field.descending, spelling, values)?;
         }
         values.push(b'}');
+
         let stored = parts.next()?;
         let source_key = if stored.contains(&b'%') { percent_decoded(stored)?.into() } else { key.slice_ref(stored) };
         let element = if format.has_elements { Some(number(parts.next()?)?) } else { None };
@@ -221,6 +231,7 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Re
                 return refuse("cannot be looked up: use =, <, <=, > or >=, and = null for a missing field");
             }
         };
+
         let mut bound = encoded_operand(test, descending, edition)?;
         if test.operand.trim_ascii() == b"null" {
             return refuse("have null as a bound: use a text, a number, true or false");
@@ -228,6 +239,8 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Re
         if *kind.get_or_insert_with(|| bound[..1].to_owned()) != bound[..1] {
             return refuse("have bounds of different types: use two texts or two numbers");
         }
+
+        // A descending order exchanges the bounds. An excluded start and an included end lie past their value.
         let is_start = is_lower != descending;
         if is_start != is_included {
             bound.push_str(PAST);
@@ -237,6 +250,8 @@ fn ends(tests: &[(usize, &FieldTest)], descending: bool, edition: Edition) -> Re
             return refuse("have two bounds on the same side: leave one out");
         }
     }
+
+    // A missing bound is the first or last value of the other bound's type.
     let kind = kind.unwrap_or_default();
     Ok((start.unwrap_or_else(|| kind.clone()), end.unwrap_or_else(|| kind + PAST)))
 }

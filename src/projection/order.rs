@@ -95,6 +95,7 @@ fn encoded(scalar: &Scalar<'_>) -> Option<Vec<u8>> {
                 "a number of {} digits has leading or trailing zeros",
                 number.digits.len()
             );
+
             // Write the position of the point first, with its sign bit flipped so that it sorts as unsigned bytes. Then
             // write the digits, each increased by one, so that all are greater than the 0 that ends them.
             let mut size = (i32::try_from(number.point).ok()? ^ i32::MIN).to_be_bytes().to_vec();
@@ -138,6 +139,7 @@ pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out
     let flip = if descending { 0xFF } else { 0 };
     let half = |digit: u8| if digit > b'9' { (digit & 0x7) + 9 } else { digit & 0xF };
     let mut bytes = hex.chunks_exact(2).map(|pair| ((half(pair[0]) << 4) | half(pair[1])) ^ flip);
+
     match bytes.next()? {
         NOTHING => out.extend_from_slice(b"null"),
         FALSE => out.extend_from_slice(b"false"),
@@ -160,6 +162,7 @@ pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out
                 }
                 text.push(byte);
             }
+
             if let Some(spelling) = spelling {
                 spelling.restore(&mut text);
             }
@@ -174,6 +177,7 @@ pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out
 fn write_magnitude(bytes: impl Iterator<Item = u8>, flip: u8, out: &mut Vec<u8>) -> Option<()> {
     let mut bytes = bytes.map(|byte| byte ^ flip);
     let point = i32::from_be_bytes([bytes.next()?, bytes.next()?, bytes.next()?, bytes.next()?]) ^ i32::MIN;
+
     let first = out.len();
     let places = point.unsigned_abs() as usize;
     let has_leading_zeros = point <= 0 && places <= ZEROS_MAX;
@@ -188,6 +192,7 @@ fn write_magnitude(bytes: impl Iterator<Item = u8>, flip: u8, out: &mut Vec<u8>)
     if has_leading_zeros {
         return Some(());
     }
+
     if point > 0 && places < digits {
         out.insert(first + places, b'.');
     } else if point > 0 && places <= digits + ZEROS_MAX {

@@ -17,7 +17,7 @@ pub const PATH_BYTES_MAX: usize = 256;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "String", from = "String")]
 pub struct OrderBy {
-    /// The field.
+    /// The path of the field, without the `-` of a descending order.
     pub path: String,
     /// Whether the greatest value comes first.
     pub descending: bool,
@@ -74,6 +74,7 @@ pub fn check_include(include: &[String]) -> Result<()> {
         let text = format!("include names 1 to {INCLUDE_MAX} fields; leave it out for the whole document");
         return Err(Error::invalid(text));
     }
+
     for (number, path) in include.iter().enumerate() {
         check_path("include", path)?;
         let twice = |other: &String| path_inside(other, path).or(path_inside(path, other)).is_some();

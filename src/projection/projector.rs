@@ -132,6 +132,8 @@ impl Projector {
                 Vec::new()
             }
         };
+
+        // Delete the rows that only the old document has, and write those that are new or differ.
         let effects = &mut projected.effects;
         let mut old_rows = BTreeMap::new();
         if !was.is_empty() {
@@ -148,6 +150,8 @@ impl Projector {
             let change = RowChange::Put { rest: rest.clone(), value: value.clone() };
             effects.push(Effect { tag: tag.clone(), change });
         }
+
+        // The rows of groups come last, because they are computed from the members that have just changed.
         let removed = except(&was, &is);
         let added = except(&is, &was);
         match self.kind {
@@ -182,7 +186,8 @@ impl Projector {
         }
     }
 
-    /// Takes the contributions of an older edition, and drops the members that this one shares. No reader sees them.
+    /// Takes the contributions of an older edition, and drops the members that this projector shares between a minimum
+    /// and a maximum. No reader sees them.
     pub(crate) fn without_shared_members(&self, mut parts: Vec<Contribution>) -> Vec<Contribution> {
         for (place, _) in self.values.iter().enumerate().filter(|(_, value)| value.shares_with.is_some()) {
             let prefix = key::members_of(place);
@@ -265,6 +270,7 @@ impl Projector {
             "a tag of {} bytes is empty or contains a brace",
             tag.len()
         );
+
         // Only a re-keyed view shows single documents.
         let hidden = rows.iter().filter(|(rest, _)| key::hides_rest(rest)).count();
         let members = if self.kind == Kind::Rekeyed { 0 } else { rows.len() };

@@ -153,7 +153,7 @@ pub(crate) fn our_fields(joins: &[(String, Join)]) -> impl Iterator<Item = &Stri
 }
 
 impl Fetch {
-    /// The parsed `key`.
+    /// Parses `key`. The error shows how to write a template.
     pub(crate) fn template(&self) -> Result<Template> {
         Template::parse(&self.key).map_err(|_| {
             let key = shortened(&self.key);
@@ -183,12 +183,12 @@ pub(crate) mod by_name {
 
     use crate::excerpt::shortened;
 
-    /// Writes the table.
+    /// Writes each pair as a name and its value.
     pub fn serialize<T: Serialize, S: Serializer>(pairs: &[(String, T)], to: S) -> Result<S::Ok, S::Error> {
         to.collect_map(pairs.iter().map(|(name, value)| (name, value)))
     }
 
-    /// Reads the table.
+    /// Reads the pairs in the order of the text.
     pub fn deserialize<'de, T: Deserialize<'de>, D: Deserializer<'de>>(from: D) -> Result<Vec<(String, T)>, D::Error> {
         from.deserialize_map(PairsVisitor(PhantomData))
     }

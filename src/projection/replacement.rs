@@ -25,7 +25,7 @@ pub struct ReplacementRisks {
     pub unchecked: Vec<String>,
 }
 
-/// A compiled definition.
+/// The old or the new definition, compiled to test which documents it accepts.
 struct Derivation {
     tables: Vec<String>,
     projector: Projector,
@@ -61,9 +61,9 @@ pub struct ReplacementSample {
 }
 
 impl ReplacementSample {
-    /// Number of rows that it usually needs of a table.
+    /// Number of rows that a sample usually needs of a table.
     pub const ROWS: u64 = 1_000;
-    /// Maximum number of rows that it needs of a table, while one of the definitions has accepted none.
+    /// Maximum number of rows that a sample needs of a table, while one of the definitions has accepted none.
     const ROWS_MAX: u64 = 20_000;
 
     /// Starts without rows. `edition` is that of the old view, and `level` that of the cluster. The `limits` apply to
@@ -75,6 +75,7 @@ impl ReplacementSample {
         level: Level,
         limits: SampleLimits,
     ) -> Result<ReplacementSample> {
+        // An unchanged view can lose nothing, so its sample reads no table.
         let is_changed = edition != Edition::of_level(level) || old.difference(new).is_some();
         let sources = old.sources.iter().chain(&new.sources).filter(|_| is_changed);
         let limits = is_changed.then_some(limits);
@@ -130,6 +131,9 @@ impl ReplacementSample {
         let mut risks = ReplacementRisks::default();
         for (table, counts) in counts.iter().filter(|(table, _)| new_tables.contains(table)) {
             let SampleCounts { read, in_old, in_new, turned_bad, ref why_bad, unknown_to_new, .. } = *counts;
+
+            // A table that takes the place of a dropped source must supply rows, although the old view had none from
+            // it.
             let is_successor = drops_used_table && (is_empty || !old_tables.contains(table));
             let had_rows = in_old > 0 || is_successor;
             let is_emptied = in_new + unknown_to_new == 0 && had_rows;
@@ -152,6 +156,7 @@ impl ReplacementSample {
                 risks.warnings.push(format!("the view {name} may lose rows, because {none}"));
             }
         }
+
         risks.losses.extend(self.lost_fields());
         risks
     }

@@ -59,7 +59,7 @@ pub enum PartitionValue {
     Computed {
         /// The value's name in the rows of groups.
         name: String,
-        /// A CEL expression.
+        /// A CEL expression that gives a text, a number, true or false.
         expression: String,
     },
 }
@@ -236,10 +236,13 @@ impl TryFrom<Written> for Source {
                  of up to {PARTITION_VALUES_MAX} of these"
             )
         })?;
+
+        // A tag of one plain field has no `partition_values`, however the definition writes it.
         let partition_by = partition_values.first().map(PartitionValue::name).unwrap_or_default().to_owned();
         if matches!(partition_values[..], [PartitionValue::Field(_)]) && !partition_by.is_empty() {
             partition_values.clear();
         }
+
         Ok(Source {
             table,
             counter,
@@ -267,6 +270,7 @@ impl From<Source> for Written {
         };
         let Source { table, counter, filter, for_each, distinct, order_by, include, part, .. } = source;
         let fields = source.fields.into_iter().map(|(name, expression)| (name, Value::String(expression))).collect();
+
         Written {
             table,
             counter,

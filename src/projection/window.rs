@@ -29,13 +29,13 @@ const ROW_BYTES: usize = 192;
 /// A checksum of rows that does not depend on their order. It is comparable only within one process.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RowSum {
-    /// Number of rows.
+    /// The number of added rows, which two equal sums share too.
     pub rows: u64,
     sum: u128,
 }
 
 impl RowSum {
-    /// Adds a row.
+    /// Adds the hash of a row's key and value.
     pub fn add(&mut self, key: &[u8], value: &[u8]) {
         let mut hasher = DefaultHasher::new();
         (key, value).hash(&mut hasher);
@@ -160,6 +160,7 @@ impl Window {
         let offered: Vec<_> = (sets.iter())
             .map(|(prefix, last)| (part.rows.iter().find(|(rest, _)| rest.starts_with(prefix)), *last))
             .collect();
+
         self.change(&key::under(&part.tag, rest), |row| {
             let mut group = match row {
                 Some(Row::Group(group)) => group,
@@ -169,6 +170,7 @@ impl Window {
                     Box::new(Group { tag: part.tag.clone(), count: 0, sums, shown })
                 }
             };
+
             group.count += part.count;
             group.sums.iter_mut().zip(&part.sums).for_each(|(sum, more)| *sum = sum.plus(*more));
             for (shown, (member, last)) in group.shown.iter_mut().zip(offered) {
@@ -188,12 +190,14 @@ impl Window {
         if key < self.start || self.end.as_ref().is_some_and(|end| key >= *end) {
             return;
         }
+
         let bytes = |key: &Bytes, row: &Row| ROW_BYTES + key.len() + row.bytes();
         let before = self.rows.remove(&key);
         self.bytes -= before.as_ref().map_or(0, |row| bytes(&key, row));
         let after = change(before);
         self.bytes += bytes(&key, &after);
         self.rows.insert(key, after);
+
         while self.bytes > self.bytes_max
             && self.rows.len() > 1
             && let Some((key, row)) = self.rows.pop_last()
@@ -211,6 +215,7 @@ impl Window {
             (encoded, Row::Single(value)) => return Ok(Some((encoded, value))),
             (encoded, Row::Group(group)) => (encoded, group),
         };
+
         let rows = group.rows(&self.projector)?;
         let key = self.layout.decode(&encoded)?;
         let value = rows.into_iter().find(|(written, _)| *written == key).and_then(|(_, value)| value);

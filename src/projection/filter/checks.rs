@@ -46,6 +46,7 @@ pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Res
         if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_') {
             return Ok(());
         }
+
         if edition.is_first() && TIMES.contains(&name) {
             let text = format!(
                 "calls {name}, which nodes of version 0.1.0 do not know: upgrade all nodes of the cluster first"
@@ -58,6 +59,7 @@ pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Res
                  convert a text with double(TEXT) in where"
             )));
         }
+
         let of_a_time = call.target.is_some() && METHODS_OF_TIMES.contains(&name);
         let known = if call.target.is_some() { METHODS } else { FUNCTIONS };
         if !of_a_time && !known.contains(&name) {
@@ -72,6 +74,7 @@ pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Res
             );
             return Err(Error::invalid(text));
         }
+
         let arguments = match (name, call.target.is_some()) {
             _ if of_a_time => 0..=1,
             ("matches", false) => 2..=2,
@@ -83,6 +86,7 @@ pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Res
             let taken = arguments.end();
             return Err(Error::invalid(format!("calls {name} with {given} arguments, but it takes {taken}")));
         }
+
         let is_fixed = |zone: &IdedExpr| literal_text(zone).is_some_and(|zone| zone == "UTC" || zone.contains(':'));
         if of_a_time && !call.args.iter().all(is_fixed) {
             let text = format!(
@@ -99,6 +103,7 @@ pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Res
 pub fn check_literals(expression: &str, edition: Edition) -> Result<()> {
     let mut compiled = vec![Patterns::new(Edition::NEWEST)];
     compiled.extend((edition != Edition::NEWEST).then(|| Patterns::new(edition)));
+
     parts(&mut parse(expression)?, &mut |part| {
         let Expr::Call(call) = part else { return Ok(()) };
         let Some(text) = call.args.last().and_then(literal_text) else { return Ok(()) };
@@ -118,6 +123,7 @@ pub fn check_literals(expression: &str, edition: Edition) -> Result<()> {
             }
             _ => None,
         };
+
         let Some(cause) = cause else { return Ok(()) };
         Err(Error::invalid(format!("calls {name} with '{}', which is invalid: {cause}", shortened(text))))
     })

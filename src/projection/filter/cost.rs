@@ -81,6 +81,7 @@ pub fn count_steps(expression: &mut IdedExpr) -> Result<()> {
                     Ok(())
                 })?;
                 let steps = Expr::Literal(LiteralValue::Int(CelInt::from(steps as i64)));
+
                 // An error in the condition ends an iteration. An error in the step does not.
                 wrap(&mut walk.loop_cond, ROUND, [steps, Evaluation::argument()]);
                 wrap(&mut walk.iter_range, RANGE, [Evaluation::argument()]);
@@ -112,6 +113,7 @@ fn count_call(call: &mut CallExpr) {
         "size" => SIZE,
         _ => READ,
     };
+
     call.target.as_deref_mut().into_iter().chain(&mut call.args).for_each(|operand| count(operand, function));
 }
 

@@ -138,6 +138,7 @@ pub fn select_through_null(part: &mut Expr) {
         }
         _ => return,
     };
+
     if !matches!(object.expr, Expr::Ident(_)) {
         wrap(object, NULL_AS_OBJECT, [Expr::Literal(LiteralValue::String(CelString::from(name)))]);
     }

@@ -78,7 +78,7 @@ static ENVIRONMENT: LazyLock<Arc<Env>> = LazyLock::new(|| {
 /// The place of an expression in a definition.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub enum Place {
-    /// `where`.
+    /// The condition of a source or of a join.
     #[default]
     Where,
     /// A value of `partition_by`.
@@ -134,6 +134,7 @@ impl Usage {
             exact::replace_has(part);
             exact::select_through_null(part);
         }
+
         match (&self.place, part) {
             (Place::Partition, Expr::Call(call)) => tags::replace(call).map(|()| tags::require_exact(call)),
             (Place::Where | Place::Partition, _) => Ok(()),
@@ -180,6 +181,7 @@ impl Filter {
     pub fn compile_for(written: &str, usage: Usage, edition: Edition, zones: Arc<TimeZones>) -> Result<Filter> {
         let (mut expression, uses) = usage.parse(written)?;
         let shortcut = Shortcut::of(&expression);
+
         let mut fields = HashSet::new();
         let mut selected = Vec::new();
         let mut reads = 0;
@@ -194,9 +196,12 @@ impl Filter {
             }
             Ok(())
         })?;
+
+        // The steps must be counted while the expression still has CEL's own operators.
         if edition >= Edition::Third {
             cost::count_steps(&mut expression)?;
         }
+
         let mut patterns = Patterns::new(edition);
         let mut has_state = false;
         parts(&mut expression, &mut |part| {
@@ -219,6 +224,8 @@ impl Filter {
             }
             Ok(())
         })?;
+
+        // The selected fields suffice only if each use of `doc` selects a field.
         let selected = (selected.len() == reads).then_some(selected);
         let patterns = has_state.then(|| Arc::new(patterns));
         Ok(Filter { expression, usage, uses, fields, selected, patterns, zones, shortcut })
@@ -253,6 +260,7 @@ impl Filter {
             }
             Ok(())
         })?;
+
         let is_within = |path: &str, other: &str| path.strip_prefix(other).is_some_and(|rest| rest.starts_with('.'));
         let whole = needed.iter().filter(|path| !needed.iter().any(|longer| is_within(longer, path)));
         let sure = whole.filter(|path| !asked_for.iter().any(|asked| asked == *path || is_within(path, asked)));

@@ -221,6 +221,7 @@ fn divide<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     if let (Number::Whole(one), Number::Whole(other)) = (one, other) {
         return Ok(Number::Whole(one / other).into_value());
     }
+
     // Floating-point division can miss a short decimal quotient by a tiny error. So the quotient is also rounded to 15
     // digits. If the rounded quotient times the divisor gives the dividend, the rounded quotient is exact and is
     // returned.
@@ -242,6 +243,7 @@ fn remainder<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     if let (Number::Whole(one), Number::Whole(other)) = (one, other) {
         return Ok(Number::Whole(one % other).into_value());
     }
+
     let exact = || {
         let (dividend, divisor, power) = one.decimal()?.aligned(other.decimal()?)?;
         Decimal { digits: dividend % divisor, power }.real()

@@ -78,7 +78,7 @@ pub fn is_match_call(call: &CallExpr) -> bool {
 }
 
 impl Patterns {
-    /// No patterns yet.
+    /// Starts without patterns. The edition decides whether RE2's rules and the limit on the size apply.
     pub fn new(edition: Edition) -> Patterns {
         Patterns { strict: edition >= Edition::Third, compiled: HashMap::new(), size: 0 }
     }
@@ -101,6 +101,7 @@ impl Patterns {
         if let Some(known) = self.compiled.get(pattern) {
             return known.clone().map(|_| ());
         }
+
         let compiled = match Source::read(pattern, self.strict) {
             Ok(source) if !self.strict && self.size.saturating_add(source.size) > KEPT_SIZE_MAX => return Ok(()),
             Ok(source) => source.compile(SIZE_MAX.saturating_sub(self.size)),
@@ -124,6 +125,7 @@ impl Source {
         let tree = ast::parse::Parser::new().parse(pattern).map_err(|error| error.kind().to_string())?;
         let mut reading = Reading { strict, edits: Vec::new(), has_set_operation: false };
         let size = reading.size(&tree);
+
         let mut text = pattern.to_owned();
         if strict {
             if reading.has_set_operation {
@@ -145,6 +147,7 @@ impl Source {
             }
             builder.size_limit(COMPILED_BYTES_MAX);
         }
+
         // The last line of the message is the cause. The others repeat the pattern.
         let cause = |error: regex::Error| {
             error.to_string().lines().last().unwrap_or_default().trim_start_matches("error: ").to_owned()
@@ -246,6 +249,7 @@ fn matches<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let evaluation = Evaluation::of(&values);
     let texts = values[0].downcast_ref::<CelString>().zip(values[1].downcast_ref::<CelString>());
     let (text, pattern) = texts.ok_or_else(|| ExecutionError::function_error("where", "matches needs two texts"))?;
+
     let (patterns, _) = evaluation.patterns();
     if patterns.strict {
         evaluation.spend(|| pattern.inner().len() as u64 / BYTES_PER_STEP)?;
@@ -255,6 +259,8 @@ fn matches<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
         None => computed(evaluation, pattern.inner())?,
     };
     let pattern = compiled.map_err(|why| ExecutionError::function_error("matches", why))?;
+
+    // Count the search before it runs, so that one beyond the limit never begins.
     if patterns.strict {
         evaluation.spend(|| 1 + pattern.size * text.inner().len() as u64 / BYTES_PER_STEP)?;
     }
@@ -267,10 +273,12 @@ fn computed(evaluation: &Evaluation, pattern: &str) -> Result<Compiled, Executio
     if strict && pattern.len() > COMPUTED_BYTES_MAX {
         return Ok(Err("it is too long".to_owned()));
     }
+
     let mut last = last.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some((_, compiled)) = last.as_ref().filter(|(known, _)| known == pattern) {
         return Ok(compiled.clone());
     }
+
     let source = Source::read(pattern, strict);
     if strict {
         let size = source.as_ref().map_or(0, |source| source.size.min(SIZE_MAX));

@@ -39,6 +39,7 @@ impl<'a> Run<'a> {
         if *filter.place() != Place::Where && filter.uses.key && std::str::from_utf8(key).is_err() {
             return Err(format!("its key, which {} needs, is not UTF-8", filter.place()));
         }
+
         let mut context = Context::with_env(ENVIRONMENT.clone());
         context.add_variable_from_value("key", String::from_utf8_lossy(key).into_owned());
         let evaluation = filter.patterns.clone().map(|patterns| Evaluation::new(patterns, filter.zones.clone()));
@@ -62,6 +63,7 @@ impl<'a> Run<'a> {
             Some(known) => known.clone(),
             None => self.evaluate(item)?,
         };
+
         let text = match &value {
             Value::String(text) if !text.is_empty() => String::clone(text),
             Value::Bool(value) => value.to_string(),
@@ -77,6 +79,7 @@ impl<'a> Run<'a> {
                 ));
             }
         };
+
         self.known = (!self.filter.uses.item).then_some(value);
         Ok(text)
     }

@@ -51,6 +51,8 @@ pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, Uses)> {
         let text = format!("has {} bytes; at most {EXPRESSION_BYTES_MAX} are allowed", expression.len());
         return Err(Error::invalid(text));
     }
+
+    // The parser itself could overflow the stack, so the depth is first estimated from the text.
     let (nesting, links) = shape(expression);
     if nesting > NESTING_MAX {
         let text = format!("has brackets nested more than {NESTING_MAX} deep");
@@ -60,6 +62,7 @@ pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, Uses)> {
         let text = format!("has more than {LINKS_MAX} operators, fields and indexes in a chain");
         return Err(Error::invalid(text));
     }
+
     let expression = Parser::default().parse(expression).map_err(|errors| syntax_error(expression, &errors))?;
     let mut looking = Looking::default();
     looking.at(&expression)?;
@@ -73,6 +76,7 @@ fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
     let Some(error) = errors.errors.iter().min_by_key(|error| error.pos) else { return Error::invalid(INVALID) };
     let line = error.pos.0.max(1).unsigned_abs();
     let column = error.pos.1.max(1).unsigned_abs();
+
     let rest: String = expression.lines().nth(line - 1).unwrap_or_default().chars().skip(column - 1).collect();
     let word = rest.split(|sign: char| !sign.is_ascii_alphabetic()).next().unwrap_or_default().to_ascii_lowercase();
     let is_unreadable = error.msg.contains("token recognition error");
@@ -90,6 +94,7 @@ fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
         _ if error.msg.starts_with("Syntax error") => format!("unexpected `{}`", shortened(&rest)),
         _ => clipped(&error.msg),
     };
+
     let place = if line > 1 { format!("line {line}, column {column}") } else { format!("column {column}") };
     Error::invalid(format!("{INVALID}: {place}: {cause}"))
 }
@@ -103,6 +108,7 @@ fn shape(expression: &str) -> (usize, usize) {
     let mut links = 0;
     // The length of the current chain: first outside of all brackets, then in each open bracket.
     let mut open = vec![0_usize];
+
     for byte in expression.bytes() {
         match byte {
             b')' | b']' | b'}' if open.len() > 1 => {
@@ -181,6 +187,7 @@ impl<'a> Looking<'a> {
             let text = format!("is more than {DEPTH_MAX} operators, fields or indexes deep");
             return Err(Error::invalid(text));
         }
+
         match &part.expr {
             Expr::Unspecified | Expr::Literal(_) => {}
             Expr::Ident(name) => self.name(name)?,
@@ -202,6 +209,7 @@ impl<'a> Looking<'a> {
                     let text = "makes a list with map or filter: use exists, exists_one or all instead";
                     return Err(Error::invalid(text));
                 }
+
                 self.at(&walk.iter_range)?;
                 self.at(&walk.accu_init)?;
                 let known = self.named.len();
@@ -213,6 +221,7 @@ impl<'a> Looking<'a> {
                 self.named.truncate(known);
             }
         }
+
         self.depth -= 1;
         Ok(())
     }
@@ -233,6 +242,7 @@ impl<'a> Looking<'a> {
         if matches!(name, "doc" | "key" | "item") || TYPES.contains(&name) {
             return Ok(());
         }
+
         let name = shortened(name);
         let text =
             format!("uses the unknown name '{name}': use `doc`, the document, `key`, its key, or with for_each `item`");

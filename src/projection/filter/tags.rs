@@ -57,6 +57,7 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
         }
         _ => return Ok(()),
     };
+
     name.clone_into(&mut call.func_name);
     if let Some(target) = call.target.take() {
         call.args.insert(0, *target);

@@ -62,6 +62,7 @@ pub fn nanoseconds(text: &str) -> Option<i64> {
     if rest == "0" {
         return Some(0);
     }
+
     let is_numeric = |sign: char| sign.is_ascii_digit() || sign == '.';
     let value = |digits: &str| if digits.is_empty() { Some(0) } else { digits.parse::<u64>().ok().map(i128::from) };
     let mut sum = 0_i128;
@@ -73,6 +74,7 @@ pub fn nanoseconds(text: &str) -> Option<i64> {
         if fraction.contains('.') || whole.len() + fraction.len() == 0 {
             return None;
         }
+
         let fraction = &fraction[..fraction.len().min(FRACTION_DIGITS_MAX)];
         sum = sum.checked_add(value(whole)? * unit + value(fraction)? * unit / 10_i128.pow(fraction.len() as u32))?;
         rest = after;

@@ -22,7 +22,7 @@ pub struct ViewCost {
 #[derive(Debug, Default, serde::Serialize)]
 #[non_exhaustive]
 pub struct ChangeCost {
-    /// The table.
+    /// The name of a source, or of a joined or fetched table.
     pub table: String,
     /// The versions for the row itself.
     pub versions: u64,
@@ -31,7 +31,7 @@ pub struct ChangeCost {
 }
 
 impl ViewCost {
-    /// Plans a definition.
+    /// Estimates the cost from the view's steps alone, without reading a document.
     pub fn of(definition: &Definition, edition: Edition) -> Result<ViewCost> {
         let plan = ViewPlan::compile(definition, edition)?;
         let describe = |step: &ViewStep| match &step.kind {

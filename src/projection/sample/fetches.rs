@@ -24,7 +24,7 @@ pub struct FetchSample {
 }
 
 impl FetchSample {
-    /// Starts without rows.
+    /// Starts without rows. The fetched rows may take `bytes_max` bytes together.
     pub fn compile(definition: &Definition, bytes_max: usize) -> Result<FetchSample> {
         let mut findings = Vec::new();
         for source in &definition.sources {
@@ -81,7 +81,8 @@ impl FetchSample {
         }
     }
 
-    /// The first rows with their fetched fields. None after an incomplete read, which would look like a missing row.
+    /// The first rows with their fetched fields. Empty after an incomplete read, because an unread row would look like
+    /// a missing one.
     pub fn rows(&self) -> Vec<(Bytes, Bytes)> {
         if self.findings.iter().any(|findings| findings.unknown > 0) {
             return Vec::new();

@@ -15,13 +15,13 @@ use crate::related::{Fetch, Join, KEY_FIELD, our_fields};
 #[derive(Clone, Debug, Default, serde::Serialize)]
 #[non_exhaustive]
 pub struct MatchFindings {
-    /// Its place in the source, such as `join.lines.fetch.product`.
+    /// The place of the join or fetch in the source, such as `join.lines.fetch.product`.
     pub name: String,
-    /// The table that it reads.
+    /// The name of the joined or fetched table.
     pub table: String,
     /// Documents with a match. A fetch counts keys.
     pub matched: u64,
-    /// Documents without one.
+    /// Documents that are known to have no match.
     pub unmatched: u64,
     /// Documents whose matches the sample has not read completely.
     pub unknown: u64,
@@ -74,7 +74,7 @@ impl MatchFindings {
         self.fields.lacking.retain(|path| document.raw(path).is_none());
     }
 
-    /// Whether it is known to find nothing. A fetch without keys finds nothing too.
+    /// Whether the join or fetch is known to find nothing. A fetch without keys finds nothing too.
     pub(crate) fn finds_nothing(&self) -> bool {
         self.matched == 0 && self.unknown == 0
     }

@@ -37,7 +37,7 @@ impl SampledDocument {
         SampledDocument { key: Bytes::copy_from_slice(key), value: Bytes::copy_from_slice(value), is_whole: true }
     }
 
-    /// Its approximate memory.
+    /// The approximate memory of the document, in bytes.
     pub fn bytes(&self) -> usize {
         self.key.len() + self.value.len() + DOCUMENT_OVERHEAD
     }
@@ -83,6 +83,7 @@ impl JoinSample {
         for (name, join) in joins {
             let inner = JoinSample::compile_all(&join.joins, &format!("{place}join.{name}."), steps, limits)?;
             let is_stored = |path: &str| inner.iter().all(|inner| path_inside(&inner.name, path).is_none());
+
             all.push(JoinSample {
                 name: name.clone(),
                 join: join.clone(),
@@ -143,7 +144,7 @@ impl JoinSample {
         }
     }
 
-    /// Takes a row of the joined table, unless it has read enough.
+    /// Takes a row of the joined table. Returns false if the join has read enough.
     pub fn add_row(&mut self, key: &[u8], value: &[u8]) -> bool {
         let rows_max = if self.candidates.is_empty() { EXAMINED_ROWS } else { self.limits.joined_rows };
         if self.findings.fields.documents >= rows_max {
@@ -221,7 +222,7 @@ impl JoinSample {
             let values = self.our_values(document);
             let has_all = values.as_ref().is_none_or(|values| fits && is_settled && whole_values.contains(values));
 
-            // An earlier join that is incomplete may owe the value.
+            // A missing join value proves nothing if an earlier join, which may supply it, is incomplete.
             match (has_all && (values.is_some() || document.is_whole), found) {
                 (false, _) => self.findings.unknown += 1,
                 (true, Some(_)) => self.findings.matched += 1,

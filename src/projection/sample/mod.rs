@@ -33,16 +33,16 @@ pub struct SampleLimits {
     pub source_rows: u64,
     /// Maximum number of rows that one join searches for matches.
     pub joined_rows: u64,
-    /// Maximum size of the documents that it keeps of one table, in bytes.
+    /// Maximum size of the documents that a sample keeps of one table, in bytes.
     pub bytes: usize,
 }
 
 /// Rows that a sample needs.
 #[derive(Clone)]
 pub struct SampleRead {
-    /// Their table.
+    /// The name of the table to read.
     pub table: String,
-    /// Their keys; `None` requests a scan.
+    /// The keys to read; `None` requests a scan.
     pub keys: Option<Vec<Bytes>>,
 }
 
@@ -68,12 +68,13 @@ impl SampleRead {
 
 /// A computation whose caller reads tables for it, one after the other.
 pub trait Sampler {
-    /// The read that it needs now; `None` once it has finished.
+    /// The read that the sampler needs now; `None` once it has finished.
     fn next_read(&self) -> Option<SampleRead>;
 
-    /// Takes a row of this read. False means that it takes no more, so the read is incomplete.
+    /// Takes a row of the current read. False means that the sampler takes no more, so the read is incomplete.
     fn add_row(&mut self, row: &Row) -> bool;
 
-    /// Ends this read. Once `is_late` returns true, it leaves out the documents that it has not examined.
+    /// Ends the current read. Once `is_late` returns true, the sampler leaves out the documents that it has not
+    /// examined.
     fn end_read(&mut self, is_complete: bool, is_late: &dyn Fn() -> bool) -> Result<()>;
 }

@@ -18,7 +18,8 @@ use crate::warnings::SharedTagSearch;
 
 /// Number of visible rows that a sample shows.
 const FIRST_ROWS: usize = 20;
-/// Maximum number of further rows that it fetches for. The first ones often share a partition, and so their keys.
+/// Maximum number of further rows for which a sample fetches. The first rows often share a partition, and so their
+/// fetched keys.
 const SPREAD_ROWS_MAX: usize = 100;
 
 /// What a view makes of a document.
@@ -26,9 +27,9 @@ const SPREAD_ROWS_MAX: usize = 100;
 pub enum Acceptance {
     Accepted,
     Excluded,
-    /// With the reason.
+    /// The document is bad for this reason.
     Bad(String),
-    /// It is not accepted with the matches that were read, but it may have others.
+    /// The document is not accepted with the matches that were read, but it may have others.
     Unknown,
 }
 
@@ -47,7 +48,7 @@ struct OpenSource {
 struct ExaminedSource {
     /// Covers the documents whose matches were all read.
     whole: Census,
-    /// Covers all documents.
+    /// Also covers the documents whose matches were read in part.
     all: Census,
     /// The names of the fields in all its tables, as paths of the joined document.
     fields: Census,
@@ -80,7 +81,7 @@ impl Definition {
 }
 
 impl ViewSample {
-    /// Starts without rows.
+    /// Starts without rows. The first read is a scan of the first source.
     pub fn compile(definition: &Definition, edition: Edition, limits: SampleLimits) -> Result<ViewSample> {
         let plan = ViewPlan::compile(definition, edition)?;
         let mut steps = plan.steps.iter();
@@ -124,7 +125,7 @@ impl ViewSample {
         self.fetches.rows().into_iter().take(FIRST_ROWS).collect()
     }
 
-    /// The findings about these documents, for each source.
+    /// For each source: the findings about the documents whose matches were all read.
     pub fn censuses(&self) -> Vec<Census> {
         self.examined.iter().map(|source| source.whole.clone()).collect()
     }
@@ -199,6 +200,7 @@ impl ViewSample {
             };
             examined.acceptances.insert(key, acceptance);
         }
+
         examined.whole = whole.census();
         examined.all = partial.census();
         examined.all.add(examined.whole.clone());
@@ -271,6 +273,7 @@ impl Sampler for ViewSample {
             return Ok(());
         }
 
+        // All joins of this source are done. The next source follows, and after the last one the fetches.
         self.examine(source, is_late)?;
         self.read = self.definition.sources.get(self.examined.len()).map(|next| SampleRead::scan(&next.table));
         if self.read.is_none() {

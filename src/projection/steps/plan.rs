@@ -53,11 +53,11 @@ pub enum StepKind {
 /// One step of a view.
 #[derive(Clone)]
 pub struct ViewStep {
-    /// What its rows are.
+    /// What the rows of the step are.
     pub kind: StepKind,
     /// The input of each source of the projector.
     pub inputs: Vec<StepInput>,
-    /// Derives its rows.
+    /// Derives the step's rows from the documents of its inputs.
     pub projector: Projector,
 }
 
@@ -83,6 +83,8 @@ impl ViewPlan {
             needs.check_unfetched(&source.fetches, source.include.as_deref().unwrap_or_default())?;
             inputs.push(plan.add_joins(&source.table, &source.joins, &needs)?);
         }
+
+        // Fetches need no step. They are compiled only to refuse invalid ones.
         Fetcher::compile(definition)?;
 
         let sorted = definition.sorted_groups();

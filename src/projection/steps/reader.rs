@@ -60,7 +60,7 @@ impl RowQueue {
         Some(self.loaded.front().map_or(&self.unloaded, |row| &row.key)).filter(|key| **key < self.end)
     }
 
-    /// The next row, unless one more batch has none.
+    /// The next row. Loads at most one batch, so `None` need not mean that the range has ended.
     fn pop(&mut self, load: impl FnOnce(&Bytes, &Bytes) -> Result<RowPairs>) -> Result<Option<RowPair>> {
         if self.loaded.is_empty() && self.unloaded < self.end {
             let batch = load(&self.unloaded, &self.end)?;
@@ -152,6 +152,7 @@ impl<S: Snapshots> InputReader<S> {
             unread = batch.next.filter(|_| !is_decided);
         }
 
+        // Changed matches affect all documents of the tag. The fan-out reads them, so `changed` must skip them.
         self.changed.skip_to(&documents);
         if old != new && !self.snapshots.begins_empty() {
             let end = prefix_end(&tagged).expect("a tag ends with a brace").min(self.changed.end.clone());
