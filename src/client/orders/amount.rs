@@ -46,6 +46,7 @@ impl Amount {
         if text.starts_with('-') {
             return Err(Error::invalid("an amount cannot be negative: to return money, use a refund or a credit note"));
         }
+
         let form = "an amount is a decimal number with at most two decimal places, such as 12.50";
         let (whole, places) = match text.split_once('.') {
             Some((_, "")) => return Err(Error::invalid(form)),
@@ -56,12 +57,14 @@ impl Amount {
         if whole.is_empty() || !digits(whole) || !digits(places) || places.len() > 2 {
             return Err(Error::invalid(form));
         }
+
         let whole = whole.trim_start_matches('0');
         if whole.len() > WHOLE_DIGITS_MAX {
             return Err(Error::invalid(format!(
                 "an amount has at most {WHOLE_DIGITS_MAX} digits before the decimal point"
             )));
         }
+
         let number = |part: &str| part.bytes().fold(0_u64, |sum, digit| sum * 10 + u64::from(digit - b'0'));
         let hundredths = number(places) * if places.len() == 1 { 10 } else { 1 };
         Ok(Amount { hundredths: number(whole) * 100 + hundredths })

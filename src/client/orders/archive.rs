@@ -121,6 +121,7 @@ impl Orders {
             0 => ARCHIVE_LIMIT_DEFAULT,
             limit => limit.min(ARCHIVE_LIMIT_MAX),
         } as usize;
+
         let mut done = Archived::default();
         loop {
             let request = ScanRequest {
@@ -137,6 +138,7 @@ impl Orders {
                 .try_collect()
                 .await
                 .map_err(hint)?;
+
             for fate in fates {
                 done.examined += 1;
                 match fate {
@@ -149,6 +151,7 @@ impl Orders {
                     }
                 }
             }
+
             cursor = page.cursor;
             if cursor.is_none() || done.order_ids.len() >= limit || done.examined >= EXAMINED_MAX {
                 done.page_token = cursor.map(|cursor| page_token::encode(&question, &cursor));
@@ -163,6 +166,7 @@ impl Orders {
         else {
             return Ok(Fate::Unreadable);
         };
+
         let now_ms = self.clock.wall_ms();
         let age = Duration::from_millis(now_ms.saturating_sub(order.changed_ms()));
         if !order.status.is_closed() || age < params.older_than {
@@ -171,8 +175,11 @@ impl Orders {
         if params.dry_run {
             return Ok(Fate::Moved { order_id: order.order_id, resumed: false });
         }
+
+        // The copy comes first. After a crash between the two writes, the order is in both tables, never in neither.
         let copy = Copy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };
         let Some(resumed) = self.copy(&row.key, &copy, row.timestamp).await? else { return Ok(Fate::Changed) };
+
         let fence = Action::Put { value: Bytes::from_static(b"{}"), ttl_ms: Some(FENCE_TTL.as_millis() as u64) };
         let write = Write {
             request: None,
@@ -199,6 +206,7 @@ impl Orders {
             if written.body.applied {
                 return Ok(Some(false));
             }
+
             let Some(current) = written.body.observed.as_ref().and_then(|observed| observed.current.as_ref()) else {
                 // Another client has deleted the copy since the last attempt.
                 expected = Test::Absent;
@@ -213,6 +221,7 @@ impl Orders {
                 Ok(_) | Err(_) => expected = Test::Version(current.timestamp),
             }
         }
+
         Err(Error::new(
             Reason::Conflict,
             "another run keeps archiving the same order: try again when that run has ended",

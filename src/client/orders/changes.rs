@@ -8,7 +8,7 @@
 //! |---|---|
 //! | `trivet_credit` | the amount of a credit note. Its `amount` is 0, so no sum takes it for a sale |
 //! | `trivet_refunded` | the sum of the partial refunds. Each also lowers `amount`, so every sum of amounts is right |
-//! | `trivet_steps` | the last named step in each status. A change of the status alone so ends the current step |
+//! | `trivet_steps` | the last named step in each status. So a change of the status alone ends the current step |
 //! | `trivet_changes` | the list of [`Change`]s, whose request ids make repeats harmless |
 
 use std::collections::BTreeMap;
@@ -46,7 +46,7 @@ pub struct Change {
     /// The status or named step that the order moved to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
-    /// The refunded amount.
+    /// The amount of a partial refund; `None` for other changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refund: Option<Amount>,
     /// The own fields that were set. A null has removed its field.

@@ -58,7 +58,7 @@ pub struct Checkout {
 pub struct CheckoutJob {
     /// The name of the queue. A missing queue is created.
     pub queue: String,
-    /// The content.
+    /// The bytes that the worker of the job receives.
     pub body: Bytes,
     /// The job is due after this time.
     pub delay: Duration,
@@ -96,6 +96,7 @@ impl Checkout {
     fn check(&self) -> Result<()> {
         let products: BTreeSet<&str> = self.order.submission.items.iter().map(|item| &*item.product_id).collect();
         let queues: BTreeSet<&str> = self.jobs.iter().map(|job| job.queue.as_str()).collect();
+
         let wrong = if self.order.submission.items.is_empty() {
             "a checkout needs at least one item".to_owned()
         } else if products.len() > CHECKOUT_PRODUCTS_MAX {
@@ -163,8 +164,11 @@ impl Orders {
             let mut transaction =
                 reservation.transaction(&order, claim)?.then(ORDERS, keys::taken(&order.order_id), note);
             transaction.operations.splice(..0, takings.iter().cloned());
+
             let jobs = self.jobs(checkout, &order.order_id)?;
             let Answer { header, body: outcome } = self.commit(transaction.clone(), &jobs).await?;
+
+            // The part that has failed tells a repeat from a shortage.
             let failed = transaction.failed(&outcome);
             let current = outcome.observed.and_then(|observed| observed.current);
             let body = match (failed, current) {
@@ -192,6 +196,7 @@ impl Orders {
             };
             return Ok(Answer { header, body });
         }
+
         Err(Error::internal("a checkout has found no unused order id"))
     }
 
@@ -218,6 +223,7 @@ impl Orders {
         if !existing.has_content(wanted) || existing.checkout != wanted.checkout {
             return Err(existing.conflict(wanted));
         }
+
         let Answer { header, body: found } = self.existing(id, ReadLevel::Linearizable).await?;
         let duplicate = !existing.is_of_request(&wanted.request_id, wanted.request_owner.as_deref());
         let created = Created { found, duplicate };

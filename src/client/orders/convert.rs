@@ -28,6 +28,7 @@ impl TryFrom<v1::CreateOrderRequest> for NewOrder {
             let text = format!("the order has {} items; at most {ITEMS_MAX} are allowed", asked.items.len());
             return Err(Error::invalid(text));
         }
+
         let amount = match (asked.amount.as_str(), asked.credit.as_str()) {
             ("", "") => return Err(Error::invalid("the amount is missing: set a decimal number such as 12.50")),
             (amount, "") | ("", amount) => Amount::parse(amount)?,
@@ -77,6 +78,7 @@ impl TryFrom<v1::CheckoutRequest> for Checkout {
         if !order.credit.is_empty() {
             return Err(Error::invalid("a checkout cannot be a credit note: use CreateOrder"));
         }
+
         let job = |job: v1::CheckoutJob| CheckoutJob {
             queue: job.queue,
             body: job.body,
@@ -147,6 +149,7 @@ impl TryFrom<v1::ListUserOrdersRequest> for ListParams {
         if asked.statuses.len() > STATUSES_MAX {
             return Err(Error::invalid("the filter has too many statuses: list each status once"));
         }
+
         Ok(ListParams {
             user_id: asked.user_id,
             statuses: asked.statuses.into_iter().map(|number| status("statuses", number)).collect::<Result<_>>()?,

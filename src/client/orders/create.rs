@@ -116,6 +116,7 @@ impl Reservation {
         if self.is_of_request(&wanted.request_id, wanted.request_owner.as_deref()) {
             return mismatch();
         }
+
         let text = format!(
             "the business key belongs to order {}, which has different content: check that order, or use another \
              business key",
@@ -135,6 +136,7 @@ impl Reservation {
             let ttl_ms = Some(CLAIM_TTL.as_millis() as u64);
             rows.push((ORDER_KEYS, claim, document::encode(&self.submission)?, ttl_ms));
         }
+
         let mut transaction = Transaction::default();
         for (table, key, value, ttl_ms) in rows {
             transaction = transaction.when(table, key.clone(), Test::Absent);
@@ -215,6 +217,8 @@ impl Orders {
         if let Some(answer) = orders.create_at_once(&reservation).await.map_err(hint)? {
             return Ok(answer);
         }
+
+        // Row 2 decides. An error after it must not claim that the call had no effect, so `unfinished` converts it.
         orders.claim(new).await.map_err(hint)?;
         let (reservation, fresh) = orders.reserve(reservation).await.map_err(hint)?;
         let duplicate = !reservation.is_of_request(&new.request_id, self.id_owner.as_deref());
@@ -244,6 +248,7 @@ impl Orders {
         if self.client.level() < Level::TRANSACTIONS || only_writes_are_limited(&self.table(ORDER_KEYS), &key) {
             return Ok(None);
         }
+
         let order = reservation.order();
         let claim = Some(self.claim_key(&reservation.request_id));
         let Answer { header, body: outcome } = self.commit(reservation.transaction(&order, claim)?, &[]).await?;
@@ -264,6 +269,7 @@ impl Orders {
         let key = keys::reservation(&reservation.submission.business_key);
         let value = document::encode(&reservation)?;
         let Some(current) = self.put_key(key, value, None).await? else { return Ok((reservation, true)) };
+
         let taken: Reservation = document::decode(ORDER_KEYS, &current.value)?;
         match taken.has_content(&reservation) {
             true => Ok((taken, false)),
@@ -279,6 +285,7 @@ impl Orders {
             conditions: vec![Condition { key: key.clone(), test: Test::Absent }],
             operations: vec![Operation { key: key.clone(), action }],
         };
+
         let table = self.table(ORDER_KEYS);
         // Otherwise a repeat would use up a small limit on writes for the steps that are done, and never finish.
         if only_writes_are_limited(&table, &key)
@@ -308,6 +315,7 @@ impl Orders {
         if !fresh && let Some(answer) = self.find(&reservation.order_id, ReadLevel::Linearizable).await? {
             return checked(answer, reservation);
         }
+
         if reservation.imported {
             let text = format!(
                 "the business key belongs to order {}, whose import has not finished: run `trivet order import` again",
@@ -326,6 +334,7 @@ impl Orders {
         if outcome.applied {
             return Ok(Answer { header, body: Found { order, version: outcome.timestamp, archived: false } });
         }
+
         // Another request has written the order, which may have changed or been archived since.
         match self.find(&reservation.order_id, ReadLevel::Linearizable).await? {
             Some(answer) => checked(answer, reservation),
@@ -350,6 +359,7 @@ fn checked(answer: Answer<Found>, reservation: &Reservation) -> Result<Answer<Fo
     if answer.body.order.business_key == reservation.submission.business_key {
         return Ok(answer);
     }
+
     let text = format!(
         "order {} has a business key that differs from its reservation's: repair or remove its row in table orders",
         reservation.order_id
@@ -362,6 +372,7 @@ fn only_writes_are_limited(table: &Table, key: &Bytes) -> bool {
     let class = table.origin.class;
     let user = table.origin.user.as_deref();
     let now_ms = table.core.clock.wall_ms();
+
     let restricts =
         |request: Request| table.core.topologies.rules().restrict(&table.name, &request, class, user, now_ms);
     let read = || Read { keys: vec![key.clone()], level: ReadLevel::Linearizable, any_replica: false };

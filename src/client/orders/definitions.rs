@@ -16,6 +16,7 @@ pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> 
     if needed["kind"] != found["kind"] {
         return other("kind");
     }
+
     let needed_sources = needed["sources"].as_array().map_or(&[][..], Vec::as_slice);
     for source in needed_sources {
         let table = source["table"].as_str().unwrap_or_default();
@@ -27,6 +28,7 @@ pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> 
         if let Some(field) = fields.find(|field| source[*field] != found[*field]) {
             return other(field);
         }
+
         // Without `include`, rows contain the whole document.
         // A list of orders works without own fields, so it needs only the fixed ones.
         let fixed = (needed["kind"] == "rekeyed").then(|| FIXED.map(Value::from).to_vec());
@@ -37,10 +39,12 @@ pub(super) fn difference(needed: &str, definition: &str, sources: &[String]) -> 
             return other("include");
         }
     }
+
     // Further sources only add parts to a merged document, but they add rows to a list and numbers to a total.
     if needed["kind"] != "merged" && sources.len() > needed_sources.len() {
         return other("sources");
     }
+
     let mut aggregates = needed["aggregates"].as_object().into_iter().flatten();
     // The view of a released build lacks the sum of the credit notes. Totals then report it as unknown.
     let may_lack = |name: &str| name == CREDIT_FIELD && found["aggregates"][name].is_null();
@@ -58,6 +62,7 @@ fn parse(definition: &str) -> Value {
         };
         section.lines().filter_map(|line| line.split_once(" = ")).map(field).collect()
     };
+
     let (head, aggregates) = definition.split_once("[aggregates]").unwrap_or((definition, ""));
     let mut sections = head.split("[[sources]]").map(fields);
     let mut all = sections.next().unwrap_or_default();

@@ -65,20 +65,20 @@ pub struct Step {
     pub request_id: String,
 }
 
-/// An order.
+/// An order, as its JSON document in the table `orders` describes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Order {
-    /// The order's id.
+    /// The key of the order's row. A submission gets a random id; an import keeps that of its document.
     pub order_id: String,
     /// The submitter's own unique name for the order, such as the number of a cart.
     pub business_key: String,
     /// The id of the user.
     pub user_id: String,
-    /// The current status.
+    /// The status that the last step has led to.
     pub status: Status,
     /// The total amount, less [`Order::refunded`]. It is 0 for a credit note: see [`Order::credit`].
     pub amount: Amount,
-    /// The items.
+    /// The ordered products, at most [`ITEMS_MAX`]. The list may be empty.
     pub items: Vec<Item>,
     /// When the order was placed, in milliseconds since 1970.
     pub created_ms: u64,
@@ -103,6 +103,7 @@ impl Serialize for Order {
         object.serialize_entry("items", &items.collect::<Vec<_>>())?;
         object.serialize_entry("created_ms", &self.created_ms)?;
         object.serialize_entry("updated_ms", &self.updated_ms)?;
+
         if !self.trace.is_empty() {
             object.serialize_entry("trace", &self.trace)?;
         }
@@ -137,6 +138,7 @@ impl Order {
             let text = format!("{REFUNDS_MAX} refunds of this order were requested and rejected: no more are allowed");
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
+
         // Clocks of different nodes differ, but times in the trace must not decrease.
         let at_ms = self.trace.last().map_or(now_ms, |last| now_ms.max(last.at_ms));
         let mut next = self.clone();
@@ -161,9 +163,9 @@ pub struct Submission {
     pub business_key: String,
     /// The id of the user.
     pub user_id: String,
-    /// The total amount.
+    /// The total amount. It need not be the sum of the prices of the items.
     pub amount: Amount,
-    /// The items.
+    /// The ordered products, at most [`ITEMS_MAX`]. Only a checkout needs at least one.
     pub items: Vec<Item>,
     /// When the order was placed, in milliseconds since 1970; `None` means now.
     pub created_ms: Option<u64>,
@@ -185,6 +187,7 @@ impl NewOrder {
         let submission = &self.submission;
         keys::check_text("the business key", &submission.business_key, ID_BYTES_MAX)?;
         keys::check_text("the user id", &submission.user_id, ID_BYTES_MAX)?;
+
         if submission.items.len() > ITEMS_MAX {
             let text = format!("the order has {} items; at most {ITEMS_MAX} are allowed", submission.items.len());
             return Err(Error::invalid(text));
@@ -197,6 +200,7 @@ impl NewOrder {
                 return Err(Error::invalid(text));
             }
         }
+
         match submission.created_ms {
             Some(0) => Err(Error::invalid("created_ms is 0: omit it, or set the time when the order was placed")),
             Some(at) if at > now_ms.saturating_add(CREATED_AHEAD_MAX_MS) => {
@@ -207,10 +211,10 @@ impl NewOrder {
     }
 }
 
-/// A requested step.
+/// A request for one change of status. The trace records it as a [`Step`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Move {
-    /// The requested status.
+    /// The status after the step. The current status must allow it.
     pub to: Status,
     /// The person or program that makes the step.
     pub who: String,
@@ -304,6 +308,7 @@ pub(super) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_ow
     fn raw(value: &impl Serialize) -> Result<Box<RawValue>> {
         to_raw_value(value).map_err(|_| Error::internal("a step cannot be encoded as JSON"))
     }
+
     let mut fields: Fields = decode(ORDERS, stored)?;
 
     if let Some(step) = after.trace.get(before.trace.len()) {

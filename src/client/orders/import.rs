@@ -93,6 +93,7 @@ impl Orders {
     /// Errors: `INVALID_REQUEST` for more than [`IMPORT_DOCUMENTS_MAX`] documents.
     pub async fn import(&self, documents: &[Bytes]) -> Result<Vec<Imported>> {
         check_count(documents.len())?;
+
         let now_ms = self.clock.wall_ms();
         let mut valid = Vec::new();
         let mut rejected = Vec::new();
@@ -115,6 +116,7 @@ impl Orders {
     #[doc(hidden)]
     pub async fn import_checked(&self, orders: &[CheckedImport]) -> Result<Vec<ImportOutcome>> {
         check_count(orders.len())?;
+
         // The request ids contain the time before step 1, so shards reject a write that could outlive a fence.
         let client = random_u64();
         let issued_ms = self.clock.wall_ms();
@@ -162,6 +164,7 @@ impl Orders {
                 return Err(Error::new(Reason::KeyTaken, text));
             }
         }
+
         let existing = match copy {
             Some(copy) => archive::read(&copy.value).map(|(order, _)| order),
             None => {
@@ -175,11 +178,14 @@ impl Orders {
                 }
             }
         };
+
+        // The order id is taken. With the same business key, it is the same order.
         if let Ok(existing) = &existing
             && existing.business_key == *business_key
         {
             return Ok(ImportOutcome { imported: Imported::Present, differences: differences(order, existing) });
         }
+
         // The reservation would lead submissions to an order that is not theirs.
         self.table(ORDER_KEYS).compare_and_swap(key, Test::Value(value), None).await?;
         existing?;
@@ -239,6 +245,7 @@ fn reservation_of(order: &Order, now_ms: u64) -> std::result::Result<Reservation
     if trace.last().is_some_and(|last| last.to != status) {
         return Err(format!("the last step in the trace of order {order_id} does not lead to its status {status}"));
     }
+
     let submission = Submission { created_ms: None, ..new.submission };
     let request_id = new.request_id;
     Ok(Reservation {

@@ -148,8 +148,8 @@ impl Orders {
         Orders { max_source_age: age.into(), ..self.clone() }
     }
 
-    /// Returns a copy of this handle for a caller that has this class and acts on behalf of this user, where it says so:
-    /// see [`Table::class`] and [`Table::on_behalf_of`].
+    /// Returns a copy of this handle whose calls have this class and this end user, where given: see [`Table::class`]
+    /// and [`Table::on_behalf_of`].
     pub fn called_by(&self, class: Option<Class>, user: Option<&str>) -> Orders {
         Orders { client: self.client.called_by(class, user), ..self.clone() }
     }
@@ -171,8 +171,8 @@ impl Orders {
         self.id_owner.as_ref().map_or_else(|| keys::claim(request_id), |owner| keys::claim_of(owner, request_id))
     }
 
-    /// Returns a copy of this handle for the steps of one critical call, which an overloaded cluster accepts or refuses
-    /// together. What the caller has said about itself remains.
+    /// Returns a copy of this handle for the requests of one critical call, which an overloaded cluster accepts or
+    /// refuses together. A class or user that the caller has set takes precedence.
     fn critical(&self, user: &str) -> Orders {
         Orders { client: self.client.unless_said(Class::Critical, user), max_source_age: None, ..self.clone() }
     }
@@ -212,6 +212,7 @@ impl Orders {
             let anonymous = Client { origin: Origin::default(), ..self.client.clone() };
             queues.insert(name.to_owned(), anonymous.queue(name)?);
         }
+
         let origin = &self.client.origin;
         Ok(queues[name].called_by(origin.class, origin.user.as_deref()).called_from(origin.address))
     }
@@ -238,6 +239,7 @@ impl Orders {
                 break;
             }
         }
+
         Error { message: format!("{}; check {}", error.message, counter_names(&counters)), ..error }
     }
 }

@@ -174,6 +174,7 @@ impl OwnFields {
             }
             fields.check_names("item", |name| FIXED_IN_ITEM.contains(&name))?;
         }
+
         let bytes = self.items.values().map(OwnFields::bytes).sum();
         check_bytes("the own fields of all items", bytes, ITEM_FIELDS_BYTES_MAX)
     }
@@ -223,11 +224,13 @@ fn with_sorted_fields(json: &str) -> String {
     fn name_of(field: &str) -> Option<String> {
         serde_json::Deserializer::from_str(field).into_iter::<String>().next()?.ok()
     }
+
     // For each open object or list: the text up to its opening bracket, and its complete members.
     let mut open: Vec<(String, Vec<String>)> = Vec::new();
     let mut text = String::new();
     let mut in_string = false;
     let mut escaped = false;
+
     for character in json.chars() {
         in_string ^= character == '"' && !escaped;
         escaped = character == '\\' && !escaped;
@@ -238,12 +241,14 @@ fn with_sorted_fields(json: &str) -> String {
                 open.push((start, members));
                 continue;
             }
+
             if character == '}' {
                 members.sort_by_cached_key(|field| name_of(field));
             }
             text = start;
             text.push_str(&members.join(","));
         }
+
         text.push(character);
         if !in_string && matches!(character, '{' | '[') {
             open.push((std::mem::take(&mut text), Vec::new()));

@@ -28,6 +28,7 @@ pub fn decode(question: &str, token: &[u8]) -> Result<Bytes> {
     let refuse = |what: &str| {
         Err(Error::new(Reason::InvalidCursor, format!("the page token {what}: start again from the first page")))
     };
+
     if token.len() > TOKEN_BYTES_MAX {
         return refuse("is too long");
     }
@@ -35,6 +36,7 @@ pub fn decode(question: &str, token: &[u8]) -> Result<Bytes> {
     if u32::from_be_bytes(*checksum) != crc32fast::hash(body) {
         return refuse("was altered");
     }
+
     let Some((&FORMAT, body)) = body.split_first() else {
         return refuse("was made by an incompatible version of Trivet");
     };

@@ -41,7 +41,7 @@ const LISTED_BYTES_MAX: usize = 1 << 20;
 /// An order, its version, and where it was found.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
-    /// The order.
+    /// The whole order, with its trace.
     pub order: Order,
     /// The version that the order's row in `orders` has, or had when the order was archived.
     pub version: Timestamp,
@@ -80,7 +80,7 @@ pub struct ListParams {
 /// An order in a list, without its trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedOrder {
-    /// The order.
+    /// The order, without its trace and its changes.
     pub order: Order,
     /// The version of the order's row in the view.
     pub version: Timestamp,
@@ -117,13 +117,13 @@ pub struct UserStats {
 /// The parts of a product, each a JSON document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Product {
-    /// The product's id.
+    /// The value of `product_id` in all its parts.
     pub product_id: String,
-    /// The base data, such as the name.
+    /// The document in `product_base`, with data such as the name; `None` if there is none.
     pub base: Option<String>,
-    /// The specification.
+    /// The document in `product_spec`; `None` if there is none.
     pub spec: Option<String>,
-    /// The price.
+    /// The document in `product_price`; `None` if there is none.
     pub price: Option<String>,
     /// The version of the row in the view.
     pub version: Timestamp,
@@ -168,6 +168,8 @@ impl Orders {
             let found = Found { order, version: row.timestamp, archived: false };
             return Ok(Some((Answer { header, body: found }, row.value)));
         }
+
+        // No link feeds the archive, so the answer keeps the source age of `orders`.
         let source_age = header.source_age;
         let Answer { header, body } = self.table(ORDERS_ARCHIVE).get_with(key, ReadLevel::Linearizable).await?;
         let Some(row) = body else { return Ok(None) };
@@ -191,6 +193,7 @@ impl Orders {
             0 => PAGE_SIZE_DEFAULT,
             size => size.min(PAGE_SIZE_MAX),
         } as usize;
+
         let view = self.table(ORDERS_BY_USER);
         let mut listed = Listed { orders: Vec::new(), page_token: None, unreadable: 0 };
         let mut first: Option<Header> = None;
@@ -209,6 +212,7 @@ impl Orders {
             // All rows of a user have the same tag, so all pages come from one shard. The list is as old as its oldest
             // page.
             first = Some(first.map_or(header.clone(), |first| older(first, header)));
+
             listed.orders.reserve(page.rows.len());
             for row in page.rows {
                 match row.value.as_deref().and_then(parsing::listed_order) {
@@ -220,11 +224,13 @@ impl Orders {
                     None => listed.unreadable += 1,
                 }
             }
+
             cursor = page.cursor;
             if cursor.is_none() || listed.orders.len() >= page_size || bytes >= LISTED_BYTES_MAX {
                 break;
             }
         }
+
         listed.page_token = cursor.map(|cursor| page_token::encode(&question, &cursor));
         let header = first.ok_or_else(|| Error::internal("a list was made without reading a page"))?;
         Ok(Answer { header, body: listed })
@@ -241,6 +247,7 @@ impl Orders {
                 "there is no product with this id: no part of it was written, or the view has not applied it yet";
             Error::new(Reason::UnknownDocument, text)
         })?;
+
         let ProductRow { base, spec, price } = document::decode(PRODUCTS, &row.value)?;
         let text = |part: Option<Box<RawValue>>| part.map(|part| part.get().to_owned());
         let product = Product {
@@ -280,6 +287,7 @@ impl ListParams {
         let mut statuses: Vec<&str> = self.statuses.iter().map(|status| status.as_str()).collect();
         statuses.sort_unstable();
         statuses.dedup();
+
         let times = match (self.since_ms, self.until_ms) {
             (None, None) => String::new(),
             (since_ms, until_ms) => format!("{}-{}", since_ms.unwrap_or(0), until_ms.unwrap_or(u64::MAX)),

@@ -12,7 +12,7 @@ const REMEMBERED_MAX: usize = 1_024;
 pub(super) struct RecentSales(Mutex<VecDeque<u32>>);
 
 impl RecentSales {
-    /// Notes the products of a checkout. Returns the index of the first one that no other has outsold lately.
+    /// Records the products of a checkout. Returns the index of the one with the most recent sales; the first on a tie.
     pub(super) fn add<'a>(&self, products: impl Iterator<Item = &'a str>) -> usize {
         let mut recent = self.0.lock();
         let mut best_index = 0;

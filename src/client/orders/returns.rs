@@ -120,6 +120,7 @@ impl Orders {
             );
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
+
         self.table(ORDERS).put(keys::EXPIRY, "{}").await.map(drop).map_err(checkout_hint)
     }
 
@@ -150,17 +151,22 @@ impl Orders {
     async fn time_out(&self, order_id: &str) -> Result<Expired> {
         let Some(row) = self.taken(order_id).await.map_err(checkout_hint)? else { return Ok(Expired::Unchanged) };
         let mut status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
+
         if status == Status::AwaitingPayment {
             let note = "not paid in time".to_owned();
             let request_id = format!("{WHO}-{:016x}", random_u64());
             let step = Move { to: Status::Cancelled, who: WHO.to_owned(), note, request_id };
             let params = TransitionParams { order_id: order_id.to_owned(), step, if_version: None };
             let Err(error) = self.transition(&params).await else { return Ok(Expired::Cancelled) };
+
+            // A payment or another cancellation may have come first.
             status = self.get(order_id, ReadLevel::Linearizable).await?.body.order.status;
             if error.reason != Reason::PreconditionFailed || status == Status::AwaitingPayment {
                 return Err(error);
             }
         }
+
+        // A paid order keeps its stock. A cancelled one returns it, unless its row `taken` has changed meanwhile.
         if status != Status::Cancelled {
             self.table(ORDERS).delete(keys::taken(order_id)).await?;
             return Ok(Expired::Unchanged);

@@ -19,9 +19,9 @@ pub const ORDER_KEYS: &str = "order_keys";
 pub const ORDERS_ARCHIVE: &str = "orders_archive";
 /// Base data of products.
 pub const PRODUCT_BASE: &str = "product_base";
-/// Specifications of products.
+/// Specifications of products: the part `spec` in the view [`PRODUCTS`].
 pub const PRODUCT_SPEC: &str = "product_spec";
-/// Prices of products.
+/// Prices of products: the part `price` in the view [`PRODUCTS`].
 pub const PRODUCT_PRICE: &str = "product_price";
 /// The tables that every setup creates.
 pub const TABLES: [&str; 6] = [ORDERS, ORDER_KEYS, ORDERS_ARCHIVE, PRODUCT_BASE, PRODUCT_SPEC, PRODUCT_PRICE];
@@ -156,6 +156,7 @@ impl Made {
 pub async fn set_up(client: &Client, options: &SetUp) -> Result<Vec<(&'static str, Made)>> {
     let views: Vec<_> = VIEWS.into_iter().chain(options.archived_stats.then_some(ARCHIVE_VIEW)).collect();
     check_views(&client.admin(), &views.iter().map(|(name, _)| *name).collect::<Vec<_>>()).await?;
+
     let planned = create_all(client, &views, &SetUp { dry_run: true, ..options.clone() }).await?;
     let missing: Vec<&str> = planned.iter().filter(|(_, made)| *made == Made::Missing).map(|(name, _)| *name).collect();
     if options.dry_run || missing.is_empty() {
@@ -207,6 +208,7 @@ pub async fn check_views(admin: &Admin, names: &[&str]) -> Result<()> {
         let difference = view.and_then(|view| definitions::difference(needed, &view.definition, &view.sources));
         wrong.extend(difference.map(|difference| format!("the view {name} {difference}")));
     }
+
     let which = match wrong.len() {
         0 => return Ok(()),
         1 => "it",

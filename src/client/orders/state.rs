@@ -64,7 +64,7 @@ pub const EDGES: [(Status, Status, Way); 11] = [
 ];
 
 impl Status {
-    /// All statuses.
+    /// All statuses, in the order in which messages list them.
     pub const ALL: [Status; 7] = [AwaitingPayment, Paid, Shipped, Completed, Cancelled, Refunding, Refunded];
 
     /// The name in documents and on the command line.
@@ -117,6 +117,7 @@ pub fn check(from: Status, origin: Option<Status>, to: Status) -> Result<()> {
     if allowed(from, origin).any(|status| status == to) {
         return Ok(());
     }
+
     let next = match allowed(from, origin).count() {
         0 => format!("{from} is final"),
         _ => format!("from {from} it can go to {}", listed(allowed(from, origin))),

@@ -104,6 +104,7 @@ impl Steps {
             if from == status && Status::named(name).is_none() {
                 continue;
             }
+
             if !state::allowed(from, Some(status)).any(|next| next == status) {
                 return Err(format!("cannot follow {place}, because no order goes from {from} to {status}"));
             }

@@ -184,6 +184,7 @@ impl Orders {
                 };
                 orders.entry(order.order_id.clone()).or_insert(order);
             }
+
             if orders.len() > TOTALS_ORDERS_MAX {
                 let text = format!("the user has more than {TOTALS_ORDERS_MAX} orders: ask without archived orders");
                 return Err(Error::new(Reason::PreconditionFailed, text));

@@ -37,7 +37,7 @@ const UNCONFIRMED: ReadLevel = ReadLevel::AtLeast(Token { timestamp: Timestamp::
 pub struct TransitionParams {
     /// The id of the order.
     pub order_id: String,
-    /// The requested step.
+    /// The new status, with the request id and the texts for the trace.
     pub step: Move,
     /// If given, the step is only made if the order has this version.
     pub if_version: Option<Timestamp>,
@@ -163,6 +163,8 @@ impl Orders {
         if let Some(repeat) = self.as_repeat(&answer.body, stored, params).await? {
             return Ok(UpdatePlan::Repeat(Answer { header: answer.header, body: repeat }));
         }
+
+        // A repeat is recognised first, so it also succeeds after the order was changed or archived.
         if *archived {
             let text = format!("the order is archived as {}: archived orders cannot change", order.status);
             return Err(Error::new(Reason::PreconditionFailed, text));
@@ -213,6 +215,7 @@ impl Orders {
             if step.request_id != request_id {
                 continue;
             }
+
             let is_own = match self.id_owner.as_deref() {
                 None => true,
                 // The key of its claim names the owner of a submission.
@@ -241,12 +244,15 @@ impl Orders {
         let key = keys::order(id);
         let test = Test::Version(version);
         let action = Action::Put { value, ttl_ms: None };
+
+        // The stock lies in other tables, so only its return needs a transaction.
         if step.is_some_and(|step| step.to == Status::Cancelled)
             && let Some(taken) = self.taken(id).await?
         {
             let transaction = Transaction::default().when(ORDERS, key.clone(), test).then(ORDERS, key, action);
             return self.commit(returns::returning(transaction, id, &taken)?, &[]).await.map_err(checkout_hint);
         }
+
         let conditions = vec![Condition { key: key.clone(), test }];
         let mut operations = vec![Operation { key, action }];
         if step.is_some_and(|step| (step.from, step.to) == (Some(Status::AwaitingPayment), Status::Paid)) {

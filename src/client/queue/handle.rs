@@ -42,6 +42,7 @@ impl Client {
                 "a queue's name is 1 to {longest} letters, digits, '_', '-' or '.', and begins with a letter or a digit"
             )));
         }
+
         Ok(Queue {
             rows: OwnTable::new(self, &table),
             floors: Arc::default(),

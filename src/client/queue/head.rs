@@ -110,9 +110,12 @@ impl Head {
             priority => head.from_by_priority.entry(priority).or_default(),
         };
         *from = scanned.rest.min(Position::at(floor.0));
+
         if scanned.taken > 0 && head.taken >= BUSY_JOBS {
             head.busy_until_ms = head.busy_until_ms.max(scanned.leased_until_ms);
         }
+
+        // The floor rises only if it holds the head back, and at most once in each interval.
         let every_ms = if floor.0 < head.busy_until_ms { BUSY_EVERY_MS } else { QUIET_EVERY_MS };
         let raised = scanned.now_ms.min(scanned.shard_ms);
         if is_held_back && scanned.now_ms >= floor.0.saturating_add(every_ms) && raised > floor.0 {

@@ -28,7 +28,7 @@ pub struct Counts {
     pub leased: u64,
     /// Jobs that wait for their due time or for a retry.
     pub delayed: u64,
-    /// Dead letters.
+    /// Jobs whose last attempt has failed.
     pub dead: u64,
     /// How long the oldest ready job has been due.
     pub oldest: Duration,
@@ -39,7 +39,7 @@ pub struct Counts {
 /// A page of dead letters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeadLetters {
-    /// The jobs.
+    /// The dead letters with their bodies, ordered by lane and then by key.
     pub jobs: Vec<Job>,
     /// Pass this as `after` for the next page. `None` at the end.
     pub next: Option<String>,
@@ -116,6 +116,7 @@ impl Queue {
         let now_ms = self.now_ms();
         let [first, later, end] = [head.from, Position::at(now_ms + 1), Position::at(NEVER_MS)].map(|at| lane.due(&at));
         let ranges = [(first, later.clone()), (later, end), dead_range(lane, None)];
+
         let mut counts = Counts::default();
         for (from, to) in ranges {
             let mut scan = self.rows.table.scan(ScanBounds::Range(Some(from), Some(to))).limit(limit);
@@ -143,6 +144,7 @@ impl Queue {
         if !(1..=DEAD_PAGE_MAX).contains(&limit) {
             return Err(Error::invalid(format!("list 1 to {DEAD_PAGE_MAX} dead letters at a time")));
         }
+
         let mut keys = Vec::<String>::new();
         let mut bytes = 0;
         let mut next = None;
@@ -159,6 +161,7 @@ impl Queue {
                 }
             }
         }
+
         let found = self.rows.get_all(keys.iter().map(|key| rows::job_key(key)).collect()).await?;
         let jobs = keys.iter().zip(found).filter_map(|(key, row)| Some(rows::decode(key, row?)));
         let mut jobs = jobs.collect::<Result<Vec<Job>>>()?;

@@ -20,14 +20,14 @@ pub const DELAY_MAX: Duration = Duration::from_secs(366 * 86_400);
 pub const DONE_KEPT: Duration = Duration::from_secs(86_400);
 /// Default length of a lease.
 pub const LEASE_DEFAULT: Duration = Duration::from_secs(30);
-/// Shortest lease.
+/// Shortest lease that a caller may request.
 pub const LEASE_MIN: Duration = Duration::from_millis(100);
 /// Longest lease. Longer work renews its lease.
 pub const LEASE_MAX: Duration = Duration::from_secs(86_400);
 /// First and longest pause after a failed attempt. Each pause is twice as long as the one before.
 const PAUSE_FIRST: Duration = Duration::from_secs(1);
 const PAUSE_LONGEST: Duration = Duration::from_secs(3_600);
-/// The text of a failure is cut to this many characters.
+/// The text of a failure is truncated to this many characters.
 const ERROR_CHARS_MAX: usize = 500;
 /// The error of an attempt whose lease has expired.
 const EXPIRED: &str = "the lease expired: the worker stopped or took too long";
@@ -81,6 +81,7 @@ impl NewJob {
             return Err(Error::invalid("a job needs at least one attempt"));
         }
         check_priority(priority)?;
+
         let state = State::Waiting;
         let due_ms = now_ms + delay_ms(delay)?;
         let error = String::new();
@@ -163,7 +164,7 @@ pub struct Job {
     pub key: String,
     /// The content. Empty once the job is done or cancelled.
     pub body: Bytes,
-    /// The state.
+    /// The state when the job was read. It decides what `due_ms` means.
     pub state: State,
     /// When a waiting job is due, when the lease of a leased job ends, or when any other job got its state. In
     /// milliseconds since 1970.
@@ -195,6 +196,7 @@ impl Job {
             _ => self.error.clone(),
         };
         let job = Job { error, ..self.clone() };
+
         if self.attempts >= self.attempts_max {
             return Job { state: State::Dead, due_ms: now_ms, ..job };
         }

@@ -39,7 +39,7 @@ pub struct Lease {
     pub name: String,
     /// Describes the holder for people, for example by its host name.
     pub holder: String,
-    /// The fencing token.
+    /// The fencing token. Each holder of the lease gets a greater one than the holder before.
     pub token: u64,
     /// When the lease ends, by the cluster's clock, in milliseconds since 1970.
     pub expires_ms: u64,
@@ -87,6 +87,7 @@ impl Leases {
         let key = key_of(name)?;
         let ttl_ms = lease_ms(lasts)?;
         check_name("the name of a holder", holder)?;
+
         let until = self.rows.clock().now() + wait.min(LEASE_MAX);
         let value = rows::to_json(&Stored { holder: holder.to_owned(), token: None });
         let write = replace(&key, None, Action::Put { value, ttl_ms: Some(ttl_ms) });
@@ -97,6 +98,8 @@ impl Leases {
                 let expires_ms = outcome.timestamp.millis() + ttl_ms;
                 return Ok(Acquired::Granted(Lease { name: name.into(), holder: holder.into(), token, expires_ms }));
             }
+
+            // While another caller holds the lease, this one only reads. It writes again once the row is gone.
             let mut held = outcome.observed.and_then(|observed| observed.current);
             while let Some(row) = held {
                 let left = until.saturating_duration_since(self.rows.clock().now());
@@ -149,8 +152,10 @@ impl Leases {
             let sent = clock.now();
             self.renew(&lease.name, lease.token, lasts).await.map(|_| expiry::limit(sent, lasts, lasts))
         };
+
         let mut safe_until = renew().await?;
         let (renewals, receiver) = watch::channel(safe_until);
+
         let keep = async {
             let mut pause = lasts / RENEWALS;
             while clock.now() < safe_until {
@@ -171,11 +176,13 @@ impl Leases {
             }
             lost()
         };
+
         let output = tokio::select! {
             biased;
             error = keep => return Err(error),
             output = work(Expiry(receiver)) => output,
         };
+
         // If this fails, the lease ends with its time.
         let _ = self.release(&lease.name, lease.token).await;
         Ok(output)
@@ -188,6 +195,7 @@ impl Leases {
         for _ in 0..CONFLICTS_MAX {
             let lease = current.as_ref().map(|row| decode(name, row)).transpose()?;
             let Some(lease) = lease.filter(|lease| lease.token == token) else { return Ok(None) };
+
             let value = rows::to_json(&Stored { holder: lease.holder.clone(), token: Some(token) });
             let action = if ttl_ms == 0 { Action::Delete } else { Action::Put { value, ttl_ms: Some(ttl_ms) } };
             let outcome = self.rows.write(replace(&key, current.as_ref(), action)).await?;

@@ -13,9 +13,10 @@
 //!
 //! | file | job |
 //! |---|---|
+//! | `handle`, `table` | the handle of a queue, and its table, which the first use creates |
 //! | `job`, `rows` | the states of a job, and how they are stored |
 //! | `steps`, `put_many` | put, acknowledge, fail, renew, cancel, revive, reschedule |
-//! | `transact` | put jobs as a part of a transaction |
+//! | `transact`, `rehearsal` | put jobs as a part of a transaction |
 //! | `take` | chooses the lanes from which a worker takes jobs |
 //! | `visit`, `head` | find and lease the due jobs of a lane, without reading the deleted rows of past jobs |
 //! | `priority` | finds the due jobs with the highest priority in all lanes |

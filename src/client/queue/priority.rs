@@ -72,6 +72,7 @@ impl Queue {
         if priority == 0 {
             return Ok(());
         }
+
         // An operator may have dropped the queue since this handle announced the priority.
         let is_known = self.survey.lock().announced.contains(&priority);
         if is_known {
@@ -96,6 +97,7 @@ impl Queue {
                     writes.push(self.rows.write(Write { request: None, conditions, operations }));
                 }
             }
+
             if try_join_all(writes).await?.iter().all(|outcome| outcome.applied) {
                 self.survey.lock().announced.insert(priority);
                 return Ok(());
@@ -111,12 +113,15 @@ impl Queue {
             if !priorities.0.contains(&priority) {
                 continue;
             }
+
             let turn = self.survey.lock().turns.get(&priority).copied();
             let mut schedules = Vec::new();
             for lane in Lane::all_from(turn.unwrap_or_else(|| self.timetable.turn())) {
                 // A lane without a stamp has never had a job with a priority.
                 schedules.extend(stamps[lane.0].as_ref().map(|stamp| (Schedule { lane, priority }, stamp.timestamp)));
             }
+
+            // All lanes are checked concurrently, but their jobs are leased one lane after the other.
             let looks: Vec<_> = schedules.iter().map(|&(schedule, stamp)| self.may_be_due(schedule, stamp)).collect();
             let due = try_join_all(looks).await?;
             for ((schedule, stamp), is_due) in schedules.into_iter().zip(due) {

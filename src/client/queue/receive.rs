@@ -45,6 +45,7 @@ impl Credit {
             }
             fits
         });
+
         if !is_granted {
             let text = format!("at most {CONCURRENCY_MAX} credits may be unused: grant one for each finished job");
             return Err(Error::invalid(text));
@@ -107,6 +108,7 @@ impl Receiver {
         let queue = &self.queue;
         let Credit { unused, closed } = &self.credit;
         let until = queue.rows.clock().now() + wait.min(LEASE_MAX);
+
         while !closed.is_cancelled() && queue.rows.clock().now() < until {
             // Only a receiver with credit may claim a lane, because the other workers of the handle then skip it.
             let lane = async {
@@ -122,6 +124,7 @@ impl Receiver {
                 queue.timetable.note(lane, 0);
                 continue;
             }
+
             match queue.take_from(lane, self.portion()?).await {
                 Ok(jobs) if !jobs.is_empty() => {
                     self.credit.spend(&jobs);

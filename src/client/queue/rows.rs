@@ -177,10 +177,13 @@ pub(super) fn step(write: &mut Write, old: Option<&Job>, new: &Job) -> Bytes {
     let error = new.error.clone();
     let summary = to_json(&Summary { state, due_ms, attempts, attempts_max, bytes, token, error, priority });
     let value = Bytes::from([&summary[..], b"\n", &new.body].concat());
+
     let ttl_ms = state.is_final().then_some(DONE_KEPT.as_millis() as u64);
     let key = job_key(&new.key);
     write.conditions.push(unchanged(key.clone(), old.and_then(|old| old.row.as_ref())));
     write.operations.push(Operation { key, action: Action::Put { value: value.clone(), ttl_ms } });
+
+    // The index rows change in the same batch. The deletions come first, because a new row may have the same key.
     let left = [old.and_then(index_key), old.and_then(priority_key)].into_iter().flatten();
     write.operations.extend(left.map(|key| Operation { key, action: Action::Delete }));
     if let Some(key) = priority_key(new) {

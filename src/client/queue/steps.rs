@@ -44,6 +44,7 @@ impl Queue {
                 let text = "a worker has taken the job: wait for its end, or cancel it first";
                 return Err(Error::new(Reason::PreconditionFailed, text));
             }
+
             let written = self.rows.creating(|| self.write_new(old.as_ref(), &job).boxed()).await?;
             match written {
                 Written::Applied(row) => return rows::decode(&job.key, row),
@@ -136,6 +137,7 @@ impl Queue {
         }
         change.priority.map(check_priority).transpose()?;
         let due_ms = change.due.map(|due| due.checked(self.now_ms())).transpose()?;
+
         let decide = |job: &Job, _: u64| {
             let remedy = match job.state {
                 State::Waiting => {
@@ -150,6 +152,7 @@ impl Queue {
             let text = format!("the job is {}, and only waiting jobs can be rescheduled: {remedy}", job.state.as_str());
             Err(Error::new(Reason::PreconditionFailed, text))
         };
+
         let job = self.get(key).await?;
         // A refused call must not announce a priority, which makes all later takes of the queue slower.
         let Some(new) = decide(&job, 0)? else { return Ok(job) };
@@ -157,7 +160,8 @@ impl Queue {
         self.change(key, job.row, &decide).await
     }
 
-    /// Makes a step that only the holder of a job may make. The states `repeated` show that the holder has made it.
+    /// Makes a step that only the holder of a job may make. If the job already has one of the states `repeated`, the
+    /// call is a repeat and changes nothing.
     async fn settle(&self, receipt: &Receipt, repeated: &[State], decide: Decide<'_>) -> Result<Job> {
         self.change(&receipt.key, receipt.row.clone(), &|job, now_ms| {
             let is_newest = (job.token == receipt.token && job.token != 0) || planted::is(Bug::OldTokenAccepted);
@@ -182,6 +186,7 @@ impl Queue {
             Some(row) => Some(row),
             None => self.rows.get(rows::job_key(key)).await?,
         };
+
         for _ in 0..CONFLICTS_MAX {
             let unknown = || Error::new(Reason::UnknownDocument, "the queue has no job with this key: check the key");
             let old = rows::decode(key, row.ok_or_else(unknown)?)?;
@@ -210,6 +215,9 @@ impl Queue {
             let mut write = Write::default();
             let value = rows::step(&mut write, old, &Job { due_ms, ..new.clone() });
             write.conditions.extend(is_bound.then(|| floor.holds(lane)));
+
+            // Condition 0 tests the job's row. The other one tests the floor, and returns the current floor if it
+            // fails.
             let outcome = self.rows.write(write).await?;
             match outcome.observed {
                 None => {

@@ -101,6 +101,7 @@ impl OwnTable {
                 Err(error) if error.reason == Reason::UnknownTable => {}
                 result => return result,
             }
+
             let left = deadline.saturating_duration_since(self.clock().now());
             if left.is_zero() {
                 let text = match cause {
@@ -109,6 +110,7 @@ impl OwnTable {
                 };
                 return Err(Error::new(Reason::NotReady, text));
             }
+
             // The last try has little time, so its timeout says less than the refusal of an earlier one.
             let is_timeout =
                 |error: &Error| matches!(error.reason, Reason::DeadlineExceeded | Reason::ResultUndetermined);

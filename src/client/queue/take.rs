@@ -55,7 +55,7 @@ impl Portion {
 #[derive(Default)]
 pub(super) struct Taking {
     jobs: Vec<Job>,
-    /// How much more fits.
+    /// How many more jobs and bytes the take may lease.
     pub(super) left: Portion,
 }
 
@@ -90,6 +90,8 @@ impl Queue {
                 _ => {}
             }
         }
+
+        // The timetable can be outdated, so only a scan of all lanes proves that no job is due.
         self.take_from_all(portion).await
     }
 
@@ -121,6 +123,7 @@ impl Queue {
         let Some(&first) = lanes.first() else { return Ok(()) };
         let read = || self.start(first).boxed();
         let start = if self.take_creates { self.rows.creating(read).await } else { read().await }?;
+
         let mut start = if start.priorities.is_empty() {
             Some(start)
         } else {
@@ -131,6 +134,7 @@ impl Queue {
             // The timetable has given this lane to the caller, which has not looked at it.
             self.timetable.note(first, 0);
         }
+
         for &lane in lanes {
             if taking.is_full() {
                 break;
