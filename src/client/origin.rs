@@ -1,4 +1,4 @@
-//! Why a call is made: its class, and the end user on whose behalf it is made.
+//! The context of the calls of a handle: their class, end user, trace and timeout.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -10,9 +10,9 @@ use trivet_base::types::{Class, Rank, Request, Timestamp, TraceParent};
 /// The class and the end user of all calls of a handle. An overloaded node uses it to decide which calls to refuse.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Origin {
-    /// The class. `None`: by the kind of the request.
+    /// How important the calls are. `None`: the kind of each request decides.
     pub(super) class: Option<Class>,
-    /// The end user.
+    /// The end user on whose behalf the calls are made. Rules and the rank of a call depend on it.
     pub(super) user: Option<Arc<str>>,
     /// In the client of a node: the address of the node's caller.
     pub(super) address: Option<IpAddr>,

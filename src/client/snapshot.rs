@@ -136,6 +136,8 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
             None => reads.renewed(until).await,
         }
     };
+
+    // After a read at this version, a shard gives all further writes later versions.
     runtime::sleep(MILLISECOND).await;
     let passed = stream::iter(probes(reads.tables(), names)?).map(|probe: Probe| async move {
         loop {

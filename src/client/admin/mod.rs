@@ -1,5 +1,8 @@
 //! Administrative operations on the cluster. Any node accepts them. The client sends them to healthy nodes first. If an
 //! operation fails and certainly had no effect, the client tries another node.
+//!
+//! This file has the handle, the operations on tables, views, shards, nodes and rules, and the loop over the nodes.
+//! Each other file adds the operations of one feature.
 
 pub mod access;
 mod apply;
@@ -35,7 +38,7 @@ const PAUSE_FIRST: Duration = Duration::from_millis(50);
 const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 /// How long a read-only request waits for one node. Then the client asks the next node.
 pub(super) const QUESTION_MAX: Duration = Duration::from_secs(2);
-/// The same for probes, which may take 6 s.
+/// How long a probe waits for one node. A probe may take 6 s.
 const PROBE_MAX: Duration = Duration::from_secs(8);
 /// Longest wait until this client's own cluster map shows that a table was created or dropped.
 const SETTLE_MAX: Duration = Duration::from_secs(2);
@@ -267,6 +270,7 @@ impl Admin {
                 async move { node.create_view(view, until).await }
             })
             .await?;
+
         if !view.dry_run {
             self.settle(&created.table.table.name, Presence::Present).await;
         }

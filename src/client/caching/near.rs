@@ -33,7 +33,8 @@ const AGE_MIN: Duration = Duration::from_millis(20);
 const SHARED_MAX: Duration = Duration::from_millis(100);
 /// For this long, a key whose answer cannot be stored is read without the cache.
 const PASSED_BY: Duration = Duration::from_secs(10);
-/// The same for a key that this client has written. Until then, all replicas have probably applied the write.
+/// For this long, a key that this client has written is read without the cache. After that, all replicas have probably
+/// applied the write.
 const WRITTEN: Duration = Duration::from_secs(1);
 /// Memory of an entry besides its key and value, in bytes.
 const AROUND: usize = 256;
@@ -60,7 +61,7 @@ enum Entry {
     PassedBy(Instant),
 }
 
-/// A stored answer.
+/// A copy of an answer, with the proof of its age.
 #[derive(Clone)]
 struct Stored {
     answer: Found,

@@ -13,7 +13,7 @@ use super::link::{Failed, open};
 use super::unary::{CallKind, into_result, is_unimplemented, outdated_node, with_timeout};
 
 impl Connection {
-    /// Makes one attempt.
+    /// Sends a request to this node once, without a retry.
     pub(crate) async fn send<R: AdminRequest>(
         &self,
         request: R,
@@ -44,8 +44,8 @@ impl Connection {
         self.read_if_known(request, deadline).await?.ok_or_else(outdated_node)
     }
 
-    /// Sends a request that may take a name from a table. It states the node's revision of the catalog, so however late
-    /// it arrives, it spares the next table of that name.
+    /// Sends a request that may take a name from a table. The request states the node's revision of the catalog. So
+    /// even if it arrives late, it does not affect a later table of that name.
     pub(crate) async fn send_change_of_name<R: AdminRequest>(
         &self,
         request: R,

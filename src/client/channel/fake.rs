@@ -206,6 +206,7 @@ impl SharedState {
         let importance = Importance::Metadata(text(CLASS_HEADER), text(USER_HEADER));
         let decoded = question.into_inner().decode(&Limits::default());
         let (table, request) = decoded.map_err(|error| to_status(&error))?;
+
         let result = match self.act(Seen { table, request, forwarded: false, timeout: None, importance }) {
             Act::Answer(result) => result,
             Act::Later(pause, result) => {
@@ -314,6 +315,7 @@ impl Kv for SharedState {
         let (answers, outgoing) = mpsc::unbounded_channel();
         let state = self.clone();
         let mut stream = stream.into_inner();
+
         trivet_base::runtime::spawn(async move {
             while let Some(Ok(message)) = stream.next().await {
                 state.messages.lock().push(message.calls.len());
@@ -332,6 +334,7 @@ impl Kv for SharedState {
                         }),
                         Err(error) => Act::Answer(Err(error)),
                     };
+
                     match act {
                         Act::Answer(result) => ready.push(wire::answer(id, single, result)),
                         Act::Later(pause, result) => {
@@ -352,6 +355,7 @@ impl Kv for SharedState {
                         }
                     }
                 }
+
                 if !ready.is_empty() {
                     let _ = answers.send(Ok(v1::PipelineResponse { answers: ready, ..Default::default() }));
                 }
