@@ -43,6 +43,7 @@ pub async fn connect(
             .map_err(|error| format!("'{endpoint}' is not an address: {error}"))?
             .connect_timeout(deadline)
             .tcp_nodelay(true);
+
         let mut channels = Vec::new();
         for _ in 0..connections {
             let channel =
@@ -51,6 +52,7 @@ pub async fn connect(
         }
         members.push(channels);
     }
+
     if leader_only {
         let mut leading = None;
         for channels in members {
@@ -59,6 +61,7 @@ pub async fn connect(
                 .await
                 .map_err(|status| format!("etcd did not report its leader: {}", status.code()))?
                 .into_inner();
+
             let member = status.header.map(|header| header.member_id);
             if status.leader != 0 && member == Some(status.leader) {
                 leading = Some(channels);
@@ -66,6 +69,7 @@ pub async fn connect(
         }
         members = vec![leading.ok_or("none of the endpoints is etcd's leader")?];
     }
+
     // Worker n uses connection n. The list alternates between the members, which spreads the load even with few
     // workers.
     let channels = (0..connections).flat_map(|number| members.iter().map(move |channels| channels[number].clone()));
@@ -94,6 +98,7 @@ impl Etcd {
             Op::Cas(key, value) => {
                 let read = self.client.range(RangeRequest { key: key.clone(), ..RangeRequest::default() }).await?;
                 let revision = read.into_inner().kvs.first().map_or(0, |kv| kv.mod_revision);
+
                 let unchanged = Compare {
                     result: CompareResult::Equal.into(),
                     target: CompareTarget::Mod.into(),

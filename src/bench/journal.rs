@@ -166,6 +166,7 @@ impl Oracle {
                 Err(error) => return Err(format!("line {} of the journal: {error}", at + 1)),
             }
         }
+
         if oracle.table.is_empty() {
             Err("this is not a journal of `trivet bench --verify`".to_owned())
         } else {
@@ -197,6 +198,7 @@ impl Oracle {
                 end
             }
         };
+
         match end {
             End::Acked => self.acked += 1,
             End::Unknown => self.unknown += 1,
@@ -221,6 +223,7 @@ impl Oracle {
     pub fn judge_count(&self, key: &str, found: Option<i64>) -> Finding {
         let counts = self.counts.get(key).copied().unwrap_or_default();
         let most = counts.acked + counts.unknown + i64::from(!self.finished);
+
         match found.unwrap_or(0) {
             sum if sum < counts.acked => Finding::Lost((counts.acked - sum) as u64),
             sum if sum > most => Finding::Doubled((sum - most) as u64),

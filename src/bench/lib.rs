@@ -291,6 +291,7 @@ async fn run_benchmark(args: Args, global: &Global) -> Ended {
     if let Some(switches) = args.switches {
         return switch::run(switches, args.clients, global).await;
     }
+
     let mix = args.mix("read=95,write=5");
     let (name, targets) = targets(&args, &mix, global).await?;
     let keys = args.keys;
@@ -299,11 +300,13 @@ async fn run_benchmark(args: Args, global: &Global) -> Ended {
     if args.load {
         load(&workload, &targets, args.concurrency as usize).await?;
     }
+
     let looking = match &args.view {
         Some(view) => Some((global.connect_by(true).await?, view.clone())),
         None => None,
     };
     let report = measure(name, &args, global, args.settings(&mix), Arc::new(workload), &targets, looking).await?;
+
     let json = serde_json::to_string_pretty(&report).map_err(|error| Stop::error(error.to_string()))?;
     if let Some(file) = &args.json {
         std::fs::write(file, format!("{json}\n"))
@@ -328,6 +331,7 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
     if args.spread && mix.has(Kind::Transact) {
         return Err(Stop::usage("--spread does not measure transactions: use --unary for one call per transaction"));
     }
+
     let near_cache_bytes = usize::from(args.near_cache) << 20;
     let options = Options {
         deadline: global.deadline,
@@ -337,10 +341,12 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         ..Options::default()
     };
     let client = global.connect_with(options.clone()).await?;
+
     let tables = ["", "_2", "_3"].map(|suffix| format!("{}{suffix}", args.table));
     for name in if mix.has(Kind::Transact) { &tables[..] } else { &tables[..1] } {
         table(&client, name, args.shards.unwrap_or(0)).await?;
     }
+
     if args.spread {
         let endpoints = (&global.endpoints[..], &global.identity.credentials()?);
         let deadline = global.deadline;
@@ -350,10 +356,12 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         let calls = calls.map_err(|message| Stop { exit: Exit::Unavailable, message })?;
         return Ok(("trivet-spread".to_owned(), calls.into_iter().map(Box::new).map(Target::Unary).collect()));
     }
+
     let mut clients = vec![client];
     while clients.len() < connections {
         clients.push(global.connect_with(options.clone()).await?);
     }
+
     let of = |client: Client| {
         let table = client.table(&*args.table).at(args.level).read_from(args.read_from);
         let table = args.or_older.map_or_else(|| table.clone(), |age| table.or_older(age));
@@ -377,6 +385,7 @@ async fn peers(args: &Args, mix: &Mix, connections: usize, deadline: Duration) -
     };
     let name =
         clap::ValueEnum::to_possible_value(&args.target).map(|value| value.get_name().to_owned()).unwrap_or_default();
+
     let targets = match args.target {
         Peer::Trivet => unreachable!("Trivet is handled before the other stores"),
         Peer::Etcd | Peer::EtcdLeader => {
@@ -430,6 +439,7 @@ async fn write_all(writes: impl Iterator<Item = Op>, targets: &[Target], concurr
         let mut target = targets[at % targets.len()].clone();
         async move { target.call(op).await }
     });
+
     let mut calls = futures::stream::iter(calls).buffer_unordered(concurrency);
     while let Some(result) = calls.next().await {
         result.map_err(|reason| Stop {

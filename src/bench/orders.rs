@@ -29,6 +29,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     let clock = Clock::system();
     let series = random_u64();
     let amount = Amount::parse("9.99")?;
+
     let begun = clock.now();
     let create = |number: u32| async move {
         let request_id = format!("bench-{series:016x}-{number}");
@@ -41,10 +42,12 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
         };
         orders.create(&NewOrder { request_id, submission }).await.map(drop)
     };
+
     futures::stream::iter(0..args.orders)
         .map(Ok)
         .try_for_each_concurrent(usize::from(args.concurrency), create)
         .await?;
+
     let seconds = (clock.now() - begun).as_secs_f64();
     if global.json() {
         say!("{}", json!({"orders": args.orders, "seconds": seconds}));

@@ -57,6 +57,7 @@ impl Pace {
             Length::Time(time) => (Some(measured_from + time), u64::MAX),
             Length::Ops(ops) => (None, ops),
         };
+
         Pace {
             clock,
             start,
@@ -101,21 +102,26 @@ impl Pace {
             if self.end.is_some_and(|end| now >= end) {
                 return None;
             }
+
             let measured = now >= self.measured_from;
             if self.ops_max < u64::MAX && measured && self.begun.fetch_add(1, Ordering::Relaxed) >= self.ops_max {
                 return None;
             }
             return Some(Begin { at: now, measured });
         };
+
         if self.end.is_some_and(|end| now.saturating_duration_since(end) > self.overrun_max) {
             return None;
         }
+
+        // The ticket alone determines the start, so a slow answer does not shift the schedule.
         let ticket = self.begun.fetch_add(1, Ordering::Relaxed);
         let at = self.start + Duration::from_nanos((ticket as f64 * interval_ns) as u64);
         let warm_up_ops = (self.measured_from - self.start).as_nanos() as f64 / interval_ns;
         if self.end.is_some_and(|end| at >= end) || ticket as f64 >= warm_up_ops + self.ops_max as f64 {
             return None;
         }
+
         if at > now {
             sleep_until(at).await;
         }

@@ -57,6 +57,7 @@ pub struct Args {
 /// Runs `bench queue`.
 pub async fn run(args: &Args, global: &Global) -> Ended {
     let queue = global.connect().await?.queue(&args.queue)?.existing();
+
     let clock = Clock::system();
     let begun = clock.now();
     let (jobs, takes) = match (&args.work, args.take) {
@@ -65,6 +66,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
         _ => (put(&queue, args).await?, None),
     };
     let seconds = (clock.now() - begun).as_secs_f64();
+
     if global.json() {
         say!("{}", json!({"jobs": jobs, "seconds": seconds, "takes": takes}));
     } else {
@@ -91,6 +93,7 @@ async fn work(queue: &Queue, journal: &Path, args: &Args) -> Ended<u64> {
     let opened = std::fs::OpenOptions::new().create(true).append(true).open(journal);
     let file = opened.map_err(|error| Stop::error(format!("cannot write {}: {error}", journal.display())))?;
     let work = Work { concurrency: args.concurrency.into(), lease: args.lease, ..Work::default() };
+
     let jobs = AtomicU64::new(0);
     let handle = async |job: Job| {
         sleep(HALF_JOB).await;
@@ -100,6 +103,7 @@ async fn work(queue: &Queue, journal: &Path, args: &Args) -> Ended<u64> {
         sleep(HALF_JOB).await;
         written
     };
+
     tokio::select! {
         worked = queue.work(&work, &handle) => worked?,
         emptied = queue.until_empty() => emptied?,
@@ -110,6 +114,7 @@ async fn work(queue: &Queue, journal: &Path, args: &Args) -> Ended<u64> {
 async fn time_takes(queue: &Queue, jobs: u32, lease: Duration) -> Result<Spread> {
     let mut times = Histogram::<u64>::new(3).expect("the precision is valid");
     let clock = Clock::system();
+
     for _ in 0..jobs {
         let begun = clock.now();
         let taken = queue.take(&Take { lease, ..Take::default() }).await?;

@@ -98,6 +98,7 @@ impl Recorder {
             own.in_window += notes.in_window;
             own.conflicts += notes.conflicts;
         }
+
         for (reason, count) in &other.errors {
             *self.errors.entry(reason.clone()).or_default() += count;
         }
@@ -113,6 +114,7 @@ impl Recorder {
             all.in_window += notes.in_window;
             all.conflicts += notes.conflicts;
         }
+
         (by_kind, all.figures(window))
     }
 

@@ -58,6 +58,7 @@ pub async fn connect(
         .response_timeout(deadline)
         .build()
         .map_err(|error| format!("invalid addresses of a Redis Cluster: {error}"))?;
+
     let mut targets = Vec::new();
     for _ in 0..connections {
         let connection =
@@ -113,6 +114,7 @@ impl Redis {
             Value::Array(both) => both.iter().all(|one| matches!(one, Value::Int(count) if *count >= 1)),
             _ => false,
         };
+
         let wanted = match self.wait {
             Wait::No => 0,
             Wait::Replicas(replicas) => {
@@ -124,9 +126,12 @@ impl Redis {
                 1
             }
         };
+
+        // WAIT covers only the writes of its own connection, so both commands must go to the key's master.
         let commands = pipeline.len();
         let route = SingleNodeRoutingInfo::SpecificNode(Route::new(slot(&key), SlotAddr::Master));
         let answers = self.connection.route_pipeline(pipeline, 0, commands, route).await?;
+
         for answer in &answers {
             if let Value::ServerError(error) = answer {
                 return Err(error.clone().into());
@@ -158,6 +163,7 @@ fn slot(key: &[u8]) -> u16 {
         },
         None => key,
     };
+
     let mut crc: u16 = 0;
     for byte in tag {
         crc ^= u16::from(*byte) << 8;

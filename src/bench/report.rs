@@ -84,6 +84,7 @@ impl Report {
             Some(rate) => format!("open loop at {rate}/s, {} workers", settings.concurrency),
             None => format!("closed loop, {} workers", settings.concurrency),
         };
+
         let mut text = String::new();
         let _ = writeln!(
             text,
@@ -97,6 +98,7 @@ impl Report {
             settings.read_from,
             self.window_s
         );
+
         let mut table = trivet_cli::render::Table::new(&[
             "operation",
             "ops/s",
@@ -122,6 +124,7 @@ impl Report {
                 figures.conflicts.to_string(),
             ]);
         };
+
         for (name, figures) in &self.by_operation {
             row(name, figures);
         }
@@ -129,6 +132,7 @@ impl Report {
             row("all", &self.all);
         }
         text.push_str(&table.render());
+
         let errors: Vec<String> = self.errors.iter().map(|(reason, count)| format!("{reason} {count}")).collect();
         let errors = if errors.is_empty() { "none".to_owned() } else { errors.join(", ") };
         let _ = writeln!(
@@ -136,6 +140,7 @@ impl Report {
             "failed: {errors} · longest stall {:.1} ms · client CPU {:.2} s",
             self.longest_stall_ms, self.client_cpu_s
         );
+
         if let Some(servers) = &self.servers {
             let rss: Vec<String> =
                 servers.processes.iter().map(|process| format!("{:.0}", process.rss_bytes as f64 / 1e6)).collect();
@@ -147,6 +152,7 @@ impl Report {
                 rss.join(" + ")
             );
         }
+
         if let Some(view) = &self.view {
             let spread = |spread: &Spread| {
                 let ms = |us: u64| us as f64 / 1_000.0;

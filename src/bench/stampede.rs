@@ -34,12 +34,16 @@ pub struct Args {
 pub async fn run(args: &Args, global: &Global) -> Ended {
     let options = Options { deadline: global.deadline, near_cache_bytes: NEAR_BYTES, ..Options::default() };
     let table = global.connect_with(options).await?.table(&*args.table).at(ReadLevel::MaxAge(AGE_MAX));
+
+    // Fill the cache, and let the entry expire.
     table.get(args.key.clone()).await?;
     sleep(AGE_MAX).await;
+
     let clock = Clock::system();
     let begun = clock.now();
     try_join_all((0..args.callers).map(|_| table.get(args.key.clone()))).await?;
     let ms = (clock.now() - begun).as_secs_f64() * 1e3;
+
     if global.json() {
         say!("{}", serde_json::json!({"callers": args.callers, "answered_ms": ms}));
     } else {

@@ -27,12 +27,14 @@ pub async fn run(switches: u32, clients: u16, global: &Global) -> Ended {
     for _ in 0..clients {
         all.push(global.connect().await?);
     }
+
     let micros = |time: Duration| u64::try_from(time.as_micros()).unwrap_or(u64::MAX);
     let mut times = Histogram::<u64>::new_with_bounds(1, micros(KNOWN_WITHIN), 3).expect("the bounds are valid");
     for round in 0..switches {
         let on = round % 2 == 1;
         let switch = RuleSwitch { name: RULE.to_owned(), on, ..RuleSwitch::default() };
         let change = RulesChange { switches: vec![switch], ..RulesChange::default() };
+
         let begun = clock.now();
         let learned = all.iter().map(|client| async {
             while client.is_on(RULE) != on {
@@ -41,12 +43,14 @@ pub async fn run(switches: u32, clients: u16, global: &Global) -> Ended {
             clock.now() - begun
         });
         let (applied, learned) = futures::join!(admin.apply_rules(change), timeout(KNOWN_WITHIN, join_all(learned)));
+
         applied?;
         let learned =
             learned.ok_or_else(|| Stop::error(format!("a client did not learn the change in {KNOWN_WITHIN:?}")))?;
         learned.iter().for_each(|took| times.saturating_record(micros(*took)));
     }
     admin.apply_rules(RulesChange { drop: vec![RULE.to_owned()], ..RulesChange::default() }).await?;
+
     let spread = Spread::of(&times);
     if global.json() {
         say!("{}", serde_json::json!({"clients": clients, "switches": switches, "learned": spread}));

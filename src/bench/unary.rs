@@ -48,6 +48,7 @@ pub async fn connect(
     let user = user.map_err(|_| "the user cannot be sent".to_owned())?;
     let id = random_u64();
     let sequence = Arc::new(AtomicU64::new(0));
+
     use proto::read_level::Level;
     let level = match level {
         ReadLevel::Linearizable => None,
@@ -57,6 +58,7 @@ pub async fn connect(
         ReadLevel::AsOf(at) => Some(Level::AsOf(at.0)),
     };
     let level = level.map(|level| proto::ReadLevel { level: Some(level), ..Default::default() });
+
     let mut targets = Vec::new();
     // Worker n uses connection n. The list alternates between the endpoints, which spreads the load even with few
     // workers.
@@ -69,6 +71,7 @@ pub async fn connect(
             let channel = Channel::connect_as(credentials, endpoint, &address)
                 .await
                 .map_err(|error| format!("cannot reach {endpoint}: {error}"))?;
+
             targets.push(Unary {
                 client: KvClient::new(channel),
                 table: table.to_owned(),
@@ -120,6 +123,7 @@ impl Unary {
                     unless_version: None,
                 });
                 let found = self.client.get(get).await?.into_inner().found;
+
                 use proto::compare_and_swap_request::Expected;
                 let expected = found.map_or(Expected::Absent(true), |found| Expected::Version(found.version));
                 let expected = Some(expected);

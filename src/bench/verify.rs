@@ -106,6 +106,7 @@ impl Verdict {
                 stalls.slowest_call_ms
             ));
         }
+
         let failures: Vec<String> = self.failures.iter().map(|(reason, count)| format!("{reason} {count}")).collect();
         let failures = if failures.is_empty() { String::new() } else { format!(" ({})", failures.join(", ")) };
         text.push_str(&format!(
@@ -115,6 +116,7 @@ impl Verdict {
             self.refused,
             self.unknown
         ));
+
         text.push_str(&format!(
             "read back {} · lost {} · doubled {} · phantom {} · damaged {} · unreadable {}\n",
             self.read_back, self.lost, self.doubled, self.phantom, self.damaged, self.unreadable
@@ -137,11 +139,13 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
     if let Some(kind) = mix.kinds().find(|kind| !matches!(kind, Kind::Read | Kind::Write | Kind::Incr)) {
         return Err(Stop::usage(format!("--verify supports only read, write and incr, not {}", kind.name())));
     }
+
     let client = global.connect().await?;
     ensure_table(&client, &args.table, args.shards.unwrap_or(0)).await?;
     let journal = Journal::create(path).map_err(Stop::error)?;
     let value_bytes = (args.value_size as usize).max(NUMBER_DIGITS);
     journal.note(&Entry::Run { table: args.table.clone(), value_bytes })?;
+
     let shared = Arc::new(Shared {
         table: client.table(&*args.table),
         journal,
@@ -152,6 +156,7 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
         recorder: Mutex::default(),
         value_bytes,
     });
+
     let keys_each = (args.keys / u64::from(args.concurrency)).max(1);
     let run_id = random_u64();
     let workers: Vec<_> = (0..args.concurrency)
@@ -164,6 +169,7 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
         let ended = worker.await.map_err(|error| Stop::error(format!("a worker failed: {error}")))?;
         ended.map_err(|error| Stop::error(format!("cannot write the journal: {error}")))?;
     }
+
     let now = shared.pace.now();
     let over = shared.pace.end().map_or(now, |end| end.min(now));
     shared.stall.acknowledged(over - shared.pace.start());
@@ -176,6 +182,7 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
         slowest_call_ms: calls.max_us as f64 / 1e3,
         calls,
     };
+
     let mut verdict = check(path, global).await?;
     verdict.failures = shared.recorder.lock().errors();
     verdict.stalls = Some(stalls);
@@ -193,6 +200,7 @@ fn finish(verdict: &Verdict, file: Option<&Path>, global: &Global) -> Ended {
         std::fs::write(file, format!("{json}\n"))
             .map_err(|error| Stop::error(format!("cannot write {}: {error}", file.display())))?;
     }
+
     if global.json() {
         global.say_document(&json)?;
     } else {
@@ -259,6 +267,7 @@ impl Owner {
         let number = puts.tried + 1;
         let value = value_of(key, number, self.shared.value_bytes);
         let result = self.shared.table.put(key.clone(), value).await;
+
         let end = end_of(&result);
         puts.add(number, end);
         self.shared.journal.note(&Entry::Put { key: key.clone(), number, end })?;
@@ -269,6 +278,7 @@ impl Owner {
         let (key, counts) = &mut self.counts[at];
         let result = self.shared.table.increment(key.clone(), 1).await;
         let end = end_of(&result);
+
         if let Ok(answer) = &result {
             let sum = answer.body;
             if !counts.allows_next(sum) {
@@ -279,6 +289,7 @@ impl Owner {
                 self.shared.journal.note(&Entry::Violation { key: key.clone(), what })?;
             }
         }
+
         counts.add(end);
         self.shared.journal.note(&Entry::Incr { key: key.clone(), end })?;
         Ok(result.map(drop))
@@ -290,6 +301,7 @@ impl Owner {
             Ok(answer) => answer,
             Err(error) => return Ok(Err(error)),
         };
+
         let found = answer.body.as_ref().map(|found| number_of(key, &found.value));
         let wrong = match found {
             None if puts.acked > 0 => Some("a read found nothing".to_owned()),
@@ -336,6 +348,7 @@ async fn check(path: &Path, global: &Global) -> Ended<Verdict> {
     let oracle =
         Oracle::read(BufReader::new(file)).map_err(|error| Stop::error(format!("{}: {error}", path.display())))?;
     let table = global.connect().await?.table(&*oracle.table);
+
     let mut verdict = Verdict {
         acknowledged: oracle.acked,
         refused: oracle.refused,
@@ -343,6 +356,8 @@ async fn check(path: &Path, global: &Global) -> Ended<Verdict> {
         violations: oracle.violations.clone(),
         ..Verdict::default()
     };
+
+    // All keys share one deadline, so a cluster that is down does not delay each of them in turn.
     let clock = Clock::system();
     let until = clock.now() + READ_BACK_TIMEOUT;
     let keys = oracle.puts.keys().map(|key| (key, true)).chain(oracle.counts.keys().map(|key| (key, false)));
@@ -351,6 +366,7 @@ async fn check(path: &Path, global: &Global) -> Ended<Verdict> {
         let clock = clock.clone();
         async move { (key, is_put, read_back(&table, key, until, &clock).await) }
     });
+
     let mut reads = futures::stream::iter(reads).buffer_unordered(READ_BACK_CONCURRENCY);
     while let Some((key, is_put, value)) = reads.next().await {
         let Ok(value) = value else {
@@ -385,6 +401,7 @@ fn judge(oracle: &Oracle, key: &str, is_put: bool, value: Option<&[u8]>) -> Opti
         let number = value.map(|value| number_of(key, value)).map_or(Some(None), |number| number.map(Some))?;
         return Some(oracle.judge_put(key, number));
     }
+
     let sum = match value {
         None => None,
         Some(value) => Some(std::str::from_utf8(value).ok()?.parse().ok()?),

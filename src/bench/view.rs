@@ -97,9 +97,11 @@ async fn own_orders(shared: &Shared, source: &Table, view: &Table) -> Result<Spr
         let document = order(id.as_bytes(), OWN_USER.as_bytes(), number);
         let written = source.put(id.clone(), document.clone()).await?.body.timestamp;
         let acknowledged = shared.pace.now();
+
         let level = ReadLevel::AtLeast(Token { timestamp: written });
         let rows = view.at(level).scan(ScanBounds::Tag(Bytes::from_static(OWN_USER.as_bytes()))).collect().await?;
         let now = shared.pace.now();
+
         let suffix = format!("/{id}");
         if !rows.iter().any(|row| row.key.ends_with(suffix.as_bytes())) {
             let text = format!(
@@ -107,6 +109,7 @@ async fn own_orders(shared: &Shared, source: &Table, view: &Table) -> Result<Spr
             );
             return Err(Error::new(Reason::Internal, text));
         }
+
         if shared.pace.measures(now) {
             times.saturating_record(micros(now - acknowledged));
         }

@@ -40,6 +40,7 @@ pub(super) async fn measure(
     for pid in &pids {
         usage(*pid).map_err(Stop::error)?;
     }
+
     let clock = Clock::system();
     let shared = Arc::new(Shared {
         pace: Pace::new(clock.clone(), args.warm_up, args.length(), args.rate, global.deadline),
@@ -47,6 +48,7 @@ pub(super) async fn measure(
         stall: Stall::default(),
         recorders: (0..args.threads()).map(|_| Mutex::default()).collect(),
     });
+
     let worker_of = |number: usize| {
         let numbers = Numbers::new(args.seed.wrapping_add((number as u64 + 1) << 32));
         spawn(work(shared.clone(), targets[number % targets.len()].clone(), numbers, number))
@@ -64,6 +66,8 @@ pub(super) async fn measure(
     shared.stall.begin(pace.measured_from() - pace.start());
     let servers_before = read_all(&pids);
     let own_before = read_all(&[std::process::id()]);
+
+    // A window of fixed length ends while calls are still in flight. Their cost must not count.
     let mut after = None;
     let mut ended = None;
     if let Some(end) = pace.end() {
@@ -72,6 +76,7 @@ pub(super) async fn measure(
         after = Some((read_all(&pids), read_all(&[std::process::id()])));
         ended = Some(end);
     }
+
     for worker in workers {
         worker.await.map_err(|error| Stop::error(format!("a worker failed: {error}")))?;
     }
@@ -91,11 +96,13 @@ pub(super) async fn measure(
     }
     recorder.note_not_started(pace.not_started());
     let (by_operation, all) = recorder.figures(window);
+
     let servers = match (servers_before, servers_after) {
         (Some(before), Some(after)) if !pids.is_empty() => Some(servers(&before, after, all.ops, window)),
         _ => None,
     };
     let client_cpu = own_before.zip(own_after).map(|(before, after)| cpu_between(&before, &after)).unwrap_or_default();
+
     Ok(Report {
         target: name,
         settings,
@@ -131,11 +138,13 @@ async fn work(shared: Arc<Shared>, mut target: Target, mut numbers: Numbers, num
     let pace = &shared.pace;
     let recorder = &shared.recorders[number % shared.recorders.len()];
     let mut now = pace.now();
+
     while let Some(begin) = pace.next(now).await {
         let op = shared.workload.next(&mut numbers);
         let kind: Kind = op.kind();
         let result = target.call(op).await;
         now = pace.now();
+
         if result.is_ok() {
             shared.stall.acknowledged(now - pace.start());
         }

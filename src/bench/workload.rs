@@ -85,6 +85,7 @@ impl FromStr for Distribution {
             Some(("zipfian", theta)) => theta.parse().map_err(|_| format!("'{theta}' is not a number"))?,
             _ => return Err(format!("'{text}' is not a distribution: write uniform, zipfian:0.99 or hot:0.6")),
         };
+
         if theta > 0.0 && theta < 1.0 {
             Ok(Distribution::Zipfian(theta))
         } else {
@@ -133,6 +134,7 @@ impl Chooser {
                 Some(Zipf { alpha: 1.0 / (1.0 - theta), zeta, eta, half: 1.0 + 0.5f64.powf(theta) })
             }
         };
+
         let hot = if let Distribution::Hot(share) = distribution { Some(share) } else { None };
         Chooser { bound, zipf, hot }
     }
@@ -143,6 +145,7 @@ impl Chooser {
             return 0;
         }
         let Some(zipf) = &self.zipf else { return numbers.below(self.bound) };
+
         let unit = numbers.unit();
         let scaled = unit * zipf.zeta;
         let rank = if scaled < 1.0 || self.bound < 2 {
@@ -153,6 +156,8 @@ impl Chooser {
             let rank = self.bound as f64 * (zipf.eta * unit - zipf.eta + 1.0).powf(zipf.alpha);
             (rank as u64).min(self.bound - 1)
         };
+
+        // Scatter the ranks, so that the hot keys are no neighbours.
         mix(rank ^ 0x5bd1_e995) % self.bound
     }
 }
@@ -234,11 +239,13 @@ impl FromStr for Mix {
             })?;
             let share: u32 =
                 share.parse().map_err(|_| format!("'{share}' is not a weight: write {name}=50, for example"))?;
+
             if shares.iter().any(|(known, _)| *known == kind) {
                 return Err(format!("'{name}' is given twice"));
             }
             shares.push((kind, u64::from(share)));
         }
+
         let total = shares.iter().map(|(_, share)| share).sum();
         if total == 0 {
             Err("all weights are 0: give at least one operation a weight above 0".to_owned())
@@ -270,6 +277,7 @@ impl Mix {
         if self.shares.len() == 1 {
             return self.shares[0].0;
         }
+
         let mut at = numbers.below(self.total);
         for (kind, share) in &self.shares {
             if at < *share {
@@ -391,10 +399,12 @@ impl Workload {
         let rows = scan_tags * SCAN_ROWS_MAX;
         let orders = [Kind::Order, Kind::List].into_iter().any(|kind| self.mix.has(kind));
         let orders = if orders { self.keys.bound } else { 0 };
+
         (0..single_keys + rows + orders).map(move |at| {
             if at >= single_keys + rows {
                 return self.order(at - single_keys - rows, &mut numbers);
             }
+
             let key = if at < single_keys {
                 name("key", at)
             } else {
@@ -434,6 +444,7 @@ pub fn order(id: &[u8], user: &[u8], number: u64) -> Bytes {
     let created_ms = 1_700_000_000_000 + number / 100_000 % 10_000_000_000;
     let whole = amount / 100;
     let cents = amount % 100;
+
     format!(
         concat!(
             r#"{{"order_id":"{id}","business_key":"cart-{id}","user_id":"{user}","status":"paid","amount":{whole}.{cents:02},"#,

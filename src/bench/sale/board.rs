@@ -91,6 +91,7 @@ impl Board {
         if !json {
             say!("{}", COLUMNS.map(|(title, _)| title).join("  "));
         }
+
         let mut due = Clock::system().now();
         loop {
             due += Duration::from_secs(1);
@@ -105,11 +106,13 @@ impl Board {
         figures.rows += 1;
         let Second { buyers, orders, refused: [bulk, normal, critical], age, degraded } =
             std::mem::take(&mut figures.second);
+
         let sold = figures.winners.len() as u64;
         let ordered = figures.ordered.len() as u64;
         let age = age.as_millis() as u64;
         let cells =
             COLUMNS.iter().zip([figures.rows, buyers, sold, orders, ordered, critical, normal, bulk, age, degraded]);
+
         if json {
             let fields: Map<_, _> = cells.map(|((_, name), cell)| ((*name).to_owned(), cell.into())).collect();
             say!("{}", Value::from(fields));

@@ -24,7 +24,7 @@ const VISITS_MAX: usize = 8_192;
 const NEAR_BYTES: usize = 1 << 20;
 /// The sale stops waiting for its orders if none is created for this long.
 const STALLED_MAX: Duration = Duration::from_secs(60);
-/// How often the sale looks whether all orders exist.
+/// How often the sale checks whether all orders exist.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// Runs a flash sale, and proves that it made exactly one order for each item. Exits with 6 if it did not.
@@ -52,8 +52,11 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
     if args.buyers < args.items {
         return Err(Stop::usage("a sale needs at least as many --buyers as --items"));
     }
+
     let options = Options { deadline: global.deadline, near_cache_bytes: NEAR_BYTES, ..Options::default() };
     let shop = Arc::new(Shop::open(global.connect_with(options).await?, args.items).await?);
+
+    // Only `sell` ends without an error. That stops the other three.
     tokio::select! {
         ended = sell(&shop, args) => ended?,
         ended = shop.relay() => ended?,
@@ -61,6 +64,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
         ended = shop.board.show(global.json()) => ended?,
     }
     shop.board.print(global.json())?;
+
     let proof = proof::collect(&shop, args.items).await?;
     if global.json() {
         say!("{}", proof.json());
@@ -74,6 +78,8 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
 async fn sell(shop: &Arc<Shop>, args: &Args) -> Ended<()> {
     let clock = &Clock::system();
     let begun = clock.now();
+
+    // With the cube root, the rate of arrivals grows with the square of the time.
     let arrivals = futures::stream::iter(0..args.buyers).then(|buyer| async move {
         let due = begun + args.time.mul_f64((f64::from(buyer) / f64::from(args.buyers)).cbrt());
         if due > clock.now() {
@@ -81,6 +87,7 @@ async fn sell(shop: &Arc<Shop>, args: &Args) -> Ended<()> {
         }
         Ok::<_, Stop>(buyer)
     });
+
     let visit = |buyer| async move {
         let shop = shop.clone();
         let visited = spawn(async move { shop.visit(buyer).await }).await;

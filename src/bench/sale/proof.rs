@@ -23,6 +23,7 @@ pub struct Proof {
 pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
     let stock = insist(|| shop.stock.0.get(shop.stock.1.clone())).await?.body;
     let stock = stock.and_then(|row| std::str::from_utf8(&row.value).ok()?.parse().ok());
+
     let of_reservation = |value: &[u8]| Some(value.escape_ascii().to_string());
     let of_order = |value: &[u8]| {
         let order: Value = serde_json::from_slice(value).ok()?;
@@ -31,11 +32,13 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
     };
     let reserved = ScanBounds::Prefix(shop.reservations().into());
     let all_orders = shop.client.table(ORDERS);
+
     // An unpaid checkout has a row beside its order, which lists the items that it has taken.
     let of_checkout = |value: &[u8]| {
         let taken: Value = serde_json::from_slice(value).ok()?;
         (taken["products"][&shop.item] == 1).then(|| taken["buyer"].as_str().unwrap_or_default().to_owned())
     };
+
     let reservations = match shop.queue {
         Some(_) => insist(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?,
         None => insist(|| buyers(&all_orders, ScanBounds::All, &of_checkout)).await?,
@@ -76,6 +79,7 @@ impl Proof {
         let items = self.items;
         let stock = self.stock.map_or("missing".to_owned(), |stock| stock.to_string());
         let [winners, reservations, orders] = [&self.winners, &self.reservations, &self.orders].map(Vec::len);
+
         let verdict = match self.holds() {
             true => "proven: each item has exactly one order, for the buyer who was promised it",
             false => "MISMATCH: the orders differ from the items or from the promises to the buyers",

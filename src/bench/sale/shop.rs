@@ -65,9 +65,11 @@ impl Shop {
         let checkout = orders.can_check_out();
         set_up(&client, &SetUp { checkout, ..SetUp::default() }).await?;
         crate::table(&client, NAME, 0).await?;
+
         let table = client.table(NAME);
         let item = format!("sale-{}", Clock::system().wall_ms());
         try_join_all((0..RECOMMENDED).map(|number| table.put(format!("{{recommended}}{number}"), "a product"))).await?;
+
         let (stock, queue): ((Table, Bytes), _) = match checkout {
             true => ((client.table(PRODUCT_STOCK), item.clone().into()), None),
             false => {
@@ -75,6 +77,7 @@ impl Shop {
             }
         };
         let opened = stock.0.put(stock.1.clone(), items.to_string()).await?.body.timestamp;
+
         let checkouts = Semaphore::new(CONCURRENCY);
         let is_sold_out = AtomicBool::new(false);
         Ok(Shop { client, table, stock, queue, orders, checkouts, is_sold_out, board: Board::new(), item, opened })
@@ -94,6 +97,7 @@ impl Shop {
             Ok(stock) => self.board.note_page(&stock.header),
             Err(_) => self.board.note_refusal(Class::Normal),
         }
+
         if self.client.is_on("recommendations") {
             let scan =
                 page(&self.table).class(Class::Bulk).scan(ScanBounds::Tag("recommended".into())).limit(RECOMMENDED);
@@ -101,6 +105,7 @@ impl Shop {
                 self.board.note_refusal(Class::Bulk);
             }
         }
+
         let has_item = if self.queue.is_some() {
             let table = self.table.on_behalf_of(&*user).class(Class::Critical);
             insist(|| self.reserve(&table, &user)).await?
@@ -118,9 +123,11 @@ impl Shop {
         if self.is_sold_out.load(Ordering::Relaxed) {
             return Ok(false);
         }
+
         let checkout = Checkout::of(new_order(&self.item, user)?);
         let attempt = || self.orders.checkout(&checkout).inspect_err(|_| self.board.note_refusal(Class::Critical));
         let has_item = matches!(insist(attempt).await?.body, CheckedOut::Ordered(_));
+
         match has_item {
             true => self.board.note_order(user),
             false => self.is_sold_out.store(true, Ordering::Relaxed),
@@ -134,6 +141,7 @@ impl Shop {
         let mut write = BoundedIncrement { key: self.stock.1.clone(), delta: -1, min: 0 }.write(None);
         write.conditions.push(Condition { key: key.clone(), test: Test::Absent });
         write.operations.push(Operation { key, action: Action::Put { value: user.to_owned().into(), ttl_ms: None } });
+
         match table.batch(write).await {
             Ok(_) => Ok(true),
             // A shard refuses a bounded increment with this reason if too little is left.
@@ -150,6 +158,7 @@ impl Shop {
         let Some(queue) = &self.queue else { return std::future::pending().await };
         let changes = self.table.class(Class::Critical).changes(ScanBounds::Prefix(self.reservations().into()));
         let mut followed = changes.after(self.opened).page(CONCURRENCY).follow();
+
         loop {
             let users = followed.next_page().await?.body.changes.into_iter().filter_map(|change| change.value);
             let jobs = users.map(|user| NewJob::new(format!("{}/{}", self.item, user.escape_ascii()), ""));
