@@ -17,10 +17,12 @@ impl Writer<'_> {
     pub async fn apply(&mut self, mut events: Vec<(usize, Event)>) -> Result<(), Failure> {
         let mut rest = &mut events[..];
         while !rest.is_empty() {
+            // A slice bounds the stored documents that are in memory at once.
             let length = rest.len().min(self.slice_rows());
             let mut keys = Vec::new();
             rest[..length].iter_mut().for_each(|(_, event)| self.prepare(event, &mut keys));
             let mut stored = self.read(keys).await?;
+
             let mut done = 0;
             self.search_deleted_rows(&rest[..length], &mut stored).await?;
             while done < length && !self.is_full() {
@@ -30,6 +32,7 @@ impl Writer<'_> {
                     self.delete_all_rows().await?;
                     stored.clear();
                 }
+
                 if let Err(failure) = self.add_event(*server, *server * self.sources.names, event, &stored) {
                     // After a dismissal of the dead letters, the link must continue here, not before them.
                     self.flush_all().await?;
@@ -39,6 +42,7 @@ impl Writer<'_> {
                 event.kind = EventKind::Passed;
                 done += 1;
             }
+
             rest = &mut rest[done..];
             if rest.is_empty() || self.is_full() {
                 self.flush().await?;
@@ -55,10 +59,12 @@ impl Writer<'_> {
             self.screen_key(key);
             keys.extend(key.valid().cloned());
         }
+
         let EventKind::Changed { old, new, .. } = &mut event.kind else { return };
         old.as_mut().map(|key| self.screen_key(key));
         new.iter_mut().for_each(|row| self.screen(row));
         old.take_if(|old| new.as_ref().is_some_and(|row| row.key == *old));
+
         let needs_stored = |row: &SourceRow| !row.kept.is_empty();
         let may_be_shared = new.as_ref().is_some_and(|row| self.may_be_shared(row.key.as_bytes()));
         if self.origins.are_several() || may_be_shared || new.as_ref().is_some_and(needs_stored) {
@@ -83,11 +89,13 @@ impl Writer<'_> {
         if self.position.cursors[server].contains(span) {
             return Ok(());
         }
+
         // If some range has the event, the plan and the dead letters have it too.
         let is_new = !self.ahead[server].contains(span);
         let is_needed = |writer: &Writer<'_>, key: &SourceKey| {
             is_new || key.valid().is_some_and(|key| !writer.ranges.position_of(key).cursors[server].contains(span))
         };
+
         match kind {
             EventKind::Changed { table, old, new } => {
                 self.position.plan.counts.rows += u64::from(is_new);
@@ -117,6 +125,7 @@ impl Writer<'_> {
             }
             EventKind::Emptied | EventKind::Cascaded { .. } | EventKind::Passed => {}
         }
+
         self.position.cursors[server].add(span);
         Ok(())
     }
@@ -135,6 +144,7 @@ impl Writer<'_> {
         } else {
             self.remove_letter(table, key.as_bytes());
         }
+
         self.recent.note(table, key.as_bytes());
         let Some(key) = key.valid() else { return Ok(()) };
         let value = self.value(stored, key);
@@ -195,6 +205,8 @@ fn with_kept(document: &[u8], kept: &[String], stored: &[u8]) -> Result<Bytes, S
         let start = placeholder.get().as_ptr().addr() - document.as_ptr().addr();
         replacements.insert(start, (start + placeholder.get().len(), value.get()));
     }
+
+    // Replace from the end, so that the earlier offsets stay valid.
     let mut filled = document.to_vec();
     for (start, (end, value)) in replacements.into_iter().rev() {
         filled.splice(start..end, value.bytes());

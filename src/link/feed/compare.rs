@@ -17,9 +17,9 @@ const HISTORIES_MAX: usize = 64;
 
 /// What a source table had under a key.
 pub struct Finding {
-    /// The table.
+    /// The number of the source table.
     pub table: usize,
-    /// The key.
+    /// The key in Trivet, or a description of a row that has no valid key.
     pub key: SourceKey,
     /// The document, none, or why the row is bad.
     pub value: Result<Option<Bytes>, String>,
@@ -27,9 +27,9 @@ pub struct Finding {
 
 /// A key to look up in a source table.
 pub struct Probe {
-    /// The table. `None` if the document comes from no table of the link.
+    /// The number of the source table. `None` if the document comes from no table of the link.
     pub table: Option<usize>,
-    /// The key.
+    /// The key of the row in Trivet.
     pub key: Bytes,
     /// A document with the primary key of the row.
     pub document: Bytes,
@@ -56,6 +56,7 @@ impl Writer<'_> {
     /// version. With several tables, the sweep must read these again: the version may come from another table.
     pub async fn repair(&mut self, findings: Vec<Finding>, seen: Timestamp) -> Result<(u64, Vec<Probe>), Failure> {
         let (mut corrected, others) = self.insert_new(findings).await?;
+
         let mut findings = &others[..];
         let mut probes = Vec::new();
         while !findings.is_empty() {
@@ -67,6 +68,7 @@ impl Writer<'_> {
                 is_whole &= self.add_repair(&slice[done], &stored, seen)?;
                 done += 1;
             }
+
             let mut written = self.batch.rows.clone();
             self.batch.seen = Some(seen);
             // A read does not show deletions, so only the shard knows all later versions.
@@ -77,6 +79,7 @@ impl Writer<'_> {
                 probes.extend(slice[..done].iter().filter_map(|finding| self.probe(finding, &stored)));
                 self.flush().await?;
             }
+
             corrected += written.len() as u64;
             findings = &findings[done..];
         }
@@ -100,6 +103,7 @@ impl Writer<'_> {
                 self.flush().await?;
             }
         }
+
         self.flush().await?;
         Ok((inserted, others))
     }
@@ -112,6 +116,7 @@ impl Writer<'_> {
         {
             self.has_bad_row |= self.add_letter(finding.table, &finding.key, reason)?;
         }
+
         let Some(key) = finding.key.valid() else { return Ok(true) };
         let value = self.value(stored, key);
         self.check_same_row(key, value, finding.document())?;
@@ -144,6 +149,7 @@ impl Writer<'_> {
         if !is_of_another_table || finding.value.is_err() || self.is_full() {
             return Some(Probe { table: Some(table), key, document });
         }
+
         let edit = Edit { value: value.cloned(), orphans: vec![(table, document)], ..edit };
         self.push(key, edit);
         None
@@ -173,6 +179,8 @@ impl Writer<'_> {
                     (Some(_), _) => {}
                 }
             }
+
+            // A read does not show deletions. The history tells whether the log has just deleted a key.
             let missing: Vec<_> = stream::iter(absent).buffered(HISTORIES_MAX).try_collect().await?;
             missing.into_iter().flatten().for_each(|key| result.note(Difference::Missing, &key));
         }
@@ -183,6 +191,7 @@ impl Writer<'_> {
         if finding.document() == Some(value) {
             return None;
         }
+
         let edit = self.origins.edit(Some(value), finding.table, finding.document(), false);
         let differs = edit.value.as_ref() != Some(value);
         match finding.value {

@@ -25,9 +25,9 @@ const IDLE_CUT_EVERY: Duration = Duration::from_secs(30);
 /// The cut that the feeds of a table carry. The default keeps the cut of an earlier runner.
 #[derive(Clone, Copy, Default)]
 pub struct TableCut {
-    /// The snapshot.
+    /// The timestamp of the snapshot.
     pub version: Timestamp,
-    /// How many of the table's batches with rows it contains. `None` before the first cut.
+    /// How many of the table's batches with rows the snapshot contains. `None` before the first cut.
     pub batches: Option<u64>,
 }
 

@@ -29,7 +29,8 @@ pub fn has_other_stream(plan: &Plan, sources: &PartSources, is_altered: bool) ->
     plan.definition.as_ref().map_or(is_altered, |former| former.stream != FedDefinition::of(sources).stream)
 }
 
-/// Gives a stored plan the present definition, and plans the copies that this needs. `skips_events` demands them all.
+/// Gives a stored plan the present definition, and plans the copies that this needs. With `skips_events`, all tables
+/// need one.
 pub fn adapt(plan: &mut Plan, sources: &PartSources, schemas: &Schemas, is_altered: bool, skips_events: bool) {
     let present = FedDefinition::of(sources);
     let former = plan.definition.replace(present.clone());
@@ -54,7 +55,8 @@ pub fn adapt(plan: &mut Plan, sources: &PartSources, schemas: &Schemas, is_alter
     (0..sources.count()).for_each(|table| plan.make_stale(table, CopyCause::Definition));
 }
 
-/// Follows a definition that only adds names, so that only the new tables need a copy. Returns false for any other one.
+/// Adapts the plan to a definition that only adds names, so that only the new tables need a copy. Returns false after
+/// any other change.
 fn renumber(plan: &mut Plan, former_pattern: &str, sources: &PartSources, schemas: &Schemas) -> bool {
     let link = &sources.part().link;
     let from = LinkSource { tables: Some(former_pattern.to_owned()), ..link.from.clone() };

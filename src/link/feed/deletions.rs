@@ -67,6 +67,7 @@ pub async fn test_look_ups(sources: &PartSources, table: usize, schema: &Schema)
     {
         return Ok(());
     }
+
     let text = format!(
         "the link would delete most rows of {}, because {} does not find its own rows by their primary key: check the \
          types of the key's columns, and the indexes of the table",

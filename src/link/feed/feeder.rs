@@ -17,17 +17,17 @@ use crate::source::{Cursor, Event};
 /// Maximum number of tables of a link whose sweeps hold rows at the same time.
 const SWEEPS_MAX: usize = 2;
 
-/// A started link.
+/// A link that has claimed its tables. Its stream, marks and sweeps share this state.
 pub struct StartedLink<'a> {
-    /// The link.
+    /// The whole link, with all its tables.
     pub context: &'a Context,
-    /// Its sources.
+    /// The connected source of each connection.
     pub servers: Arc<Servers>,
     /// One feeder for each of its tables.
     pub feeders: Vec<Feeder<'a>>,
-    /// Takes its cuts.
+    /// Takes the snapshots at which views show whole transactions.
     pub cutter: Cutter,
-    /// The turns of the sweeps.
+    /// Limits how many tables hold the rows of a sweep in memory.
     pub sweep_turns: Semaphore,
     /// The memory of the inquiries. They wait for the logs, so they cannot share the memory of the events.
     pub inquiry_budget: DocumentBudget,
@@ -39,7 +39,7 @@ pub struct StartedLink<'a> {
     recovered: Once,
 }
 
-/// Feeds one table.
+/// The state of one fed table, which the stream, the marks and the sweeps share.
 pub struct Feeder<'a> {
     /// The client of the runner.
     pub client: &'a Client,
@@ -47,7 +47,7 @@ pub struct Feeder<'a> {
     pub context: Context,
     /// The dead letters and the status of the link.
     pub saver: &'a Saver,
-    /// The source tables.
+    /// The source tables whose rows this table gets.
     pub sources: PartSources,
     /// The writer. Its batch is empty whenever the lock is free.
     pub writer: Mutex<Writer<'a>>,
@@ -66,6 +66,7 @@ impl<'a> StartedLink<'a> {
             applied: watch::Sender::new(writer.position.cursors.clone()),
             writer: Mutex::new(writer),
         };
+
         StartedLink {
             context,
             servers: writers[0].sources.servers.clone(),

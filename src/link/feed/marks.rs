@@ -35,7 +35,7 @@ const DESCRIBE_PAUSE_MAX: Duration = Duration::from_secs(10);
 const COMPARE_PAUSE_FACTOR: u32 = 9;
 const COMPARE_PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
-/// Marks that wait for the ends of the logs.
+/// A mark that waits until the ends of the logs are applied.
 struct Waiting {
     versions: Versions,
     asked: Instant,
@@ -111,6 +111,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
         if !planted::is(Bug::MarkBeforeCut) {
             cut_for_marks(link, &mut tables).await?;
         }
+
         let calls = link.feeders.iter().zip(&mut tables).map(|(feeder, marks)| send(link, feeder, &mut marks.waiting));
         let sent = try_join_all(calls.collect::<Vec<_>>()).await?;
         confirm(link, &sent);
@@ -119,8 +120,10 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
             cut_for_marks(link, &mut tables).await?;
         }
 
+        // Ask for the ends only after the feeds, so that the ends cover all changes before these feeds.
         let asked = clock.now();
         let ends: Arc<[Cursor]> = link.servers.ends(|_| true).await?.into();
+
         let before = clock.now();
         if before >= describe_at {
             link.refresh_schemas().await?;
@@ -210,6 +213,7 @@ async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDequ
     if let Some(reached) = reached {
         feeder.saver.progress.lock().note_mark(feeder.sources.index, reached.described, reached.asked);
     }
+
     let ranges = &writer.ranges;
     Ok(Sent {
         versions: ranges.versions.clone(),

@@ -34,7 +34,7 @@ pub struct Origins {
 /// The new state of a key.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Edit {
-    /// Its value.
+    /// `None` deletes the key.
     pub value: Option<Bytes>,
     /// Whether a further table has the key now.
     pub is_collision: bool,
@@ -73,7 +73,8 @@ impl Origins {
         self.names.len() > 1
     }
 
-    /// The tables that have the key of a value, beginning with its own. Empty if the link does not read that one.
+    /// The tables that have the key of a value, beginning with the value's origin. Empty if the link does not read that
+    /// table.
     pub fn holders(&self, value: Option<&Bytes>) -> Vec<usize> {
         let tail = value.filter(|_| !self.names.is_empty()).and_then(|value| split(value));
         let Some((_, tail)) = tail.filter(|(_, tail)| self.number(&tail.from).is_some()) else { return Vec::new() };
@@ -87,6 +88,7 @@ impl Origins {
         let Some(stored) = stored.filter(|_| !others.is_empty()) else {
             return Edit { value: document.cloned(), ..Edit::default() };
         };
+
         let is_collision = document.is_some() && !holders.contains(&table);
         let value = match document {
             None if holders[0] == table => {
@@ -110,6 +112,7 @@ impl Origins {
         if !also.is_empty() {
             tail[ALSO_FIELD] = also.iter().map(|table| self.names[*table].as_str()).collect();
         }
+
         let joined = [columns, &tail.to_string().as_bytes()[1..]].concat();
         if joined.len() > self.value_bytes_max { document.clone() } else { joined.into() }
     }

@@ -27,6 +27,7 @@ impl Writer<'_> {
                 self.position.plan.make_stale(table, CopyCause::Other);
                 self.batch.removes_marks = true;
             }
+
             for (key, reserved) in keys {
                 self.batch.bytes -= reserved.len();
                 // A row that has become bad gets its dead letter from the log.
@@ -46,6 +47,7 @@ impl Writer<'_> {
             // A later event of the batch has brought the row.
             return;
         }
+
         let Some(value) = self.origins.edit(before, table, document, false).value else { return };
         let plan = &mut self.position.plan;
         let bytes = self.batch.bytes + value.len() - before.map_or(0, Bytes::len);
@@ -55,6 +57,7 @@ impl Writer<'_> {
             self.batch.removes_marks = true;
             return;
         }
+
         plan.largest = plan.largest.max(value.len());
         self.batch.bytes = bytes;
         self.batch.rows.insert(key, Some(value));

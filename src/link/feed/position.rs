@@ -66,15 +66,15 @@ pub struct Plan {
     pub stale: TableSet,
     /// Whether Trivet's table was empty at the start, and no table has become stale since. Then it has no extra rows.
     pub was_empty: bool,
-    /// The running copy.
+    /// The sweep over the tables that were stale when it began.
     pub copy: Option<Sweep>,
-    /// The running repair.
+    /// The sweep that corrects a complete table.
     pub repair: Option<Sweep>,
     /// When the first copy or the last repair has ended.
     pub swept: Timestamp,
     /// The size of the largest document so far.
     pub largest: usize,
-    /// The totals.
+    /// The totals that the status shows.
     pub counts: Counts,
     /// The definition that the rows and the numbers of the tables follow. Runners of 0.4.0 have stored none.
     #[serde(skip_serializing_if = "is_default")]
@@ -186,18 +186,18 @@ pub struct Counts {
     pub collisions: u64,
 }
 
-/// A running sweep.
+/// The stored state of a running sweep, from which the next start continues.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sweep {
-    /// Its tables.
+    /// The source tables that the sweep reads.
     pub tables: TableSet,
     /// Dead letters with an earlier version are from before the sweep.
     pub began: Timestamp,
     /// The number of requests for a repair that it serves.
     pub retries: u64,
-    /// Its next step.
+    /// Where the next round begins.
     pub step: Step,
-    /// Its counts.
+    /// The progress that the status shows.
     #[serde(default, skip_serializing_if = "is_default")]
     pub tally: Tally,
 }

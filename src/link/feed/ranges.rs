@@ -119,6 +119,7 @@ impl Ranges {
             self.marks.clear();
         }
         self.batches += u64::from(!batch.rows.is_empty());
+
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         let mut attempts = 1;
         loop {
@@ -127,8 +128,12 @@ impl Ranges {
                 Err(failure) if !failure.stops && attempts < ATTEMPTS_MAX => attempts += 1,
                 Err(failure) => return Err(failure),
             }
+
+            // A new claim shows the present ranges, and which of them have the batch.
             sleep(pauses.next()).await;
             let claimed = Ranges::claim(&self.table, &self.context).await?;
+
+            // A position goes back only if its shard has lost acknowledged writes.
             let order = |ranges: &Ranges, key: &[u8]| ranges.ranges[ranges.index_of(key)].1.plan.order();
             let mut starts = self.ranges.iter().chain(&claimed.ranges).map(|(range, _)| &range.start);
             if starts.any(|start| order(&claimed, start) < order(self, start)) {
@@ -145,6 +150,7 @@ impl Ranges {
         for (key, value) in &batch.rows {
             parts[self.index_of(&self.layout.encode(key))].push((key.clone(), value.clone()));
         }
+
         let table = &self.table;
         let mut calls = Vec::new();
         for (index, mut rows) in parts.into_iter().enumerate() {
@@ -191,6 +197,7 @@ impl Ranges {
             position.cursors = to.cursors.iter().zip(&known.cursors).map(|(to, known)| to.union(known)).collect();
             mark = self.marks.get(&(start.clone(), end.clone())).copied();
         }
+
         let link = self.context.id;
         let token = self.context.token;
         let to = to_json(&position);
@@ -200,6 +207,7 @@ impl Ranges {
                 FEED_POSITION_BYTES_MAX >> 10
             )));
         }
+
         let cut = self.cut.map(|cut| cut.version);
         Ok((Feed { link, token, start, end, from, to, mark, cut, ..Feed::default() }, position))
     }

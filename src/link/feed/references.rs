@@ -47,6 +47,7 @@ impl References {
             if !is_exact || !columns.iter().any(|column| column == first) {
                 return None;
             }
+
             for values in parents {
                 let prefix = prefix(template, origin, columns, values)?;
                 let is_cheap =
@@ -58,7 +59,7 @@ impl References {
     }
 }
 
-/// The values in a form in which all that a database may call equal are equal. `None` if there is no such form.
+/// Normalizes values, so that they are equal whenever a database may call them equal. `None` if that is impossible.
 fn comparable(values: Vec<String>, is_exact: bool) -> Option<Vec<String>> {
     if is_exact {
         return Some(values);

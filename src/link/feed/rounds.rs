@@ -32,7 +32,7 @@ pub struct Round<'a, 'link> {
     feeder: &'a Feeder<'link>,
     /// For each server that the round has not read yet, the part of its log that the snapshot can contain.
     unread: Vec<Option<Cursor>>,
-    /// The snapshot.
+    /// The timestamp of the snapshot of Trivet's table.
     pub seen: Timestamp,
     /// The writer's count of changed rows, at the snapshot.
     changes: u64,
@@ -50,6 +50,7 @@ impl<'a, 'link> Round<'a, 'link> {
         let seen = feeder.client.snapshot(&[feeder.context.link.table()]).await?;
         let writer = feeder.writer.lock().await;
         let unread = writer.position.cursors.iter().zip(&writer.ahead).map(|(all, some)| Some(all.union(some)));
+
         Ok(Round {
             feeder,
             unread: unread.collect(),
@@ -70,8 +71,8 @@ impl<'a, 'link> Round<'a, 'link> {
         }
     }
 
-    /// Writes the differences, and returns their number. Returns `None` if the stale tables are no longer these, because
-    /// the round may then have rows that a truncation has removed.
+    /// Writes the differences, and returns their number. Returns `None` if the set of stale tables differs from
+    /// `stale`, because the round may then have rows that a truncation has removed.
     pub async fn write(mut self, stale: &TableSet, tally: &mut Tally) -> Result<Option<u64>, Failure> {
         let feeder = self.feeder;
         tally.read += self.findings.iter().filter(|finding| finding.value != Ok(None)).count() as u64;
@@ -90,6 +91,7 @@ impl<'a, 'link> Round<'a, 'link> {
             for (table, key) in self.unknown.iter().filter(|(table, key)| !changed.contains(*table, key.as_bytes())) {
                 writer.add_letter(*table, key, UNKNOWN_KEY)?;
             }
+
             let (written, mut probes) = writer.repair(self.findings, self.seen).await?;
             writer.position.plan.counts.rows += written;
             corrected += written;
@@ -114,7 +116,7 @@ impl<'a, 'link> Round<'a, 'link> {
         changed
     }
 
-    /// Prepares a read of a table.
+    /// Before the first read of a server, waits until its readers see all that the snapshot can contain.
     async fn open(&mut self, table: usize) -> Result<(), Failure> {
         let server = self.feeder.sources.server_of(table);
         if let Some(applied) = self.unread[server].take().filter(|_| !planted::is(Bug::SweepBeforeVisible)) {
@@ -134,6 +136,7 @@ impl<'a, 'link> Round<'a, 'link> {
                 next = Step::Rows(table, None);
                 break;
             }
+
             self.open(table).await?;
             let chunk = self.feeder.sources.read(table, after.as_deref().filter(|_| table == first)).await?;
             bytes += chunk.rows.iter().map(SourceRow::bytes).sum::<usize>();
@@ -143,6 +146,7 @@ impl<'a, 'link> Round<'a, 'link> {
                 break;
             }
         }
+
         let writer = self.feeder.writer.lock().await;
         self.findings.extend(rows.into_iter().map(|(table, row)| writer.finding(table, row)));
         Ok(if matches!(next, Step::Keys(_)) && writer.position.plan.was_empty { Step::End } else { next })
@@ -164,9 +168,12 @@ impl<'a, 'link> Round<'a, 'link> {
             probes.extend(holders.into_iter().filter(|table| tables.contains(*table)).map(Some).map(probe));
         }
         drop(writer);
+
         self.look_up(probes).await?;
         let probed = self.findings.len();
         self.findings.retain(|finding| finding.value == Ok(None));
+
+        // If most keys seem to be deleted, first test that look-ups work at all.
         if self.findings.len() as u64 >= DELETIONS_MIN && 2 * self.findings.len() > probed {
             let table = self.findings[self.findings.len() / 2].table;
             let schemas = self.feeder.writer.lock().await.schemas.clone();

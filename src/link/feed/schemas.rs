@@ -33,13 +33,13 @@ fn checksum(schemas: &[Option<Schema>], earlier: Option<usize>) -> u32 {
     crc32fast::hash(&to_json(&fields.collect::<Vec<_>>()))
 }
 
-/// Whether the tables of one server have come from this checksum without a need for a copy.
+/// Whether the stored checksum of one server matches its schemas, or earlier forms of them that need no copy.
 pub fn continue_checksum(schemas: &[Option<Schema>], stored: u32) -> bool {
     let indexes = 0..schemas.iter().flatten().map(|schema| schema.earlier.len()).max().unwrap_or(0);
     [None].into_iter().chain(indexes.map(Some)).any(|earlier| checksum(schemas, earlier) == stored)
 }
 
-/// Whether one table has come from its former schema without a need for a copy.
+/// Whether a table has its former schema, or has changed in a way that needs no copy.
 fn continues(present: Option<&Schema>, former: Option<&Schema>) -> bool {
     let (Some(present), Some(former)) = (present, former) else { return present == former };
     let is_known = present.fingerprint == former.fingerprint || present.earlier.contains(&former.fingerprint);

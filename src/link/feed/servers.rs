@@ -36,12 +36,12 @@ impl Servers {
         Ok(Arc::new(servers))
     }
 
-    /// The link.
+    /// The whole link, which all scopes share.
     pub fn context(&self) -> &Context {
         &self.scopes[0].context
     }
 
-    /// Its parts.
+    /// One part for each table that the link feeds.
     pub fn parts(&self) -> &[LinkPart] {
         &self.scopes[0].parts
     }
@@ -132,7 +132,7 @@ impl PartSources {
         PartSources { servers: servers.clone(), index, names: servers.parts()[index].tables.len() }
     }
 
-    /// The part.
+    /// The definition of this part, and its range in the tables of the scope.
     pub fn part(&self) -> &LinkPart {
         &self.servers.parts()[self.index]
     }

@@ -91,6 +91,7 @@ pub async fn start<'a>(
         suitability::check_servers(parts.iter().zip(schemas.iter().map(|schemas| &**schemas)))?;
     }
 
+    // One log serves all tables, so it opens at the oldest position of any range.
     let common = match claimed.iter().filter_map(|table| table.resumed.clone()).reduce(Resumed::join) {
         Some(common) => common,
         None => Resumed::at(&servers.all(servers.sources.iter().map(|source| source.begin()).collect()).await?),
@@ -124,7 +125,7 @@ pub async fn start<'a>(
     Ok((StartedLink::new(client, context, writers), logs))
 }
 
-/// Claims a table. `is_member` says that the link has fed it until now. Otherwise its positions are from an earlier time.
+/// Claims a table. `is_member` says that the link has fed the table until now. Otherwise its stored plan is outdated.
 async fn claim(
     client: &Client,
     context: Context,
@@ -161,6 +162,7 @@ async fn new_plan(
         _ if is_requested => CopyCause::Requested,
         _ => CopyCause::LostPosition,
     };
+
     let mut plan = Plan {
         generation: claimed.context.token,
         sweeps: requests.sweeps,

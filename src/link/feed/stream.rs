@@ -47,6 +47,7 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
         loop {
             queue.recv_many(&mut lists, lists_max).await;
             let next = link.context.clock.now() + BATCH_EVERY;
+
             let holds_back = link.cutter.is_active() && !planted::is(Bug::CutInsideTransaction);
             let mut all = release(&mut unfinished, |_| !holds_back);
             let mut failure = None;
@@ -76,6 +77,7 @@ pub async fn keep_following(link: &StartedLink<'_>, logs: Vec<Box<dyn Log>>) -> 
             }
         }
     };
+
     let readers: Vec<_> = logs.into_iter().enumerate().map(read).collect();
     try_join(try_join_all(readers), apply).await.map(|(_, never)| never)
 }
@@ -124,6 +126,7 @@ fn pass(events: &mut Events, server: usize, span: &Span) {
     if span.start >= span.end {
         return;
     }
+
     if let Some((last_server, Event { span: last, kind: EventKind::Passed })) = events.last_mut()
         && (*last_server, &last.stream) == (server, &span.stream)
         && span.start <= last.end

@@ -153,6 +153,7 @@ async fn begin(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
         tracing::info!(link = feeder.context.name, table = writer.table.name(), reason, "the link copies a table");
         writer.doubts.forget_rows(&plan.stale);
     }
+
     let tables = if kind == SweepKind::Copy { std::mem::take(&mut plan.stale) } else { all_tables(feeder) };
     let tally = Tally { estimate, ..Tally::default() };
     let sweep =

@@ -33,17 +33,17 @@ pub type Stored = HashMap<Bytes, Versioned>;
 pub struct Writer<'a> {
     /// The link, with only this table.
     pub context: Context,
-    /// Its dead letters and its status.
+    /// Stores the dead letters and the status of the link.
     pub saver: &'a Saver,
-    /// Its table.
+    /// The table of Trivet that gets the rows.
     pub table: Table,
     /// The ranges of the table.
     pub ranges: Ranges,
-    /// The source tables.
+    /// The source tables whose rows this table gets.
     pub sources: PartSources,
     /// The schemas that the plan knows.
     pub schemas: Arc<Schemas>,
-    /// Their names.
+    /// The names of the source tables, as documents show them in `_from`.
     pub origins: Origins,
     /// The template of the keys, if it can give two rows of a database one key.
     pub ambiguous_template: Option<AmbiguousTemplate>,
@@ -55,7 +55,7 @@ pub struct Writer<'a> {
     pub written: Option<Written>,
     /// Exists once a topic has deleted a row without showing its key.
     pub finder: Option<Finder>,
-    /// The open batch.
+    /// The rows that the next flush writes.
     pub batch: Batch,
     /// Whether the open batch has a new dead letter.
     pub has_bad_row: bool,
@@ -67,7 +67,7 @@ pub struct Writer<'a> {
     pub inquiry: Option<Tally>,
     /// Since when a source table is missing.
     pub missing_since: Option<Instant>,
-    /// The table that its dead letters name.
+    /// The table that the dead letters name. `None` unless the definition has a list of tables.
     pub letter_table: Option<String>,
 }
 
@@ -133,6 +133,7 @@ impl<'a> Writer<'a> {
         if matches!(key, SourceKey::Missing(_)) || (1..=most).contains(&length) {
             return None;
         }
+
         let text = String::from_utf8_lossy(key.as_bytes());
         let checksum = crc32fast::hash(key.as_bytes());
         *key = SourceKey::Missing(format!("{text:.KEY_CHARS_SHOWN$}… ({checksum:08x})"));
@@ -161,6 +162,7 @@ impl<'a> Writer<'a> {
             table: self.letter_table.clone(),
             is_retried: false,
         };
+
         match self.saver.progress.lock().letters.add(letter) {
             true => Ok(is_new),
             false if !self.sources.servers.have_tables() => {
@@ -204,12 +206,14 @@ impl<'a> Writer<'a> {
         let length = edit.value.as_ref().map_or(0, Bytes::len);
         plan.largest = plan.largest.max(length);
         plan.counts.collisions += u64::from(edit.is_collision);
+
         for (table, document) in edit.orphans {
             self.batch.bytes += document.len();
             self.batch.orphans.entry(table).or_default().insert(key.clone(), document);
         }
         self.written.iter_mut().for_each(|written| written.add(&key));
         self.finder.iter_mut().zip(&edit.value).for_each(|(finder, document)| finder.note(&key, document));
+
         self.batch.bytes += key.len() + length;
         self.batch.rows.insert(key, edit.value);
     }
@@ -229,15 +233,19 @@ impl<'a> Writer<'a> {
         if batch.rows.is_empty() && !batch.is_for_all {
             return Ok(true);
         }
+
+        // Save the dead letters first: once the position has passed a bad row, no start reads it again.
         if self.saver.progress.lock().letters.are_unsaved() {
             self.saver.save().await?;
         }
+
         self.position.plan.sequence += 1;
         let is_whole = self.ranges.write(&batch, &self.position).await?;
         let plan = &mut self.position.plan;
         if batch.is_for_all {
             plan.floor = plan.sequence;
         }
+
         self.saver.progress.lock().note_feed(self.sources.index, self.report());
         if stops {
             Err(self.stop_at_letters(LinkCause::BadRow, "a source has a bad row", "resume"))

@@ -28,7 +28,7 @@ impl Written {
         Written { filter: self.filter.clone(), table }
     }
 
-    /// Adds a key.
+    /// Notes that a key may have a version from now on.
     pub fn add(&mut self, key: &[u8]) {
         let mut filter = self.filter.lock();
         self.bits(key).into_iter().for_each(|(byte, bit)| filter[byte] |= bit);

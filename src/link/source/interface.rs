@@ -129,7 +129,7 @@ pub struct Schema {
 /// Consecutive rows of a table.
 #[derive(Debug, Default)]
 pub struct Chunk {
-    /// The rows.
+    /// The rows, in the order of the primary key.
     pub rows: Vec<SourceRow>,
     /// Where the next chunk begins, also for another runner. `None` at the end of the table.
     pub next: Option<String>,
@@ -138,7 +138,7 @@ pub struct Chunk {
 /// The result of a look-up.
 #[derive(Debug, Default)]
 pub struct Found {
-    /// The rows.
+    /// The rows that exist, in any order.
     pub rows: Vec<SourceRow>,
     /// The indexes of the keys that the source cannot look up. Their rows may exist.
     pub unknown: Vec<usize>,
@@ -150,13 +150,13 @@ impl From<Vec<SourceRow>> for Found {
     }
 }
 
-/// One step of a log.
+/// One entry of a log, with its place in that log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
     /// The part of the log that has been read with this event. A shard whose cursor contains it has the event. So the
     /// end of the span must be the same whenever the event is read.
     pub span: Span,
-    /// What has happened.
+    /// The effect on the linked tables.
     pub kind: EventKind,
 }
 
@@ -229,7 +229,7 @@ pub enum SourceKey {
 /// A row of a source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceRow {
-    /// Its key.
+    /// The key in Trivet, or a description of a row that has no valid key.
     pub key: SourceKey,
     /// Its document, or why it is a dead letter. The reason repeats no value.
     pub value: Result<Bytes, String>,
