@@ -16,7 +16,7 @@ pub const SPANS_MAX: usize = 8;
 /// A range of encoded keys of the wanted table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Span {
-    /// The first key.
+    /// The first key of the range.
     pub start: Vec<u8>,
     /// The key after the range.
     pub end: Vec<u8>,
@@ -26,7 +26,7 @@ pub struct Span {
 pub struct Compared {
     /// The number of rows that the wanted table has there.
     pub rows: u64,
-    /// The differences.
+    /// The keys whose rows differ.
     pub mismatches: Vec<Mismatch>,
     /// The keys of the span that are still to compare.
     pub rest: Span,
@@ -49,6 +49,7 @@ pub async fn spans(side: &Side) -> Result<Vec<Span>> {
         }
         Partitioning::Range { .. } => side.split_points(SPANS_MAX).await?,
     };
+
     let (start, end) = layout.table_range();
     let bounds = [vec![start], inner, vec![end]].concat();
     Ok(bounds.windows(2).map(|pair| Span { start: pair[0].to_vec(), end: pair[1].to_vec() }).collect())

@@ -42,7 +42,7 @@ pub struct Duty<'a> {
     pub local: &'a Client,
     /// The name of the runner.
     pub runner: &'a str,
-    /// The clock.
+    /// Paces the rounds, and measures the lag.
     pub clock: &'a Clock,
     /// The runner's connections to other clusters.
     pub peers: &'a watch::Receiver<Peers>,
@@ -56,6 +56,7 @@ impl Duty<'_> {
         if row.role != MirrorRole::Mirror {
             match Box::pin(self.keep_attending(row.clone())).await {}
         }
+
         let Duty { local, clock, lease, .. } = *self;
         let store = Store::claim(local, row, lease).await?;
         let Some(report) = local.admin().mirror().await?.filter(|it| it.row.link == row.link) else { return Ok(()) };
@@ -63,6 +64,7 @@ impl Duty<'_> {
         let (ours, theirs) = Default::default();
         let follower = Follower { local, clock, reporter, lease, row: row.clone(), ours, theirs, session: None };
         let own_tables = &Mutex::new(OwnTables::new(local, row.link, lease));
+
         tokio::select! {
             () = Box::pin(self.follow(follower, own_tables)) => Ok(()),
             never = Box::pin(self.keep_reviewing(row, reporter, own_tables)) => match never {},
@@ -94,11 +96,13 @@ impl Duty<'_> {
         follower.reporter.note_resumes(follower.row.resumes);
         let (name, primary) = reach(&self.peers.borrow(), &follower.row)?;
         let refused = |error| refusal(error).at(&name);
+
         if follower.row.peer.is_none() {
             primary.admin().accept_mirror(self.local.cluster(), &follower.row).await.map_err(refused)?;
             let paired = MirrorChange::Paired(primary.cluster());
             follower.row = self.local.admin().change_mirror(&follower.row, paired).await?;
         }
+
         follower.theirs.refresh(&primary).await.map_err(refused)?;
         let ours = follower.row.clone();
         let theirs = follower.theirs.row.clone().filter(|theirs| theirs.pair == ours.pair);

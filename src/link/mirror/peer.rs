@@ -41,6 +41,7 @@ pub fn reach(peers: &Peers, row: &MirrorRow) -> Result<(String, Client), MirrorF
     if let Some(error) = error {
         return Err(refusal(error).at(&name));
     }
+
     let client = client.ok_or_else(missing)?;
     match row.peer.filter(|peer| *peer != client.cluster()) {
         None => Ok((name, client)),
@@ -71,6 +72,7 @@ pub fn check_primary(ours: &MirrorRow, theirs: Option<&MirrorRow>) -> Result<(),
         let text = "the other cluster is deleting its tables: run `trivet mirror promote` here to keep this copy";
         return Err(MirrorFailure::stop(MirrorCause::Other, text));
     }
+
     // A primary that an operator has fenced still has the newest writes. Copying them lets a promotion lose nothing.
     let has_writes = matches!(theirs.role, MirrorRole::Primary | MirrorRole::HandingOver | MirrorRole::Fenced);
     if has_writes && theirs.term == ours.term && !theirs.superseded {

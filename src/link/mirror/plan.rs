@@ -38,6 +38,8 @@ pub fn plan<'a>(
 ) -> Plan<'a> {
     let by_source: BTreeMap<_, _> = locals.iter().filter_map(|&it| Some((*followed.get(&it.id)?, it))).collect();
     let mut free: BTreeMap<&str, _> = locals.iter().map(|&local| (local.name.as_str(), local)).collect();
+
+    // First pair by the id of the source, and then the remaining tables by name.
     let by_id = |&source: &&'a TableDescriptor| {
         (source, by_source.get(&source.id).and_then(|local| free.remove(local.name.as_str())))
     };
@@ -48,12 +50,14 @@ pub fn plan<'a>(
         let name = names.iter().find(|name| free.get(name.as_str()).is_some_and(fits));
         *local = name.and_then(|name| free.remove(name.as_str()));
     }
+
     let is_restored = |name: &str| {
         let mut holders = pairs.iter().filter(|(source, _)| source.name == name).filter_map(|(_, local)| *local);
         holders.any(|local| ends_with(&local.name, RESTORING))
     };
     let is_temporary = |name: &str| [OUTGOING, RESTORING, REPLACED].iter().any(|word| ends_with(name, word));
     let is_orphan = |it: &&TableDescriptor| kept.contains(&it.id) || !(is_temporary(&it.name) || is_restored(&it.name));
+
     let paired = pairs.iter().filter(|(_, local)| local.is_some()).count();
     assert_eq!(paired + free.len(), locals.len(), "each local table follows at most one source");
     let orphans = free.into_values().filter(is_orphan).collect();

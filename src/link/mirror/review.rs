@@ -1,4 +1,4 @@
-//! Finds what a switch would meet: an obstacle, which refuses it, and differences, which the command lists.
+//! Predicts the outcome of a switch: an obstacle refuses it, and the command lists the differences.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,6 +34,7 @@ pub fn schema_obstacle(theirs: &Schema, ours: &Schema) -> Option<String> {
             "the mirror lacks {name}, because its name begins with 'trivet.': rename it on the primary"
         ));
     }
+
     let (name, gap) = views::gaps(&theirs.all, &ours.all).into_iter().next()?;
     let cause = match gap {
         ViewGap::Building => "is not built yet on the mirror: see `trivet view list` there",

@@ -43,9 +43,9 @@ const SLOW_TRANSFER: Duration = Duration::from_secs(1);
 pub struct Follower<'a> {
     /// A client of the mirror.
     pub local: &'a Client,
-    /// The clock.
+    /// Measures the lag and the duration of a transfer.
     pub clock: &'a Clock,
-    /// Gets the status.
+    /// Collects the progress and the failures for the status.
     pub reporter: &'a Reporter,
     /// The token of the runner's lease.
     pub lease: u64,
@@ -103,6 +103,8 @@ impl Follower<'_> {
         loop {
             let fingerprint = self.theirs.fingerprint;
             let Err(failure) = Box::pin(self.attempt(primary)).await else { return Ok(()) };
+
+            // Begin again only if the schema of the primary has changed, which may explain the failure.
             restarts += 1;
             if restarts > RESTARTS_MAX
                 || self.theirs.refresh(primary).await.is_err()
@@ -122,14 +124,17 @@ impl Follower<'_> {
             None => self.open(primary).await?,
         };
         self.require_role().await?;
+
         let requested = self.clock.now();
         let requested_ms = self.ours.now_ms;
         let plan = self.prepare(&mut session).await?;
         let source = self.theirs.snapshot(primary).await?;
         // Only shards remember a snapshot. Without tables, a node with a slower clock may choose an earlier one.
         let source = session.cut.as_ref().map_or(source, |cut| source.max(cut.source));
+
         let (tables, survey) =
             try_join(self.transfer(&mut session, plan, primary, source), self.confirm(primary)).await?;
+
         let schema = tables::describe(&self.theirs, &self.ours, &tables);
         let fingerprints = Some([self.ours.fingerprint, self.theirs.fingerprint]);
         if session.aligned != fingerprints {
@@ -138,6 +143,7 @@ impl Follower<'_> {
             tables::align(self.local, self.row.link, &mut self.ours, &schema).await.map_err(obstacle)?;
             session.aligned = fingerprints;
         }
+
         let written = session.writers.values().map(Writer::written).max().unwrap_or_default();
         let local = MirrorCut::mark(self.ours.snapshot(self.local).await?, written);
         let local = session.cut.as_ref().map_or(local, |cut| local.max(cut.local));
@@ -145,10 +151,15 @@ impl Follower<'_> {
         let requests = survey.requests;
         let cut = MirrorCut { source, local, requested_ms, tables, schema, fed_until_ms, requests, restored: None };
         self.assert_complete(&cut, &session.progress);
+
+        // The cut covers all tables, so the next runner has nothing to resume.
         let (copies, dropped) = Default::default();
         session.progress = Progress { copies, dropped, is_sweeping: false, ..session.progress };
+
+        // This write commits the round: readers now see the new cut.
         session.store.save(&session.progress, Some(&cut)).await.map_err(obstacle)?;
         self.reporter.note_cut(&cut, session.progress.sweeps, requested);
+
         tables::drop_outgoing(self.local, self.row.link, &self.ours, &cut.tables).await?;
         self.session = Some(Session { cut: Some(cut), ..session });
         Ok(())
@@ -177,6 +188,7 @@ impl Follower<'_> {
         let store = Arc::new(Store::claim(self.local, &self.row, self.lease).await?);
         *self.reporter.store.lock() = store.clone();
         let (cut, mut progress) = store.load().await?;
+
         let found = witness::current(primary, &self.row).await.map_err(obstacle)?;
         if found < progress.witness {
             progress.note_loss(found, self.recoveries_until_ms(primary).await?);
@@ -203,6 +215,7 @@ impl Follower<'_> {
     async fn prepare(&self, Session { store, cut, progress, .. }: &mut Session) -> Result<Plan<'_>, MirrorFailure> {
         let saved = progress.clone();
         self.note_sweep(progress, cut.is_some());
+
         let mut followed = cut.as_ref().map(|cut| cut.tables.clone()).unwrap_or_default();
         followed.extend(progress.copies.iter().map(|(&local, copy)| (local, copy.source)));
         let plan = plan(&self.theirs.tables(), &self.ours.tables(), &followed, &progress.dropped);
@@ -210,10 +223,12 @@ impl Follower<'_> {
             Some(cut) => self.last_copies(&plan, cut, progress).await?,
             None => Vec::new(),
         };
+
         progress.dropped.extend(dropped.iter().map(|table| table.id));
         if *progress != saved {
             store.save(progress, None).await?;
         }
+
         let names: Vec<String> = dropped.iter().take(DROPPED_MAX).map(|table| table.name.clone()).collect();
         self.reporter.status.lock().dropped.clone_from(&names);
         if progress.stopped_at == Some(self.row.resumes) {
@@ -298,6 +313,7 @@ impl Follower<'_> {
         let local = self.local;
         let link = self.row.link;
         let token = store.token();
+
         let mut claims = Vec::new();
         for (source, table) in plan.pairs {
             let source = Side::new(primary, source, at);
@@ -315,6 +331,7 @@ impl Follower<'_> {
             });
         }
         let mut targets: Vec<Target> = stream::iter(claims).buffer_unordered(TABLES_MAX).try_collect().await?;
+
         let cut = cut.as_ref().filter(|_| !progress.is_sweeping);
         let clock = self.clock;
         let known = progress.witness;
@@ -327,6 +344,7 @@ impl Follower<'_> {
             Ok(raised)
         };
         let (raised, ()) = try_join(Box::pin(raise), transfer.run(&mut targets)).await.map_err(obstacle)?;
+
         if clock.now() > began + SLOW_TRANSFER {
             witness::check(primary, &self.row, raised).await?;
         }

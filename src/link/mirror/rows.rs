@@ -15,7 +15,7 @@ pub struct Side {
     pub client: Client,
     /// The table, under its present name.
     pub table: TableDescriptor,
-    /// The version.
+    /// The snapshot at which all reads take place.
     pub at: Timestamp,
 }
 

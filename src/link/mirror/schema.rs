@@ -8,7 +8,7 @@ use trivet_client::Client;
 /// The part of a catalog that concerns the mirror.
 #[derive(Clone, Default)]
 pub struct Schema {
-    /// The mirror row.
+    /// The cluster's role in its pair. `None` if it has no pair.
     pub row: Option<MirrorRow>,
     /// The mirrored tables and views.
     pub all: Vec<MirroredTable>,

@@ -91,6 +91,7 @@ impl Reporter {
         } else if status.state == MirrorState::Stopped && status.dropped.is_empty() {
             status.state = MirrorState::Starting;
         }
+
         status.cause = Some(failure.cause);
         let why = failure.text;
         if status.error.as_ref() != Some(&why) {
@@ -112,6 +113,7 @@ impl Reporter {
                 }
             }
         };
+
         let there = async {
             loop {
                 to_send.changed().await.expect("the sender lives as long as this loop");
@@ -122,6 +124,7 @@ impl Reporter {
                 }
             }
         };
+
         tokio::select! {
             never = here => never,
             never = there => never,

@@ -102,7 +102,7 @@ impl Store {
         self.claim.write(rows).await.map(drop)
     }
 
-    /// Saves the status.
+    /// Saves the status. Fails once another claim has replaced this one.
     pub async fn report(&self, status: &MirrorStatus) -> Result<()> {
         self.claim.write(vec![set(self.row.status_key(), Some(status))]).await.map(drop)
     }

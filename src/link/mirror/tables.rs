@@ -24,12 +24,14 @@ pub async fn create(client: &Client, link: LinkId, ours: &Schema, source: &Side)
     let TableDescriptor { id, name, partitioning, history_ms, default_ttl_ms, .. } = source.table.clone();
     let name = if ours.named(&name).is_some() { incoming(id) } else { name };
     let single = NewTable { partitioning, history_ms, ..NewTable::hash(name, 1) };
+
     let points = source.split_points(SHARDS_MAX as usize).await?;
     let layout = Layout::of(&source.table);
     let mut table = NewTable { shards: u32::try_from(points.len() + 1).unwrap_or(SHARDS_MAX), ..single.clone() };
     if table.partitioning != Partitioning::Hash {
         table.split_points = points.iter().filter_map(|point| layout.decode(point).ok()).collect();
     }
+
     let change = client.admin().mirrored(link);
     match change.create_table(table, default_ttl_ms).await {
         // The shards of the primary exceed a limit of this cluster.
@@ -60,7 +62,7 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &Cu
     ours.refresh(client).await?;
     for table in ours.tables() {
         let new_name = wanted.names.get(&table.id).cloned().unwrap_or_else(|| format!("{OUTGOING}{}", table.id.0));
-        // A drop names no id, so a late one would hit the table.
+        // Rename a view that has the new name. A drop names no id, so a delayed one would hit the table.
         if let Some(id) = ours.named(&new_name).filter(|holder| holder.view.is_some()).map(|view| view.id) {
             let aside = format!("mirror.view-{}", id.0);
             renamings.push(Renaming { name: new_name.clone(), id, new_name: aside, restart_history: false });
@@ -69,8 +71,10 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &Cu
             renamings.push(Renaming { name: table.name.clone(), id: table.id, new_name, restart_history: false });
         }
     }
+
     rename(&change, renamings).await?;
     views::align(client, link, wanted).await?;
+
     ours.refresh(client).await?;
     for (name, &(history_ms, default_ttl_ms)) in &wanted.settings {
         if ours.named(name).is_some_and(|it| (it.history_ms, it.default_ttl_ms) != (history_ms, default_ttl_ms)) {

@@ -33,9 +33,9 @@ const SAVE_EVERY: Duration = Duration::from_millis(500);
 pub struct Target {
     /// The table of the primary.
     pub source: Side,
-    /// The local table.
+    /// The table of the mirror that gets the rows.
     pub table: TableDescriptor,
-    /// Its writer.
+    /// Holds the claim of the local table.
     pub writer: Writer,
 }
 
@@ -43,11 +43,11 @@ pub struct Target {
 pub struct Transfer<'a> {
     /// A client of the mirror.
     pub local: &'a Client,
-    /// The clock.
+    /// Decides when the progress is saved again.
     pub clock: &'a Clock,
     /// Gets the numbers of rows.
     pub reporter: &'a Reporter,
-    /// Saves the progress.
+    /// Saves the progress of the copies for the next runner.
     pub store: &'a Store,
     /// The last cut, unless all tables are to be compared.
     pub cut: Option<&'a MirrorCut>,
@@ -77,6 +77,7 @@ impl Transfer<'_> {
                 result => results.push(result),
             }
         }
+
         let mut left = results.into_iter().collect::<Result<Vec<_>>>()?;
         left.retain(|(_, pending)| !pending.is_empty());
         let mut names: Vec<String> = left.iter().map(|(target, _)| target.source.table.name.clone()).collect();
@@ -96,6 +97,7 @@ impl Transfer<'_> {
         let begun = self.progress.lock().0.copies.get(&local).cloned();
         let at_cut =
             || Some(TableCopy { source: *self.cut?.tables.get(&local)?, at: self.cut?.source, pending: vec![] });
+
         if let Some(known) = begun.or_else(at_cut).filter(|known| known.source == source) {
             match self.replay(target, known.at).await {
                 Ok(()) => {
@@ -109,6 +111,7 @@ impl Transfer<'_> {
                 Err(error) => return Err(error),
             }
         }
+
         let all = spans(&target.source).await?;
         Ok((target, all))
     }
@@ -141,6 +144,8 @@ impl Transfer<'_> {
                 copy.pending.retain(|span| span.end != rest.end);
                 copy.pending.extend(Some(rest).filter(|rest| rest.start < rest.end));
             }
+
+            // Write before saving, so that the saved progress never passes an unwritten row.
             writer.write(repairs).await?;
             self.progress.lock().0.copies.insert(table.id, copy.clone());
             self.save_after(SAVE_EVERY).await?;
@@ -159,6 +164,7 @@ impl Transfer<'_> {
             *saved = self.clock.now();
             Progress::clone(progress)
         };
+
         match self.store.save(&progress, None).await {
             // With very long keys, the next runner continues from an older progress.
             Err(error) if error.reason == Reason::ValueTooLarge => Ok(()),

@@ -43,6 +43,7 @@ pub(super) async fn serve(local: &Client, primary: &Client, reporter: &Reporter)
     if report.row.verifies <= answered {
         return;
     }
+
     let found = match verify(local, primary).await {
         Ok(found) => found,
         Err(error) => MirrorVerification { error: Some(error.message), ..MirrorVerification::default() },
@@ -58,6 +59,7 @@ async fn verify(local: &Client, primary: &Client) -> Result<MirrorVerification> 
             Ok(found) => return Ok(found),
             Err(error) => error,
         };
+
         let before = theirs.fingerprint;
         theirs.refresh(primary).await?;
         if theirs.fingerprint == before {
@@ -85,6 +87,7 @@ async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<Mi
     // The runner drops these tables just after the cut.
     ours.all.retain(|it| !it.table.name.starts_with(OUTGOING) || cut.tables.contains_key(&it.table.id));
     let mut found = compare_definitions(theirs, &ours);
+
     let hold_both =
         |lasts| futures::future::join(hold(primary, theirs, cut.source, lasts), hold(local, &ours, cut.local, lasts));
     let keep_holding = async {
@@ -93,6 +96,7 @@ async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<Mi
             hold_both(HOLD_LASTS).await;
         }
     };
+
     let compare_tables = async {
         let primary = primary.class(Class::Bulk);
         let local = local.class(Class::Bulk);
@@ -105,12 +109,14 @@ async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<Mi
         }
         Ok(())
     };
+
     hold_both(HOLD_LASTS).await;
     let result: Result<()> = tokio::select! {
         result = compare_tables => result,
         never = keep_holding => never,
     };
     hold_both(Duration::ZERO).await;
+
     result.map(|()| MirrorVerification {
         source: cut.source,
         local: cut.local,

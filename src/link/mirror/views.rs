@@ -70,6 +70,7 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
     let edition = |name: &str| schema.editions.get(name).copied();
     let change = client.admin().mirrored(link);
     let mut missing = wanted.clone();
+
     let all = client.admin().mirror_schema(None).await?.tables.unwrap_or_default();
     let mut views: Vec<TableDescriptor> = all.into_iter().map(|it| it.table).filter(|it| it.view.is_some()).collect();
     // A replacement that is right also settles the view that it replaces, so replacements come first.
@@ -85,6 +86,8 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
             spare.push(view);
         }
     }
+
+    // A spare view with a missing definition is renamed, so that it keeps its rows.
     let mut renamings = Vec::new();
     missing.retain(|new_name, definition| {
         let Some(index) = spare.iter().position(|view| has(view, definition, edition(new_name))) else { return true };
@@ -92,12 +95,14 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
         renamings.push(Renaming { name, id, new_name: new_name.clone(), restart_history: false });
         false
     });
+
     let (replaced, dropped): (Vec<_>, Vec<_>) =
         spare.into_iter().partition(|view| missing.contains_key(&view.name) && !reads_outgoing(view));
     for view in dropped {
         change.drop_table(&view.name).await?;
     }
     rename(&change, renamings).await?;
+
     for (name, definition) in missing {
         let definition = named(&definition, &name);
         let replace = replaced.iter().any(|view| view.name == name);

@@ -60,6 +60,7 @@ impl Writer {
         let mut rows: BTreeMap<_, _> =
             rows.into_iter().map(|row| (self.claimed.layout.encode(&row.key), row)).collect();
         self.check(&rows)?;
+
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         let mut failures = 0;
         while !rows.is_empty() {
@@ -68,6 +69,7 @@ impl Writer {
                 Err(error) if failures == FAILURES_MAX => return Err(error),
                 Err(_) => failures += 1,
             }
+
             sleep(pauses.next()).await;
             self.claimed = claim(&self.table, self.claimed.layout.table, self.link, self.token).await?;
             // The nodes may have restarted with other limits.
@@ -103,6 +105,7 @@ impl Writer {
         let table = &self.table;
         let link = self.link;
         let token = self.token;
+
         let mut calls = Vec::new();
         for (index, FedRange { start, end, position }) in self.claimed.ranges.iter().cloned().enumerate() {
             let within = rows.range(start.clone()..end.clone());
@@ -122,6 +125,7 @@ impl Writer {
             }
         }
         assert!(!calls.is_empty(), "the ranges of a claim cover the table");
+
         let mut answers = stream::iter(calls).buffer_unordered(FEEDS_MAX);
         let mut result = Ok(());
         while let Some((index, keys, answer)) = answers.next().await {

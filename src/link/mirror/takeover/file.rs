@@ -42,16 +42,18 @@ impl Draft {
         if path.symlink_metadata().is_ok() {
             return Err(failed(path, &io::ErrorKind::AlreadyExists.into()));
         }
+
         let mut draft = path.as_os_str().to_owned();
         draft.push(format!(".partial-{:016x}", random_u64()));
         let file = File::options().write(true).create_new(true).mode(0o600).open(&draft);
         let out = BufWriter::new(file.map_err(|error| failed(path, &error))?);
+
         let mut draft = Draft { path: path.to_owned(), draft: draft.into(), out, saved: Saved::default() };
         draft.line(first)?;
         Ok(draft)
     }
 
-    /// Appends a line.
+    /// Appends a line that the totals do not count.
     pub fn line(&mut self, line: &Value) -> Result<()> {
         writeln!(self.out, "{line}").map_err(|error| failed(&self.path, &error))
     }

@@ -58,6 +58,7 @@ pub async fn advance_switch(
     if theirs.pair != ours.pair {
         return Ok(false);
     }
+
     if has_yielded(theirs, ours) {
         take_over(local, ours, theirs.clone()).await?;
     } else if has_yielded(ours, theirs) {
@@ -113,6 +114,7 @@ impl Switch<'_> {
         if primary.row.role != MirrorRole::HandingOver && !self.is_ready(&primary, rounds).await? {
             return Ok(false);
         }
+
         let began = self.clock.now();
         let yielded = timeout(PAUSE_MAX, self.decide(&primary.row, rounds)).await.ok_or_else(|| {
             let seconds = PAUSE_MAX.as_secs();
@@ -120,6 +122,7 @@ impl Switch<'_> {
                 "the last writes were not copied within {seconds} s: check `trivet status` on both clusters"
             ))
         })??;
+
         take_over(self.local, self.ours, yielded).await?;
         tracing::info!(pause = ?(self.clock.now() - began), "this cluster has become the primary by a switch");
         Ok(true)
@@ -134,6 +137,7 @@ impl Switch<'_> {
         if primary.row.switches >= self.ours.switches {
             return Err(refused(CANCELLED));
         }
+
         let obstacle = self.find_obstacle(primary, rounds).await;
         let report = self.read_request().await?;
         if request_age(&report) > Some(START_MAX) {
@@ -147,6 +151,7 @@ impl Switch<'_> {
         if let Some(obstacle) = primary_obstacle(primary) {
             return Some(obstacle);
         }
+
         let began = self.clock.now();
         if let Err(error) = rounds.round().await {
             return Some(error.message);
@@ -160,9 +165,12 @@ impl Switch<'_> {
         let admin = self.peer.admin();
         let handing_over = admin.change_mirror(primary, MirrorChange::HandOver(Box::new(self.ours.clone()))).await?;
         claim_all(self.peer, &handing_over).await?;
+
+        // The claims have stopped all writes, so this round copies the last ones.
         if !planted::is(Bug::SwitchWithoutLastRound) {
             rounds.round().await?;
         }
+
         let report = self.read_request().await?;
         sleep(clock_wait(&report)?.max(requests_wait(&report)?)).await;
         let cut = report.cut.ok_or_else(|| refused("the mirror has no cut: wait with `trivet mirror wait`"))?;
@@ -187,6 +195,7 @@ impl Switch<'_> {
         if has_yielded(&theirs, self.ours) {
             return take_over(self.local, self.ours, theirs).await;
         }
+
         if theirs.role == MirrorRole::HandingOver && (theirs.term, theirs.switches) <= (self.ours.term, number) {
             // Writes that the primary accepts after a promotion would be lost. An unreachable mirror must not delay
             // them.
@@ -198,6 +207,7 @@ impl Switch<'_> {
         } else if theirs.is_primary() && theirs.switches == number {
             error = CANCELLED.to_owned();
         }
+
         tracing::warn!("the switch did not happen: {error}");
         self.local.admin().change_mirror(self.ours, end_switch(self.ours, &error)).await.map(drop)
     }

@@ -26,9 +26,9 @@ pub struct Losses<'a> {
     pub local: &'a Client,
     /// A client of the new primary.
     pub peer: Option<&'a Client>,
-    /// The cut.
+    /// The cut at which the peer was promoted.
     pub cut: &'a MirrorCut,
-    /// The file.
+    /// Gets one line for each lost change.
     pub file: &'a mut Draft,
 }
 
@@ -95,10 +95,12 @@ impl Losses<'_> {
                 side.table.name
             ))
         })?;
+
         let mut theirs = Schema::default();
         theirs.refresh(peer).await?;
         // If the new primary has dropped or truncated the table, it has deleted these keys too.
         let Some(table) = theirs.tables().into_iter().find(|table| table.id == source) else { return Ok(()) };
+
         match self.save_missing(side, &Side::new(peer, table, self.cut.source)).await {
             Err(error) if is_history_gone(&error) => {
                 let now = peer.beyond_cut().snapshot(&[&table.name]).await?;
@@ -140,6 +142,7 @@ fn schema_changes(then: &CutSchema, now: &Schema) -> Vec<Value> {
                 "history_ms": history_ms, "default_ttl_ms": default_ttl_ms,
             })
         };
+
         let Some(former) = former else {
             let count = gone.len();
             gone.retain(|_, former| former != name);
@@ -154,6 +157,7 @@ fn schema_changes(then: &CutSchema, now: &Schema) -> Vec<Value> {
         }
     }
     lines.extend(gone.values().map(|name| json!({"type": "dropped", "table": name})));
+
     let views = views::newest(&now.all);
     let definitions = views.iter().map(|(name, view)| (name, &view.definition));
     for (name, definition) in definitions.filter(|&(name, definition)| then.views.get(name) != Some(definition)) {

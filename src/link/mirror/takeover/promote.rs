@@ -3,7 +3,8 @@
 //! 1. Take the role `Promoting`. From now on, the runner cannot change tables and views.
 //! 2. Freeze the cut, and only then read it. So no reader has seen a later cut, and no switch can complete with one.
 //! 3. Claim all shards, which voids the feeds that are under way, and roll back to the cut.
-//! 4. Wait until the clock has passed the primary's version of the cut and the dates of its requests, and take the role `Primary`.
+//! 4. Wait until the clock has passed the primary's version of the cut and the dates of its requests.
+//! 5. Take the role `Primary`.
 
 use std::time::Duration;
 
@@ -64,6 +65,7 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
     if report.row.link != row.link {
         return outcome(&report.row);
     }
+
     let cut = report.cut.ok_or_else(|| refused("the mirror has lost its cut: run `trivet mirror drop --discard`"))?;
     let read_at = clock.now();
     let behind = Duration::from_millis(cut.source.millis().saturating_sub(report.now_ms));
@@ -76,6 +78,7 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
                     tables, and back up the old primary before it rejoins";
         warnings.push(text.to_owned());
     }
+
     for name in rollback.restore_rows(&mut claimed).await? {
         warnings
             .push(format!("{name} lacks the history of the cut, and may have parts of later writes: check its rows"));
@@ -85,6 +88,7 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
             writer.write(queue::head_keys().into_iter().map(|key| to_row(key, None)).collect()).await?;
         }
     }
+
     warnings.extend(rollback.restore_schema(&claimed.schema).await?);
     let undone = rollback.undone;
     claimed.schema.refresh(local).await?;

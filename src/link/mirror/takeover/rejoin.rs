@@ -57,14 +57,17 @@ async fn attempt(local: &Client, peer: Option<&Client>, path: &Path) -> Result<R
     if row.role == MirrorRole::Mirror {
         return Ok(Rejoined { already: true, has_cut: row.cut.is_some(), ..rejoined });
     }
+
     let cut = row.cut.as_ref().ok_or_else(|| Error::internal("the promotion has no cut"))?;
     let mut claimed = claim_all(local, &row).await?;
     let now = claimed.schema.snapshot(local).await?.max(cut.local);
+
     // The snapshot must not contain the rollback of another rejoin.
     let newest = read_row(local).await?;
     if newest.link != row.link {
         return Err(role_changed());
     }
+
     if rejoined.saved.is_none() && !newest.rejoining {
         let written = async {
             let mut file = Draft::create(path, &first)?;
@@ -80,6 +83,7 @@ async fn attempt(local: &Client, peer: Option<&Client>, path: &Path) -> Result<R
             "was not written, because an earlier rejoin has saved the lost changes: keep the file of that command";
         rejoined.warnings.push(format!("{} {text}", path.display()));
     }
+
     assert!(rejoined.saved.is_some() || newest.rejoining, "the lost changes are saved before their rollback");
     local.admin().change_mirror(&row, MirrorChange::BeginRejoin).await?;
 
@@ -91,6 +95,7 @@ async fn attempt(local: &Client, peer: Option<&Client>, path: &Path) -> Result<R
         claimed.schema.refresh(local).await?;
         restored = Some(MirrorCut { local: claimed.schema.snapshot(local).await?, ..cut.clone() });
     }
+
     let mirror = local.admin().change_mirror(&row, MirrorChange::FinishRejoin(restored)).await?;
     Ok(Rejoined { undone: rollback.undone, has_cut: mirror.cut.is_some(), ..rejoined })
 }
@@ -104,6 +109,7 @@ async fn learn_of_promotion(local: &Client, peer: Option<&Client>) -> Result<Mir
             return supersede(local, &row, &theirs).await;
         }
     }
+
     let advice = match peer {
         _ if row.discarding => "its tables are being deleted: finish that with `trivet mirror drop --discard`",
         _ if row.superseded || row.role == MirrorRole::Mirror => return Ok(row),

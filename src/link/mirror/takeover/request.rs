@@ -59,11 +59,13 @@ pub async fn switch(local: &Client) -> Result<Switched> {
     if requested.is_primary() {
         return Ok(Switched { term: requested.term, already: true });
     }
+
     if request_age(&report).is_none_or(|age| age > END_MAX) {
         check_switch(&report)?;
         withdraw(local, &report, "the request has expired").await?;
         requested = admin.change_mirror(&requested, MirrorChange::RequestSwitch(requested.switches + 1)).await?;
     }
+
     loop {
         sleep(LOOK_EVERY).await;
         let report = read_report(local).await?;
@@ -75,6 +77,7 @@ pub async fn switch(local: &Client) -> Result<Switched> {
         if row.link != requested.link {
             return Err(role_changed());
         }
+
         let Some(age) = request_age(&report) else {
             return Err(refused(format!("the switch did not happen: {}", row.switch_error.as_deref().unwrap_or("?"))));
         };
@@ -103,6 +106,7 @@ pub async fn cancel_switch(local: &Client) -> Result<bool> {
     if !withdraw(local, &read_report(local).await?, "it was cancelled on the mirror").await? {
         return Ok(false);
     }
+
     // A runner reads the request again between its last round and the decision.
     let next_round = async {
         let withdrawn_ms = read_report(local).await?.now_ms;

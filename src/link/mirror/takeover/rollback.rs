@@ -54,7 +54,7 @@ pub struct Rollback<'a> {
     pub client: &'a Client,
     /// Its row. No change takes effect once that role has ended.
     pub row: &'a MirrorRow,
-    /// The cut.
+    /// The state to which the cluster returns.
     pub cut: &'a MirrorCut,
     /// The changes so far.
     pub undone: Undone,
@@ -72,6 +72,7 @@ impl Rollback<'_> {
                 jobs.push(async move { (restore_table(&side, then, writer).await, side.table.name) });
             }
         }
+
         let mut results = stream::iter(jobs).buffer_unordered(TABLES_MAX);
         let mut trimmed = Vec::new();
         while let Some((result, name)) = results.next().await {
@@ -99,6 +100,7 @@ impl Rollback<'_> {
             }
             sleep(SCHEMA_PAUSE).await;
         }
+
         if let Some(error) = refusal {
             return Ok(Some(format!(
                 "some changes of tables or views after the cut remain{}; the cluster has refused to undo them: {}",
@@ -106,6 +108,7 @@ impl Rollback<'_> {
                 error.message
             )));
         }
+
         for table in before.tables() {
             match self.cut.schema.names.get(&table.id) {
                 None => self.undone.dropped.push(table.name.clone()),
@@ -129,6 +132,7 @@ impl Rollback<'_> {
                 text.extend((*name != table.name).then(|| format!("; {name} has the name {}", table.name)));
                 continue;
             }
+
             let mut scan = self.client.beyond_cut().table_with_id(&table.name, table.id).await?.scan(ScanBounds::All);
             while let Some(page) = scan.next_page().await? {
                 self.undone.rows += page.body.rows.len() as u64;
@@ -148,15 +152,18 @@ async fn restore_table(side: &Side, then: Timestamp, writer: &mut Writer) -> Res
     let mut written = 0;
     let mut schema = Schema::default();
     let mut count = KEYS_FIRST;
+
     while let Some(page) = pages.try_next().await? {
         let mut keys: Vec<Bytes> = page.into_iter().map(|row| row.key).collect();
         keys.sort_unstable();
         keys.dedup();
+
         while !keys.is_empty() {
             let keys = &keys.split_off(keys.len().saturating_sub(count));
             let (wanted, found) = try_join(past.batch_get(keys), table.batch_get(keys)).await?;
             let sizes = wanted.iter().chain(&found).filter_map(|answer| Some(answer.body.as_ref()?.value.len()));
             count = (READ_BYTES / sizes.fold(1, usize::max)).clamp(1, KEYS_MAX);
+
             let mut rows = Vec::new();
             for ((key, wanted), found) in keys.iter().zip(wanted).zip(found) {
                 let row = to_row(key.clone(), wanted.body);
@@ -164,11 +171,13 @@ async fn restore_table(side: &Side, then: Timestamp, writer: &mut Writer) -> Res
                     rows.push(row);
                 }
             }
+
             // Gets name their table, and another rollback may have given that name to another table.
             schema.refresh(&side.client).await?;
             if schema.named(table.name()).is_none_or(|named| named.id != side.table.id) {
                 return Err(refused(format!("{} was renamed meanwhile: try again", table.name())));
             }
+
             written += rows.len() as u64;
             writer.write(rows).await?;
         }

@@ -29,6 +29,7 @@ pub async fn attend(local: &Client, peer: Option<&Client>, clock: &Clock) -> Res
         }
         return Ok(());
     }
+
     let mut result = Ok(());
     if let Some(peer) = peer {
         let silent = || Err(refused("the other cluster does not respond: check it and the connection"));
@@ -45,6 +46,7 @@ pub async fn attend(local: &Client, peer: Option<&Client>, clock: &Clock) -> Res
             read => result = read.map(drop),
         }
     }
+
     if ours.role == MirrorRole::HandingOver && age > PAUSE_MAX {
         local.admin().change_mirror(&ours, MirrorChange::Cancel).await?;
         tracing::warn!("the mirror has not completed its switch, so this cluster accepts writes again");

@@ -35,6 +35,7 @@ pub async fn claim_all(client: &Client, row: &MirrorRow) -> Result<Claimed> {
     if schema.row.as_ref().is_none_or(|now| now.link != row.link) {
         return Err(role_changed());
     }
+
     let mut claims = Vec::new();
     for table in schema.tables().into_iter().cloned() {
         claims.push(async move { Writer::claim(client, &table, row.link, TOKEN).await.map(|writer| (table, writer)) });
@@ -87,7 +88,7 @@ pub async fn repeat_on_conflict<'a, T>(mut step: impl FnMut() -> BoxFuture<'a, R
     step().await
 }
 
-/// Makes a conflict of the errors that a call gets if the name of its table has passed to another table or to a view.
+/// Turns an error into a conflict if it can mean that the table's name has passed to another table or to a view.
 pub fn as_conflict(error: Error) -> Error {
     match error.reason {
         Reason::InvalidRequest | Reason::ReadOnlyTable | Reason::WrongEpoch => refused(error.message),
