@@ -62,7 +62,7 @@ impl Names {
 
 /// The linked tables of one server.
 pub struct Catalog {
-    /// The link.
+    /// The link, and the tables that it reads on this server.
     pub scope: Scope,
     /// Compares names as the server does.
     pub names: Names,
@@ -135,6 +135,8 @@ impl Catalog {
             if self.checksums.lock()[index].replace(checksum.clone()) == Some(checksum) {
                 continue;
             }
+
+            // A table with a problem loses its checksum, so the next refresh reads it again.
             let found = self.load(&mut conn, index).await;
             if !found.as_ref().is_ok_and(Vec::is_empty) {
                 self.invalidate(index);
@@ -209,6 +211,7 @@ impl Catalog {
              CAST(COLUMN_NAME AS BINARY), COLUMN_TYPE, COLLATION_NAME, COLUMN_KEY))) FROM information_schema.COLUMNS \
              WHERE {condition} GROUP BY 1, 2"
         );
+
         let mut checksums = vec![String::new(); self.scope.tables.len()];
         for [schema, name, checksum] in answer(conn.exec(query, parameters)).await?.iter().map(texts) {
             self.names.find(&schema, &name).iter().for_each(|index| checksums[*index].clone_from(&checksum));

@@ -25,7 +25,7 @@ static LOADED: Mutex<BTreeMap<(String, String), Charset>> = Mutex::new(BTreeMap:
 pub enum Charset {
     /// One of the WHATWG Encoding Standard.
     Standard(&'static Encoding),
-    /// UTF-32, big-endian.
+    /// UTF-32 in big-endian order, which that standard lacks.
     Utf32,
     /// One that a server has described.
     Mapped(&'static Mapping),

@@ -32,6 +32,7 @@ const CONFIGURE: &str = "add this line under [mysqld] in its configuration, and 
 pub async fn check(server: &Server, catalog: &Catalog, conn: &mut Conn) -> Result<(), Failure> {
     let variables = rows(conn, VARIABLES).await?.into_iter().map(|[name, value]| (name, value)).collect();
     let mut problems = settings(server.flavor, &variables);
+
     let mut has_rights = may_read(server).await?;
     match within(QUERY_TIMEOUT, conn.query_first(server.log_query())).await? {
         Ok(status) => *catalog.filters.lock() = Filters::new(status.as_ref().map(texts).unwrap_or_default()),
@@ -57,11 +58,13 @@ fn settings(flavor: Flavor, variables: &BTreeMap<String, String>) -> Vec<String>
     if value("log_bin") != "ON" {
         problems.push(format!("the server writes no binary log: {CONFIGURE}\nlog_bin = binlog"));
     }
+
     let may_replicate = flavor == Flavor::Mysql || !value("gtid_slave_pos").is_empty() || value("wsrep_on") == "ON";
     let updates = if value("log_replica_updates").is_empty() { "log_slave_updates" } else { "log_replica_updates" };
     if may_replicate && value(updates) != "ON" {
         problems.push(format!("the server does not log the changes that it replicates: {CONFIGURE}\n{updates} = ON"));
     }
+
     let set = flavor.set_statement();
     let keep = if flavor == Flavor::Mariadb { " add it to the server's configuration," } else { "" };
     let wrong = REQUIRED.iter().filter(|(name, required)| value(name) != *required);
@@ -71,6 +74,7 @@ fn settings(flavor: Flavor, variables: &BTreeMap<String, String>) -> Vec<String>
             "the binary log lacks complete rows: run this,{keep} and reconnect the writers; {HOSTED}\n{lines}"
         ));
     }
+
     if flavor == Flavor::Mysql && value("gtid_mode") != "ON" {
         problems.push(gtid_steps(value("gtid_mode")));
     }
@@ -86,6 +90,7 @@ fn gtid_steps(mode: &str) -> String {
             .into(),
         "SET PERSIST enforce_gtid_consistency = ON;".into(),
     ];
+
     for next in GTID_MODES.iter().skip_while(|other| **other != mode).skip(1) {
         if *next == "ON" {
             let wait = "-- wait until the status Ongoing_anonymous_transaction_count is 0 on each server, and then until \

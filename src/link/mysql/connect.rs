@@ -28,6 +28,7 @@ pub async fn connect_with(database: &Database, options: OptsBuilder) -> Result<C
     }
     let password = secrets.password.map(String::from_utf8).transpose();
     let password = password.map_err(|_| Failure::restart("`password_file` is not UTF-8: correct it".into()))?;
+
     let options = options
         .ip_or_hostname(&database.host)
         .tcp_port(database.port)

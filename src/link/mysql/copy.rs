@@ -48,6 +48,7 @@ impl Copier {
             parameters.push(limit.into());
             vec![(format!("{condition} ORDER BY {} LIMIT ?", keys::order(table)), parameters)]
         };
+
         let mut rows = Vec::new();
         let mut bytes = 0;
         let mut next = None;
@@ -60,6 +61,8 @@ impl Copier {
             }
         })
         .await?;
+
+        // Adapt the limit of the next chunk to the size of these rows.
         if let Some(fitting) = (CHUNK_BYTES_MAX * rows.len()).checked_div(bytes) {
             self.limit(index).store(fitting.clamp(1, CHUNK_ROWS_MAX), Relaxed);
         }

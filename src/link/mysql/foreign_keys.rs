@@ -57,7 +57,7 @@ enum Change<'a> {
 /// The linked tables in which a change of a parent row may change any row.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reach {
-    /// After a deletion.
+    /// The tables that the deletion of a parent row reaches.
     pub on_delete: BTreeSet<usize>,
     /// After a change of the referenced columns.
     pub on_update: BTreeSet<usize>,
@@ -65,11 +65,11 @@ pub struct Reach {
 
 /// A foreign key with its effects on the linked tables.
 pub struct Relation {
-    /// The key.
+    /// The foreign key, as its child table declares it.
     pub key: ForeignKey,
     /// The linked tables in which a deletion changes only the rows that refer to the parent row.
     pub children: Vec<usize>,
-    /// Its other effects.
+    /// The linked tables in which the key may change any row.
     pub reach: Reach,
 }
 
@@ -257,6 +257,7 @@ fn parse_key(child: &SourceTable, key: &[Token]) -> Option<ForeignKey> {
         let quoted = part.iter().filter(|token| matches!(token, Token::Quoted(_)));
         quoted.filter_map(Token::name).map(String::from).collect()
     };
+
     let mut parts = key.splitn(5, |token| matches!(token, Token::Sign('(' | ')'))).skip(1);
     let columns = names(parts.next()?);
     let parent = match &names(parts.next()?)[..] {

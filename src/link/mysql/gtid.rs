@@ -17,9 +17,9 @@ use crate::source::{Cursor, Point, Span};
 /// The kind of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flavor {
-    /// MySQL.
+    /// MySQL 8.0 or later, whose GTIDs begin with a UUID.
     Mysql,
-    /// MariaDB.
+    /// MariaDB 10.5 or later, whose GTIDs begin with a domain.
     Mariadb,
 }
 
@@ -45,6 +45,7 @@ impl Flavor {
                 cursor.add(&self.span(stream.into(), number.parse().ok()?)?);
                 continue;
             }
+
             let (uuid, parts) = item.split_once(':')?;
             let mut stream: Arc<str> = uuid.into();
             for part in parts.split(':') {
@@ -112,6 +113,7 @@ pub fn mysql_set(cursor: &Cursor) -> Option<Vec<u8>> {
     for (stream, start, end) in transactions(cursor).filter(|it| it.1.0 < it.2.0) {
         streams.entry(stream.split_once(':').unwrap_or((stream, ""))).or_default().push([start.0, end.0]);
     }
+
     let has_tags = streams.keys().any(|(_, tag)| !tag.is_empty());
     let count = streams.len() as u64;
     let mut out = Vec::new();

@@ -56,6 +56,7 @@ pub fn after(table: &Table, position: &str) -> Option<Condition> {
     if checksum != order_checksum(table) || operands.len() != table.primary.len() {
         return None;
     }
+
     // `(a, b) > (?, ?)` would read the index from its start.
     let mut cases = Vec::new();
     let mut parameters = Vec::new();
@@ -68,6 +69,7 @@ pub fn after(table: &Table, position: &str) -> Option<Condition> {
         let place = placeholder(kind, &column.collation);
         let value = parameter(kind, operand)?;
         let name = if matches!(column.kind, Kind::Set(_)) { format!("CAST({name} AS UNSIGNED)") } else { name };
+
         parameters.extend(equal.1.iter().cloned());
         if let Kind::Enum(_, labels) = column.kind {
             // The index serves only equalities of an ENUM.
@@ -79,6 +81,8 @@ pub fn after(table: &Table, position: &str) -> Option<Condition> {
             cases.push(format!("({}{name} {sign} {place})", equal.0));
             parameters.push(value.clone());
         }
+
+        // Each later case requires that this column equals the position.
         equal.0 += &format!("{name} = {place} AND ");
         equal.1.push(value);
     }

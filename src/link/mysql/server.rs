@@ -27,13 +27,13 @@ const VISIBLE_PAUSE: Duration = Duration::from_millis(10);
 pub struct Server {
     /// Its address and its login.
     pub database: Database,
-    /// Its kind.
+    /// Whether it is MySQL or MariaDB.
     pub flavor: Flavor,
     /// Its major and minor version.
     pub version: (u16, u16),
     /// Its whole version, as it prints it.
     pub release: String,
-    /// Its `server_id`.
+    /// Its `server_id`, which the events that it creates carry.
     pub id: u64,
     /// The XA commits that the link has read.
     pub xa_commits: Arc<Mutex<XaCommits>>,
@@ -63,6 +63,7 @@ impl Server {
         let mut conn = session::open(database).await?;
         let [release, id] = row(&mut conn, "SELECT @@version, @@global.server_id").await?;
         let id = id.parse().map_err(|_| unexpected())?;
+
         let (flavor, oldest) =
             if release.contains("MariaDB") { (Flavor::Mariadb, (10, 5)) } else { (Flavor::Mysql, (8, 0)) };
         let [major, minor, _] = version_numbers(&release);
@@ -71,6 +72,7 @@ impl Server {
             let text = format!("the server has version {major}.{minor}: upgrade it to MySQL 8.0 or MariaDB 10.5");
             return Err(Failure::stop(text));
         }
+
         let [identity] = row(&mut conn, identity_query(flavor)).await?;
         Ok(Server {
             database: database.clone(),
@@ -166,6 +168,7 @@ impl Server {
             let replicated = self.gtids("SELECT @@global.gtid_slave_pos").await?;
             return Ok(self.logged().await?.union(&replicated));
         }
+
         // A logged transaction that still waits for its commit is listed as `UUID:NUMBER#THREAD`.
         let [owned] = row(&mut *self.conn.lock().await, "SELECT @@global.gtid_owned").await?;
         let mut parts = owned.split('#');
@@ -212,6 +215,7 @@ impl Server {
                 }
                 return Ok(());
             }
+
             // The server would read a whole file to convert an offset to GTIDs. The end includes `applied`.
             let [file, offset] = row(&mut *self.conn.lock().await, self.log_query()).await?;
             while self.snapshot().await? < point(&file, &offset)? {
@@ -219,6 +223,7 @@ impl Server {
             }
             self.wait_for_xa_commits().await
         };
+
         let text = "a logged transaction does not become visible: check the server's semi-synchronous replicas";
         within(QUERY_TIMEOUT, wait).await.map_err(|_| Failure::restart(text.into()))?
     }
@@ -262,6 +267,8 @@ impl Server {
             let end = parse(&history)?.union(&parse(&end)?);
             Status { history: end.clone(), end }
         };
+
+        // GTIDs only accumulate, unless the log was reset.
         let former = std::mem::replace(&mut *self.last.lock(), status.clone());
         let text = "the server's GTIDs have gone back: check whether its binary log was reset";
         if status.history.includes(&former.history) { Ok(status) } else { Err(Failure::restart(text.into())) }

@@ -21,7 +21,7 @@ const SETTINGS: [&str; 2] = [
     "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY",
 ];
 
-/// Opens a connection.
+/// Opens a read-only connection with the [`SETTINGS`].
 pub async fn open(database: &Database) -> Result<Conn, Failure> {
     let options = OptsBuilder::default().max_allowed_packet(Some(PACKET_BYTES_MAX)).setup(SETTINGS.to_vec());
     connect_with(database, options).await

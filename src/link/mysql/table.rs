@@ -19,13 +19,13 @@ const KIND_QUERY: &str =
 /// A column of a table.
 #[derive(Debug)]
 pub struct Column {
-    /// Its name.
+    /// The name, without quotes.
     pub name: String,
     /// Its type as the server prints it, such as `int unsigned`.
     pub declared: String,
     /// Its collation, if it has texts.
     pub collation: String,
-    /// Its type.
+    /// The type, as far as JSON and the order of keys depend on it.
     pub kind: Kind,
     /// Whether documents, keys or the order of the copy need it.
     pub is_needed: bool,
@@ -63,12 +63,14 @@ impl Table {
             Err(error) if is_missing(&error) => return Ok(None),
             other => other?,
         }
+
         let found = conn.exec_first(KIND_QUERY, (&name.schema, &name.name)).await?;
         let [kind, engine] = found.as_ref().map(texts).unwrap_or_default();
         let mut table = Table { quoted: quoted.clone(), kind, engine, ..Table::default() };
         if table.kind != "BASE TABLE" {
             return Ok(Some(table));
         }
+
         // MariaDB's `information_schema` hides constraints from a user who may only read.
         let found = conn.query_first(format!("SHOW CREATE TABLE {quoted}")).await?;
         let [_, definition] = found.as_ref().map(texts).unwrap_or_default();
@@ -115,6 +117,7 @@ impl Table {
             }
             kind => return vec![format!("{name} is a {}: name a table in `from.tables`", kind.to_lowercase())],
         }
+
         let mut problems = Vec::new();
         if self.engine != "InnoDB" {
             problems.push(format!("{name} uses {}, and links need InnoDB: {}", self.engine, alter("ENGINE = InnoDB")));

@@ -19,37 +19,37 @@ pub const INVALID: &str = "its value is not valid for its type or its character 
 pub enum Kind {
     /// The integers, and YEAR.
     Integer,
-    /// FLOAT.
+    /// FLOAT, as the shortest number that gives the same 32 bits.
     Float,
-    /// DOUBLE.
+    /// DOUBLE without a declared number of decimals.
     Double,
     /// DOUBLE with a number of decimals. The server stores 4.56 as a neighbour, and rounds it again for `SELECT`.
     Rounded(u8),
     /// DECIMAL, with its precision and its scale.
     Decimal(u8, u8),
-    /// BIT.
+    /// BIT, as an unsigned number.
     Bit,
-    /// DATE.
+    /// DATE, as a text such as `2024-01-31`.
     Date,
-    /// DATETIME.
+    /// DATETIME, as a text without a zone.
     Datetime(u8),
-    /// TIMESTAMP.
+    /// TIMESTAMP, as a text in UTC.
     Timestamp(u8),
-    /// TIME.
+    /// TIME, which can be negative or longer than a day.
     Time(u8),
     /// CHAR, VARCHAR and TEXT.
     Text(Charset),
     /// ENUM, with its number of labels.
     Enum(Charset, usize),
-    /// SET.
+    /// SET, as its labels with commas between them.
     Set(Charset),
     /// BINARY, VARBINARY, BLOB, geometry and VECTOR.
     Bytes,
-    /// MySQL's JSON.
+    /// MySQL's JSON, which the document embeds without white space.
     Json,
     /// MariaDB's JSON: a text with the constraint `json_valid`.
     JsonText(Charset),
-    /// MariaDB's UUID.
+    /// MariaDB's UUID, in its usual text form.
     Uuid,
     /// MariaDB's INET4 and INET6.
     Inet,

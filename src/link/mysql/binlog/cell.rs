@@ -30,9 +30,9 @@ pub enum Storage {
 /// The format of the values of a column.
 #[derive(Clone)]
 pub struct Cell {
-    /// Their type.
+    /// The SQL type, which decides how the bytes are decoded.
     pub kind: Kind,
-    /// Their size.
+    /// How many bytes of a row a value takes.
     pub storage: Storage,
     /// The labels of an ENUM or a SET, in its character set.
     pub labels: Vec<Vec<u8>>,
@@ -49,7 +49,7 @@ impl Cell {
         }
     }
 
-    /// Decodes these bytes.
+    /// Decodes the bytes of one value. `None` if they do not fit the type.
     pub fn decode(&self, bytes: &[u8]) -> Option<Value> {
         let little = || Input(bytes).little(bytes.len());
         let big = || Input(bytes).big(bytes.len());

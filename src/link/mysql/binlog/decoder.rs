@@ -73,7 +73,7 @@ struct Mapped {
 /// The definitions that statements have changed. The next event needs the new ones.
 #[derive(Default, PartialEq, Eq)]
 pub struct Outdated {
-    /// The linked tables.
+    /// The linked tables whose columns may have changed.
     pub tables: BTreeSet<usize>,
     /// The tables whose foreign keys have changed.
     pub keys: BTreeSet<SourceTable>,
@@ -85,11 +85,12 @@ pub struct Outdated {
 
 /// The state of one pass over the log.
 pub struct Decoder {
-    /// Has the decoded events.
+    /// Holds the decoded events until their commit, and then offers them to the runner.
     pub transactions: Transactions,
     /// The file and the offset up to which all transactions are decoded.
     pub offset: Point,
-    /// The foreign keys. They may be newer than the events. Then their statement follows, and doubts their children.
+    /// The foreign keys, which may be newer than the events. In that case, the statement that has changed them comes
+    /// later in the log, and raises doubts about their children.
     pub foreign_keys: ForeignKeys,
     /// What the caller must read again.
     pub outdated: Outdated,
@@ -140,7 +141,7 @@ impl Decoder {
         }
     }
 
-    /// Decodes one event.
+    /// Decodes one event. Its effects appear in `transactions` and `outdated`.
     pub fn decode(&mut self, header: Header, body: &[u8], definitions: Definitions<'_>) -> Result<(), Fault> {
         let mut input = Input(body);
         match header.kind {
@@ -179,6 +180,8 @@ impl Decoder {
                 None => return Err(Fault::Unknown(kind)),
             },
         }
+
+        // The offset advances only between transactions, so it never covers rows that are still held back.
         if !self.transactions.is_open() {
             self.offset.1 = self.offset.1.max(header.end);
         }
@@ -200,6 +203,7 @@ impl Decoder {
             doubted.extend(0..self.scope.tables.len());
             self.outdated.keys.extend(self.foreign_keys.named(|_| true));
         }
+
         // A new definition also replaces the layout of its table.
         self.outdated.tables.extend(&doubted);
         self.parents.clear();
@@ -232,6 +236,7 @@ impl Decoder {
         let (stream, number, flags) = gtid(header, input).ok_or(Fault::Damaged)?;
         let span = self.flavor.span(stream.into(), number).ok_or(Fault::Damaged)?;
         self.trail.check(&span)?;
+
         self.ids.clear();
         self.transactions.begin(span)?;
         match (flags & PREPARED_XA, flags & STANDALONE) {
@@ -391,6 +396,7 @@ fn gtid(header: Header, mut input: Input<'_>) -> Option<(String, u64, u8)> {
         let origin = input.take(16)?;
         return Some((uuid(origin.try_into().ok()?), input.little(8)?, STANDALONE));
     }
+
     // Each field follows its number. The lowest bit of the transaction's number is a sign.
     let _version = input.varint()?;
     let _size = input.varint()?;
@@ -399,10 +405,12 @@ fn gtid(header: Header, mut input: Input<'_>) -> Option<(String, u64, u8)> {
         input.varint().filter(|found| *found == id)?;
         (0..count).map(|_| input.varint()).collect::<Option<Vec<_>>>()
     };
+
     let _flags = field(0, 1)?;
     let origin = field(1, 16)?;
     let number = field(2, 1)?[0];
     let tag_bytes = field(3, 1)?[0];
+
     let origin = uuid(std::array::from_fn(|at| origin[at] as u8));
     let tag = str::from_utf8(input.take(tag_bytes)?).ok()?;
     Some((if tag.is_empty() { origin } else { format!("{origin}:{tag}") }, number >> 1, STANDALONE))

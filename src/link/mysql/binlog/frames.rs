@@ -1,4 +1,4 @@
-//! Cuts the bytes of the log into events, and verifies their checksums.
+//! Splits the bytes of the log into events, and verifies their checksums.
 //!
 //! MySQL can compress a whole transaction into one event, a *payload*. This file expands it while it arrives, so the
 //! memory depends only on the largest event inside.
@@ -25,7 +25,7 @@ const EXPANDED_BYTES: usize = 32 << 10;
 pub struct Header {
     /// When the server has created the event, in seconds since 1970.
     pub seconds: u64,
-    /// The type.
+    /// The number of the event's type in the protocol.
     pub kind: u8,
     /// The id of the server that has created it.
     pub server: u64,
@@ -84,6 +84,7 @@ impl Frames {
             self.payload.take_if(|_| frame.as_ref().is_some_and(|(header, _)| header.kind == PAYLOAD));
             return Ok(frame);
         }
+
         match Header::parse(&self.input) {
             Some(header) if header.kind == PAYLOAD && self.input.len() >= header.size.min(PAYLOAD_HEADER_BYTES_MAX) => {
                 self.payload = Some(self.open_payload(header).ok_or(Fault::Damaged)?);
@@ -106,6 +107,7 @@ impl Frames {
         while fields.number()? != 0 {
             fields.string()?;
         }
+
         let start = self.input.len() - fields.0.len();
         let mut checksum = crc32fast::Hasher::new();
         checksum.update(&self.input.split_to(start));
@@ -124,10 +126,12 @@ impl Payload {
                     Ok(Some((Header { end: 0, ..header }, body)))
                 };
             }
+
             // The last bytes contain the commit, so they wait for the checksum.
             if (self.left..self.left + checksum_bytes).contains(&input.len()) {
                 return Ok(None);
             }
+
             let compressed = &input[..self.left.min(input.len())];
             let mut buffer = [0; EXPANDED_BYTES];
             let step = self.decoder.run_on_buffers(compressed, &mut buffer).map_err(|_| Fault::Damaged)?;
@@ -137,6 +141,7 @@ impl Payload {
             if self.left == 0 && !input.starts_with(&self.checksum.clone().finalize().to_le_bytes()[..checksum_bytes]) {
                 return Err(Fault::Damaged);
             }
+
             match (step.bytes_read + step.bytes_written, self.left) {
                 (1.., _) => {}
                 (0, 1..) => return Ok(None),
@@ -155,6 +160,7 @@ fn cut(input: &mut BytesMut, checksum_bytes: usize) -> Result<Option<Frame>, Fau
     if header.size < HEADER_BYTES + checksum_bytes {
         return Err(Fault::Damaged);
     }
+
     let mut event = input.split_to(header.size - checksum_bytes);
     if checksum_bytes > 0 && input.get_u32_le() != crc32fast::hash(&event) {
         return Err(Fault::Damaged);

@@ -1,4 +1,4 @@
-//! Cuts the events that insert, update and delete rows into the values of their columns.
+//! Splits the events that insert, update and delete rows into the values of their columns.
 
 use super::cell::Cell;
 use super::input::Input;

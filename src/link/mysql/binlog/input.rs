@@ -11,12 +11,12 @@ use crate::mysql::value::big_endian;
 pub struct Input<'a>(pub &'a [u8]);
 
 impl<'a> Input<'a> {
-    /// This many bytes.
+    /// Takes this many bytes from the start.
     pub fn take(&mut self, count: impl TryInto<usize>) -> Option<&'a [u8]> {
         self.0.split_off(..count.try_into().ok()?)
     }
 
-    /// One byte.
+    /// Takes the next byte.
     pub fn byte(&mut self) -> Option<u8> {
         self.0.split_off_first().copied()
     }
@@ -40,7 +40,7 @@ impl<'a> Input<'a> {
         big_endian(self.take(bytes)?)
     }
 
-    /// A length-encoded number.
+    /// A length-encoded number: the first byte is the number itself, or says how many bytes follow.
     pub fn number(&mut self) -> Option<u64> {
         match self.byte()? {
             small @ ..=250 => Some(small.into()),

@@ -53,6 +53,7 @@ impl Printer {
         let _size = entries.little(width)?;
         let mut keys = Input(entries.take(if is_object { count * (width as u64 + 2) } else { 0 })?);
         let at = |offset: u64| bytes.get(offset as usize..);
+
         self.out.push(if is_object { b'{' } else { b'[' });
         for index in 0..count {
             if index > 0 {
@@ -62,6 +63,7 @@ impl Printer {
                 string(Input(at(keys.little(width)?)?).take(keys.little(2)?)?, &mut self.out)?;
                 self.out.push(b':');
             }
+
             let kind = entries.byte()?;
             let is_inline = matches!((kind, width), (4..=6, _) | (7 | 8, 4));
             self.value(kind, if is_inline { entries.take(width)? } else { at(entries.little(width)?)? }, depth + 1)?;
@@ -99,6 +101,7 @@ fn double(number: f64, out: &mut Vec<u8>) -> Option<()> {
     let zeros = all.len() - all.trim_start_matches('0').len();
     let point =
         mantissa.find('.').unwrap_or(mantissa.len()) as isize - zeros as isize + exponent.parse::<isize>().ok()?;
+
     let sign = if number.is_sign_negative() { "-" } else { "" };
     let places = point.unsigned_abs();
     match point {

@@ -45,7 +45,7 @@ struct Binlog {
     silence_max: Duration,
     /// While only heartbeats arrive: since when, at which offset, and the end that the server had reported then.
     idle: Option<(Instant, Point, Cursor)>,
-    /// Follows the events before it.
+    /// A failure that the runner gets only after all events before it.
     failure: Option<Failure>,
 }
 
@@ -80,11 +80,14 @@ pub async fn follow(
         }
     };
     answer(wire.command(&request)).await?;
+
     let (frames, is_accepted, idle, failure) = Default::default();
     let read = from.clone();
     let silence_max = SEARCH_MAX;
     let mut log =
         Binlog { server, catalog, watch, wire, frames, decoder, read, is_accepted, silence_max, idle, failure };
+
+    // Wait for a first event, so that a refused position already fails the start.
     log.wait().await?;
     log.is_accepted = true;
     events.into_iter().rev().for_each(|event| log.decoder.transactions.ready.push_front(event));
@@ -95,6 +98,7 @@ impl Log for Binlog {
     fn next(&mut self) -> Call<'_, Vec<Event>> {
         Box::pin(async {
             self.wait().await?;
+
             let mut events = Vec::new();
             let mut bytes = 0;
             while events.len() < CHUNK_ROWS_MAX
@@ -129,9 +133,11 @@ impl Binlog {
             if let Err(failure) = self.refresh().await {
                 self.failure.get_or_insert(failure);
             }
+
             let offset = self.server.offsets().map(|stream| Span::until(&stream, self.decoder.offset));
             let offset = offset.filter(|span| span.end.1 > 0 && !self.read.contains(span));
             self.decoder.transactions.ready.extend(offset.map(|span| Event { span, kind: EventKind::Passed }));
+
             if needs_bytes && self.decoder.transactions.ready.is_empty() {
                 tokio::select! {
                     biased;
@@ -184,9 +190,11 @@ impl Binlog {
                 }
                 continue;
             };
+
             bytes += size_of_val(&header) + body.len();
             let was_open = self.decoder.transactions.is_open();
             self.decoder.decode(header, &body, &|table| catalog.table(table)).map_err(stop)?;
+
             if header.kind == HEARTBEAT || (was_open && !self.decoder.transactions.is_open()) {
                 self.is_accepted = true;
                 self.silence_max = SILENCE_MAX;

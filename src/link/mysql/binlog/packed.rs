@@ -25,12 +25,14 @@ pub fn decimal(bytes: &[u8], precision: u8, scale: u8) -> Option<String> {
     let is_negative = bytes.first()? & 0x80 == 0;
     let mut bytes: Vec<u8> = bytes.iter().map(|byte| if is_negative { !byte } else { *byte }).collect();
     bytes[0] ^= 0x80;
+
     let mut input = Input(&bytes);
     let mut text = String::from(if is_negative { "-0" } else { "0" });
     for digits in groups(precision.checked_sub(scale)?).rev().chain(groups(scale)) {
         let group = input.big(GROUP_BYTES[digits]).filter(|group| *group < 10u64.pow(digits as u32))?;
         write!(text, "{group:0digits$}").ok()?;
     }
+
     if scale > 0 {
         text.insert(text.len() - usize::from(scale), '.');
     }
@@ -41,7 +43,7 @@ fn bits(number: u64, lowest: u32, count: u32) -> u8 {
     ((number >> lowest) & ((1 << count) - 1)) as u8
 }
 
-/// A DATE.
+/// Unpacks a DATE: five bits for the day, four for the month, and then the year.
 pub fn date(packed: u64) -> Value {
     Value::Date((packed >> 9) as u16, bits(packed, 5, 4), bits(packed, 0, 5), 0, 0, 0, 0)
 }
@@ -54,7 +56,7 @@ pub fn datetime(whole: u64, micros: u32) -> Value {
     Value::Date(year, month, bits(whole, 17, 5), bits(whole, 12, 5), bits(whole, 6, 6), bits(whole, 0, 6), micros)
 }
 
-/// A TIME.
+/// Unpacks a TIME, whose hours can exceed a day.
 pub fn time(is_negative: bool, whole: u64, micros: u32) -> Value {
     let hours = (whole >> 12) as u32 & 0x3ff;
     Value::Time(is_negative, hours / 24, (hours % 24) as u8, bits(whole, 6, 6), bits(whole, 0, 6), micros)

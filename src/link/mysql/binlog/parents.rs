@@ -21,7 +21,7 @@ pub struct Parent {
 }
 
 struct Key {
-    /// The referenced cells. `None` if the log lacks their names.
+    /// The indexes of the referenced cells. `None` if the log lacks their names.
     referenced: Option<Vec<usize>>,
     children: Vec<Children>,
     reach: Reach,

@@ -37,6 +37,7 @@ pub async fn connect(server: &Server) -> Result<Wire, Failure> {
     let tls =
         if database.uses_tls { Some(database.connector(&secrets).await.map_err(Failure::restart)?) } else { None };
     let password = secrets.password.unwrap_or_default();
+
     let mut wire = within(CONNECT_TIMEOUT, Wire::open(database, &password, tls)).await?.map_err(failure)?;
     server.recognize(&answer(wire.query(identity_query(server.flavor))).await?)?;
     answer(wire.query(SETTINGS)).await?;

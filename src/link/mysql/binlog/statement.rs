@@ -17,21 +17,21 @@ pub const COMPRESSED_QUERY: u8 = 165;
 /// What a statement does. Savepoints have their names, and XA transactions their ids.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Statement {
-    /// `BEGIN`.
+    /// `BEGIN`: the transaction can have several statements.
     Begin,
-    /// `COMMIT`.
+    /// `COMMIT`, or an event with that effect.
     Commit,
-    /// `ROLLBACK`.
+    /// `ROLLBACK` of a transaction that was logged nevertheless.
     Rollback,
-    /// `SAVEPOINT`.
+    /// `SAVEPOINT`, with its name in lower case.
     Savepoint(String),
-    /// `ROLLBACK TO`.
+    /// `ROLLBACK TO` the savepoint with this name.
     RollbackTo(String),
-    /// `XA START`.
+    /// `XA START`. The link takes the id from `XA END`.
     XaStart,
-    /// `XA END`.
+    /// `XA END`, with the id of the transaction.
     XaEnd(String),
-    /// `XA PREPARE`.
+    /// `XA PREPARE`. The outcome follows under another GTID.
     XaPrepare,
     /// `XA COMMIT` of a prepared transaction.
     XaCommit(String),
@@ -42,7 +42,7 @@ pub enum Statement {
 }
 
 impl Statement {
-    /// Parses an event.
+    /// Parses the body of an event with a statement. `None` if it is damaged.
     pub fn parse(kind: u8, mut input: Input<'_>, charsets: &Charsets) -> Option<Statement> {
         let _thread_and_time = input.take(8)?;
         let schema_bytes = input.byte()?;
@@ -52,9 +52,11 @@ impl Statement {
         let (mode, collation) = settings(Input(input.take(settings_bytes)?))?;
         let schema = String::from_utf8_lossy(input.take(schema_bytes)?);
         let _zero = input.byte()?;
+
         let expanded = if kind == COMPRESSED_QUERY { Some(input.inflate()?) } else { None };
         let bytes = expanded.as_deref().unwrap_or(input.0);
         let as_utf8 = Statement::classify(&String::from_utf8_lossy(bytes), mode, &schema);
+
         // The server logs a statement in the client's character set, but writes its own statements in UTF-8.
         let decoded = charsets.get(collation).and_then(|it| it.decode(bytes)).filter(|text| text.as_bytes() != bytes);
         Some(match (as_utf8, decoded.map(|text| Statement::classify(&text, mode, &schema))) {
@@ -69,6 +71,7 @@ impl Statement {
         let name = |at: usize| start.get(at).and_then(Token::name).unwrap_or_default().to_lowercase();
         // The server writes an id in one form, without spaces.
         let id = || text.split(' ').nth(2).unwrap_or_default().to_owned();
+
         match start.iter().map(Token::word).collect::<Vec<_>>()[..] {
             ["begin"] => Statement::Begin,
             ["commit"] => Statement::Commit,

@@ -46,7 +46,7 @@ const GEOMETRY: u8 = 255;
 pub struct Columns {
     /// Their names. Both lists are empty if the event does not name the columns.
     pub names: Vec<String>,
-    /// Their formats.
+    /// How a row stores the value of each column.
     pub cells: Vec<Cell>,
     /// The indexes of those in the primary key.
     pub primary: Vec<usize>,
@@ -64,6 +64,7 @@ impl Columns {
             (Kind::Rounded(_), Kind::Double, _) | (Kind::Other, ..) => declared.kind,
             (_, logged, _) => logged,
         };
+
         if let (Kind::Integer, Storage::Fixed(bytes) | Storage::Signed(bytes)) = (cell.kind, cell.storage)
             && self.has_uncertain_signs
         {
@@ -123,6 +124,7 @@ pub fn columns(mut input: Input<'_>, flavor: Flavor, years_have_signs: bool, cha
     let mut lists = Lists { parameters: Input(input.string()?), years_have_signs, ..Lists::default() };
     let mut columns = Columns { has_uncertain_signs: !years_have_signs && types.contains(&YEAR), ..Columns::default() };
     let _nullable = input.take(types.len().div_ceil(8))?;
+
     while let Some(field) = input.byte() {
         let mut list = Input(input.string()?);
         match field {
@@ -158,12 +160,14 @@ impl Lists<'_> {
             VARCHAR | COMPRESSED_VARCHAR | STRING | DECIMAL | BIT => [self.parameters.byte()?, self.parameters.byte()?],
             _ => [self.parameters.byte()?, 0],
         };
+
         let is_number =
             matches!(code, TINY..=DOUBLE | LONGLONG | INT24 | DECIMAL) || (code == YEAR && self.years_have_signs);
         let integer = if is_number && self.is_unsigned()? { Storage::Fixed } else { Storage::Signed };
         let time = |bytes| Storage::Fixed(bytes + usize::from(first.div_ceil(2)));
         let blob = Storage::Counted(first.into());
         let varchar_bytes = if second == 0 { 1 } else { 2 };
+
         let (kind, storage) = match code {
             TINY => (Kind::Integer, integer(1)),
             SHORT => (Kind::Integer, integer(2)),

@@ -207,6 +207,7 @@ impl Finder<'_> {
     fn add_alteration(&mut self, tokens: &[Token], may_delete: bool) {
         let (name, clauses) = split_name(tokens);
         let mut effect = if may_delete { Effect::ROWS } else { Effect::NONE };
+
         let mut depth = 0;
         let ends_clause = |token: &Token| {
             depth += nesting(token);
@@ -221,6 +222,7 @@ impl Finder<'_> {
                 }
             }
         }
+
         self.add_first(name, effect);
         self.targets.renames = renames(clauses);
     }

@@ -91,6 +91,8 @@ impl Transactions {
         if open.xa.is_some() && open.held.bytes > HELD_BYTES_MAX {
             open.held.replace_by_sweeps();
         }
+
+        // A large transaction releases its oldest rows before the commit, which bounds the memory.
         while open.held.bytes > HELD_BYTES_MAX
             && let Some(row) = open.held.rows.pop_front()
         {
@@ -122,6 +124,7 @@ impl Transactions {
             _ => false,
         };
         open.is_single = false;
+
         match statement {
             Statement::Begin | Statement::Commit | Statement::Other(_) => {}
             Statement::Savepoint(name) => {
@@ -153,6 +156,7 @@ impl Transactions {
             Statement::XaRollback(id) => _ = self.take_prepared(&id),
             Statement::XaCommit(id) => self.commit_prepared(&id)?,
         }
+
         let Some(Open { span, held, rows, .. }) = self.open.take_if(|_| ends) else { return Ok(None) };
         self.ready.extend(held.rows);
 

@@ -49,11 +49,13 @@ impl Wire {
         socket.set_nodelay(true)?;
         let mut wire = Wire { socket: Box::new(socket), received: BytesMut::new(), sequence: 0, continues: false };
         let (method, nonce) = greeting(&wire.receive().await?).ok_or_else(unexpected)?;
+
         let mut login = Vec::new();
         login.put_u32_le(CAPABILITIES | if tls.is_some() { CAPABILITY_TLS } else { 0 });
         login.put_u32_le(1 << 30);
         login.put_u8(UTF8MB4);
         login.put_bytes(0, 23);
+
         if let Some(tls) = &tls {
             wire.send(&login).await?;
             // Bytes from before the handshake are not authenticated.
@@ -61,8 +63,10 @@ impl Wire {
             let name = ServerName::try_from(database.host.clone()).map_err(io::Error::other)?;
             wire.socket = Box::new(tls.connect(name, wire.socket).await?);
         }
+
         let proof = scramble(method, password, &nonce)?;
         wire.send(&[&login, database.user.as_bytes(), &[0, proof.len() as u8], &proof, method, &[0]].concat()).await?;
+
         for _ in 0..LOGIN_STEPS_MAX {
             match &wire.receive().await?[..] {
                 [0, ..] => return Ok(wire),
@@ -86,6 +90,7 @@ impl Wire {
         if self.receive().await?.first() == Some(&0) {
             return Ok(Vec::new());
         }
+
         let _column = self.receive().await?;
         let _end_of_columns = self.receive().await?;
         let row = self.receive().await?;
@@ -93,7 +98,7 @@ impl Wire {
         Input(&row).string().map(Vec::from).ok_or_else(unexpected)
     }
 
-    /// Sends a command.
+    /// Sends a command, which restarts the numbering of the packets.
     pub async fn command(&mut self, command: &[u8]) -> Result<()> {
         self.sequence = 0;
         self.send(command).await
@@ -132,9 +137,11 @@ impl Wire {
         let mut input = Input(&self.received);
         let header = input.little(3).zip(input.byte()).filter(|(length, _)| input.take(*length).is_some());
         let Some((length, sequence)) = header else { return Ok(None) };
+
         self.received.advance(4);
         self.sequence = sequence.wrapping_add(1);
         let packet = self.received.split_to(length as usize);
+
         match (std::mem::replace(&mut self.continues, packet.len() == PACKET_BYTES_MAX), &packet[..]) {
             (false, [0xff, low, high, message @ ..]) => {
                 let code = u16::from_le_bytes([*low, *high]);
@@ -178,6 +185,7 @@ fn scramble(method: &[u8], password: &[u8], nonce: &[u8]) -> Result<Vec<u8>> {
         CACHING => &SHA256,
         _ => return Err(DriverError::UnknownAuthPlugin { name: String::from_utf8_lossy(method).into() }.into()),
     };
+
     let once = digest(algorithm, password);
     let twice = digest(algorithm, once.as_ref());
     let parts = if method == NATIVE { [nonce, twice.as_ref()] } else { [twice.as_ref(), nonce] };
