@@ -50,7 +50,7 @@ pub struct Publication {
 
 /// A table, as the link maps it.
 pub struct LinkedTable {
-    /// The table.
+    /// The table as the server describes it.
     pub table: Table,
     /// Converts the values of [`Table::logged_columns`].
     pub conversion: Conversion,
@@ -61,7 +61,7 @@ pub struct LinkedTable {
 /// A table with its partitions.
 #[derive(Deserialize)]
 pub struct Table {
-    /// Its id.
+    /// The object id, which a rename keeps.
     pub oid: u32,
     /// The quoted name with its schema.
     pub name: String,
@@ -92,7 +92,7 @@ pub struct Table {
 /// A table or one of its descendants.
 #[derive(Deserialize)]
 pub struct Part {
-    /// Its id.
+    /// The object id, by which the log announces it.
     pub oid: u32,
     /// The quoted name with its schema.
     pub name: String,
@@ -102,7 +102,7 @@ pub struct Part {
     pub rows_estimate: u64,
     /// Whether its changes reach the log.
     pub is_logged: bool,
-    /// Its replica identity.
+    /// Which columns of an old row the log has.
     pub identity: Identity,
     /// The columns of [`Identity::Index`]. None are left once the index has been dropped.
     pub identity_columns: Vec<String>,
@@ -122,13 +122,13 @@ pub enum Identity {
     /// Those of the primary key.
     #[serde(rename = "d")]
     Default,
-    /// All.
+    /// All columns.
     #[serde(rename = "f")]
     Full,
     /// Those of an index.
     #[serde(rename = "i")]
     Index,
-    /// None.
+    /// No column, so the server refuses updates and deletions of a published table.
     #[serde(rename = "n")]
     Nothing,
 }
@@ -136,7 +136,7 @@ pub enum Identity {
 /// A column of a table.
 #[derive(Deserialize)]
 pub struct Column {
-    /// Its name.
+    /// The name, without quotes.
     pub name: String,
     /// Its number, which no later column of the table gets.
     pub number: u16,

@@ -56,6 +56,7 @@ pub async fn open(database: &Database) -> Result<(Box<dyn Socket>, Secrets), Err
     if !database.uses_tls {
         return Ok((Box::new(socket), secrets));
     }
+
     let mut request = BytesMut::new();
     frontend::ssl_request(&mut request);
     socket.write_all(&request).await?;
@@ -65,6 +66,7 @@ pub async fn open(database: &Database) -> Result<(Box<dyn Socket>, Secrets), Err
         b'N' => return Err(Error::Broken("the server offers no TLS: turn on its `ssl`, or set `tls = false`".into())),
         _ => return Err(Error::malformed()),
     }
+
     let name = ServerName::try_from(database.host.clone())
         .map_err(|_| Error::Broken("the host is no valid name for TLS: correct `url`".into()))?;
     let connector = database.connector(&secrets).await.map_err(Error::Broken)?;
@@ -86,6 +88,7 @@ pub async fn connect(database: &Database) -> Result<Client, Failure> {
             if error.code().is_some() || is_disconnected(&error) { failure(error) } else { Error::login().into() }
         })
     };
+
     let (client, connection) = timeout(CONNECT_MAX, login).await.ok_or_else(Error::silent)??;
     spawn(async move { drop(connection.await) });
 

@@ -14,7 +14,7 @@ use crate::source::{Scope, Shape, SourceKey, SourceRow};
 pub struct UnloggedColumn {
     /// Its index among all columns of the table.
     pub place: usize,
-    /// Its name.
+    /// The name, without quotes.
     pub name: String,
 }
 

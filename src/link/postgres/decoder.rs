@@ -187,6 +187,8 @@ impl Decoder {
         if point <= self.passed {
             return;
         }
+
+        // The new span covers a preceding event without an effect, so that event can go.
         let span = self.timelines.until(point);
         events.pop_if(|last| last.kind == EventKind::Passed && last.span.stream == span.stream);
         let left = self.timelines.left(self.passed, point);

@@ -8,7 +8,7 @@ use crate::source::Schema;
 
 /// A table, as the runner has last seen it.
 pub struct Description {
-    /// The runner's part.
+    /// The part of the description that the runner gets.
     pub schema: Schema,
     /// The id of the table.
     pub oid: u32,

@@ -80,6 +80,7 @@ impl From<Error> for Failure {
             Error::Broken(text) => return Failure::restart(text),
             Error::Refused(code, message) => (code, message),
         };
+
         Failure::restart(match code.as_str() {
             DENIED => return Failure::stop(format!("{message}: grant that right to the user of the connection")),
             code if UNTRANSLATABLE.contains(&code) => {
@@ -130,6 +131,7 @@ pub async fn explained<T>(
     if let Some(result) = timeout(UNEXPLAINED_MAX, &mut wait).await {
         return result;
     }
+
     context.error.set(why.to_owned());
     let result = timeout(limit, wait).await.ok_or_else(|| Error::Broken(why.to_owned()))?;
     context.error.clear();

@@ -19,7 +19,7 @@ use super::timelines::last_point;
 use crate::context::Failure;
 use crate::source::{COMMIT_STREAM, Cursor, Point, Span};
 
-/// How long the link waits for a server that has all applied transactions, and the pause between two looks.
+/// How long the link waits for a server that has all applied transactions, and the pause between two checks.
 const FAILOVER_MAX: Duration = Duration::from_secs(300);
 const FAILOVER_PAUSE: Duration = Duration::from_secs(1);
 

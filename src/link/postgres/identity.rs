@@ -12,11 +12,11 @@ pub const VERSION_WITH_GENERATED: u32 = 18;
 
 /// What to do with the replica identity of a table or partition.
 pub enum Verdict {
-    /// Nothing.
+    /// Keep the present one.
     Fits,
     /// Set `DEFAULT`, for this cause.
     NeedsDefault(&'static str),
-    /// Set `FULL`.
+    /// Set `FULL`, because the key needs old values that the log lacks.
     NeedsFull,
     /// No statement is safe. The text has the cause and the next step.
     Refused(String),

@@ -17,18 +17,18 @@ pub enum Datum<'a> {
 pub struct Relation {
     /// The id by which changes name it.
     pub oid: u32,
-    /// Its schema.
+    /// The name of its schema, without quotes.
     pub schema: String,
-    /// Its name.
+    /// The name of the table, without quotes.
     pub name: String,
-    /// Its columns.
+    /// The columns, in the order of the values of a change.
     pub columns: Vec<RelationColumn>,
 }
 
 /// A column of a [`Relation`].
 #[derive(Debug)]
 pub struct RelationColumn {
-    /// Its name.
+    /// The name, without quotes.
     pub name: String,
     /// The id of its type.
     pub type_oid: u32,
@@ -39,15 +39,15 @@ pub struct RelationColumn {
 /// An insertion, an update or a deletion.
 #[derive(Debug)]
 pub struct Change<'a> {
-    /// The table.
+    /// The id of the [`Relation`] that has the row.
     pub oid: u32,
     /// The replica identity before the change. An update omits it if it is unchanged and small.
     pub old: Option<Vec<Datum<'a>>>,
-    /// The row after it.
+    /// The row after the change. `None` for a deletion.
     pub new: Option<Vec<Datum<'a>>>,
 }
 
-/// One message.
+/// A message of the replication stream.
 #[derive(Debug)]
 pub enum Message<'a> {
     /// The server has decoded its log up to this position.
@@ -58,7 +58,7 @@ pub enum Message<'a> {
         commit: u64,
         /// The time of its commit, in microseconds.
         time: u64,
-        /// Its id.
+        /// The id of the transaction, as snapshots list it.
         xid: u32,
     },
     /// The transaction ends. It has the position after its commit.
@@ -83,6 +83,7 @@ impl Message<'_> {
             b'w' => input.skip(24)?,
             _ => return Err(Error::malformed()),
         };
+
         Ok(match input.u8()? {
             b'B' => Message::Begin { commit: input.u64()?, time: input.u64()?, xid: input.u32()? },
             b'C' => Message::Commit(input.skip(9)?.u64()?),
@@ -172,6 +173,7 @@ impl<'a> Input<'a> {
         let schema = self.name(charset)?;
         let name = self.name(charset)?;
         let _identity = self.u8()?;
+
         let column = |input: &mut Self| {
             let flags = input.u8()?;
             let name = input.name(charset)?;

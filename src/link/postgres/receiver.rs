@@ -77,8 +77,11 @@ async fn receive(
             session.send_data(&[&b"r"[..], &position, &position, &position, &time, &[asks]].concat()).await?;
             report_at = clock.now() + REPORT_EVERY;
         }
+
+        // Wait for space in the queue only until the next report is due.
         let Some(permit) = timeout_at(report_at, reads.reserve()).await else { continue };
         let Ok(permit) = permit else { return Ok(()) };
+
         let mut messages = Vec::new();
         while let Some((tag, body)) = session.buffered()? {
             match tag {
@@ -88,6 +91,7 @@ async fn receive(
                 _ => {}
             }
         }
+
         if messages.is_empty() {
             let filled = timeout_at(report_at, session.fill()).await.transpose()?;
             silence = filled.map_or(silence + REPORT_EVERY, |()| Duration::ZERO);

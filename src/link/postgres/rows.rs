@@ -62,9 +62,11 @@ impl Reader {
         let key_form = self.typed_key() + &session.charset.name;
         let after = after.and_then(|after| serde_json::from_str::<(String, Vec<Vec<u8>>)>(after).ok());
         let after = after.filter(|(key, _)| *key == key_form).map(|(_, texts)| texts).unwrap_or_default();
+
         let condition = if after.is_empty() { String::new() } else { self.condition(">", "$") };
         let order = self.list(|_, column| format!("t.{}", column.name));
         let sql = format!("{} {condition} ORDER BY {order} LIMIT {CHUNK_ROWS_MAX}", self.select);
+
         let mut chunk = Chunk::default();
         let mut bytes = 0;
         let mut visit = |texts: &[Option<&[u8]>]| {
@@ -77,6 +79,7 @@ impl Reader {
             }
             chunk.next.is_none()
         };
+
         self.find_operators(session).await?;
         session.fetch(&sql, &after, &mut visit).await?;
         Ok(chunk)
@@ -105,6 +108,7 @@ impl Reader {
                 rows.extend(self.row(texts));
                 true
             };
+
             match session.fetch(&sql, &parameters, &mut visit).await {
                 Ok(()) => found.rows.append(&mut rows),
                 Err(error) if !error.is(BAD_VALUE) && !error.is(BAD_SYNTAX) => return Err(error),

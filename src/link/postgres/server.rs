@@ -25,7 +25,7 @@ use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::{Call, Chunk, Cursor, Found, Log, Point, Schema, Scope, Source, Tables};
 
-/// How long a sweep waits for invisible transactions before the link starts again, and the pause between two looks.
+/// How long a sweep waits for invisible transactions before the link starts again, and the pause between two checks.
 const INVISIBLE_MAX: Duration = Duration::from_secs(600);
 const INVISIBLE_PAUSE: Duration = Duration::from_millis(25);
 /// The most bytes of causes and statements that a table shows. Thousands of tables can fail a check at once.
@@ -114,7 +114,7 @@ impl Server {
         problems.finish().map_err(Failure::restart)
     }
 
-    /// Describes all tables. Each one that fails a check shows the statements for all, so one look is enough.
+    /// Describes all tables. Each one that fails a check shows the statements for all, so an operator needs only one.
     fn descriptions(&self, catalog: &Catalog) -> Result<Arc<[Option<Description>]>, Failure> {
         let Shared { scope, version, .. } = &*self.shared;
         let obstacle = match self.check(catalog) {
@@ -221,12 +221,14 @@ impl Tables for Server {
             }
             visibility.refresh(&mut session).await?;
             drop(session);
+
             while !visibility.is_visible(last_point(applied)) {
                 sleep(INVISIBLE_PAUSE).await;
                 visibility.refresh(&mut *control.lock().await).await?;
             }
             Ok(())
         };
+
         let why = "the sweep waits for a transaction that has written to a linked table: end it, or check the \
                    synchronous standbys";
         Box::pin(async move { Ok(explained(&scope.context, why, INVISIBLE_MAX, wait).await?) })

@@ -69,6 +69,7 @@ impl Session {
                 money_scale: 0,
                 charset: Arc::default(),
             };
+
             let options = format!("{} {SOURCE_SETTINGS}", connection::login_options());
             let parameters = [
                 ("user", database.user.as_str()),
@@ -79,6 +80,7 @@ impl Session {
                 ("options", &options),
             ];
             frontend::startup_message(parameters, &mut session.unsent)?;
+
             session.log_in(&database.user, secrets.password.as_deref()).await?;
             session.values().await?;
             session.set_up().await?;
@@ -184,6 +186,7 @@ impl Session {
     pub async fn fetch(&mut self, sql: &str, parameters: &[Vec<u8>], visit: Visitor<'_>) -> Result<(), Error> {
         self.prepare("", sql)?;
         self.bind("", parameters)?;
+
         let mut page_rows = PAGE_ROWS_FIRST;
         let mut wants_more = true;
         let mut result = Ok(());
@@ -206,8 +209,11 @@ impl Session {
                     _ => {}
                 }
             }
+
+            // Size the next page to about a quarter of a chunk.
             page_rows = (CHUNK_BYTES_MAX / 4 * page_rows / page_bytes).clamp(1, PAGE_ROWS_MAX);
         }
+
         frontend::sync(&mut self.unsent);
         result.and(self.values().await.map(drop))
     }

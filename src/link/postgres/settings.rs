@@ -12,7 +12,7 @@ pub const VERSION_MIN: u32 = 14;
 /// The settings of a server that matter to a link.
 #[derive(Deserialize)]
 pub struct Settings {
-    /// The major version.
+    /// The major version, such as 16.
     pub version: u32,
     /// Whether the server is a standby.
     pub is_standby: bool,
@@ -39,7 +39,7 @@ impl Settings {
         session.query(sql, &[slot]).await
     }
 
-    /// Checks the server.
+    /// Adds each setting that prevents a link, with the statements that correct it.
     pub fn check(&self, problems: &mut Problems) {
         if !self.is_logical {
             let cause = "the log has no rows; run this and restart the server";

@@ -25,13 +25,13 @@ const REQUESTS_UNTIL_PLANNED: usize = 2;
 pub struct Shared {
     /// Its address and login.
     pub database: Database,
-    /// Its tables.
+    /// The link, and the tables that it reads on this server.
     pub scope: Scope,
-    /// Its major version.
+    /// The major version, such as 16.
     pub version: u32,
     /// The conversion of its texts.
     pub charset: Arc<Charset>,
-    /// Its history.
+    /// The present timeline, and the former ones from which it descends.
     pub timelines: Timelines,
     /// The session for queries that wait for no lock.
     pub control: Mutex<Session>,

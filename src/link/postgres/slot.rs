@@ -18,7 +18,7 @@ use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::Scope;
 
-/// How often a runner looks whether the slot is free, and the pause between two looks.
+/// How often a runner checks whether the slot is free, and the pause between two checks.
 const EVICTIONS_MAX: usize = 100;
 const EVICTION_PAUSE: Duration = Duration::from_millis(50);
 /// How long the creation of a slot may wait for the open transactions.
@@ -73,6 +73,7 @@ async fn evict(session: &mut Session, scope: &Scope, token: u64) -> Result<(), E
             EXISTS(SELECT FROM sessions WHERE token > $2),
             (SELECT count(pg_terminate_backend(pid)) FROM sessions WHERE token < $2
                 OR token = $2 AND pid = (SELECT active_pid FROM pg_replication_slots WHERE slot_name::text = $1)))";
+
     for _ in 0..EVICTIONS_MAX {
         let (is_replaced, _ended): (bool, u64) = session.query(sql, &[&name(scope), &token.to_string()]).await?;
         if is_replaced {
@@ -83,6 +84,7 @@ async fn evict(session: &mut Session, scope: &Scope, token: u64) -> Result<(), E
         }
         sleep(EVICTION_PAUSE).await;
     }
+
     let slot = name(scope);
     Err(Error::Broken(format!("another session holds the slot {slot}: end the `active_pid` of pg_replication_slots")))
 }
@@ -96,8 +98,11 @@ async fn drop_slot(session: &mut Session, scope: &Scope, token: u64) -> Result<(
 /// Replaces the slot by one at the end of the log, and returns its position.
 pub async fn create(session: &mut Session, scope: &Scope, version: u32) -> Result<u64, Error> {
     drop_slot(session, scope, scope.context.token).await?;
+
+    // The creation waits for all open transactions, which can outlast the usual timeouts.
     let [] = session.command("SET statement_timeout = 0").await?;
     session.silence_max = CREATION_MAX + SILENCE_MAX;
+
     let why = "the new replication slot waits for the server's open transactions: end old ones, which \
                pg_stat_activity and pg_prepared_xacts list";
     let sql = match version {
@@ -105,6 +110,7 @@ pub async fn create(session: &mut Session, scope: &Scope, version: u32) -> Resul
         _ => "SELECT lsn - '0/0' FROM pg_create_logical_replication_slot($1, 'pgoutput', failover => true)",
     };
     let position = explained(&scope.context, why, CREATION_MAX, session.query(sql, &[&name(scope)])).await?;
+
     session.silence_max = SILENCE_MAX;
     session.command("RESET statement_timeout").await.map(|[]| position)
 }
@@ -144,6 +150,7 @@ pub async fn acquire(
         Err(error) if error.is(IN_USE) => return Err(error.into()),
         started => started.map(|[]| ()),
     };
+
     let cause = match state(control, scope).await? {
         None => "is missing",
         Some(state) if state.is_lost => LOST,
@@ -177,6 +184,7 @@ pub async fn retained(database: &Database, scope: Scope) -> Result<Option<Retain
     let mut session = Session::open(database, "trivet", false).await?;
     let state = state(&mut session, &scope).await?;
     session.close().await;
+
     if state.as_ref().is_some_and(|state| state.is_lost) {
         let cause = format!("the replication slot {} {LOST}", name(&scope));
         return Err(gap(&scope.context, &cause).at(&scope.connection));

@@ -21,9 +21,9 @@ pub enum Kind {
     Number,
     /// A number with this many decimals. The server prints the digits like dollars and cents.
     Money(u8),
-    /// The server's text.
+    /// A string with the text that the server prints.
     Text,
-    /// Base64.
+    /// A string with the bytes in base64.
     Bytes,
     /// The value itself, without white space.
     Json,
@@ -83,6 +83,7 @@ impl Kind {
         let mut rest = text.strip_prefix('{')?;
         let inner = dimensions.checked_sub(1)?;
         let start = out.len();
+
         out.push(b'[');
         while !rest.starts_with('}') {
             if out.len() > start + 1 {
@@ -105,6 +106,7 @@ impl Kind {
             }
             return Some(rest);
         };
+
         let mut element = String::new();
         loop {
             match chars.next()? {
