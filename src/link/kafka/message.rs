@@ -13,13 +13,13 @@ const ORIGIN: &CStr = c"trivet-origin";
 /// A record that a consumer has fetched.
 #[derive(Clone, Copy, Default)]
 pub struct Message<'a> {
-    /// Its partition.
+    /// The number of the partition, from zero.
     pub partition: usize,
-    /// Its offset.
+    /// The position of the record in its partition.
     pub offset: u64,
     /// The time of the producer or of the broker.
     pub time_ms: i64,
-    /// Its key.
+    /// `None` if the producer has set no key.
     pub key: Option<&'a [u8]>,
     /// Its value. A tombstone has none.
     pub value: Option<&'a [u8]>,
@@ -40,9 +40,9 @@ impl Message<'_> {
 /// The topic and the partition to which a link has written a record.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub enum Origin {
-    /// Those in which the consumer has found it.
+    /// The consumer has found the record in that topic and partition.
     Here,
-    /// Others.
+    /// A program has copied the record from another topic or partition.
     Elsewhere,
     /// The record does not say. Runners of 0.4.0 write no such header.
     #[default]
@@ -73,9 +73,9 @@ pub enum Fetched<'a> {
 /// One start of a link that writes to a topic. Tokens are versions, so a later start is greater, even of another link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Writer {
-    /// The fencing token.
+    /// The fencing token of the start. It comes first, so it decides the order.
     pub token: u64,
-    /// The link.
+    /// The link that has started.
     pub link: LinkId,
 }
 

@@ -89,9 +89,11 @@ impl Progress {
         if next < oldest {
             return Err(gap(&self.link, &format!("records of partition {stream} expired before the link read them")));
         }
+
         let Point(token, link) = self.from.end(&format!("w{stream}")).unwrap_or_default();
         self.partitions.push(Partition { stream, next, known, newest: Writer { token, link: LinkId(link) } });
         self.decoder.partitions = self.partitions.len();
+
         // A truncated log can grow beyond the position again. Then it has another record before the position.
         Ok(if checksum != 0 && next > oldest { next - 1 } else { next })
     }

@@ -99,6 +99,7 @@ impl TopicSink {
                 refused.extend(failed.into_iter().map(|(index, reason)| Refused::bad_row(index, reason.into())));
                 continue;
             }
+
             // Kafka may have accepted a later version of a refused key, which must be its last record again.
             let mut keys = BTreeSet::new();
             part.retain(|(index, row)| {
@@ -117,11 +118,13 @@ impl TopicSink {
         let partitions = producer.partitions;
         let writer = self.writer();
         let mut pending = rows.len();
+
         let produce = move |client: &Client| {
             rows.iter().for_each(|(index, row)| client.produce(*index, row, writer, partitions));
             Ok(())
         };
         topic.run(produce).await?;
+
         let mut failed = BTreeMap::new();
         let mut answered_at = self.context.clock.now();
         while pending > 0 {
@@ -185,6 +188,7 @@ impl TopicSink {
     async fn read_topic(&self, mut search: Search) -> Result<(Search, Vec<u64>), Failure> {
         let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Searcher).await?;
         let oldest = topic.offsets(ends.len(), Edge::Oldest).await?;
+
         let mut unread = BTreeMap::new();
         for (partition, (oldest, &end)) in oldest.into_iter().zip(&ends).enumerate() {
             if oldest < end {
@@ -192,6 +196,7 @@ impl TopicSink {
                 unread.insert(partition, end);
             }
         }
+
         let mut answered_at = self.context.clock.now();
         while !unread.is_empty() {
             let has_answer;
@@ -218,6 +223,7 @@ fn read(client: &Client, search: &mut Search, unread: &mut BTreeMap<usize, u64>)
                 return false;
             }
         };
+
         if unread.get(&partition).is_some_and(|end| *end <= next) {
             unread.remove(&partition);
         }
@@ -266,6 +272,7 @@ impl Sink for TopicSink {
                     Record::SweepEnd(version) => self.delete_stale_keys(*version).await?,
                 }
             }
+
             if !rows.is_empty() {
                 self.find_added_partitions().await?;
             } else if let Some(producer) = &self.producer {

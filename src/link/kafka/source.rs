@@ -80,6 +80,7 @@ impl Source for TopicSource {
 
             let progress = Progress::new(link, self.decoder.clone(), from.clone(), applied.clone());
             progress.check_ends(&inspector.offsets(Edge::End).await?)?;
+
             let topic = Topic::open(&self.kafka, &inspector.context, Role::Consumer).await?;
             let progress = Arc::new(Mutex::new(progress));
             let mut log = TopicLog { topic, inspector, progress, partitions: 0, failure: None };
@@ -118,6 +119,7 @@ impl TopicLog {
             // This request makes the consumer learn the leaders of the new partitions.
             self.topic.offsets(oldest.len(), Edge::Oldest).await?;
         }
+
         for (partition, oldest) in oldest.into_iter().enumerate().skip(self.partitions) {
             let offset = self.progress.lock().add_partition(oldest)?;
             self.topic.run(move |client| client.start(partition, offset)).await?;
@@ -142,6 +144,7 @@ impl Log for TopicLog {
                     self.add_partitions().await?;
                     check_at = self.now() + SILENCE_MAX;
                 }
+
                 let progress = self.progress.clone();
                 (events, self.failure) = self.topic.run(move |client| read(client, &mut progress.lock())).await?;
             }

@@ -131,8 +131,11 @@ impl Search {
             *known = put.max(*known);
             return;
         }
+
         self.keys.insert(key.into(), put);
         self.bytes += key.len() + ENTRY_BYTES;
+
+        // If the keys exceed their memory, halve the present share, and leave the other half to later passes.
         while let Some(whole) = self.shares.pop_if(|it| self.bytes > self.bytes_max && it.divisor < 1 << u32::BITS) {
             let half = Share { divisor: 2 * whole.divisor, ..whole };
             self.shares.extend([Share { remainder: whole.remainder + whole.divisor, ..half }, half]);

@@ -22,7 +22,7 @@ pub struct Topic(Arc<Client>);
 
 /// A client whose brokers have answered.
 pub struct Connected {
-    /// The client.
+    /// The client, which has checked the rights.
     pub topic: Topic,
     /// The id of the topic, as in [`Description`].
     pub id: u128,

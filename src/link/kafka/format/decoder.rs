@@ -89,6 +89,7 @@ impl Decoder {
                 deletion(message, self.key_alone(&key))
             });
         }
+
         let Some(object) = &value.object else {
             return Ok(self.bad(message, &key, "the value is not a JSON object: write it with a JSON serializer"));
         };

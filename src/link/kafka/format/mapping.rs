@@ -18,16 +18,16 @@ pub struct Fields<'a>(pub &'a Object<'a>, pub &'a Encoding);
 pub enum RecordKey<'a> {
     /// The record has none.
     Absent,
-    /// A single value.
+    /// A key without named fields, such as a text or a number.
     Plain(Bytes),
-    /// Named fields.
+    /// A key that is a JSON object.
     Fields(Fields<'a>),
 }
 
 /// The rules of one link.
 #[derive(Clone)]
 pub struct Mapping {
-    /// The definition.
+    /// The definition of the link, for its excluded fields and its format.
     pub link: Link,
     template: Option<Template>,
     declared: BTreeMap<String, Encoding>,
@@ -39,6 +39,7 @@ impl Mapping {
         let types = &link.from.types;
         let declared = types.iter().filter_map(|(field, name)| Some((field.clone(), Encoding::declared(name)?)));
         let declared: BTreeMap<_, _> = declared.collect();
+
         let unknown: Vec<&str> = types.keys().filter(|it| !declared.contains_key(*it)).map(String::as_str).collect();
         if !unknown.is_empty() {
             return Err(format!("`from.types` has an unknown type for '{}': use {TYPE_NAMES}", unknown.join("', '")));
@@ -122,6 +123,7 @@ impl Mapping {
         if !has_kept && row.0.0.iter().all(|(name, _)| stays(name)) {
             return Ok((Bytes::copy_from_slice(json.as_bytes()), Vec::new()));
         }
+
         let fields = row.0.0.iter().filter(|(name, _)| !self.link.excludes(name)).map(|(name, json)| {
             let encoding = self.encoding(row, name);
             (name.as_str(), if has_kept && is_unavailable(json, encoding) { "null" } else { *json }, encoding)

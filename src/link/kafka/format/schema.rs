@@ -37,7 +37,7 @@ pub enum Encoding {
     Json,
     /// An unsigned integer in base64, with its lowest byte first.
     Bits,
-    /// An array.
+    /// An array whose items have this encoding.
     Array(Box<Encoding>),
     /// An object, with the fields that are not plain.
     Struct(BTreeMap<String, Encoding>),
@@ -117,7 +117,7 @@ impl Encoding {
 /// What a schema of Kafka Connect says about a key or a value.
 #[derive(Default)]
 pub struct Schema {
-    /// Its encoding.
+    /// The encoding of the whole key or value.
     pub encoding: Encoding,
     /// For an event of Debezium: the columns of its table.
     pub columns: BTreeMap<String, Column>,
@@ -125,7 +125,7 @@ pub struct Schema {
 
 /// A column in an event of Debezium.
 pub struct Column {
-    /// Its default.
+    /// The default value, which Debezium can send in place of an unknown old value.
     pub default: Option<Value>,
     /// Whether it may be NULL.
     pub is_nullable: bool,

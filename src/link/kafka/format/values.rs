@@ -41,6 +41,7 @@ pub fn is_unavailable(json: &str, encoding: &Encoding) -> bool {
     let Some(items) = json.strip_prefix('[').and_then(|it| it.strip_suffix(']')) else {
         return UNAVAILABLE.contains(&json);
     };
+
     let letters = UNAVAILABLE[0].trim_matches('"').bytes().map(f64::from);
     let is_spelled = |json: &[u8]| serde_json::from_slice::<Vec<f64>>(json).is_ok_and(|it| letters.clone().eq(it));
     let may_be_spelled = items.split(',').count().is_multiple_of(letters.len());
@@ -71,6 +72,7 @@ pub fn convert(json: &str, encoding: &Encoding, out: &mut Vec<u8>) -> Option<()>
         write_text(name, out);
         return Some(());
     }
+
     match encoding {
         _ if out.len() > DOCUMENT_BYTES_MAX => return None,
         _ if json == "null" => out.extend(json.as_bytes()),
@@ -171,6 +173,7 @@ fn decimal(mut integer: Vec<u8>, scale: i16) -> Option<String> {
             (*byte, carry) = (!*byte).overflowing_add(carry.into());
         }
     }
+
     let mut number = digits(&integer);
     let places = usize::from(scale.unsigned_abs());
     if scale > 0 {
@@ -195,6 +198,7 @@ fn digits(integer: &[u8]) -> String {
         }
         groups.extend((carry > 0).then_some(carry));
     }
+
     let first = groups.pop().unwrap_or(0).to_string();
     groups.iter().rev().fold(first, |all, group| all + &format!("{group:016}"))
 }

@@ -22,14 +22,14 @@ pub enum Warning<'a> {
     Unconverted {
         /// The name of its field.
         field: &'a str,
-        /// Its record.
+        /// The record that has the value.
         message: &'a Message<'a>,
     },
     /// `to.key` has this field, and the keys of Debezium lack it.
     FieldOutsideKey(&'a str),
 }
 
-/// A doubt that no record decides. The cursor keeps it until the next sweep.
+/// A warning that no later record can disprove. The cursor keeps it until the next sweep.
 #[derive(Clone, Copy)]
 pub enum Lasting {
     /// An update has a null that may stand for an unchanged value.
@@ -43,7 +43,7 @@ pub enum Lasting {
 impl Lasting {
     const ALL: [Lasting; 3] = [Lasting::DoubtfulNull, Lasting::UnnamedRow, Lasting::LateOrCopied];
 
-    /// Its stream in a cursor.
+    /// The name of the stream that stores this warning in a cursor.
     pub fn name(self) -> &'static str {
         match self {
             Lasting::DoubtfulNull => "null",

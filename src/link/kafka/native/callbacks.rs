@@ -27,9 +27,9 @@ unsafe extern "C" {
 
 /// The state of the callbacks of one client.
 pub struct Shared {
-    /// The allow list.
+    /// The hosts and ports that the client may reach.
     pub brokers: BTreeSet<(String, u16)>,
-    /// What the callbacks have noted.
+    /// The threads of librdkafka write here, and the client reads.
     pub notes: Mutex<Notes>,
 }
 

@@ -104,10 +104,12 @@ impl Client {
         if matches!(role, Role::Scout) {
             settings.set("enable.sparse.connections", "false");
         }
+
         let settings = settings.create_native_config();
         let settings = settings.map_err(|_| "the user, `password_file` or `ca_file` has a zero byte: remove it")?;
         let invalid = "the name of the topic is invalid: correct it";
         let name = CString::new(topic).map_err(|_| invalid)?;
+
         let shared = Arc::new(Shared { brokers: kafka.brokers.clone(), notes: Mutex::default() });
         let mut reason = [0; 512];
         // SAFETY: `shared` outlives the client. A client that was created owns its settings.
@@ -123,6 +125,7 @@ impl Client {
                 );
             }
             std::mem::forget(settings);
+
             let topic = Owned(rd_kafka_topic_new(client.0, name.as_ptr(), null_mut()), rd_kafka_topic_destroy);
             if topic.0.is_null() {
                 return Err(invalid.into());
@@ -146,6 +149,7 @@ pub fn address((host, port): &(String, u16)) -> String {
 fn access(kafka: &Kafka, secrets: &Secrets) -> Result<ClientConfig, String> {
     let mut settings = ClientConfig::new();
     settings.set("bootstrap.servers", kafka.brokers.iter().map(address).collect::<Vec<_>>().join(","));
+
     let transport = if kafka.uses_tls { "ssl" } else { "plaintext" };
     settings.set("security.protocol", transport);
     if let (Some(user), Some(password)) = (&kafka.user, &secrets.password) {
@@ -154,6 +158,7 @@ fn access(kafka: &Kafka, secrets: &Secrets) -> Result<ClientConfig, String> {
         settings.set("security.protocol", format!("sasl_{transport}")).set("sasl.mechanism", kafka.mechanism);
         settings.set("sasl.username", user).set("sasl.password", password);
     }
+
     if let Some(pem) = &secrets.ca {
         settings.set("ssl.ca.pem", String::from_utf8_lossy(pem));
     }

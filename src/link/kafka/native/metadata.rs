@@ -41,6 +41,7 @@ impl Client {
             let result = rd_kafka_event_DescribeTopics_result(answer.0);
             let topic = *list(rd_kafka_DescribeTopics_result_topics, result).first().ok_or(Code::BadMessage)?;
             succeeded(rd_kafka_error_code(rd_kafka_TopicDescription_error(topic)).into())?;
+
             let mut count = 0;
             let granted =
                 slice(rd_kafka_TopicDescription_authorized_operations(topic, &mut count).cast::<u32>(), count);
@@ -49,6 +50,7 @@ impl Client {
             if !granted.is_empty() && rights.iter().any(|right| !granted.contains(&(*right as u32))) {
                 return Err(Code::TopicAuthorizationFailed);
             }
+
             let partitions = list(rd_kafka_TopicDescription_partitions, topic);
             for &broker in partitions.iter().flat_map(|it| list(rd_kafka_TopicPartitionInfo_replicas, *it)) {
                 // A broker that is down has no address.
@@ -58,6 +60,7 @@ impl Client {
                     return Err(Code::AllBrokersDown);
                 }
             }
+
             let id = rd_kafka_TopicDescription_topic_id(topic);
             let halves = [rd_kafka_Uuid_most_significant_bits(id), rd_kafka_Uuid_least_significant_bits(id)];
             let [high, low] = halves.map(|half| u128::from(half.cast_unsigned()));
@@ -79,6 +82,7 @@ impl Client {
             rd_kafka_AdminOptions_set_request_timeout(options.0, REQUEST_MS_MAX, null_mut(), 0);
             rd_kafka_AdminOptions_set_include_authorized_operations(options.0, with_rights.into());
             rd_kafka_DescribeTopics(client, names.0, options.0, queue.0);
+
             for _ in 0..REQUEST_MS_MAX / LOOK_EVERY_MS {
                 let answer = Owned(rd_kafka_queue_poll(queue.0, LOOK_EVERY_MS), rd_kafka_event_destroy);
                 self.serve(0)?;
@@ -103,6 +107,7 @@ impl Client {
             let add = |partition| rd_kafka_topic_partition_list_add(list.0, handles.name.as_ptr(), partition);
             let entries: Vec<_> = (0..count).map(add).collect();
             entries.iter().for_each(|&entry| (*entry).offset = edge as i64);
+
             let code = rd_kafka_offsets_for_times(handles.client.0, list.0, REQUEST_MS_MAX);
             self.serve(0).and(succeeded(code.into()))?;
             let offset = |entry: *mut rd_kafka_topic_partition_t| {

@@ -49,6 +49,7 @@ impl Client {
         let handles = self.handles();
         let partitions = i32::try_from(partitions).unwrap_or(i32::MAX).max(1);
         let (value, length) = row.value.as_ref().map_or((null(), 0), |value| (value.as_ptr(), value.len()));
+
         // SAFETY: each tag precedes arguments of its types. librdkafka copies all bytes, and owns the headers of a
         // queued record.
         unsafe {
@@ -56,10 +57,12 @@ impl Client {
             let none = null_mut();
             let partition =
                 rd_kafka_msg_partitioner_murmur2(handles.topic.0, key, row.key.len(), partitions, none, none);
+
             let headers = Owned(rd_kafka_headers_new(5), rd_kafka_headers_destroy);
             for (name, text) in writer.headers(row, &handles.name, partition) {
                 rd_kafka_header_add(headers.0, name.as_ptr(), -1, text.as_ptr().cast(), text.len().cast_signed());
             }
+
             #[rustfmt::skip]
             let code = rd_kafka_producev(
                 handles.client.0,
@@ -103,6 +106,7 @@ fn read<'a>(message: &'a Owned<rd_kafka_message_t>, topic: &CStr) -> Result<Fetc
             (Code::AutoOffsetReset, (Ok(partition), _)) => return Ok(Fetched::Lost(partition)),
             (code, _) => return Err(code),
         };
+
         let mut headers = null_mut();
         rd_kafka_message_headers(message, &mut headers);
         let header = |name: &CStr| {
@@ -111,6 +115,7 @@ fn read<'a>(message: &'a Owned<rd_kafka_message_t>, topic: &CStr) -> Result<Fetc
             rd_kafka_header_get_last(headers, name.as_ptr(), &mut value, &mut length);
             slice(value.cast::<u8>(), length)
         };
+
         Ok(Fetched::Record(Message {
             partition,
             offset,
