@@ -83,10 +83,12 @@ pub fn of_bucket(error: &(dyn Error + 'static)) -> String {
     if let Some(cause) = chain(error).find(|cause| cause.is::<HttpError>()) {
         return of_connection(cause);
     }
+
     let text = error.to_string();
     let Some(code) = text.split_once(STATUS).and_then(|(_, rest)| rest.get(..3)?.parse::<StatusCode>().ok()) else {
         return "the bucket sent a redirect or an unexpected response: check `region` and `endpoint`".to_owned();
     };
+
     let advice = match (BUCKET_ERRORS.iter().find(|(name, _)| text.contains(name)), code.as_u16()) {
         (Some((_, advice)), _) => *advice,
         (None, 401 | 403) => "check the credentials, and that they may put, get, list and delete objects",

@@ -70,6 +70,7 @@ impl<S: Store> FileSink<S> {
                 let closes = clock.now() + link.interval();
                 OpenFile { chunks: Vec::new(), records: 0, bytes: 0, checksum, closes }
             });
+
             record.write_json(&link.from.table, &mut chunk);
             chunk.push(b'\n');
             file.records += 1;
@@ -107,6 +108,7 @@ impl<S: Store> FileSink<S> {
         if next.checked_sub(first) != Some(file.records) {
             return Err(Failure::restart(format!("{} records do not lead from {first} to {next}", file.records)));
         }
+
         self.check_last().await?;
         let own = Manifest {
             format: FORMAT,
@@ -120,9 +122,13 @@ impl<S: Store> FileSink<S> {
             sha256: hex_bytes::encode(file.checksum.finish().as_ref()),
             position: Position { manifest: None, ..after.clone() },
         };
+
+        // The file comes first, so that no manifest names a missing file.
         let content = PutPayload::from_iter(file.chunks);
         self.retry(|| self.store.put(&own.file, content.clone(), PutMode::Overwrite)).await;
         self.store.expect_folder(true);
+
+        // Creating the manifest commits the file. If another runner was faster, its manifest counts.
         let stored = Manifest::parse(first, &self.retry(|| self.create(&own)).await).map_err(Failure::stop)?;
         if stored.file != own.file {
             // One attempt is enough, because a file without a manifest only takes space.
@@ -130,6 +136,7 @@ impl<S: Store> FileSink<S> {
             self.position_of(stored)?;
             return Err(Failure::restart(format!("another runner has written {}", Manifest::name(first))));
         }
+
         self.first = next;
         self.last = Some(first);
         Ok(())
@@ -201,6 +208,7 @@ impl<S: Store> Sink for FileSink<S> {
             if !self.is_checked {
                 self.check_last().await?;
             }
+
             self.append(records).await;
             let ends_sweep = matches!(records.last(), Some(Record::SweepEnd(_)));
             let now = self.context.clock.now();

@@ -11,16 +11,16 @@ pub const FORMAT: u32 = 1;
 /// Maximum size of a manifest. Most of it is the cursor.
 pub const MANIFEST_BYTES_MAX: usize = 16 << 20;
 
-/// A manifest.
+/// Publishes one file of records, and names the manifest that follows.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Manifest {
-    /// [`FORMAT`].
+    /// The version of this format: [`FORMAT`].
     pub format: u32,
     /// The name of the link.
     pub link: String,
-    /// Its id.
+    /// The id of the link. A later link with the same name has another one.
     pub link_id: String,
-    /// Its table.
+    /// The table from which the records come.
     pub table: String,
     /// The file of records, relative to the link's folder.
     pub file: String,
@@ -30,7 +30,7 @@ pub struct Manifest {
     pub next: u64,
     /// The size of the file.
     pub bytes: u64,
-    /// Its checksum.
+    /// The checksum of the file, in hexadecimal.
     pub sha256: String,
     /// The position after its last record.
     pub position: Position,

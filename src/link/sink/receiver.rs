@@ -101,12 +101,14 @@ impl Receiver {
             Ok(response) => response,
             Err(setback) => return Answer::Failed(setback),
         };
+
         let mut read = 0;
         while read <= RESPONSE_BYTES_MAX
             && let Ok(Some(chunk)) = response.chunk().await
         {
             read += chunk.len();
         }
+
         let answered = format!("the receiver answered {}", cause::status(response.status()));
         let advice = match response.status().as_u16() {
             200..300 => return Answer::Accepted,
@@ -117,6 +119,7 @@ impl Receiver {
             404 | 405 => "check the path in `url`",
             _ => "check its log",
         };
+
         let header = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
         let pause = header.and_then(|text| retry_after(text, self.clock.wall_ms()));
         let may_be_overload = pause.is_none() && matches!(response.status().as_u16(), 408 | 500..);

@@ -27,7 +27,7 @@ pub trait Store: Send + Sync {
     /// Writes a file durably, and completely or not at all. `false`: it conflicts with another one of this name.
     fn put(&self, name: &str, content: PutPayload, mode: PutMode) -> impl Future<Output = Result<bool, String>> + Send;
 
-    /// Reads a manifest, and ensures that it is durable. An oversized one is cut.
+    /// Reads a manifest, and ensures that it is durable. An oversized one is truncated.
     fn manifest(&self, first: u64) -> impl Future<Output = Result<Option<Vec<u8>>, String>> + Send;
 
     /// The greatest number among at most `limit` manifests whose number is at least `from`.
@@ -84,6 +84,7 @@ impl Folder {
             Medium::Bucket(bucket) => return Ok(FileStore::in_bucket(bucket.get().await?, self.path.clone())),
             Medium::Directory(directory) => directory.clone(),
         };
+
         let root = self.path.clone();
         let expected = self.is_expected.then(|| self.path.to_string());
         // The library creates missing folders. After an unmount, it would write to the disk below the mount point.

@@ -26,6 +26,7 @@ pub fn client(builder: ClientBuilder, uses_tls: bool, secrets: &Secrets) -> Resu
     let _ = trivet_base::runtime::cryptography().install_default();
     let builder = builder.redirect(Policy::none()).no_proxy().http1_only().connect_timeout(CONNECT_MAX);
     let builder = builder.user_agent(concat!("trivet/", env!("CARGO_PKG_VERSION")));
+
     let Some(pem) = &secrets.ca else {
         let builder = if uses_tls { builder } else { builder.tls_certs_only([]) };
         let advice = "this machine trusts no authority: install the package ca-certificates, or set `ca_file`";

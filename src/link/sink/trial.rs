@@ -22,10 +22,13 @@ pub async fn run(folder: Folder, name: &str, link: &Link) -> Result<(), String> 
             return Err("the folder has the manifests of another link: choose another `to.path`".into());
         }
     }
+
     let folder = quickly(folder.nearest_existing()).await?;
     let file = format!(".trivet-check-{:016x}", random_u64());
     let create = || quickly(folder.put(&file, "trivet link check\n".into(), PutMode::Create));
     let is_enforced = async { Ok::<_, String>(create().await? && !create().await?) }.await;
+
+    // Remove the file also if the test has failed.
     let removed = quickly(folder.remove(&file)).await;
     if !is_enforced? {
         return Err("the target cannot create a file only if it is absent, so two runners could overwrite each \

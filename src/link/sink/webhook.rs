@@ -105,12 +105,15 @@ impl WebhookSink {
         let mut probing = None;
         let mut last_count = 0;
         let is_down = || self.failures.load(Relaxed) >= FAILURES_MAX;
+
         loop {
             let quiet_until = *self.quiet_until.lock();
             if self.context.clock.now() < quiet_until {
                 sleep_until(quiet_until).await;
                 continue;
             }
+
+            // While the receiver is down, one lane takes the lock alone and probes it. The others wait for the lock.
             let shared = if probing.is_none() { Some(self.turn.read().await) } else { None };
             if shared.is_some() && is_down() {
                 drop(shared);
@@ -118,12 +121,14 @@ impl WebhookSink {
                 probing = is_down().then_some(alone);
                 continue;
             }
+
             let (count, answer) = match step {
                 Step::First => self.post(records, part).await,
                 Step::Empty => (0, self.receiver.post_empty().await),
                 Step::Again => self.post(records, &part[..1]).await,
             };
             drop(shared);
+
             // The search for a size that works must not wait longer at each step.
             if (2..last_count).contains(&count) {
                 pauses.reset();
@@ -134,6 +139,7 @@ impl WebhookSink {
                 probing = None;
                 pauses.reset();
             }
+
             step = match (answer, step) {
                 (Answer::Accepted, Step::Empty) => Step::Again,
                 (Answer::Accepted, _) => return (count, Ok(())),
@@ -203,6 +209,7 @@ fn lanes(records: &[Record], records_max: usize) -> Vec<Vec<usize>> {
     let batches = records.len().div_ceil(records_max).max(bytes.div_ceil(BYTES_MAX));
     // Lanes fill unevenly. With a spare one, they rarely need a second request.
     let count = if batches > 1 { LANES_MAX.min(batches + 1) } else { 1 };
+
     let mut lanes = vec![Vec::new(); count];
     for (index, record) in records.iter().enumerate() {
         let hash = if let Record::Row(row) = record { crc32fast::hash(&row.key) } else { 0 };

@@ -24,6 +24,7 @@ impl Target {
                 newest.insert(&row.key[..], (index, row));
             }
         }
+
         let yields_to_twin = |key: &[u8]| {
             let twin = self.mapping.twin(key).and_then(|twin| newest.get(&twin[..]).copied());
             twin.is_some_and(|(_, row)| row.value.is_some()) && self.mapping.parse_uniform(key).is_none()

@@ -14,7 +14,7 @@ use crate::position::Position;
 
 /// The columns of `trivet_links`.
 pub const COLUMNS: [&str; 5] = ["target", "link", "link_id", "token", "progress"];
-/// Their definition.
+/// The definition of these columns, for `CREATE TABLE`.
 pub const DEFINITION: &str = "(target VARCHAR(200) PRIMARY KEY, link TEXT NOT NULL, link_id TEXT NOT NULL, token TEXT NOT NULL, progress TEXT NOT NULL)";
 
 /// The table `trivet_links` that serves this table.
@@ -79,6 +79,7 @@ impl Fence {
         if own.is_some_and(|own| own.token.parse().is_ok_and(|token: u64| token > context.token)) {
             return Err(Failure::restart("another runner has taken the link".into()));
         }
+
         // A position without new records is not written, so the saved one can be later.
         let position = match own.and_then(|own| serde_json::from_str::<Position>(&own.progress).ok()) {
             Some(stored) if stored.records > saved.records => stored,
@@ -96,6 +97,7 @@ impl Fence {
                 )));
             }
         };
+
         let session = &mut target.session;
         let target = target.mapping.table.clone();
         let fence = Fence { target, link, link_id, token: context.token.to_string(), progress: json(&position) };
@@ -107,6 +109,8 @@ impl Fence {
             }
             None => fence.insert(session).await?,
         }
+
+        // The update has no effect if another runner was faster. The confirmation notices that.
         fence.name_session(session).await?;
         fence.confirm(session).await?;
         Ok((fence, position))

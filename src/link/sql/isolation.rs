@@ -1,4 +1,4 @@
-//! Runs a step for many rows inside a transaction, and finds the bad ones.
+//! Runs an operation for many rows inside a transaction, and finds the bad ones.
 //!
 //! Each attempt runs under a savepoint. If the database rejects a value, the attempt is undone and halved. If a row
 //! reads back differently or survives its deletion, the attempt is undone and repeated without that row.
@@ -34,12 +34,12 @@ pub enum Step {
     Read(usize),
 }
 
-/// The results of a step, by the index of the row.
+/// The results of an operation, by the index of the row.
 #[derive(Default)]
 pub struct Results {
     /// The rows that a read has found.
     pub stored: BTreeMap<usize, Cells>,
-    /// The rows for which the step had no effect.
+    /// The rows for which the operation had no effect.
     pub refused: BTreeMap<usize, Rejection>,
 }
 
@@ -57,7 +57,7 @@ impl<'a> Part<'a> {
 }
 
 impl Target {
-    /// Runs a step for all rows except the bad ones.
+    /// Runs an operation for all rows except the bad ones.
     pub async fn isolate(&mut self, step: Step, items: &[Item]) -> Result<Results, Failure> {
         let mut parts: Vec<Part<'_>> = items.chunks(ATTEMPT_ROWS_MAX).rev().map(Vec::from_iter).map(Part::of).collect();
         let mut results = Results::default();
@@ -78,6 +78,7 @@ impl Target {
                 }
             }
 
+            // If any row has left this part, undo the attempt, and repeat it with the others.
             items.retain(|(index, _)| !results.refused.contains_key(index));
             if items.len() < count {
                 self.session.run("ROLLBACK TO SAVEPOINT attempt").await?;
@@ -109,6 +110,7 @@ impl Target {
                 // A working table may reject every update.
                 Ok(()) | Err(Fault::Rejected(_)) => true,
             };
+
             self.session.run("ROLLBACK TO SAVEPOINT attempt").await?;
             self.session.run("RELEASE SAVEPOINT attempt").await?;
             if is_taken {

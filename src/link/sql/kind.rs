@@ -21,29 +21,29 @@ const NOT_FINITE: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
 pub enum Kind {
     /// Integers, including MySQL's booleans, bits and years.
     Integer,
-    /// Exact numbers.
+    /// Exact numbers, which are compared by value and keep all digits.
     Decimal,
     /// Floating-point numbers of 32 bits.
     Float,
     /// Floating-point numbers of 64 bits.
     Double,
-    /// PostgreSQL's booleans.
+    /// PostgreSQL's booleans, which it prints as `t` and `f`.
     Boolean,
     /// Texts, and all types that must be spelled as the database prints them.
     Text,
     /// Texts that are padded with spaces.
     Padded,
-    /// UUIDs.
+    /// UUIDs, which are sent in lower case.
     Uuid,
-    /// Bytes.
+    /// Binary values, which documents have in base64.
     Bytes,
-    /// JSON.
+    /// JSON, which is compared by meaning and not by its text.
     Json,
     /// Dates and times without a zone.
     Local,
     /// Instants. The session's zone is UTC.
     Instant,
-    /// PostgreSQL's arrays.
+    /// PostgreSQL's arrays, with the kind of their elements.
     Array(Box<Kind>),
 }
 
@@ -129,6 +129,7 @@ impl Kind {
             Rounding::MysqlJson => same_mysql_json(stored, sent),
             Rounding::None => false,
         };
+
         match (cell, value) {
             (None, _) => *value == Value::Null,
             (Some(cell), Value::Text(text)) => std::str::from_utf8(cell).is_ok_and(|stored| same(stored, text)),
@@ -219,6 +220,7 @@ fn split_array(literal: &str) -> (String, Vec<String>) {
                 continue;
             }
         }
+
         outline.push('?');
         elements.push(text);
     }

@@ -15,7 +15,7 @@ const NAME_CHARS_MAX: usize = 64;
 
 /// How a link fills a table.
 pub struct Mapping {
-    /// The table.
+    /// The table in the database that gets the rows.
     pub table: SourceTable,
     /// The columns that the link writes, beginning with the primary key. The values of a row have this order.
     pub columns: Vec<Column>,
@@ -35,6 +35,7 @@ impl Mapping {
         let mut columns = Vec::new();
         let mut generated = Vec::new();
         let place = |name: &str| schema.key.iter().position(|key| key == name);
+
         if schema.columns.is_empty() {
             problems
                 .push(format!("the user sees no table {table}: create it, and grant SELECT, INSERT, UPDATE, DELETE"));
@@ -46,6 +47,7 @@ impl Mapping {
             let example = schema.key.join("}/{");
             problems.push(format!("`to.key` must name exactly the primary key of {table}, as in \"{{{example}}}\""));
         }
+
         for column in &schema.columns {
             let name = &column.name;
             let is_key = place(&column.name).is_some();
@@ -59,6 +61,7 @@ impl Mapping {
                 problems.push(format!("the excluded column '{name}' of {table} is NOT NULL: give it a default"));
             }
         }
+
         columns.sort_by_key(|column| place(&column.name).unwrap_or(usize::MAX));
         let key_length = columns.iter().filter(|column| place(&column.name).is_some()).count();
         if problems.is_empty() && key_length != schema.key.len() {
@@ -81,6 +84,7 @@ impl Mapping {
         if row.expires_ms.is_some() {
             return Err("the row has a time to live, but rows in SQL do not expire".into());
         }
+
         let document = row.value.as_deref().unwrap_or_default();
         let mut fields: Fields<'_> = serde_json::from_slice(document).map_err(|_| "the value is not a JSON object")?;
         for (index, Column { name, kind, is_nullable, has_default, .. }) in self.columns.iter().enumerate() {
@@ -102,6 +106,8 @@ impl Mapping {
                 (field, None) => values.push(field.unwrap_or(Value::Null)),
             }
         }
+
+        // The remaining fields have no column, so the row would lose them.
         let is_ignored = |name: &String| {
             name == FROM_FIELD || name == ALSO_FIELD || self.link.excludes(name) || self.generated.contains(name)
         };

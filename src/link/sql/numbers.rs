@@ -43,6 +43,7 @@ impl Number {
         if whole.is_empty() || !all.bytes().all(|byte| byte.is_ascii_digit()) {
             return None;
         }
+
         let leading = all.trim_end_matches('0');
         if leading.is_empty() {
             return Some(Number::default());
@@ -87,6 +88,7 @@ fn same_within(one: &str, other: &str, same_numbers: fn(&str, &str) -> bool, dep
     fn both<'a, T: serde::Deserialize<'a>>(one: &'a str, other: &'a str) -> Option<(T, T)> {
         serde_json::from_str(one).ok().zip(serde_json::from_str(other).ok())
     }
+
     let same = |(one, other): (&RawValue, &RawValue)| {
         depth > 0 && same_within(one.get(), other.get(), same_numbers, depth - 1)
     };

@@ -83,10 +83,10 @@ const MYSQL_SHAPES: [&str; 9] = [
     "geomcollection",
 ];
 
-/// One column.
+/// A column of the target, with all that the sink needs to write and compare its values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Column {
-    /// Its name.
+    /// The name, without quotes.
     pub name: String,
     /// How its values are converted.
     pub kind: Kind,
@@ -110,7 +110,7 @@ pub struct Column {
     pub has_default: bool,
 }
 
-/// One table.
+/// The description of a target table. A difference between two of them shows that the table was altered.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Schema {
     /// Its columns. Empty if the user sees no such table.
@@ -125,7 +125,7 @@ pub struct Schema {
     pub problems: Vec<String>,
 }
 
-/// Describes a table.
+/// Reads the columns, the primary key and the triggers of a table, and lists its problems.
 pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Schema, Fault> {
     let dialect = session.dialect();
     let mut schema = Schema::default();
@@ -139,6 +139,7 @@ pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Sche
             let problem = key_problem(dialect, &kind, &of_type, &flags);
             schema.problems.extend(problem.map(|problem| format!("the key column '{name}' of {table} {problem}")));
         }
+
         let cast = (dialect == Dialect::Mysql && kind == Kind::Decimal).then(|| format!("DECIMAL({detail})"));
         let [is_nullable, is_generated, is_fixed, has_default] = ['n', 'g', 'f', 'd'].map(|flag| flags.contains(flag));
         let is_time = matches!(kind, Kind::Local | Kind::Instant);
@@ -157,6 +158,7 @@ pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Sche
             has_default,
         });
     }
+
     let alter = format!("\nALTER TABLE {}", dialect.table(table));
     for (mysql, postgres) in MYSQL_FACTS.into_iter().zip(POSTGRES_FACTS) {
         for [fact, name] in ask(session, table, mysql, postgres).await? {
@@ -218,6 +220,7 @@ pub async fn rights(
     let column = dialect.quoted(column);
     let mut missing = Vec::new();
     let user = dialect.quoted(user);
+
     // Row security fails each of the statements below, whatever the rights.
     let secured = format!("{POSTGRES_TABLE} SELECT '' FROM target WHERE row_security_active(oid)");
     if dialect == Dialect::Postgres && !session.texts::<0>(&secured, &[&table.schema, &table.name]).await?.is_empty() {
@@ -226,6 +229,7 @@ pub async fn rights(
              ALTER ROLE {user} BYPASSRLS;"
         )));
     }
+
     for &right in needed {
         let statement = match (right, dialect) {
             ("SELECT", _) => format!("SELECT {column} FROM {name}"),
@@ -240,6 +244,7 @@ pub async fn rights(
             Err(fault) => return Err(fault),
         }
     }
+
     let mut text = format!("the user lacks rights on {table}; run:\nGRANT {} ON {name} TO {user};", missing.join(", "));
     if dialect == Dialect::Postgres && missing == needed {
         text += &format!("\nGRANT USAGE ON SCHEMA {} TO {user};", dialect.quoted(&table.schema));
@@ -306,6 +311,7 @@ fn conversion(dialect: Dialect, of_type: &str, detail: &str, column: &str) -> (K
         _ => Kind::Text,
     };
     let kind = if detail == "[]" { Kind::Array(Box::new(kind)) } else { kind };
+
     let read = match (dialect, &kind) {
         (Dialect::Mysql, Kind::Local | Kind::Instant) => format!("CAST({column} AS CHAR)"),
         (Dialect::Mysql, _) | (_, Kind::Bytes) => column.to_owned(),

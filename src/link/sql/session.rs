@@ -29,7 +29,7 @@ const POSTGRES_SETTINGS: &str = "SET lock_timeout = '10s'; SET idle_in_transacti
 pub enum Dialect {
     /// MySQL or MariaDB.
     Mysql,
-    /// PostgreSQL.
+    /// PostgreSQL, through tokio-postgres.
     Postgres,
 }
 
@@ -58,20 +58,20 @@ impl Dialect {
 /// A parameter. PostgreSQL parses a text as the type of its column.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
-    /// NULL.
+    /// NULL, also for an absent field.
     Null,
     /// MySQL may compare a text with an integer as floating-point numbers, so integers keep their type.
     Integer(i128),
     /// The text of a value of any type.
     Text(String),
-    /// Bytes.
+    /// A binary value, which travels without conversion.
     Bytes(Vec<u8>),
 }
 
 /// A row of a result.
 pub type Cells = Vec<Option<Vec<u8>>>;
 
-/// One connection.
+/// A connection of a sink, with its prepared statements.
 pub enum Session {
     /// The library caches the prepared statements.
     Mysql(mysql_async::Conn),
@@ -80,7 +80,7 @@ pub enum Session {
 }
 
 impl Session {
-    /// Connects.
+    /// Connects, and overrides the server's defaults on which the sink depends.
     pub async fn open(dialect: Dialect, database: &Database) -> Result<Session, Failure> {
         let (mut session, settings): (_, &[&str]) = match dialect {
             Dialect::Mysql => (
@@ -91,6 +91,7 @@ impl Session {
                 (Session::Postgres(Box::new(postgres::connect(database).await?), HashMap::new()), &[POSTGRES_SETTINGS])
             }
         };
+
         for setting in settings {
             session.run(setting).await?;
         }
@@ -131,6 +132,7 @@ impl Session {
                 if !prepared.contains_key(statement) {
                     prepared.insert(statement.to_owned(), answered(client.prepare(statement)).await?);
                 }
+
                 let values: Vec<_> = values.iter().map(|&value| value as &(dyn ToSql + Sync)).collect();
                 let rows = answered(client.query(&prepared[statement], &values)).await?;
                 let cell =

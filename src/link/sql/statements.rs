@@ -20,7 +20,7 @@ const PAGE_KEYS: usize = 2_000;
 
 /// A table in a session. Rows are slices of values that begin with the primary key.
 pub struct Target {
-    /// The connection.
+    /// The connection, on which the caller begins and ends transactions.
     pub session: Session,
     /// The table for which the session has prepared its statements. They keep the types of their parameters.
     pub schema: Schema,
@@ -93,6 +93,7 @@ impl Target {
         let columns = self.mapping.key_columns();
         let name = |column: &Column| format!("t.{}", dialect.quoted(&column.name));
         let order = joined(columns, ", ", name);
+
         let mut next = parameters(dialect);
         let (condition, values) = match dialect {
             _ if after.is_empty() => ("true".to_owned(), Vec::new()),
@@ -107,6 +108,7 @@ impl Target {
                 (condition, (0..after.len()).flat_map(|last| &after[..=last]).collect())
             }
         };
+
         let select = select(dialect, &self.mapping, columns.len());
         self.session.query(&format!("{select} WHERE {condition} ORDER BY {order} LIMIT {PAGE_KEYS}"), &values).await
     }
@@ -136,6 +138,7 @@ impl Target {
                 let reason = format!("the row exceeds the database's max_allowed_packet of {limit} bytes: raise it");
                 return Err(Fault::Rejected(Rejection::because(reason)));
             };
+
             let (part, rest) = rows.split_at(count);
             let values: Vec<&Value> = part.iter().flat_map(|row| &row[..width]).collect();
             found.extend(self.session.query(&statement, &values).await?);
@@ -206,6 +209,7 @@ fn upsert(dialect: Dialect, mapping: &Mapping, rows: &str) -> String {
             joined(if others.is_empty() { &key } else { &others }, ", ", |name| format!("{name} = VALUES({name})"));
         return format!("{insert} {rows} ON DUPLICATE KEY UPDATE {set}");
     }
+
     let set = joined(&others, ", ", |name| format!("{name} = excluded.{name}"));
     let action = if others.is_empty() { "NOTHING".to_owned() } else { format!("UPDATE SET {set}") };
     format!("{insert} OVERRIDING SYSTEM VALUE {rows} ON CONFLICT ({}) DO {action}", key.join(", "))

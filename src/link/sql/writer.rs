@@ -56,6 +56,7 @@ async fn connect(
     let user = &database.user;
     let schema = schema::describe(&mut session, table).await?;
     let mapping = Mapping::new(&context.link, table, &schema);
+
     let mut problems = schema.problems.clone();
     problems.extend(mapping.as_ref().err().into_iter().flatten().cloned());
     problems.extend(schema::foreign_keys(&mut session, table).await?);
@@ -67,6 +68,7 @@ async fn connect(
             missing => problems.extend(missing?),
         }
     }
+
     let links = fence::table_for(table);
     let rights = &RIGHTS[..3];
     let found = schema::describe(&mut session, &links).await?;
@@ -83,6 +85,7 @@ async fn connect(
             name = dialect.table(&links),
         ));
     }
+
     problems.extend(schema.storage_problem.clone());
     let packet_bytes_max = session.packet_bytes_max().await?;
     match mapping {
