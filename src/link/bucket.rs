@@ -25,7 +25,7 @@ const LARGE_BYTES: usize = 256 << 10;
 /// Maximum length of the text of an error, in characters. A proxy can answer with a whole web page.
 const ERROR_CHARS_MAX: usize = 1_000;
 
-/// A bucket.
+/// The clients of one S3 bucket. They stop sending checksums once the provider has rejected one.
 pub struct Bucket {
     builders: Builders,
     clients: Mutex<Clients>,
@@ -50,6 +50,7 @@ impl Bucket {
     /// role of this cloud machine replaces missing keys.
     pub fn open(name: &str, allows_instance: bool, variables: &[(String, String)]) -> Result<Bucket, String> {
         check_name(name)?;
+
         let mut settings = Vec::new();
         let mut options = ClientOptions::new();
         for (variable, value) in variables.iter().filter(|(name, value)| name.starts_with("AWS_") && !value.is_empty())
@@ -61,6 +62,7 @@ impl Bucket {
                 settings.push((key, value.clone()));
             }
         }
+
         let value = |key: Key| settings.iter().rfind(|(of, _)| *of == key).map(|(_, value)| value.as_str());
         let has_keys = value(Key::AccessKeyId).is_some() && value(Key::SecretAccessKey).is_some();
         // Without keys, the library would ask the metadata service of a cloud machine. That needs the user's choice.
@@ -69,10 +71,12 @@ impl Bucket {
                         --credentials instance"
                 .to_owned());
         }
+
         if value(Key::S3Endpoint).or(value(Key::Endpoint)).is_some_and(|endpoint| endpoint.starts_with("http://")) {
             // With keys, no request uses TLS, so the machine needs no authorities.
             options = options.with_allow_http(true).with_no_system_certificates(has_keys);
         }
+
         // An error means that a provider is installed already.
         let _ = trivet_base::runtime::cryptography().install_default();
         let builder = |options| AmazonS3Builder::new().with_client_options(options);
@@ -90,6 +94,7 @@ impl Bucket {
     ) -> Result<Bucket, String> {
         let once = RetryConfig { max_retries: 0, ..RetryConfig::default() };
         let builder = |client| AmazonS3Builder::new().with_http_connector(Connector(client)).with_retry(once.clone());
+
         let usual = builder(http(reqwest::Client::builder().read_timeout(SILENCE_MAX))?);
         let large_uploads = builder(http(reqwest::Client::builder().timeout(UPLOAD_MAX))?);
         Bucket::new(Builders { name: name.to_owned(), settings, usual, large_uploads })
@@ -108,6 +113,7 @@ impl Bucket {
     pub async fn put(&self, path: &Path, content: PutPayload, mode: PutMode) -> object_store::Result<()> {
         let clients = self.clients.lock().clone();
         let Err(error) = clients.put(path, content.clone(), mode.clone()).await else { return Ok(()) };
+
         // The library has the status of a response only in the text of its error.
         let is_rejected =
             ["400 Bad Request", "501 Not Implemented"].iter().any(|status| explain(&error).contains(status));
@@ -131,9 +137,11 @@ impl Builders {
             if checksums {
                 builder = builder.with_checksum_algorithm(Checksum::SHA256);
             }
+
             let builder = settings.iter().fold(builder, |builder, (key, value)| builder.with_config(*key, value));
             Ok(Arc::new(builder.with_bucket_name(name).build().map_err(|error| explain(&error))?))
         };
+
         Ok(Clients { usual: build(usual)?, large_uploads: build(large_uploads)?, checksums })
     }
 }
@@ -172,6 +180,7 @@ pub(crate) fn check(key: Key, variable: &str, value: &str) -> Result<(), String>
         let is_safe = value.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/.-_~%[]@".contains(&byte));
         has_scheme && is_safe && reqwest::Url::parse(value).is_ok_and(|url| url.has_host())
     };
+
     match key {
         Key::Endpoint | Key::S3Endpoint if !is_url() => {
             Err(format!("{variable} is not a URL: write it like https://s3.example.org or http://10.0.0.5:9000"))
@@ -203,6 +212,7 @@ pub fn explain(error: &dyn std::error::Error) -> String {
             text.extend(cause.chars().take(ERROR_CHARS_MAX));
         }
     }
+
     if text.contains("UnknownIssuer") || text.contains("No CA certificates") {
         text.push_str(
             "; install the package ca-certificates, or set AWS_CA_BUNDLE to the file with the certificate of the \

@@ -58,13 +58,13 @@ impl From<Error> for Failure {
 pub struct Context {
     /// The name of the link.
     pub name: String,
-    /// Its id.
+    /// Distinguishes the link from earlier links with its name. It is the default id during a check.
     pub id: LinkId,
-    /// Its definition.
+    /// The definition of the link.
     pub link: Link,
     /// The fencing token. Each start of the link, on any runner, has a greater one.
     pub token: u64,
-    /// The runner's clock.
+    /// The source of all times and deadlines, which the simulation replaces.
     pub clock: Clock,
     /// Why the link is retrying.
     pub error: LastError,
@@ -102,7 +102,7 @@ impl Notes {
         self.0.lock().insert(subject.to_owned(), warnings);
     }
 
-    /// All warnings.
+    /// The warnings about all subjects, ordered by subject.
     pub fn all(&self) -> Vec<String> {
         self.0.lock().values().flatten().cloned().collect()
     }
@@ -118,7 +118,7 @@ impl LastError {
         self.note(Failure::restart(error));
     }
 
-    /// Records a failure.
+    /// Replaces the recorded failure, and keeps the cause of the new one.
     pub fn note(&self, failure: Failure) {
         *self.0.lock() = Some(failure);
     }
@@ -128,7 +128,7 @@ impl LastError {
         *self.0.lock() = None;
     }
 
-    /// The last error.
+    /// `None` while the link works.
     pub fn get(&self) -> Option<Failure> {
         self.0.lock().clone()
     }

@@ -62,7 +62,7 @@ impl FileStore {
         matches!(self.medium, Medium::Bucket(_))
     }
 
-    /// Writes a file.
+    /// Writes a whole file. `mode` decides whether it may replace an existing one.
     pub async fn put(&self, name: &str, content: PutPayload, mode: PutMode) -> Result<()> {
         let path = join(&self.root, name);
         match &self.medium {

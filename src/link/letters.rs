@@ -40,7 +40,7 @@ pub struct DeadLetter {
     pub is_retried: bool,
 }
 
-/// What tells the dead letter of a key from all others of its link.
+/// The id that distinguishes the dead letter of a key from all others of its link.
 pub fn letter_id(table: Option<&str>, key: &[u8]) -> Vec<u8> {
     table.map_or_else(|| key.to_vec(), |table| [table.as_bytes(), b"\0", key].concat())
 }
@@ -70,6 +70,7 @@ pub async fn dead_letters(client: &Client, link: LinkId) -> Result<Vec<DeadLette
             Error::invalid(format!("the row {key} of {LINKS_TABLE} is no dead letter: delete it"))
         })
     };
+
     // An interrupted save can leave letters that it was about to remove.
     let rows = scan.limit(2 * LETTERS_MAX as u64).collect().await?;
     let mut letters = rows.into_iter().map(decode).collect::<Result<Vec<_>>>()?;

@@ -12,7 +12,7 @@ pub struct Position {
     pub rows: u64,
     /// The number of requests for a sweep that the last sweep has served.
     pub sweeps: u64,
-    /// The next step.
+    /// What the link sends next.
     pub phase: Phase,
     /// In a sweep: its snapshot. Afterwards: all changes up to this version lie before the position.
     pub version: Timestamp,
@@ -27,7 +27,7 @@ pub struct Position {
     pub unfenced_sweep: Option<Timestamp>,
 }
 
-/// The steps of a link, in their order.
+/// The phases of a link, in their order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Phase {

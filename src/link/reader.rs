@@ -83,6 +83,7 @@ impl Reader {
                 Ok(records) => break records,
                 Err(error) => error,
             };
+
             let failure = read_failure(&error, &self.context);
             if failure.stops {
                 return Err(failure);
@@ -90,6 +91,7 @@ impl Reader {
             self.context.error.note(failure);
             sleep(pauses.next()).await;
         };
+
         self.position.records += records.len() as u64;
         self.position.rows += records.iter().filter(|record| matches!(record, Record::Row(_))).count() as u64;
         Ok(Chunk { records, after: self.position.clone(), complete_at: self.complete_at })
@@ -129,6 +131,7 @@ impl Reader {
 
     async fn read_changes(&mut self) -> Result<Vec<Record>> {
         self.advance_quiet_shards().await;
+
         let mut changes = self.changes.take().unwrap_or_else(|| self.follow());
         let mut records = Vec::new();
         let mut bytes = self.add(changes.next_page().await?, &mut records);
@@ -136,6 +139,8 @@ impl Reader {
         if !records.is_empty() {
             self.advance_at.get_or_insert(now + ADVANCE_EVERY);
         }
+
+        // Collect further pages for a moment, so that the target gets fewer requests.
         while self.rows_max.is_none() && (1..CHUNK_RECORDS_MAX).contains(&records.len()) && bytes < CHUNK_BYTES_MAX {
             // After an error, the next call requests the same page again.
             let Some(Ok(page)) = timeout_at(now + COLLECT_MAX, changes.next_page()).await else { break };
@@ -163,6 +168,7 @@ impl Reader {
         self.complete_at = self.complete_at.max(complete_at);
         self.position.version = self.position.version.max(page.body.complete_until().unwrap_or_default());
         self.position.cursor = page.body.cursor.to_vec();
+
         let first = records.len();
         for Change { key, timestamp, value, expires_ms, .. } in page.body.changes {
             records.push(Record::Row(Row { key, timestamp, value, expires_ms }));

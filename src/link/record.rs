@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde::ser::{SerializeMap, Serializer};
 use trivet_base::types::{Row, Timestamp};
 
-/// One record.
+/// What a link sends to its target: a row, or a marker of a sweep.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Record {
     /// The state of a key at a version. In a sweep, this is the version of the snapshot.
@@ -39,10 +39,12 @@ impl Record {
             Record::SweepBegin(version) => ("sweep_begin", *version),
             Record::SweepEnd(version) => ("sweep_end", *version),
         };
+
         let mut object = serializer.serialize_map(None)?;
         object.serialize_entry("type", kind)?;
         object.serialize_entry("table", table)?;
         object.serialize_entry("version", &format_args!("{version}"))?;
+
         if let Record::Row(Row { key, value, expires_ms, .. }) = self {
             for (name, binary_name, bytes) in
                 [("key", "key_base64", Some(key)), ("value", "value_base64", value.as_ref())]

@@ -44,6 +44,7 @@ impl Cluster {
             let wrong = || format!("`endpoints` must list up to {ENDPOINTS_MAX} addresses, such as [\"east2:7401\"]");
             endpoints.extend(addresses(list).ok_or_else(wrong)?);
         }
+
         let files = fields.secret_files()?;
         let uses_tls = fields.uses_tls()?;
         if uses_tls && files.ca.is_none() {
@@ -52,6 +53,7 @@ impl Cluster {
         if !uses_tls && files.token.is_some() {
             return Err("`token_file` needs TLS: replace `tls = false` with `ca_file`".into());
         }
+
         let node_name = fields.text("node_name")?.unwrap_or(NODE_NAME).to_owned();
         dns_name(&node_name).map_err(|_| format!("`node_name` must be a DNS name, such as {NODE_NAME}"))?;
         Ok(Cluster { endpoints, node_name, files })
@@ -61,11 +63,13 @@ impl Cluster {
     pub async fn connect(&self, clock: &Clock) -> Result<Client> {
         let secrets = self.files.load().await.map_err(Error::invalid)?;
         let token = secrets.token.map(|token| AccessToken::new(&String::from_utf8_lossy(&token))).transpose()?;
+
         let ca = self.files.ca.clone();
         let node_name = self.node_name.clone();
         let tls = spawn_blocking(move || ca.map(|ca| Tls::new(&ca, None, &node_name)).transpose().ok()).await;
         let invalid = || Error::invalid("`ca_file` has no valid certificate: use a file in PEM format");
         let tls = tls.ok().flatten().ok_or_else(invalid)?;
+
         let options = Options { deadline: CALL_MAX, admin_deadline: CALL_MAX, tls, token, ..Options::default() };
         Client::connect_within(&self.endpoints, options, clock.clone(), CONNECT_MAX).await
     }

@@ -11,9 +11,9 @@ use super::secrets::SecretFiles;
 pub struct Database {
     /// The name or the address of the host, without brackets.
     pub host: String,
-    /// The port.
+    /// The port in the URL, or else the default port of the database system.
     pub port: u16,
-    /// The user.
+    /// The name for the login, percent-decoded.
     pub user: String,
     /// The database in the URL.
     pub name: Option<String>,
@@ -28,6 +28,7 @@ pub struct Database {
 impl Database {
     pub(super) fn parse(url: &Url, port_default: u16, fields: &Fields<'_>) -> Result<Database, String> {
         fields.only("a database", &["url", "tables", "password_file", "ca_file", "tls", "verify_name"])?;
+
         let wrong =
             || format!("write `url` like {}://USER@HOST:{port_default}/DATABASE, without options", url.scheme());
         let decoded = |text| percent_decode_str(text).decode_utf8().map(String::from).map_err(|_| wrong());
@@ -37,6 +38,7 @@ impl Database {
         if host.is_empty() || user.is_empty() || url.query().is_some() || url.fragment().is_some() {
             return Err(wrong());
         }
+
         let uses_tls = fields.uses_tls()?;
         let files = fields.secret_files()?;
         let verifies_name = fields.flag("verify_name")?;

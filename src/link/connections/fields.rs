@@ -32,7 +32,7 @@ impl Fields<'_> {
         Err(format!("unknown field{shown} for {kind}: use only `{}`", known.join("`, `")))
     }
 
-    /// An optional text.
+    /// Reads a text that is not empty. `None` if the field is absent.
     pub fn text(&self, name: &str) -> Result<Option<&str>, String> {
         match self.table.get(name) {
             None => Ok(None),
@@ -41,7 +41,7 @@ impl Fields<'_> {
         }
     }
 
-    /// An optional path.
+    /// Reads a path. A relative one counts from the folder of the connections file.
     pub fn path(&self, name: &str) -> Result<Option<PathBuf>, String> {
         Ok(self.text(name)?.map(|path| self.folder.join(path)))
     }
@@ -79,6 +79,7 @@ impl Fields<'_> {
         // The parser would drop line breaks, and read `file:out` as `/out`.
         let url = Url::parse(text).ok().filter(|_| text.contains("://") && !text.contains(char::is_control));
         let url = url.ok_or_else(|| format!("`{name}` is not a URL: write it like https://example.org"))?;
+
         let has_login = matches!(url.scheme(), "mysql" | "mariadb" | "postgres" | "postgresql" | "kafka");
         if has_login && url.password().is_some() {
             return Err(format!("`{name}` contains a password: move it to a file, and name that in `password_file`"));
@@ -97,6 +98,7 @@ impl Fields<'_> {
         let wrong = || format!("`tables` must list 1 to {TABLES_MAX} tables that may use it, such as [\"orders\"]");
         let list = self.table.get("tables").and_then(Value::as_array);
         let list = list.filter(|list| (1..=TABLES_MAX).contains(&list.len())).ok_or_else(wrong)?;
+
         let name = |value: &Value| {
             let name = value.as_str().ok_or_else(wrong)?;
             check_table_name(name).map(|()| name.to_owned()).map_err(|error| format!("`tables`: {}", error.message))

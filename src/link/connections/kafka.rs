@@ -38,6 +38,7 @@ impl Kafka {
             let wrong = || format!("`brokers` must list up to {BROKERS_MAX} addresses, such as [\"kafka2:9092\"]");
             brokers.extend(addresses(list).ok_or_else(wrong)?);
         }
+
         let user = percent_decode_str(url.username()).decode_utf8().map_err(|_| wrong)?;
         let user = Some(user.into_owned()).filter(|user| !user.is_empty());
         let files = fields.secret_files()?;
@@ -45,6 +46,7 @@ impl Kafka {
         if user.is_some() != files.password.is_some() || (sasl.is_some() && user.is_none()) {
             return Err("a login needs both a user in `url` and `password_file`: add the missing part".into());
         }
+
         let mechanism = MECHANISMS.into_iter().find(|known| sasl.is_none_or(|name| name.eq_ignore_ascii_case(known)));
         let mechanism = mechanism.ok_or_else(|| format!("`sasl` must be one of {}", MECHANISMS.join(", ")))?;
         Ok(Kafka { brokers, user, mechanism, uses_tls: fields.uses_tls()?, files })

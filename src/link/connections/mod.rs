@@ -43,7 +43,7 @@ pub struct Connections {
     clusters: BTreeMap<String, Cluster>,
 }
 
-/// One connection.
+/// Another system, with the tables whose links may use it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Connection {
     /// The other system.
@@ -135,12 +135,14 @@ fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
     if file.len() > CONNECTIONS_MAX {
         return Err(format!("it has more than {CONNECTIONS_MAX} connections: divide them among several runners"));
     }
+
     let mut connections = Connections::default();
     for (name, value) in file {
         let toml::Value::Table(table) = value else {
             return Err("a field belongs to no connection: begin each connection with a line such as [search]".into());
         };
         Link::check_connection_name(&name).map_err(|error| error.message)?;
+
         let fields = Fields { table, folder };
         let failed = |why| format!("connection '{name}': {why}");
         if let Some(url) = fields.url("url").map_err(failed)?.filter(|url| url.scheme() == "trivet") {
@@ -148,6 +150,7 @@ fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
             connections.clusters.insert(name, cluster);
             continue;
         }
+
         let target = Target::parse(&fields).map_err(failed)?;
         let tables = fields.tables().map_err(failed)?;
         connections.systems.insert(name, Connection { target, tables });

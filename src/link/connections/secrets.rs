@@ -19,19 +19,19 @@ const CA_BYTES_MAX: u64 = 1 << 20;
 /// The files that a connection names.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SecretFiles {
-    /// `secret_file`.
+    /// The field `secret_file`: the key that signs requests.
     pub secret: Option<PathBuf>,
-    /// `second_secret_file`.
+    /// The field `second_secret_file`: the other key during a rotation.
     pub second_secret: Option<PathBuf>,
-    /// `token_file`.
+    /// The field `token_file`: a bearer token.
     pub token: Option<PathBuf>,
-    /// `password_file`.
+    /// The field `password_file`: the password of a login.
     pub password: Option<PathBuf>,
-    /// `ca_file`.
+    /// The field `ca_file`: the trusted authorities.
     pub ca: Option<PathBuf>,
 }
 
-/// The contents of these files, each without its final line break. None is empty.
+/// The contents of the [`SecretFiles`], each without its final line break. No content is empty.
 #[derive(PartialEq, Eq)]
 pub struct Secrets {
     /// The key that signs requests.
@@ -47,7 +47,7 @@ pub struct Secrets {
 }
 
 impl SecretFiles {
-    /// Reads the files.
+    /// Reads all files on a blocking thread. An empty or oversized file is an error.
     pub async fn load(&self) -> Result<Secrets, String> {
         let files = self.clone();
         spawn_blocking(move || files.read()).await.map_err(|_| "reading the secrets was interrupted")?
@@ -62,6 +62,7 @@ impl SecretFiles {
                 content => Ok(Some(content.to_vec())),
             }
         };
+
         Ok(Secrets {
             secret: one("secret_file", &self.secret, SECRET_BYTES_MAX)?,
             second_secret: one("second_secret_file", &self.second_secret, SECRET_BYTES_MAX)?,
@@ -105,6 +106,7 @@ pub fn read(path: &Path, bytes_max: u64) -> Result<Vec<u8>, String> {
     if path.metadata().is_ok_and(|file| file.file_type().is_fifo()) {
         return Err("it is a pipe, which cannot be read again: use a file".into());
     }
+
     let mut bytes = Vec::new();
     let read = File::open(path).and_then(|file| file.take(bytes_max + 1).read_to_end(&mut bytes));
     if read.map_err(|error| format!("{error}: check its path and its permissions"))? as u64 > bytes_max {

@@ -23,15 +23,15 @@ const TIMEOUTS: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration:
 pub enum Target {
     /// An HTTP server.
     Webhook(Webhook),
-    /// A directory.
+    /// A directory on the runner's machine.
     Files(PathBuf),
-    /// A bucket.
+    /// A folder in an S3 bucket.
     S3(S3),
     /// MySQL or MariaDB.
     Mysql(Database),
-    /// PostgreSQL.
+    /// A PostgreSQL database, as a source or a sink.
     Postgres(Database),
-    /// Kafka.
+    /// The brokers of one Kafka cluster.
     #[cfg(feature = "kafka")]
     Kafka(super::Kafka),
 }
@@ -80,6 +80,7 @@ impl Target {
         let forms = "begin it with https://, file:///, s3://, mysql://, postgres://, kafka:// or trivet://";
         let url = fields.url("url")?.ok_or_else(|| format!("`url` is missing: {forms}"))?;
         let is_folder = url.query().is_none() && url.fragment().is_none() && url.port().is_none();
+
         match (url.scheme(), url.to_file_path()) {
             ("https" | "http", _) => webhook(url, fields).map(Target::Webhook),
             ("mysql" | "mariadb", _) => Database::parse(&url, 3306, fields).map(Target::Mysql),
@@ -107,6 +108,7 @@ fn webhook(url: Url, fields: &Fields<'_>) -> Result<Webhook, String> {
     if files.secret.is_none() {
         return Err("`secret_file` is missing: name a file with the secret that signs the requests".into());
     }
+
     let timeout = fields.text("timeout")?.map_or(Ok(TIMEOUT_DEFAULT), parse_duration).ok();
     let timeout = timeout.filter(|timeout| TIMEOUTS.contains(timeout));
     Ok(Webhook { url, files, timeout: timeout.ok_or("`timeout` must lie between 10ms and 10m, such as \"10s\"")? })
@@ -116,10 +118,12 @@ fn s3(url: &Url, fields: &Fields<'_>) -> Result<S3, String> {
     let known =
         ["url", "tables", "region", "endpoint", "access_key_id", "secret_file", "credentials", "ca_file", "allow_http"];
     fields.only("a bucket", &known)?;
+
     let name = url.host_str().unwrap_or_default();
     bucket::check_name(name)?;
     let prefix = Path::from_url_path(url.path()).map_err(|_| "`url` has an invalid prefix: write it like a/b")?;
     let uses_tls = fields.url("endpoint")?.is_none_or(|endpoint| endpoint.scheme() != "http");
+
     fields.text("region")?.ok_or("`region` is missing: write it like eu-central-1")?;
     let mut settings = Vec::new();
     for (field, key) in [("region", Key::Region), ("endpoint", Key::Endpoint), ("access_key_id", Key::AccessKeyId)] {
@@ -128,6 +132,7 @@ fn s3(url: &Url, fields: &Fields<'_>) -> Result<S3, String> {
             settings.push((key, value.to_owned()));
         }
     }
+
     let files = fields.secret_files()?;
     // Without keys, the library asks the metadata service of a cloud machine. That needs the operator's choice.
     match (fields.text("credentials")?, fields.text("access_key_id")?, &files.secret) {

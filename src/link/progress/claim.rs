@@ -53,6 +53,7 @@ impl Claim {
             Some((_, version)) => Test::Version(version),
             None => Test::Absent,
         };
+
         let outcome = table.compare_and_swap(link.key(OWNER), unchanged, Some(to_json(&token))).await?.body;
         if !outcome.applied {
             return Err(replaced());
@@ -65,7 +66,10 @@ impl Claim {
         let now = clock.now();
         let status = read::<LinkStatus>(&self.table, self.link.status_key()).await?;
         let (mut status, written) = status.unwrap_or((LinkStatus::default(), Timestamp::from_millis(created_ms)));
+
+        // The lag has kept growing between the last save and this claim.
         status.lag_ms = status.lag_ms.saturating_add(self.version.millis().saturating_sub(written.millis()));
+
         let (position, _) = read(&self.table, self.link.key(POSITION)).await?.unwrap_or_default();
         let letters = Letters::new(dead_letters(&self.client, self.link).await?);
         let (tables, _) = read(&self.table, self.link.key(TABLES)).await?.unwrap_or_default();
@@ -100,7 +104,7 @@ impl Claim {
         self.version
     }
 
-    /// Reads a row.
+    /// Reads a row of JSON. `None` if it is absent.
     pub async fn read<T: DeserializeOwned>(&self, key: Bytes) -> Result<Option<T>> {
         Ok(read(&self.table, key).await?.map(|(value, _)| value))
     }

@@ -27,7 +27,7 @@ use crate::sink::{Context, Failure, Refused};
 pub struct Progress {
     /// The position after the last delivered chunk.
     pub position: Position,
-    /// The dead letters.
+    /// The rows that the link could not copy.
     pub letters: Letters,
     /// The requests of operators that are handled.
     pub handled: LinkRequests,
@@ -59,6 +59,7 @@ impl Progress {
         let paused = state == LinkState::Paused;
         let stopped = error.zip(cause).map(|(text, cause)| Failure::stop(text).because(cause));
         let is_new = position.records == 0;
+
         Progress {
             position,
             letters,
@@ -84,7 +85,8 @@ impl Progress {
         if requests != (LinkRequests { verifies: requests.verifies, ..self.handled }) {
             self.stopped = None;
         }
-        // Only an operator's sweep may remove the rows of others. A link that has not begun sweeps anyway.
+        // An alteration can request a sweep, but only an operator's sweep may remove the rows of other writers. A
+        // link that has not begun sweeps anyway, so that request counts as served.
         if requests.alterations != self.handled.alterations && self.position.records == 0 {
             self.position.sweeps += requests.sweeps.saturating_sub(self.handled.sweeps);
         }
@@ -122,7 +124,7 @@ impl Progress {
         self.is_new = false;
     }
 
-    /// Stops the link until a request follows these.
+    /// Stops the link until an operator makes a request beyond `requests`.
     pub fn stop(&mut self, failure: Failure, requests: LinkRequests) {
         self.stopped = Some(failure);
         self.handled = requests;
@@ -132,6 +134,7 @@ impl Progress {
     pub fn note(&mut self, chunk: Chunk, refused: Vec<Refused>, context: &Context) -> Result<(), Failure> {
         let has_bad_rows = refused.iter().any(|row| !row.is_retried);
         self.note_letters(&chunk.records, refused, context)?;
+
         assert!(chunk.after.records >= self.position.records, "the position of a link never goes back");
         self.position = chunk.after;
         if let Some(complete_at) = chunk.complete_at {
@@ -197,6 +200,7 @@ impl Progress {
             None if is_sweeping => (LinkState::Sweeping, obstacle()),
             None => (LinkState::Following, obstacle()),
         };
+
         let lag = self.lag + context.clock.now().saturating_duration_since(self.lag_at);
         LinkStatus {
             state,

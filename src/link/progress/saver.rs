@@ -8,7 +8,7 @@ use crate::context::{Context, Failure};
 
 /// The progress of a link that this runner has claimed.
 pub struct Saver {
-    /// The progress.
+    /// The progress in memory, which may be ahead of the last save.
     pub progress: Mutex<Progress>,
     /// After a failed save, its error. The link then needs a new claim.
     claim: tokio::sync::Mutex<Result<Claim>>,
@@ -30,11 +30,13 @@ impl Saver {
         // If the caller drops this future, the outcome of the write is unknown, as after an error.
         let claim =
             std::mem::replace(&mut *slot, Err(Error::new(Reason::PreconditionFailed, "a save was interrupted")));
+
         let (letters, position, status) = {
             let mut progress = self.progress.lock();
             (progress.letters.take_unsaved(), progress.position.clone(), progress.status(&self.runner, &self.context))
         };
         let tables = self.progress.lock().fed.take_unsaved();
+
         let save = async {
             let claim = claim.as_ref().map_err(Error::clone)?;
             if let Some(tables) = &tables {
@@ -43,6 +45,7 @@ impl Saver {
             claim.save(&letters, &position, &status).await
         };
         let saved = save.await;
+
         *slot = saved.clone().and(claim);
         saved.inspect(|_| self.progress.lock().letters.note_saved()).map(|version| (version, status))
     }

@@ -21,6 +21,7 @@ pub async fn put_row(client: &Client, key: Bytes, value: Bytes, ttl: Option<Dura
             None => table.put(key.clone(), value.clone()).await.map(drop),
         }
     };
+
     match put().await {
         Err(error) if error.reason == Reason::UnknownTable => {}
         result => return result,

@@ -58,7 +58,7 @@ pub struct Runner {
     pub name: String,
     /// The connections file. The runner follows its changes.
     pub file: PathBuf,
-    /// The clock.
+    /// The source of all times and deadlines, which the simulation replaces.
     pub clock: Clock,
 }
 
@@ -88,6 +88,7 @@ impl Runner {
         let runner = self.name.clone();
         let clock = self.clock.clone();
         let pair = spawn(PairWorker { client, runner, clock, peers: peers.subscribe() }.run());
+
         let result = tokio::select! {
             never = peers::keep_probing(connections.subscribe(), &peers, &self.clock) => match never {},
             never = self.keep_reading(&connections), if sources.is_none() => match never {},
@@ -95,6 +96,8 @@ impl Runner {
             error = self.keep_working(connections.subscribe(), &sources, &mut workers) => Err(error),
             _ = end => Ok(()),
         };
+
+        // Dropping their senders tells the workers to end.
         drop(peers);
         let tasks: Vec<Task<()>> = workers.into_values().map(|(_, task)| task).chain([pair]).collect();
         let table = self.client.table(LINKS_TABLE);
@@ -124,6 +127,7 @@ impl Runner {
             let mut offer = connections.borrow_and_update().offer();
             offer.clusters.extend(peers.borrow_and_update().iter().map(|(name, peer)| (name.clone(), peer.offer())));
             let error = put_row(&self.client, self.key().into(), to_json(&offer), Some(OFFER_LASTS)).await.err();
+
             let pause = if error.is_some() { POLL_EVERY } else { OFFER_EVERY };
             // Another runner is creating the table.
             let error = error.filter(|error| error.reason != Reason::TableExists);
@@ -151,6 +155,8 @@ impl Runner {
                 Some(error) if matches!(error.reason, Reason::Unauthenticated | Reason::WrongCluster) => return error,
                 error => warnings.note(error.map(|error| format!("the runner cannot list links: {}", error.message))),
             }
+
+            // The runner of an evacuated node leaves each link to a successor that can run it.
             offers = successors(&self.client, &self.name).await.unwrap_or(offers);
             links.retain(|link: &LinkReport| offers.iter().all(|offer| offer.permits(&link.row.link).is_err()));
             self.reconcile(&links, &connections.borrow(), sources, workers);
@@ -158,7 +164,8 @@ impl Runner {
         }
     }
 
-    /// Starts, informs and ends workers.
+    /// Starts a worker for each new link, and sends each worker its desired state. All other workers end, because their
+    /// senders are dropped.
     fn reconcile(&self, links: &[LinkReport], connections: &Connections, sources: &Replaced, workers: &mut Workers) {
         let mut former = std::mem::take(workers);
         for LinkReport { name, row, .. } in links {

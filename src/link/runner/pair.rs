@@ -20,13 +20,13 @@ const LEASE_NAME: &str = "lease.mirror";
 /// How often the task reads the cluster's role.
 const POLL_EVERY: Duration = Duration::from_millis(500);
 
-/// Serves the pair.
+/// Does the work of the mirror's runner while it holds the lease.
 pub struct PairWorker {
     /// The client of the runner.
     pub client: Client,
     /// The name of the runner.
     pub runner: String,
-    /// The clock.
+    /// Paces the rounds, and measures the lag.
     pub clock: Clock,
     /// The other clusters. The worker ends when the sender is dropped.
     pub peers: watch::Receiver<Peers>,
@@ -87,9 +87,11 @@ impl PairWorker {
         if self.peers.has_changed().is_err() || self.peers.borrow().is_empty() {
             return Ok(None);
         }
+
         schema.refresh(&self.client).await?;
         let Some(row) = schema.row.clone() else { return Ok(None) };
         let Some((_, peer)) = connection_for(&self.peers.borrow(), &row) else { return Ok(None) };
+
         let better = match peer.offer().reaches(row.peer) {
             true => successors(&self.client, &self.runner).await?,
             false => others(&self.client, std::slice::from_ref(&self.runner)).await?,

@@ -34,6 +34,7 @@ pub async fn keep_probing(
             peers.retain(|name, _| former.get(name) == clusters.get(name));
             former != clusters
         });
+
         let probes: Vec<_> = clusters.iter().map(|(name, cluster)| keep_one(name, cluster, peers, clock)).collect();
         tokio::select! {
             _ = join_all(probes), if !clusters.is_empty() => {}

@@ -27,7 +27,7 @@ const RETRY_ROWS_MAX: usize = 16;
 pub struct Pump<'a> {
     /// The client that reads the table.
     pub client: &'a Client,
-    /// The link.
+    /// The link, with the token of this start.
     pub context: &'a Context,
     /// Where the pump notes deliveries.
     pub progress: &'a Mutex<Progress>,
@@ -35,7 +35,7 @@ pub struct Pump<'a> {
     pub changed: &'a Notify,
     /// Saves the progress at once.
     pub saver: &'a Saver,
-    /// The sink.
+    /// Writes to the other system. Each start of the link has a new one.
     pub sink: Box<dyn Sink>,
 }
 
@@ -50,9 +50,11 @@ impl Pump<'_> {
                 target.expect_sweep();
             }
         }
+
         let mut position = self.sink.resume(saved).await?;
         self.progress.lock().resume(Position { manifest: self.sink.manifest(), ..position.clone() });
         self.changed.notify_one();
+
         if self.progress.lock().handled.retries != requests.retries {
             self.retry(&mut position).await?;
             self.progress.lock().handled.retries = requests.retries;
@@ -60,6 +62,7 @@ impl Pump<'_> {
         if position.sweeps != requests.sweeps {
             position = Position { sweeps: requests.sweeps, phase: Phase::SweepBegin, ..position };
         }
+
         let mut reader = Reader::new(self.client, self.context, position).with_rows_max(self.transaction_rows_max());
         let mut verifier = self.progress.lock().needs_verification().then(|| Verifier::new(self.client, self.context));
         let mut chunk = reader.next().await?;
@@ -77,6 +80,7 @@ impl Pump<'_> {
                 }
                 Ok::<_, Failure>(())
             };
+
             // A failure of the reader does not interrupt the sink.
             let ((), next) = try_join(work, reader.next().inspect(|_| has_next.store(true, Relaxed)).map(Ok)).await?;
             chunk = next?;
@@ -94,12 +98,14 @@ impl Pump<'_> {
             ([Record::SweepEnd(version)], 1..) => self.remove_extras(*version).await?,
             _ => false,
         };
+
         self.add_twins(&mut chunk.records).await?;
         let sent = self.sink.send(&chunk.records, &chunk.after).await?;
         if let Sent::Uncommitted(refused) = &sent {
             self.save_letters(&chunk.records, refused).await?;
         }
         let Some(refused) = self.finish(sent, &mut chunk.after).await? else { return Ok(()) };
+
         if let Some(verifier) = verifier {
             verifier.delivered(&chunk.records, &refused);
         }
@@ -114,6 +120,7 @@ impl Pump<'_> {
         let table = self.client.table(&*link.from.table).at(ReadLevel::AsOf(version));
         let mut extras = Extras::new(table, self.context);
         let mut has_kept_rows = false;
+
         while let Some(keys) = extras.next(target).await? {
             let mut kept = Vec::new();
             for part in keys.chunks(rows_max) {
@@ -141,6 +148,7 @@ impl Pump<'_> {
                 has_kept_rows = true;
             }
         }
+
         if has_kept_rows {
             // No runner repeats the removal once the end of the sweep has committed.
             self.saver.save().await?;
@@ -177,6 +185,7 @@ impl Pump<'_> {
                 Some(refused)
             }
         };
+
         self.context.error.clear();
         after.manifest = self.sink.manifest();
         after.unfenced_sweep = self.sink.unfenced_sweep();
@@ -189,6 +198,7 @@ impl Pump<'_> {
         let (Some(running), Some(target), Phase::Changes) = (verifier.as_mut(), self.sink.as_table(), phase) else {
             return Ok(false);
         };
+
         let has_more = running.step(target, version).await?;
         if let Some(ended) = verifier.take_if(|verifier| verifier.has_ended()) {
             self.progress.lock().verified(ended.found);

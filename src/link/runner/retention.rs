@@ -37,6 +37,7 @@ pub async fn keep_measuring(sources: &dyn Sources, context: &Context, saver: &Sa
                 Err(_) => {}
             }
         }
+
         saver.progress.lock().retained = known.iter().flatten().copied().max_by_key(share);
         saver.progress.lock().lost_log = lost;
         sleep(MEASURE_EVERY).await;

@@ -38,6 +38,7 @@ impl Extras {
         let mut listed = target.keys(self.after.as_ref()).await?;
         let Some(last) = listed.last() else { return Ok(None) };
         self.after = Some(last.clone());
+
         let mut keys: Vec<Bytes> = listed.iter().filter_map(|row| row.key.clone()).collect();
         let twins: BTreeMap<Bytes, Bytes> =
             keys.iter().filter_map(|key| Some((key.clone(), target.twin(key)?))).collect();
@@ -104,18 +105,21 @@ impl Verifier {
 
     /// Compares a page with a target that has all changes up to `delivered`. Returns false if it must wait for the link.
     pub async fn step(&mut self, target: &mut dyn TableSink, delivered: Timestamp) -> Result<bool, Failure> {
+        // A suspect counts once the link has passed its snapshot without writing its key.
         self.suspects.retain(|key, &mut (difference, snapshot)| {
             if snapshot <= delivered {
                 self.found.note(difference, key);
             }
             snapshot > delivered
         });
+
         let differences = match &self.pass {
             _ if self.suspects.len() >= SUSPECTS_MAX => return Ok(false),
             Pass::Rows(cursor) => self.compare_rows(target, cursor.clone()).await?,
             Pass::Extras => self.find_extras(target).await?,
             Pass::Ended => return Ok(false),
         };
+
         if !differences.is_empty() {
             let Extras { table, context, .. } = &self.extras;
             let snapshot =
@@ -149,6 +153,7 @@ impl Verifier {
             self.pass = Pass::Ended;
             return Ok(Vec::new());
         };
+
         // No change can reach a row without a key.
         for row in extras.iter().filter(|row| row.key.is_none()) {
             self.found.note(Difference::Extra, &row.columns.join(&b','));

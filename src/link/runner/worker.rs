@@ -53,15 +53,15 @@ enum Standby {
     GivingWay,
 }
 
-/// Runs one link.
+/// Runs one link while it holds the link's lease.
 pub struct Worker {
     /// The client of the runner.
     pub client: Client,
     /// The name of the runner.
     pub runner: String,
-    /// The link.
+    /// The link. Each start gets a copy with a new token.
     pub context: Context,
-    /// Its desired state.
+    /// The state that operators have requested. The worker ends when the sender is dropped.
     pub desired: watch::Receiver<Desired>,
     /// Sources that replace those of the connections.
     pub sources: Option<Arc<dyn Sources>>,
@@ -89,6 +89,7 @@ impl Worker {
                 break;
             }
         }
+
         if self.context.link.is_source() {
             let last = desired.borrow().clone();
             retention::remove_if_dropped(&self.client, self.sources(&last), &self.context).await;
@@ -107,6 +108,7 @@ impl Worker {
         if leases.get(&name).await?.is_some() {
             return Ok(Standby::Waiting);
         }
+
         match leases.acquire(&name, &self.runner, LEASE, Duration::ZERO).await? {
             Acquired::Granted(lease) => {
                 leases.hold(&lease, LEASE, Box::pin(self.lead(&critical, lease.token, stall))).await?
@@ -124,10 +126,12 @@ impl Worker {
         let Some(report) = links.iter().find(|link| (link.row.id, link.row.paused, link.row.requests) == known) else {
             return Ok(Standby::Waiting);
         };
+
         let claim = Claim::new(critical, self.context.id, token).await?;
         let progress = claim.load(report.row.created_ms, &self.context.clock).await?;
         let saver = Saver::new(claim, progress, &self.runner, &self.context);
         tracing::info!(link = self.context.name, "this runner has the link");
+
         let changed = Notify::new();
         let obey = async {
             self.obey(&saver, &changed).await;
@@ -176,6 +180,7 @@ impl Worker {
             let is_active = saver.progress.lock().obey(desired.paused, desired.requests);
             self.context.error.clear();
             changed.notify_one();
+
             let measure = retention::keep_measuring(self.sources(&desired), &self.context, saver);
             tokio::select! {
                 biased;
