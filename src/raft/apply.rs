@@ -57,7 +57,7 @@ fn corrupt(error: codec::CodecError) -> storage::Error {
     storage::Error::corruption(error.to_string())
 }
 
-fn position(mark: Option<Bytes>) -> storage::Result<(Option<LogId>, StoredMembership)> {
+fn decode_position(mark: Option<Bytes>) -> storage::Result<(Option<LogId>, StoredMembership)> {
     mark.filter(|mark| !mark.is_empty())
         .map_or(Ok(Default::default()), |mark| codec::decode_mark(mark).map_err(corrupt))
 }
@@ -71,7 +71,7 @@ impl Applier {
         engine: Arc<dyn Engine>,
         log: impl Into<Option<LogStore>>,
     ) -> storage::Result<(Applier, watch::Receiver<u64>)> {
-        let (applied, membership) = position(machine.mark())?;
+        let (applied, membership) = decode_position(machine.mark())?;
         let progress = watch::Sender::new(applied.map_or(0, |id| id.index + 1));
         let receiver = progress.subscribe();
 
@@ -81,7 +81,7 @@ impl Applier {
         Ok((applier, receiver))
     }
 
-    fn moved_to(&mut self, applied: Option<LogId>, membership: StoredMembership) {
+    fn publish_position(&mut self, applied: Option<LogId>, membership: StoredMembership) {
         self.applied = applied;
         self.membership = membership;
         self.progress.send_replace(applied.map_or(0, |id| id.index + 1));
@@ -134,7 +134,7 @@ impl Applier {
             // response.
             let (id, membership) = position_after(count);
             let membership = membership.clone();
-            self.moved_to(Some(id), membership);
+            self.publish_position(Some(id), membership);
             for (outcomes, (_, responder)) in outcomes.into_iter().zip(responders.drain(..count)) {
                 if let Some(responder) = responder {
                     responder.send(outcomes);
@@ -150,13 +150,13 @@ impl Applier {
     }
 }
 
-fn size(entry: &EntryResponder<TypeConfig>) -> usize {
+fn encoded_size(entry: &EntryResponder<TypeConfig>) -> usize {
     entry.0.encoded.as_ref().map_or(0, Bytes::len)
 }
 
 impl RaftStateMachine<TypeConfig> for Applier {
     type SnapshotData = SnapshotFiles;
-    type SnapshotBuilder = Builder;
+    type SnapshotBuilder = SnapshotBarrier;
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, StoredMembership), io::Error> {
         Ok((self.applied, self.membership.clone()))
@@ -169,14 +169,14 @@ impl RaftStateMachine<TypeConfig> for Applier {
         while let Some(first) = entries.next().await {
             // Wait only for the first entry of a batch, and add those that are ready.
             let first = first?;
-            let mut bytes = size(&first);
+            let mut bytes = encoded_size(&first);
             let mut run = vec![first];
             let mut more = true;
             while bytes < APPLY_BYTES_MAX {
                 match entries.next().now_or_never() {
                     Some(Some(entry)) => {
                         let entry = entry?;
-                        bytes += size(&entry);
+                        bytes += encoded_size(&entry);
                         run.push(entry);
                     }
                     Some(None) => {
@@ -197,9 +197,9 @@ impl RaftStateMachine<TypeConfig> for Applier {
         Ok(())
     }
 
-    async fn get_snapshot_builder(&mut self) -> Builder {
+    async fn get_snapshot_builder(&mut self) -> SnapshotBarrier {
         let meta = SnapshotMeta { last_log_id: self.applied, last_membership: self.membership.clone() };
-        Builder { meta, log: self.log.clone() }
+        SnapshotBarrier { meta, log: self.log.clone() }
     }
 
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, mut snapshot: SnapshotFiles) -> Result<(), io::Error> {
@@ -225,7 +225,7 @@ impl RaftStateMachine<TypeConfig> for Applier {
         *self.machine.get_mut() = Some(machine);
         result.map_err(io_error)?;
 
-        let (applied, membership) = position(mark).map_err(io_error)?;
+        let (applied, membership) = decode_position(mark).map_err(io_error)?;
         if applied != meta.last_log_id {
             return Err(io_error(format!(
                 "the snapshot of {} has a log position that differs from the one in its header",
@@ -233,7 +233,7 @@ impl RaftStateMachine<TypeConfig> for Applier {
             )));
         }
 
-        self.moved_to(applied, membership);
+        self.publish_position(applied, membership);
         Ok(())
     }
 
@@ -248,7 +248,7 @@ impl RaftStateMachine<TypeConfig> for Applier {
         let directory = self.engine.staging().join(&name);
         let cut = self.cutter.cut(&directory).map_err(io_error)?;
 
-        let (last_log_id, last_membership) = position(Some(cut.mark().clone())).map_err(io_error)?;
+        let (last_log_id, last_membership) = decode_position(Some(cut.mark().clone())).map_err(io_error)?;
         let meta = SnapshotMeta { last_log_id, last_membership };
         Ok(Some(Snapshot { meta, snapshot: SnapshotFiles::cut(name, directory, cut) }))
     }
@@ -256,12 +256,12 @@ impl RaftStateMachine<TypeConfig> for Applier {
 
 /// The snapshot builder that openraft requires. It writes no snapshot. It only makes the applied state durable, so that
 /// the log entries before it may be removed.
-pub struct Builder {
+pub struct SnapshotBarrier {
     meta: SnapshotMeta,
     log: Option<LogStore>,
 }
 
-impl RaftSnapshotBuilder<TypeConfig> for Builder {
+impl RaftSnapshotBuilder<TypeConfig> for SnapshotBarrier {
     type SnapshotData = SnapshotFiles;
 
     async fn build_snapshot(&mut self) -> Result<Snapshot, io::Error> {

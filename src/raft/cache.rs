@@ -12,7 +12,7 @@ use super::types::LogEntry;
 
 /// The newest entries of the log, without gaps.
 #[derive(Debug, Default)]
-pub struct Cache {
+pub struct EntryCache {
     entries: VecDeque<LogEntry>,
     bytes: usize,
 }
@@ -28,7 +28,7 @@ fn memory(entry: &LogEntry) -> usize {
     2 * size_of::<LogEntry>() + entry.encoded.as_ref().map_or(0, |bytes| allocated(bytes.len()))
 }
 
-impl Cache {
+impl EntryCache {
     /// Index of the oldest entry in the cache.
     pub fn first(&self) -> Option<u64> {
         self.entries.front().map(|entry| entry.id.index)
@@ -101,7 +101,7 @@ impl Cache {
 /// The size of a log in bytes, with the positions at which it can be trimmed. Only one position per `step` bytes is
 /// stored, so a trim can keep up to one step more than requested.
 #[derive(Debug)]
-pub struct Sizes {
+pub struct LogSizes {
     step: u64,
     /// Stored positions in ascending order: an index, and the total bytes up to and including its entry.
     steps: VecDeque<(u64, u64)>,
@@ -110,14 +110,14 @@ pub struct Sizes {
     total: u64,
 }
 
-/// [`Sizes::new`] divides the number of bytes to keep by this number to get `step`. A larger divisor makes trims more
+/// [`LogSizes::new`] divides the number of bytes to keep by this number to get `step`. A larger divisor makes trims more
 /// precise.
 const STEPS: u64 = 64;
 
-impl Sizes {
+impl LogSizes {
     /// The size of an empty log. Later trims will keep about `keep_bytes` bytes, which determines `step`.
-    pub fn new(keep_bytes: u64) -> Sizes {
-        Sizes { step: (keep_bytes / STEPS).max(1), steps: VecDeque::new(), base: 0, total: 0 }
+    pub fn new(keep_bytes: u64) -> LogSizes {
+        LogSizes { step: (keep_bytes / STEPS).max(1), steps: VecDeque::new(), base: 0, total: 0 }
     }
 
     /// Size of the log in bytes.
@@ -137,12 +137,12 @@ impl Sizes {
     /// Records that the entries from `index` on were removed. Afterwards, the size is only accurate to one step,
     /// because the exact size is known only at the stored positions.
     pub fn truncate(&mut self, index: u64) {
-        let mut cut = false;
+        let mut is_truncated = false;
         while self.steps.back().is_some_and(|&(at, _)| at >= index) {
             self.steps.pop_back();
-            cut = true;
+            is_truncated = true;
         }
-        if cut {
+        if is_truncated {
             self.total = self.steps.back().map_or(self.base, |&(_, bytes)| bytes);
         }
     }
@@ -193,7 +193,7 @@ mod tests {
 
     #[test]
     fn log_entries_are_not_evicted_from_the_cache_before_they_are_written() {
-        let mut cache = Cache::default();
+        let mut cache = EntryCache::default();
         (10..20).for_each(|index| cache.push(entry(index, 1_000)));
         cache.shrink(0, 14);
         assert_eq!(cache.first(), Some(15));
@@ -209,7 +209,7 @@ mod tests {
 
     #[test]
     fn log_cache_reads_end_with_the_entry_that_reaches_the_byte_limit() {
-        let mut cache = Cache::default();
+        let mut cache = EntryCache::default();
         (5..15).for_each(|index| cache.push(entry(index, 1_000)));
         assert_eq!(indexes(&cache.read(5, 15, usize::MAX)), (5..15).collect::<Vec<_>>());
         assert_eq!(indexes(&cache.read(7, 9, usize::MAX)), [7, 8]);
@@ -221,7 +221,7 @@ mod tests {
 
     #[test]
     fn cached_log_entries_stay_contiguous_after_truncation_purging_and_gaps() {
-        let mut cache = Cache::default();
+        let mut cache = EntryCache::default();
         (1..=9).for_each(|index| cache.push(entry(index, 10)));
         cache.truncate(7);
         cache.push(entry(7, 10));
@@ -233,7 +233,7 @@ mod tests {
 
     #[test]
     fn log_trimming_keeps_at_least_the_requested_number_of_bytes() {
-        let mut sizes = Sizes::new(6_400);
+        let mut sizes = LogSizes::new(6_400);
         for index in 0..1_000 {
             sizes.push(index, 50);
         }

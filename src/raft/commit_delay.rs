@@ -11,10 +11,10 @@ use trivet_base::runtime::Instant;
 
 /// This must stay well below the time for which a read at a follower waits for its version (`shard::reads`). Otherwise
 /// all such reads would send a request to the leader.
-const SHORT: Duration = Duration::from_millis(1);
+const SHORT_DELAY: Duration = Duration::from_millis(1);
 /// The delay of a busy group. It is longer than clients need for their next writes.
-const LONG: Duration = Duration::from_millis(20);
-/// A group is busy after this many requests with entries, each within [`LONG`] of the one before.
+const LONG_DELAY: Duration = Duration::from_millis(20);
+/// A group is busy after this many requests with entries, each within [`LONG_DELAY`] of the one before.
 const BUSY_REQUESTS: u32 = 32;
 /// How long followers count as having readers after one has asked for a read index.
 const READERS_EXPECTED: Duration = Duration::from_secs(10);
@@ -40,7 +40,7 @@ pub struct CommitDelay {
 impl CommitDelay {
     /// Records a request with entries.
     pub fn note_entries(&mut self, now: Instant) {
-        let follows = self.last.replace(now).is_some_and(|last| now < last + LONG);
+        let follows = self.last.replace(now).is_some_and(|last| now < last + LONG_DELAY);
         self.in_a_row = if follows { self.in_a_row.saturating_add(1) } else { 1 };
     }
 
@@ -49,7 +49,7 @@ impl CommitDelay {
     pub fn next(&self, reads: &FollowerReads) -> Option<Duration> {
         let last = self.last?;
         let has_readers = reads.0.lock().is_some_and(|asked| last < asked + READERS_EXPECTED);
-        Some(if self.in_a_row >= BUSY_REQUESTS && !has_readers { LONG } else { SHORT })
+        Some(if self.in_a_row >= BUSY_REQUESTS && !has_readers { LONG_DELAY } else { SHORT_DELAY })
     }
 }
 
@@ -69,11 +69,11 @@ mod tests {
             (0..requests).for_each(|_| delay.note_entries(start + since));
             delay.next(&reads)
         };
-        assert_eq!(after(BUSY_REQUESTS - 1, Duration::ZERO), Some(SHORT));
-        assert_eq!(after(1, SHORT), Some(LONG));
-        assert_eq!(after(1, 2 * LONG), Some(SHORT), "a pause ends the busy time");
+        assert_eq!(after(BUSY_REQUESTS - 1, Duration::ZERO), Some(SHORT_DELAY));
+        assert_eq!(after(1, SHORT_DELAY), Some(LONG_DELAY));
+        assert_eq!(after(1, 2 * LONG_DELAY), Some(SHORT_DELAY), "a pause ends the busy time");
         reads.note(start);
-        assert_eq!(after(BUSY_REQUESTS, 2 * LONG), Some(SHORT));
-        assert_eq!(after(BUSY_REQUESTS, READERS_EXPECTED), Some(LONG));
+        assert_eq!(after(BUSY_REQUESTS, 2 * LONG_DELAY), Some(SHORT_DELAY));
+        assert_eq!(after(BUSY_REQUESTS, READERS_EXPECTED), Some(LONG_DELAY));
     }
 }

@@ -72,7 +72,7 @@ struct Leadership {
 }
 
 /// One direct confirmation.
-struct Round {
+struct ConfirmationRound {
     index: u64,
     request: Bytes,
     asked: Vec<Voter>,
@@ -169,7 +169,7 @@ impl Group {
     }
 
     /// Plans a direct confirmation. `None` if openraft has not confirmed the present vote and members.
-    fn begin_round(&self) -> Option<Round> {
+    fn begin_round(&self) -> Option<ConfirmationRound> {
         let promises = self.inner.log.promises();
         let committed = if planted::is(Bug::IndexFromApplied) { self.applied() } else { promises.committed() };
         let mut leadership = self.inner.confirmer.leadership.lock();
@@ -179,7 +179,7 @@ impl Group {
         let asked = if leadership.rounds_left == 0 { leadership.voters.len() } else { needed };
         leadership.rounds_left = leadership.rounds_left.checked_sub(1).unwrap_or(ROUNDS_WITH_SAME_VOTERS_MAX);
 
-        Some(Round {
+        Some(ConfirmationRound {
             index: committed.max(leadership.index_min),
             request: leadership.request.clone(),
             asked: leadership.voters[..asked].to_vec(),
@@ -189,7 +189,7 @@ impl Group {
     }
 
     /// Whether enough voters accept the leader's vote. Has no timeout.
-    async fn ask_voters(&self, round: &Round) -> bool {
+    async fn ask_voters(&self, round: &ConfirmationRound) -> bool {
         let Confirmer { transport, clock, leadership } = &self.inner.confirmer;
         let group = self.shard();
         let from = self.replica();

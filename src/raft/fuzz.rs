@@ -16,23 +16,27 @@ use super::types::{AppendRequest, LogEntry, Vote};
 /// Passes the bytes to every decoder.
 pub fn check(bytes: &[u8]) {
     let bytes = Bytes::copy_from_slice(bytes);
-    same(&bytes, codec::decode_vote, codec::encode_vote);
-    same(&bytes, codec::decode_log_id, codec::encode_log_id);
-    same(&bytes, codec::decode_mark, |(applied, members)| codec::encode_mark(applied.as_ref(), members));
-    same(&bytes, |bytes| codec::decode_vote_request(bytes, Some(Vote::new(1, 1))), codec::encode_vote_request);
-    same(&bytes, codec::decode_vote_response, codec::encode_vote_response);
-    same(&bytes, codec::decode_transfer, codec::encode_transfer);
+    check_round_trip(&bytes, codec::decode_vote, codec::encode_vote);
+    check_round_trip(&bytes, codec::decode_log_id, codec::encode_log_id);
+    check_round_trip(&bytes, codec::decode_mark, |(applied, members)| codec::encode_mark(applied.as_ref(), members));
+    check_round_trip(
+        &bytes,
+        |bytes| codec::decode_vote_request(bytes, Some(Vote::new(1, 1))),
+        codec::encode_vote_request,
+    );
+    check_round_trip(&bytes, codec::decode_vote_response, codec::encode_vote_response);
+    check_round_trip(&bytes, codec::decode_transfer, codec::encode_transfer);
 
     entry(&bytes);
-    append(&bytes);
-    answer(&bytes);
+    check_append(&bytes);
+    check_append_response(&bytes);
     for number in 0..6 {
         assert!(Kind::from_number(number).is_none_or(|kind| kind.number() == number));
     }
 }
 
 /// Checks that a decoded value stays the same when it is encoded and decoded again.
-fn same<T: PartialEq + Debug>(
+fn check_round_trip<T: PartialEq + Debug>(
     bytes: &Bytes,
     decode: impl Fn(Bytes) -> Result<T, CodecError>,
     encode: impl Fn(&T) -> Bytes,
@@ -45,7 +49,7 @@ fn same<T: PartialEq + Debug>(
 }
 
 fn entry(bytes: &Bytes) {
-    same(bytes, codec::decode_entry, codec::encode_entry);
+    check_round_trip(bytes, codec::decode_entry, codec::encode_entry);
     if let Ok(entry) = codec::decode_entry(bytes.clone()) {
         assert_eq!(entry.encoded.as_ref(), Some(bytes), "an entry keeps the bytes from which it was decoded");
         check_members(&entry);
@@ -61,7 +65,7 @@ fn check_members(entry: &LogEntry) {
     }
 }
 
-fn append(bytes: &Bytes) {
+fn check_append(bytes: &Bytes) {
     let read = codec::decode_append(bytes.clone());
     let carries = read.as_ref().is_ok_and(|(request, _)| !request.entries.is_empty());
     assert_eq!(carries_entries(Kind::Append, bytes), carries);
@@ -75,7 +79,7 @@ fn append(bytes: &Bytes) {
 }
 
 /// Checks that a decoded response to an append request keeps its meaning when it is encoded and decoded again.
-fn answer(bytes: &Bytes) {
+fn check_append_response(bytes: &Bytes) {
     let ids = codec::decode_log_id(bytes.clone()).ok();
     for previous in [None, ids] {
         let Ok(read) = codec::decode_append_response(bytes.clone(), previous, ids) else { continue };

@@ -23,7 +23,7 @@ use super::confirm::Confirmer;
 use super::error::{GroupError, LeaderHint, ProposeError, SnapshotError};
 use super::log::LogStore;
 use super::machine::{Cutter, Machine};
-use super::network::{Behind, Network};
+use super::network::{BehindFlag, Network};
 use super::options::Options;
 use super::pulse::{self, LeaderActivity};
 use super::staged::Staged;
@@ -41,12 +41,12 @@ const LOG_FACTOR_MAX: u64 = 32;
 /// One replica of one group. A clone is another handle of the same replica.
 #[derive(Clone)]
 pub struct Group {
-    pub(super) inner: Arc<Inner>,
+    pub(super) inner: Arc<GroupInner>,
 }
 
 trivet_base::thread_safe!(Group: inner);
 
-pub(super) struct Inner {
+pub(super) struct GroupInner {
     pub(super) options: Options,
     pub(super) raft: Raft,
     pub(super) log: LogStore,
@@ -58,7 +58,7 @@ pub(super) struct Inner {
     /// Held during a leadership transfer, so that only one runs at a time.
     pub(super) transferring: tokio::sync::Mutex<()>,
     /// Whether a voter has refused to vote for this replica because the voter's log is longer.
-    pub(super) behind: Behind,
+    pub(super) behind: BehindFlag,
     /// Whether this replica has recently received messages from a leader.
     pub(super) leader_activity: Arc<LeaderActivity>,
     pub(super) confirmer: Confirmer,
@@ -91,7 +91,7 @@ impl Group {
             .map_err(|error| GroupError::Start(error.to_string()))?;
 
         let Options { shard, replica, timers, .. } = options;
-        let behind = Behind::default();
+        let behind = BehindFlag::default();
         let confirmer = Confirmer::new(transport.clone(), clock.clone());
         let network = Network::new(shard, replica, timers, log.clone(), behind.clone(), transport, clock.clone());
         let follower_reads = network.follower_reads.clone();
@@ -105,7 +105,7 @@ impl Group {
         report.changed().await.map_err(|_| GroupError::Start("openraft stopped immediately".to_owned()))?;
         let status = watch::Sender::new(status_of(&options, &raft.metrics().borrow_watched()));
 
-        let inner = Arc::new(Inner {
+        let inner = Arc::new(GroupInner {
             options,
             raft,
             log,
@@ -282,8 +282,8 @@ impl Group {
         // The state machine must check the snapshot now: openraft cannot refuse it later.
         let cutter = self.inner.cutter.clone();
         let summary = header.summary;
-        let may = runtime::spawn_blocking(move || cutter.may_install(&summary)).await;
-        match may {
+        let verdict = runtime::spawn_blocking(move || cutter.may_install(&summary)).await;
+        match verdict {
             Ok(Ok(Ok(()))) => {}
             Ok(Ok(Err(why))) => return Err(SnapshotError::Refused(why)),
             Ok(Err(error)) => return Err(SnapshotError::Refused(error.to_string())),

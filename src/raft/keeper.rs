@@ -10,7 +10,7 @@ use futures::future::{BoxFuture, OptionFuture};
 use openraft::type_config::async_runtime::watch::WatchReceiver;
 use trivet_base::runtime::{self, Task};
 
-use super::group::{Inner, status_of};
+use super::group::{GroupInner, status_of};
 use super::metrics;
 use super::types::{Metrics, ServerMetrics};
 
@@ -21,7 +21,7 @@ const TRIM_PAUSE: Duration = Duration::from_millis(250);
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Starts the task. It ends when the replica stops.
-pub fn spawn(inner: &Arc<Inner>) -> Task<()> {
+pub fn spawn(inner: &Arc<GroupInner>) -> Task<()> {
     let inner = inner.clone();
     runtime::spawn(async move {
         let mut server = inner.raft.server_metrics();
@@ -57,7 +57,7 @@ pub fn spawn(inner: &Arc<Inner>) -> Task<()> {
 }
 
 /// Publishes the leader and the members to watchers.
-fn publish(inner: &Inner, server: &ServerMetrics) {
+fn publish(inner: &GroupInner, server: &ServerMetrics) {
     // openraft's full report may be older than `server`, which woke this task. So the fields of `server` take
     // precedence.
     let mut report = inner.raft.metrics().borrow_watched().clone();
@@ -93,7 +93,7 @@ fn held_by_all(metrics: &Metrics) -> Option<u64> {
 
 /// Makes the applied state durable, then removes the log entries before it, except for the newest ones. Entries that
 /// some member lacks are removed only if the log is too large, or if `all` is set.
-pub async fn trim(inner: &Inner, all: bool) {
+pub async fn trim(inner: &GroupInner, all: bool) {
     let (applied, held) = {
         let metrics = inner.raft.metrics();
         let report = metrics.borrow_watched();
@@ -108,7 +108,7 @@ pub async fn trim(inner: &Inner, all: bool) {
 }
 
 /// Makes the applied state durable, then removes the log up to and including the entry at `upto`.
-pub async fn purge(inner: &Inner, upto: u64) {
+pub async fn purge(inner: &GroupInner, upto: u64) {
     let mut report = inner.raft.metrics();
     if inner.raft.trigger().snapshot().await.is_err() {
         return;

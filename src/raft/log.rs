@@ -24,7 +24,7 @@ use trivet_base::types::ShardId;
 use trivet_storage::budget::{self, Budgeted, Evict};
 use trivet_storage::{self as storage, Engine, Family, LogChange, LogOp, LogWriter, Lookup, Tier, Written, log_keys};
 
-use super::cache::{Cache, Sizes};
+use super::cache::{EntryCache, LogSizes};
 use super::options::LogBounds;
 use super::promises::Promises;
 use super::types::{Command, LogEntry, LogId, Payload, TypeConfig, Vote};
@@ -42,10 +42,10 @@ const SAMPLE_ENTRIES: u64 = 64;
 /// The log of one group. A clone is another handle of the same log.
 #[derive(Clone)]
 pub struct LogStore {
-    shared: Arc<Shared>,
+    shared: Arc<SharedLog>,
 }
 
-struct Shared {
+struct SharedLog {
     group: ShardId,
     engine: Arc<dyn Engine>,
     writer: LogWriter,
@@ -53,7 +53,7 @@ struct Shared {
     bounds: LogBounds,
     /// Factor for the bounds of the log that is kept for lagging members.
     factor: AtomicU64,
-    state: Budgeted<State>,
+    state: Budgeted<LogStoreState>,
     /// Notified when the log is large enough to be trimmed.
     full: Notify,
     /// Index of the last entry that every member of the group is known to hold; 0 if there is none.
@@ -62,19 +62,19 @@ struct Shared {
     closed: CancellationToken,
 }
 
-struct State {
+struct LogStoreState {
     vote: Option<Vote>,
     purged: Option<LogId>,
     /// Log id of the last entry, or of the last purged one if the log is empty.
     last: Option<LogId>,
-    cache: Cache,
+    cache: EntryCache,
     written: Arc<Written>,
-    sizes: Sizes,
+    sizes: LogSizes,
     /// Whether `full` was notified since the last trim.
     notified: bool,
 }
 
-impl Evict for State {
+impl Evict for LogStoreState {
     fn memory(&self) -> usize {
         self.cache.bytes()
     }
@@ -84,7 +84,7 @@ impl Evict for State {
     }
 }
 
-fn after(id: Option<LogId>) -> u64 {
+fn next_index(id: Option<LogId>) -> u64 {
     id.map_or(0, |id| id.index + 1)
 }
 
@@ -110,19 +110,19 @@ impl LogStore {
         let purged = stored(log_keys::purged(group))?.map(codec::decode_log_id).transpose().map_err(corrupt)?;
         let newest = newest_entry(&*engine, group).map_err(|error| storage::Error::corruption(error.to_string()))?;
         // Entries at or before the purged one do not belong to the log any more.
-        let last = newest.map(|entry| entry.id).filter(|id| id.index >= after(purged)).or(purged);
+        let last = newest.map(|entry| entry.id).filter(|id| id.index >= next_index(purged)).or(purged);
 
         let written = writer.written(group);
-        let state = State {
+        let state = LogStoreState {
             vote,
             purged,
             last,
-            cache: Cache::default(),
+            cache: EntryCache::default(),
             written: written.clone(),
-            sizes: Sizes::new(bounds.keep_bytes.min(bounds.held_keep_bytes)),
+            sizes: LogSizes::new(bounds.keep_bytes.min(bounds.held_keep_bytes)),
             notified: false,
         };
-        let shared = Shared {
+        let shared = SharedLog {
             group,
             engine,
             writer,
@@ -258,7 +258,7 @@ impl LogStore {
     /// The range of the existing entries, `[first, end)`.
     fn range(&self) -> (u64, u64) {
         let state = self.shared.state.lock();
-        (after(state.purged), after(state.last))
+        (next_index(state.purged), next_index(state.last))
     }
 
     /// Reads the existing entries of `[start, end)`, up to about `bytes_max` bytes.
@@ -266,8 +266,8 @@ impl LogStore {
         // Entries from `boundary` on come from the cache. Take them now, before they can be evicted.
         let (start, end, boundary, cached) = {
             let state = self.shared.state.lock();
-            let start = start.max(after(state.purged));
-            let end = end.min(after(state.last));
+            let start = start.max(next_index(state.purged));
+            let end = end.min(next_index(state.last));
             if start >= end {
                 return Ok(Vec::new());
             }
@@ -299,7 +299,7 @@ impl LogStore {
 
     /// Returns an error if the entries do not begin at `start`, unless the log ends there. Neither a state machine nor
     /// a follower's log may skip an entry.
-    fn complete(&self, start: u64, end: u64, entries: Vec<LogEntry>) -> io::Result<Vec<LogEntry>> {
+    fn check_no_gap(&self, start: u64, end: u64, entries: Vec<LogEntry>) -> io::Result<Vec<LogEntry>> {
         let begins = match entries.first() {
             Some(first) => first.id.index == start,
             None => start >= end.min(self.range().1),
@@ -390,7 +390,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<LogEntry>, io::Error> {
         let entries = self.read(start, end, READ_BYTES_MAX).await?;
-        self.complete(start, end, entries)
+        self.check_no_gap(start, end, entries)
     }
 
     async fn entries_stream<R: RangeBounds<u64> + Clone + Debug + OptionalSend>(
@@ -405,7 +405,7 @@ impl RaftLogReader<TypeConfig> for LogStore {
             async move {
                 let start = next.filter(|&start| start < end)?;
                 let read = log.read(start, end, READ_BYTES_MAX).await;
-                let (chunk, next) = match read.and_then(|entries| log.complete(start, end, entries)) {
+                let (chunk, next) = match read.and_then(|entries| log.check_no_gap(start, end, entries)) {
                     Ok(entries) => {
                         let next = entries.last()?.id.index + 1;
                         (entries.into_iter().map(Ok).collect(), Some(next))
@@ -483,10 +483,10 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
-        let from = after(last);
+        let from = next_index(last);
         {
             let mut state = self.shared.state.lock();
-            if from >= after(state.last) {
+            if from >= next_index(state.last) {
                 return Ok(());
             }
 

@@ -17,7 +17,7 @@ use super::types::{LogId, Membership, Metrics, TransferRequest, TypeConfig};
 /// many, because they are in flight. It receives them before it campaigns.
 const TRANSFER_LAG_MAX: u64 = 16;
 
-type Failure = RaftError<TypeConfig, ClientWriteError<TypeConfig>>;
+type RaftWriteError = RaftError<TypeConfig, ClientWriteError<TypeConfig>>;
 
 impl Group {
     /// Adds a replica without a vote. Returns when the change is committed, not when the replica has caught up
@@ -87,13 +87,13 @@ impl Group {
         let guard = Precondition::LastMembershipLogId { last_membership_log_id: at };
         match self.inner.raft.change_membership_if(change, false, [guard]).await {
             Ok(_) => Ok(()),
-            Err(error) => Err(self.explain(at, error).await),
+            Err(error) => Err(self.classify_failure(at, error).await),
         }
     }
 
     /// Converts the error of a failed change. openraft may change voters in two steps, and does not say which one failed.
     /// But if the first step was committed, the entry `at` is no longer the last one that has set the members.
-    async fn explain(&self, at: Option<LogId>, error: Failure) -> ChangeError {
+    async fn classify_failure(&self, at: Option<LogId>, error: RaftWriteError) -> ChangeError {
         let definite = match error {
             RaftError::Fatal(_) => return ChangeError::Stopped,
             RaftError::APIError(ClientWriteError::LogEntryDiscarded(_)) => return ChangeError::Undetermined,
@@ -133,7 +133,7 @@ impl Group {
         let Ok(_busy) = self.inner.transferring.try_lock() else { return Err(TransferError::Busy) };
         let mut metrics = self.inner.raft.metrics();
         let before = metrics.borrow_watched().clone();
-        self.ready_to_lead(&before, to)?;
+        self.check_transfer_target(&before, to)?;
         if to == self.replica() {
             return Ok(());
         }
@@ -186,7 +186,7 @@ impl Group {
             return Ok(false);
         }
 
-        self.inner.behind.forget();
+        self.inner.behind.clear();
         // openraft waits until the log is durable up to this position under the given vote. If the vote is uncommitted,
         // no entry was written under it, so there is no position to wait for. The vote itself is durable, and so are
         // all entries, because they were written before it.
@@ -200,7 +200,7 @@ impl Group {
     /// [`Group::take_over`]. This replica then cannot lead, and another campaign would only disturb the replicas that
     /// can.
     pub fn is_behind(&self) -> bool {
-        self.inner.behind.is()
+        self.inner.behind.is_set()
     }
 
     /// Sets whether this replica campaigns automatically. It votes in any case, and accepts a leadership that is
@@ -210,7 +210,7 @@ impl Group {
     }
 
     /// Checks whether `to` could become leader at once, according to openraft's report.
-    fn ready_to_lead(&self, metrics: &Metrics, to: ReplicaId) -> Result<(), TransferError> {
+    fn check_transfer_target(&self, metrics: &Metrics, to: ReplicaId) -> Result<(), TransferError> {
         let (Some(replication), Some(heartbeat)) = (&metrics.replication, &metrics.heartbeat) else {
             let membership = metrics.membership_config.membership();
             let leader = (metrics.current_leader)

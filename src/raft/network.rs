@@ -55,16 +55,16 @@ type RpcError = RPCError<TypeConfig>;
 
 /// Whether a voter has refused to vote for this replica because the voter's log is longer.
 #[derive(Clone, Debug, Default)]
-pub struct Behind(Arc<AtomicBool>);
+pub struct BehindFlag(Arc<AtomicBool>);
 
-impl Behind {
-    /// Whether a voter with a longer log has refused to vote for this replica since the last [`Behind::forget`].
-    pub fn is(&self) -> bool {
+impl BehindFlag {
+    /// Whether a voter with a longer log has refused to vote for this replica since the last [`BehindFlag::forget`].
+    pub fn is_set(&self) -> bool {
         self.0.load(Ordering::Relaxed)
     }
 
     /// Resets the state before another campaign.
-    pub fn forget(&self) {
+    pub fn clear(&self) {
         self.0.store(false, Ordering::Relaxed);
     }
 
@@ -82,7 +82,7 @@ pub struct Network {
     /// The log of this replica. It knows the index up to which all members hold the entries, and append requests send
     /// this index to the followers.
     log: LogStore,
-    behind: Behind,
+    behind: BehindFlag,
     /// Says whether followers need the commit index soon.
     pub follower_reads: FollowerReads,
     transport: Arc<dyn Transport>,
@@ -96,7 +96,7 @@ impl Network {
         from: ReplicaId,
         timers: Timers,
         log: LogStore,
-        behind: Behind,
+        behind: BehindFlag,
         transport: Arc<dyn Transport>,
         clock: Clock,
     ) -> Network {
@@ -106,14 +106,14 @@ impl Network {
 }
 
 impl RaftNetworkFactory<TypeConfig> for Network {
-    type Network = Peer;
+    type Network = ReplicaClient;
 
-    async fn new_client(&mut self, target: u64, node: &NodeId) -> Peer {
-        Peer { network: self.clone(), to: ReplicaId(target), node: *node, traffic: Traffic::Log }
+    async fn new_client(&mut self, target: u64, node: &NodeId) -> ReplicaClient {
+        ReplicaClient { network: self.clone(), to: ReplicaId(target), node: *node, traffic: Traffic::Log }
     }
 
-    async fn new_heartbeat_client(&mut self, target: u64, node: &NodeId) -> Peer {
-        Peer { network: self.clone(), to: ReplicaId(target), node: *node, traffic: Traffic::Heartbeats }
+    async fn new_heartbeat_client(&mut self, target: u64, node: &NodeId) -> ReplicaClient {
+        ReplicaClient { network: self.clone(), to: ReplicaId(target), node: *node, traffic: Traffic::Heartbeats }
     }
 }
 
@@ -126,14 +126,14 @@ enum Traffic {
 
 /// The client for one other replica.
 #[derive(Clone)]
-pub struct Peer {
+pub struct ReplicaClient {
     network: Network,
     to: ReplicaId,
     node: NodeId,
     traffic: Traffic,
 }
 
-type Answer = oneshot::Receiver<Result<Bytes, TransportError>>;
+type PendingResponse = oneshot::Receiver<Result<Bytes, TransportError>>;
 
 fn rpc_error(error: TransportError) -> RpcError {
     match error {
@@ -146,11 +146,11 @@ fn rpc_error(error: TransportError) -> RpcError {
 
 /// The error for a response that cannot be decoded. It is reported as *unreachable*, because an immediate retry would
 /// get the same response.
-fn bad_answer(error: codec::CodecError) -> RpcError {
+fn bad_response(error: codec::CodecError) -> RpcError {
     RPCError::Unreachable(Unreachable::from_string(error))
 }
 
-impl Peer {
+impl ReplicaClient {
     /// Timeout for the response to an append request.
     fn append_timeout(&self) -> Duration {
         match self.traffic {
@@ -161,7 +161,7 @@ impl Peer {
         }
     }
 
-    fn send(&self, kind: Kind, payload: Bytes) -> Answer {
+    fn send(&self, kind: Kind, payload: Bytes) -> PendingResponse {
         let Network { group, from, .. } = self.network;
         self.network.transport.send(self.node, Outgoing { group, from, to: self.to, kind, payload })
     }
@@ -185,16 +185,16 @@ impl Peer {
     }
 }
 
-impl NetBackoff<TypeConfig> for Peer {
+impl NetBackoff<TypeConfig> for ReplicaClient {
     fn backoff(&self) -> Option<Backoff> {
         None
     }
 }
 
-impl NetVote<TypeConfig> for Peer {
+impl NetVote<TypeConfig> for ReplicaClient {
     async fn vote(&mut self, request: VoteRequest, option: RPCOption) -> Result<VoteResponse, RpcError> {
         let answer = self.ask(Kind::Vote, codec::encode_vote_request(&request), option.hard_ttl()).await?;
-        let answer = codec::decode_vote_response(answer).map_err(bad_answer)?;
+        let answer = codec::decode_vote_response(answer).map_err(bad_response)?;
 
         if planted::is(Bug::LeaderRestore) && answer.vote.leader_id == request.vote.leader_id {
             return Ok(VoteResponse::new(request.vote, request.last_log_id, true));
@@ -208,18 +208,18 @@ impl NetVote<TypeConfig> for Peer {
     /// This method is required, because openraft's default implementation grants every pre-vote.
     async fn pre_vote(&mut self, request: VoteRequest, option: RPCOption) -> Result<VoteResponse, RpcError> {
         let answer = self.ask(Kind::PreVote, codec::encode_vote_request(&request), option.hard_ttl()).await?;
-        codec::decode_vote_response(answer).map_err(bad_answer)
+        codec::decode_vote_response(answer).map_err(bad_response)
     }
 }
 
-impl NetTransferLeader<TypeConfig> for Peer {
+impl NetTransferLeader<TypeConfig> for ReplicaClient {
     async fn transfer_leader(
         &mut self,
         request: TransferRequest,
         option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
         let answer = self.ask(Kind::Transfer, codec::encode_transfer(&request), option.hard_ttl()).await?;
-        let answer = codec::decode_vote_response(answer).map_err(bad_answer)?;
+        let answer = codec::decode_vote_response(answer).map_err(bad_response)?;
 
         Ok(if answer.vote_granted {
             Ok(())
@@ -232,7 +232,7 @@ impl NetTransferLeader<TypeConfig> for Peer {
     }
 }
 
-impl NetSnapshot<TypeConfig> for Peer {
+impl NetSnapshot<TypeConfig> for ReplicaClient {
     type SnapshotData = SnapshotFiles;
 
     async fn full_snapshot(
@@ -267,7 +267,7 @@ impl NetSnapshot<TypeConfig> for Peer {
         let sending = pin!(self.network.transport.send_snapshot(self.node, header, cut));
         let result = match futures::future::select(sending, pin!(cancel)).await {
             Either::Left((sent, _)) => match sent {
-                Ok(vote) => codec::vote_from_proto(Some(vote)).map_err(bad_answer),
+                Ok(vote) => codec::vote_from_proto(Some(vote)).map_err(bad_response),
                 Err(error) => Err(rpc_error(error)),
             },
             Either::Right((closed, _)) => return Err(StreamingError::Closed(closed)),
@@ -283,7 +283,7 @@ impl NetSnapshot<TypeConfig> for Peer {
     }
 }
 
-impl NetStreamAppend<TypeConfig> for Peer {
+impl NetStreamAppend<TypeConfig> for ReplicaClient {
     fn stream_append<'s, S>(
         &'s mut self,
         input: S,
@@ -292,7 +292,7 @@ impl NetStreamAppend<TypeConfig> for Peer {
     where
         S: Stream<Item = AppendRequest> + OptionalSend + Unpin + 'static,
     {
-        let stream: BoxStream<'s, _> = Box::pin(Appends {
+        let stream: BoxStream<'s, _> = Box::pin(AppendStream {
             peer: self.clone(),
             input: Some(input),
             in_flight: VecDeque::new(),
@@ -309,20 +309,20 @@ impl NetStreamAppend<TypeConfig> for Peer {
 }
 
 /// An append request in flight.
-struct InFlight {
+struct AppendInFlight {
     previous: Option<LogId>,
     last: Option<LogId>,
     bytes: usize,
-    answer: Answer,
+    answer: PendingResponse,
 }
 
 type Timer = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// Sends append requests, and returns their responses in the same order.
-struct Appends<S> {
-    peer: Peer,
+struct AppendStream<S> {
+    peer: ReplicaClient,
     input: Option<S>,
-    in_flight: VecDeque<InFlight>,
+    in_flight: VecDeque<AppendInFlight>,
     bytes: usize,
     /// Time from which the response to the oldest request is overdue.
     deadline: Option<Instant>,
@@ -337,7 +337,7 @@ struct Appends<S> {
     commit_notice: Option<(AppendRequest, Timer)>,
 }
 
-impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
+impl<S: Stream<Item = AppendRequest> + Unpin> AppendStream<S> {
     /// Sends the available requests until the window is full.
     fn fill(&mut self, context: &mut Context<'_>) {
         while let Some(input) = &mut self.input {
@@ -383,13 +383,13 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
         let answer = self.peer.send(Kind::Append, payload);
 
         self.bytes += bytes;
-        self.in_flight.push_back(InFlight { previous, last, bytes, answer });
+        self.in_flight.push_back(AppendInFlight { previous, last, bytes, answer });
         if self.deadline.is_none() {
-            self.restart_clock();
+            self.reset_deadline();
         }
     }
 
-    fn restart_clock(&mut self) {
+    fn reset_deadline(&mut self) {
         let network = &self.peer.network;
         self.deadline = (!self.in_flight.is_empty()).then(|| network.clock.now() + self.peer.append_timeout());
     }
@@ -418,7 +418,7 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Appends<S> {
     }
 }
 
-impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
+impl<S: Stream<Item = AppendRequest> + Unpin> Stream for AppendStream<S> {
     type Item = Result<AppendResult<TypeConfig>, RpcError>;
 
     fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
@@ -442,13 +442,13 @@ impl<S: Stream<Item = AppendRequest> + Unpin> Stream for Appends<S> {
             return Poll::Pending;
         };
 
-        let InFlight { previous, last, bytes, .. } =
+        let AppendInFlight { previous, last, bytes, .. } =
             this.in_flight.pop_front().expect("the queue was just found not to be empty");
         this.bytes -= bytes;
-        this.restart_clock();
+        this.reset_deadline();
         let answer = answer.unwrap_or(Err(TransportError::Closed)).map_err(rpc_error);
         let appended =
-            answer.and_then(|payload| codec::decode_append_response(payload, previous, last).map_err(bad_answer));
+            answer.and_then(|payload| codec::decode_append_response(payload, previous, last).map_err(bad_response));
 
         // If the follower did not accept the whole request, the requests sent after it cannot succeed either.
         if !matches!(&appended, Ok(Ok(matched)) if *matched == last) {

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use trivet_base::runtime::{self, Clock, Task, random_u64};
 
-use super::group::Inner;
+use super::group::GroupInner;
 use super::status::GroupRole;
 
 /// Number of beats without a message after which a leader counts as silent. So a silence is noticed within three beats,
@@ -26,32 +26,32 @@ const SLOTS: u64 = 16;
 #[derive(Debug, Default)]
 pub struct LeaderActivity {
     /// Whether the leader has sent a message since the last beat.
-    lately: AtomicBool,
+    sent_in_this_beat: AtomicBool,
     /// Whether the leader did not count as silent at the last beat.
-    steadily: AtomicBool,
+    active_at_last_beat: AtomicBool,
 }
 
 impl LeaderActivity {
     /// Records a message from a replica that was accepted as the leader.
     pub fn note(&self) {
-        self.lately.store(true, Ordering::Relaxed);
+        self.sent_in_this_beat.store(true, Ordering::Relaxed);
     }
 
     /// Whether the leader has sent a message within the last [`SILENT_BEATS_MAX`] beats.
     pub fn is_steady(&self) -> bool {
-        self.steadily.load(Ordering::Relaxed) || self.lately.load(Ordering::Relaxed)
+        self.active_at_last_beat.load(Ordering::Relaxed) || self.sent_in_this_beat.load(Ordering::Relaxed)
     }
 
     /// Ends a beat. `silent_beats` counts the beats since the leader's last message.
     fn end_beat(&self, silent_beats: &mut u32) {
-        let was_active = self.lately.swap(false, Ordering::Relaxed);
+        let was_active = self.sent_in_this_beat.swap(false, Ordering::Relaxed);
         *silent_beats = if was_active { 0 } else { silent_beats.saturating_add(1) };
-        self.steadily.store(*silent_beats < SILENT_BEATS_MAX, Ordering::Relaxed);
+        self.active_at_last_beat.store(*silent_beats < SILENT_BEATS_MAX, Ordering::Relaxed);
     }
 }
 
 /// Starts the task. It ends when the replica stops.
-pub fn spawn(inner: &Arc<Inner>, clock: &Clock) -> Task<()> {
+pub fn spawn(inner: &Arc<GroupInner>, clock: &Clock) -> Task<()> {
     let inner = inner.clone();
     let clock = clock.clone();
     runtime::spawn(async move {

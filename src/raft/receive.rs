@@ -17,14 +17,14 @@ use tokio::sync::oneshot;
 use trivet_base::runtime;
 
 use super::codec::{self, CodecError};
-use super::group::Inner;
+use super::group::GroupInner;
 use super::transport::Kind;
 use super::types::VoteResponse;
 
 type Handler = Pin<Box<dyn Future<Output = Result<Bytes, String>> + Send>>;
 
 /// Passes a message to the core, and sends the response through `answer`.
-pub fn dispatch(inner: &Inner, kind: Kind, payload: Bytes, answer: oneshot::Sender<Result<Bytes, String>>) {
+pub fn dispatch(inner: &GroupInner, kind: Kind, payload: Bytes, answer: oneshot::Sender<Result<Bytes, String>>) {
     if kind == Kind::Append
         && codec::decode_confirmation(payload.clone()).is_some_and(|vote| inner.log.promises().has_vote(&vote))
     {
@@ -69,7 +69,7 @@ pub fn contains_first_entries(kind: Kind, payload: &Bytes) -> bool {
 
 /// Returns the handler of a message. A `ReadIndex` request is not for openraft's core. The shard answers it, so that
 /// all waiting readers share one confirmation.
-fn handler(inner: &Inner, kind: Kind, payload: Bytes) -> Result<Handler, CodecError> {
+fn handler(inner: &GroupInner, kind: Kind, payload: Bytes) -> Result<Handler, CodecError> {
     let raft = inner.raft.clone();
     Ok(match kind {
         Kind::Append => {
