@@ -1,11 +1,14 @@
 //! Passes each request of another node to the part that answers it.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use serde::de::DeserializeOwned;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, Result};
 use trivet_node::checks::{NewReplicaAsk, NewStoreAsk};
-use trivet_node::peers::ask::{JoinAsk, Question, decode, reply};
+use trivet_node::peers::ask::{Answers, JoinAsk, Question, decode, reply};
 use trivet_node::replicas::{ExchangeEvent, MergeEvent, SplitEvent};
 use trivet_node::views::ChangeViewAsk;
 
@@ -34,18 +37,27 @@ use crate::sharding::moves::{self, MoveAsk};
 use crate::sharding::splits::{self, SplitAsk};
 use crate::zones::{self, PriorityAsk, ZonesAsk};
 
-/// Answers one request, on a node that has run since `started`.
-pub async fn answer(
-    writer: &CatalogWriter,
-    balancer: &Balancer,
-    started: Instant,
-    kind: &str,
-    body: &[u8],
-) -> Result<Bytes> {
+/// Answers the requests of other nodes.
+pub struct Dispatcher {
+    pub writer: Arc<CatalogWriter>,
+    pub balancer: Arc<Balancer>,
+    /// When this node started.
+    pub started: Instant,
+}
+
+impl Answers for Dispatcher {
+    fn answer<'a>(&'a self, kind: &'a str, body: Bytes) -> BoxFuture<'a, Result<Bytes>> {
+        Box::pin(async move { unwrap_and_answer(self, kind, &body).await })
+    }
+}
+
+/// Answers a request that may be wrapped in an [`InTurnAsk`].
+async fn unwrap_and_answer(dispatcher: &Dispatcher, kind: &str, body: &[u8]) -> Result<Bytes> {
     if kind != InTurnAsk::KIND {
-        return answer_at_once(writer, balancer, started, kind, body).await;
+        return answer_at_once(dispatcher, kind, body).await;
     }
 
+    let writer = &*dispatcher.writer;
     writer.must_lead()?;
     let InTurnAsk { turn, kind, body, step } = decode(body)?;
     if turn.is_none() {
@@ -58,21 +70,17 @@ pub async fn answer(
     // The request may be wrapped once more, in the conditions of a step of `trivet apply`.
     let answer = Box::pin(async {
         if kind != ConditionalAsk::KIND {
-            return answer_at_once(writer, balancer, started, &kind, body.as_bytes()).await;
+            return answer_at_once(dispatcher, &kind, body.as_bytes()).await;
         }
         let ConditionalAsk { conditions, kind, body } = decode(body.as_bytes())?;
-        conditions.guard(Box::pin(answer_at_once(writer, balancer, started, &kind, body.as_bytes()))).await
+        conditions.guard(Box::pin(answer_at_once(dispatcher, &kind, body.as_bytes()))).await
     });
     reply::<InTurnAsk>(writer.turns().take(writer.node(), turn, as_approved_step(step, answer)).await)
 }
 
-async fn answer_at_once(
-    writer: &CatalogWriter,
-    balancer: &Balancer,
-    started: Instant,
-    kind: &str,
-    body: &[u8],
-) -> Result<Bytes> {
+/// Each kind of request between nodes has one line here.
+async fn answer_at_once(dispatcher: &Dispatcher, kind: &str, body: &[u8]) -> Result<Bytes> {
+    let Dispatcher { ref writer, ref balancer, started } = *dispatcher;
     match kind {
         JoinAsk::KIND => reply::<JoinAsk>(members::admit(writer, decode(body)?).await),
         CreateAsk::KIND => lead(writer, body, |ask| tables::create_here(writer, started, ask)).await,

@@ -52,7 +52,7 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use trivet_base::access::Policy;
 use trivet_base::catalog::NodeState;
-use trivet_base::runtime::{Instant, Task, spawn};
+use trivet_base::runtime::{Task, spawn};
 use trivet_base::types::{
     Edition, Error, Link, LinkAction, LinkId, LinkReport, MirrorChange, MirrorReport, MirrorRow, MirrorSchema, NodeId,
     Problem, Result, RuleSet, ShardDescriptor, ShardId, ShardSurvey, TableId, ZoneChange, ZoneReport,
@@ -69,6 +69,7 @@ use trivet_wire::admin::{
 };
 use trivet_wire::proto::v1::{CatalogObject, DropTableRequest, ExpectedObject};
 
+use answers::Dispatcher;
 use balancing::balance::Balancer;
 pub use balancing::hot_keys::without_key;
 use capacity::UsageAsk;
@@ -88,21 +89,21 @@ pub use schema::views::described_view;
 /// No future does anything before it is polled.
 pub struct Control {
     node: Arc<Node>,
-    started: Instant,
     writer: Arc<CatalogWriter>,
-    balancer: Arc<Balancer>,
+    /// A trait object, so that the features can use `Control` without depending on one another.
+    dispatcher: Box<dyn Answers>,
     capacity: Capacity,
     duties: parking_lot::Mutex<Vec<Task<()>>>,
 }
 
-trivet_base::thread_safe!(Control: node, started, writer, balancer, capacity, duties);
+trivet_base::thread_safe!(Control: node, writer, dispatcher, capacity, duties);
 
 impl Answers for Control {
     fn answer<'a>(&'a self, kind: &'a str, body: Bytes) -> BoxFuture<'a, Result<Bytes>> {
         if kind == UsageAsk::KIND {
             return Box::pin(async move { reply::<UsageAsk>(decode(&body).map(|ask| self.capacity.answer(ask))) });
         }
-        Box::pin(async move { answers::answer(&self.writer, &self.balancer, self.started, kind, &body).await })
+        self.dispatcher.answer(kind, body)
     }
 }
 
@@ -113,8 +114,8 @@ impl Control {
         let writer = Arc::new(CatalogWriter::new(node.clone()));
         let balancer = Arc::new(Balancer::new(writer.clone(), started));
         let capacity = Capacity::new(node.clone());
-        let control =
-            Arc::new(Control { node, started, writer, balancer, capacity, duties: parking_lot::Mutex::default() });
+        let dispatcher = Box::new(Dispatcher { writer: writer.clone(), balancer: balancer.clone(), started });
+        let control = Arc::new(Control { node, writer, dispatcher, capacity, duties: parking_lot::Mutex::default() });
 
         // The node and its `Control` now refer to each other, until `Node::stop` drops this reference.
         control.node.set_control(control.clone());
@@ -124,7 +125,7 @@ impl Control {
             spawn(duties::lift_fences(control.writer.clone())),
             spawn(schema::editions::run(control.node.clone())),
             spawn(policies::switches::run(control.writer.clone())),
-            spawn(control.balancer.clone().run()),
+            spawn(balancer.run()),
             spawn(zones::run(control.writer.clone())),
         ];
         control
@@ -499,9 +500,8 @@ impl Control {
     /// The settings, tables, views, roles, links and rules of the newest catalog, by kind and name.
     pub fn objects(&self) -> BoxFuture<'_, Result<Vec<CatalogObject>>> {
         Box::pin(async {
-            catalog_writes::revisions::wait_for_newest(&self.node)
-                .await
-                .map(|()| catalog_writes::objects::all(&self.node.directory()))
+            catalog_writes::revisions::wait_for_newest(&self.node).await?;
+            Ok(catalog_writes::objects::all(&self.node.directory()))
         })
     }
 
