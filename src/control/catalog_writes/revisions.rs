@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet_base::runtime::{Instant, sleep, timeout};
+use trivet_base::runtime::{Attempts, timeout};
 use trivet_base::types::{Error, NodeId, Reason, Result, Timestamp};
 use trivet_node::Node;
 
@@ -43,18 +43,18 @@ pub async fn wait_for_revision(node: &Node, revision: Timestamp) -> Result<()> {
 /// has. A silent node may still lack it: only `fences` keep such a node away from a former table.
 pub async fn wait_until_known(node: &Node, revision: Timestamp) {
     node.member().wait_for_revision(revision).await;
-    let deadline: Instant = node.clock().now() + KNOWN_TIMEOUT;
+
+    let mut attempts = Attempts::within(node.clock(), KNOWN_TIMEOUT, LOOK_WAIT);
     loop {
         let nodes: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
         let reports = join_all(nodes.into_iter().map(|id| report_within(node, id))).await;
         if reports.iter().flatten().all(|report| report.revision >= revision) {
             return;
         }
-        if node.clock().now() >= deadline {
+        if !attempts.wait_for_next().await {
             tracing::warn!(%revision, "some nodes have not received a change of the catalog yet");
             return;
         }
-        sleep(LOOK_WAIT).await;
     }
 }
 

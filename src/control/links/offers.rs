@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use trivet_base::catalog::change::no_runner;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::Attempts;
 use trivet_base::types::{
     ConnectionKind, Error, LINKS_TABLE, Level, Link, RUNNERS_TAG, Result, RunnerOffer, ScanBounds,
 };
@@ -59,14 +59,8 @@ pub async fn wait_for_cluster_connection(node: &Node, name: &str) -> Result<()> 
 }
 
 async fn wait_for<T>(node: &Node, check: impl Fn(&[RunnerOffer]) -> Result<T>) -> Result<T> {
-    let deadline = node.clock().now() + OFFER_TIMEOUT;
-    loop {
-        let permitted = offers(node).await.and_then(|offers| check(&offers));
-        if permitted.is_ok() || node.clock().now() >= deadline {
-            return permitted;
-        }
-        sleep(LOOK_WAIT).await;
-    }
+    let attempt = || async { check(&offers(node).await?) };
+    Attempts::within(node.clock(), OFFER_TIMEOUT, LOOK_WAIT).poll(attempt, Result::is_ok).await
 }
 
 /// The readable offers. Those of runners that have ended expire.

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use futures::future::join_all;
 use trivet_base::catalog::change::{self, Creation, REPLICATION_DEFAULT};
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
-use trivet_base::runtime::{Instant, sleep};
+use trivet_base::runtime::{Attempts, Instant};
 use trivet_base::types::{
     Edition, Error, NodeId, Partitioning, Reason, Result, ShardDescriptor, ShardId, TableDescriptor, TableId,
     Timestamp, ViewDescriptor,
@@ -293,7 +293,7 @@ fn splits_busy_tables(node: &Node) -> bool {
 }
 
 async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Timestamp, details: &mut TableDetails) {
-    let deadline: Instant = node.clock().now() + LEADERS_TIMEOUT;
+    let mut attempts = Attempts::within(node.clock(), LEADERS_TIMEOUT, LOOK_WAIT);
     node.member().wait_for_revision(revision).await;
 
     let mut missing: BTreeSet<ShardId> = shards.iter().map(|shard| shard.id).collect();
@@ -313,12 +313,11 @@ async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Ti
         if missing.is_empty() && all_know {
             return;
         }
-        if node.clock().now() >= deadline {
+        if !attempts.wait_for_next().await {
             // The table exists, so this is no error. After an error, the client would try again and get `TABLE_EXISTS`.
             tracing::warn!(?missing, "shards of a new table have not elected leaders yet");
             return;
         }
-        sleep(LOOK_WAIT).await;
     }
 }
 

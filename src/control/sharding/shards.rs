@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use futures::future::join_all;
-use trivet_base::runtime::{random_u64, sleep, timeout};
+use trivet_base::runtime::{Attempts, random_u64, timeout};
 use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_node::peers::ask::ASK_TIMEOUT;
 use trivet_node::replicas::TransferAsk;
@@ -122,7 +122,7 @@ pub async fn transfer_leader(node: &Node, shard: ShardId, to: NodeId) -> Result<
         ));
     }
 
-    let transfer = async || {
+    let transfer = || async move {
         let leader = leader_of(node, &*descriptor_of(node, shard)?).await?;
         node.member().peers().ask(leader, &TransferAsk { shard, to }).await
     };
@@ -140,11 +140,5 @@ pub async fn transfer_leader(node: &Node, shard: ShardId, to: NodeId) -> Result<
 
     leave(node, shard).await?;
     // The new group needs a moment to elect its leader and to reach its members.
-    let deadline = node.clock().now() + ASK_TIMEOUT;
-    loop {
-        match transfer().await {
-            Err(_) if node.clock().now() < deadline => sleep(RETRY_WAIT).await,
-            done => return done,
-        }
-    }
+    Attempts::within(node.clock(), ASK_TIMEOUT, RETRY_WAIT).poll(transfer, Result::is_ok).await
 }
