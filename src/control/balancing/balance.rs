@@ -19,7 +19,7 @@ use trivet_base::types::{
 };
 use trivet_node::peers::ask::Question;
 use trivet_node::replicas::TransferAsk;
-use trivet_node::{Node, NodeReport};
+use trivet_node::{Node, NodeReport, ShardReport};
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
 use crate::balancing::carriers::{Planned, any_is_abandoned, plan_carriers};
@@ -113,8 +113,11 @@ impl Balancer {
             }
         } else {
             // The next leadership of shard 0 must not begin with outdated measurements.
-            let (mut state, mut sizes) = (self.state.lock(), self.sizes.lock());
-            (*state, *sizes, *planner) = Default::default();
+            let mut state = self.state.lock();
+            let mut sizes = self.sizes.lock();
+            *state = BalancerState::default();
+            *sizes = SizeHistory::default();
+            *planner = Planner::default();
         }
 
         sleep(wait).await;
@@ -206,7 +209,8 @@ impl Balancer {
 
         let now = node.clock().now();
         let delay = node.tuning().replace_lost_after.get();
-        let (memory, sizes) = (self.state.lock(), self.sizes.lock());
+        let memory = self.state.lock();
+        let sizes = self.sizes.lock();
         let silent = |node: NodeId| memory.silent.get(&node).map(|&since| now.saturating_duration_since(since));
         let nodes = shares(&directory, &picture, &plan).map(|share| NodeShare {
             silent: silent(share.node),
@@ -290,45 +294,57 @@ impl Balancer {
             .filter(serves)
             .map(|shard| {
                 let led = led_by(shard.id, &reports);
-                let table = directory.descriptor(shard.table);
                 let load = led.map_or(0.0, |(leader, report)| memory.measured.rate(shard, leader, report, now));
-                let waits_for_lost = shard.replicas.iter().any(|replica| lost.contains(&replica.node));
-                // The catalog may list a voter that the group has not accepted yet. If the voter's node is lost, the
-                // voter does not count towards the quorum.
-                let counts = |replica: &ReplicaDescriptor| {
-                    let votes = led.is_none_or(|(_, report)| report.voters.contains(&replica.id));
-                    replica.role == ReplicaRole::Voter && (votes || !lost.contains(&replica.node))
-                };
-                ShardEntry {
-                    shard: shard.id,
-                    table: shard.table,
-                    replicas: (shard.replicas.iter())
-                        .map(|replica| ReplicaEntry {
-                            replica: replica.id,
-                            node: replica.node,
-                            voter: counts(replica),
-                            reader: replica.role == ReplicaRole::Learner,
-                        })
-                        .collect(),
-                    desired: table.map_or(0, |table| table.desired_voters() as usize),
-                    desired_readers: table.map_or(0, |table| table.read_replicas as usize),
-                    reader_zone: table.and_then(|table| table.read_replica_zone.clone()),
-                    least: table.map_or(0, |table| table.replication as usize),
-                    leader: led.map(|(leader, _)| leader),
-                    carrier: carrier_of(directory, shard.id),
-                    bytes: led.map_or(0, |(_, report)| report.bytes),
-                    load: load as u64,
-                    // The catalog lists the desired replicas, so a shard is busy until its group has exactly these. But
-                    // a shard with a replica on a lost node must not count as busy, or that replica would never be
-                    // replaced.
-                    busy: led.is_some_and(|(_, report)| !report.is_settled(shard)) && !waits_for_lost,
-                    moving: None,
-                }
+                shard_entry(directory, shard, led, load as u64, &lost)
             })
             .collect();
 
         memory.measured.forget_others(directory, &reports);
         (Inventory { nodes, shards }, lost, reports)
+    }
+}
+
+/// Describes a shard for the planner. `led` is the node of its leader with the leader's report.
+fn shard_entry(
+    directory: &Directory,
+    shard: &ShardDescriptor,
+    led: Option<(NodeId, &ShardReport)>,
+    load: u64,
+    lost: &BTreeSet<NodeId>,
+) -> ShardEntry {
+    let table = directory.descriptor(shard.table);
+    let waits_for_lost = shard.replicas.iter().any(|replica| lost.contains(&replica.node));
+    // The catalog may list a voter that the group has not accepted yet. If the voter's node is lost, the
+    // voter does not count towards the quorum.
+    let counts = |replica: &ReplicaDescriptor| {
+        let votes = led.is_none_or(|(_, report)| report.voters.contains(&replica.id));
+        replica.role == ReplicaRole::Voter && (votes || !lost.contains(&replica.node))
+    };
+
+    ShardEntry {
+        shard: shard.id,
+        table: shard.table,
+        replicas: (shard.replicas.iter())
+            .map(|replica| ReplicaEntry {
+                replica: replica.id,
+                node: replica.node,
+                voter: counts(replica),
+                reader: replica.role == ReplicaRole::Learner,
+            })
+            .collect(),
+        desired: table.map_or(0, |table| table.desired_voters() as usize),
+        desired_readers: table.map_or(0, |table| table.read_replicas as usize),
+        reader_zone: table.and_then(|table| table.read_replica_zone.clone()),
+        least: table.map_or(0, |table| table.replication as usize),
+        leader: led.map(|(leader, _)| leader),
+        carrier: carrier_of(directory, shard.id),
+        bytes: led.map_or(0, |(_, report)| report.bytes),
+        load,
+        // The catalog lists the desired replicas, so a shard is busy until its group has exactly these. But
+        // a shard with a replica on a lost node must not count as busy, or that replica would never be
+        // replaced.
+        busy: led.is_some_and(|(_, report)| !report.is_settled(shard)) && !waits_for_lost,
+        moving: None,
     }
 }
 

@@ -41,7 +41,10 @@ impl Growth {
     pub fn record(&mut self, now: Duration, left: u64) {
         self.left = Some(left);
         match self.spans.back_mut().filter(|span| now < span.began + SPAN) {
-            Some(span) => (span.least, span.most) = (span.least.min(left), span.most.max(left)),
+            Some(span) => {
+                span.least = span.least.min(left);
+                span.most = span.most.max(left);
+            }
             None => self.spans.push_back(Span { began: now, least: left, most: left }),
         }
 

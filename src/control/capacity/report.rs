@@ -58,7 +58,12 @@ pub fn assess(inventory: &Inventory) -> CapacityResponse {
 
 /// False if any verdict is false; otherwise unknown if any is unknown.
 fn all(verdicts: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
-    verdicts.into_iter().min_by_key(|verdict| verdict.map_or(1, |holds| 2 * u8::from(holds))).flatten()
+    let rank = |verdict: &Option<bool>| match verdict {
+        Some(false) => 0,
+        None => 1,
+        Some(true) => 2,
+    };
+    verdicts.into_iter().min_by_key(rank).flatten()
 }
 
 fn judge(inventory: &Inventory, prices: &[f64], now: &[Option<f64>], lost: &[bool]) -> CapacityLoss {

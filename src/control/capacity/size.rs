@@ -97,7 +97,9 @@ impl Needs {
             let first = self.0.iter().rposition(|(at, _)| *at + time <= now);
             self.0.iter().skip(first.unwrap_or(self.0.len())).map(|(_, nodes)| *nodes)
         };
-        current.min(during(FALL_AFTER).max().unwrap_or(current)).max(during(RISE_AFTER).min().unwrap_or(0))
+        let ceiling = during(FALL_AFTER).max().unwrap_or(current);
+        let floor = during(RISE_AFTER).min().unwrap_or(0);
+        current.min(ceiling).max(floor)
     }
 }
 

@@ -88,7 +88,8 @@ impl Capacity {
             let mut counters = Counters { group, calls: load.requests(), keys: load.written(), ..Counters::default() };
             if group == shard.id() {
                 counters.leads = shard.is_leader();
-                (counters.entries, counters.confirmations) = (shard.group().applied(), shard.confirmations());
+                counters.entries = shard.group().applied();
+                counters.confirmations = shard.confirmations();
             }
             (shard.id(), counters)
         });

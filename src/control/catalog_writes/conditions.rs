@@ -91,7 +91,9 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
     let mut rows = Vec::new();
     let conditions = Conditions::current();
     let mirror = conditions.as_ref().and_then(|all| all.mirror);
-    mirror.map_or(Ok(()), |link| mirrored::require_role(directory, link))?;
+    if let Some(link) = mirror {
+        mirrored::require_role(directory, link)?;
+    }
 
     for Seen { kind, name, id, definition } in conditions.into_iter().flat_map(|all| all.objects) {
         let kind =

@@ -55,7 +55,8 @@ pub fn find(directory: &Directory, kind: ObjectKind, name: &str) -> Option<Catal
                 entry = next;
             }
 
-            (object.id, object.shards) = (entry.descriptor.id.0.into(), entry.shards.len() as u32);
+            object.id = entry.descriptor.id.0.into();
+            object.shards = entry.shards.len() as u32;
             object.paused = entry.descriptor.view.as_ref().is_some_and(|view| view.paused);
             definition_of(&entry.descriptor)
         }

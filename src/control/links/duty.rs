@@ -84,7 +84,10 @@ async fn keep_deleting(writer: &CatalogWriter) {
             continue;
         }
         match delete_page(writer, cursor.clone()).await {
-            Ok(None) => (cursor, due) = (None, now + SEARCH_WAIT),
+            Ok(None) => {
+                cursor = None;
+                due = now + SEARCH_WAIT;
+            }
             Ok(next) => cursor = next,
             Err(error) => tracing::debug!(%error, "the rows of dropped links could not be deleted; retrying"),
         }

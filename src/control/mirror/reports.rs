@@ -43,14 +43,24 @@ fn read_status(stored: &Versioned) -> MirrorStatus {
     let mut status = serde_json::from_slice::<MirrorStatus>(&stored.value)
         .unwrap_or_else(|_| MirrorStatus { error: Some(unreadable("status").message), ..MirrorStatus::default() });
 
-    let (examples, failure) = status.verification.as_mut().map(|it| (&mut it.examples, &mut it.error)).unzip();
-    let (differences, obstacle) = status.review.as_mut().map(|it| (&mut it.differences, &mut it.obstacle)).unzip();
-    let tables = [&mut status.copying, &mut status.dropped, &mut status.dropped_empty];
-    for list in tables.into_iter().chain(examples).chain(differences) {
-        *list = list.iter().take(TEXTS_MAX).map(|text| printable(text)).collect();
+    let escape = |text: &mut String| *text = printable(text);
+    let escape_list = |list: &mut Vec<String>| {
+        list.truncate(TEXTS_MAX);
+        list.iter_mut().for_each(escape);
+    };
+
+    escape(&mut status.runner);
+    status.error.iter_mut().for_each(escape);
+    escape_list(&mut status.copying);
+    escape_list(&mut status.dropped);
+    escape_list(&mut status.dropped_empty);
+    if let Some(verification) = &mut status.verification {
+        escape_list(&mut verification.examples);
+        verification.error.iter_mut().for_each(escape);
     }
-    for text in failure.into_iter().chain(obstacle).chain([&mut status.error]).flatten().chain([&mut status.runner]) {
-        *text = printable(text);
+    if let Some(review) = &mut status.review {
+        escape_list(&mut review.differences);
+        review.obstacle.iter_mut().for_each(escape);
     }
     status
 }

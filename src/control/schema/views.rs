@@ -22,8 +22,7 @@ use trivet_base::types::{
 };
 use trivet_node::Node;
 use trivet_node::views::{
-    BadDocument, ChangeViewAsk, Difference, ShardChecks, VerifyAsk, ViewCheck, WatermarksAnswer, on_view_thread,
-    verify_on,
+    BadDocument, ChangeViewAsk, Difference, ShardChecks, VerifyAsk, ViewCheck, on_view_thread, verify_on,
 };
 use trivet_projection::{Definition, Projector};
 use trivet_wire::admin::{
@@ -140,7 +139,7 @@ pub async fn describe_view(node: &Node, name: &str) -> Result<ViewDetails> {
     let (entry, view) = view_named(node, name).await?;
     let mut details = view_details(node, table_details(node, &entry), state_of(&view));
 
-    let sections = sections_of(node, &entry).await?.into_iter().flat_map(|(_, sections)| sections).collect::<Vec<_>>();
+    let sections = sections_of(node, &entry).await?;
     let mut lags = Vec::new();
     for lag in node.freshness().view_is_behind(&entry, &sections).await? {
         let Some(table) = name_of(node, lag.table) else { continue };
@@ -478,21 +477,19 @@ pub async fn repair_view(node: &Node, id: TableId) -> Result<()> {
 
 /// Whether some range of a view still has to catch up with its sources for the first time.
 async fn is_being_filled(node: &Node, entry: &TableEntry) -> Result<bool> {
-    let shards = sections_of(node, entry).await?;
-    let sections: Vec<Watermark> = shards.into_iter().flat_map(|(_, sections)| sections).collect();
+    let sections = sections_of(node, entry).await?;
     Ok(node.freshness().view_is_behind(entry, &sections).await?.iter().any(|lag| lag.building))
 }
 
-/// The watermarks of each shard of a view.
-async fn sections_of(node: &Node, entry: &TableEntry) -> Result<Vec<(WatermarksAnswer, Vec<Watermark>)>> {
+/// The watermarks of all shards of a view.
+async fn sections_of(node: &Node, entry: &TableEntry) -> Result<Vec<Watermark>> {
     let asked = entry.shards.iter().map(|shard| async move {
         let start = Bytes::copy_from_slice(&shard.start);
         let end = Bytes::copy_from_slice(&shard.end);
         let answer = node.views().shards.watermarks(entry, &start).await?;
-        let sections = answer.sections(&start, &end)?;
-        Ok((answer, sections))
+        answer.sections(&start, &end)
     });
-    try_join_all(asked).await
+    Ok(try_join_all(asked).await?.into_iter().flatten().collect())
 }
 
 async fn view_named(node: &Node, name: &str) -> Result<(Arc<TableEntry>, ViewDescriptor)> {

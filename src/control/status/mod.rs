@@ -11,10 +11,11 @@ mod shards;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use trivet_base::catalog::Directory;
 use trivet_base::runtime::timeout;
 use trivet_base::types::{NodeId, Problem, ProblemCode, Severity, ShardId, TableId};
 use trivet_node::{Node, ShardReport};
-use trivet_wire::admin::{ClusterStatus, NodeDetails, TableDetails, Topology};
+use trivet_wire::admin::{ClusterStatus, NodeDetails, ShardDetails, TableDetails, Topology};
 
 use crate::balancing::balance::balance;
 use crate::nodes::{lag, levels, recovery};
@@ -81,33 +82,19 @@ pub async fn status(node: &Node) -> ClusterStatus {
         links::problems(node),
         mirror::findings(node)
     );
-    let ids: Vec<NodeId> = directory.nodes().map(|row| row.id).collect();
     let balance = balance.and_then(Result::ok);
 
     let mut findings = problems_in_catalog(node, &directory);
-    for id in &ids {
-        match reports.get(id) {
+    for id in directory.nodes().map(|row| row.id) {
+        match reports.get(&id) {
             Some(report) => findings.extend(problems::of_node(report)),
-            None if recovery::is_given_up(&directory, *id) => findings.push(problems::node_given_up(*id)),
-            None => findings.push(problems::node_down(*id)),
+            None if recovery::is_given_up(&directory, id) => findings.push(problems::node_given_up(id)),
+            None => findings.push(problems::node_down(id)),
         }
     }
 
-    let mut tables = Vec::new();
-    let mut system = None;
     let mut of_shards = ShardProblems::default();
-    for shard in directory.shards() {
-        let details = of_shards.describe(shard, &reports);
-        if shard.id == ShardId::SYSTEM {
-            system = Some(details);
-            continue;
-        }
-        let Some(entry) = directory.table(shard.table) else { continue };
-        match tables.iter_mut().find(|table: &&mut TableDetails| table.table.id == shard.table) {
-            Some(table) => table.shards.push(details),
-            None => tables.push(TableDetails { table: entry.descriptor.clone(), shards: vec![details] }),
-        }
-    }
+    let (system, tables) = describe_shards(&directory, &reports, &mut of_shards);
 
     // A node that a majority needs cannot be decommissioned, which the usual remedy suggests.
     let can_return = |node: NodeId| !recovery::is_given_up(&directory, node);
@@ -125,21 +112,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     findings.extend(of_links);
     findings.extend(of_mirror);
 
-    tables.retain(|table| table.table.id != TableId::SYSTEM);
-    let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
-
-    let mut nodes = nodes(node, |id| reports.contains_key(&id));
-    let used: BTreeSet<ShardId> = directory.shards().filter_map(|shard| shard.carrier).collect();
-    for details in &mut nodes {
-        let report = reports.get(&details.id);
-        let count = |led: bool| {
-            // A carrier is counted by its guests. One without guests is about to be removed, and keeps its nodes
-            // from being empty until then.
-            let counts = |shard: &&ShardReport| !used.contains(&shard.shard) && (!led || shard.part == "leader");
-            report.map(|report| report.shards.iter().filter(counts).count() as u32)
-        };
-        (details.replicas, details.leaders) = (count(false), count(true));
-    }
+    let nodes = nodes_with_counts(node, &directory, &reports);
 
     let mut notes = balance.as_ref().map(|report| notes::of_balance(&directory, report, &reports)).unwrap_or_default();
     let now_ms = node.clock().wall_ms();
@@ -170,6 +143,50 @@ pub async fn status(node: &Node) -> ClusterStatus {
         tables,
         system,
     }
+}
+
+/// Describes shard 0, and the other shards by table. Records their problems in `of_shards`.
+fn describe_shards(
+    directory: &Directory,
+    reports: &Reports,
+    of_shards: &mut ShardProblems,
+) -> (Option<ShardDetails>, Vec<TableDetails>) {
+    let mut tables = Vec::new();
+    let mut system = None;
+    for shard in directory.shards() {
+        let details = of_shards.describe(shard, reports);
+        if shard.id == ShardId::SYSTEM {
+            system = Some(details);
+            continue;
+        }
+        let Some(entry) = directory.table(shard.table) else { continue };
+        match tables.iter_mut().find(|table: &&mut TableDetails| table.table.id == shard.table) {
+            Some(table) => table.shards.push(details),
+            None => tables.push(TableDetails { table: entry.descriptor.clone(), shards: vec![details] }),
+        }
+    }
+
+    tables.retain(|table| table.table.id != TableId::SYSTEM);
+    let tables = tables.into_iter().map(|table| copies::details(&table.table, table.shards)).collect();
+    (system, tables)
+}
+
+/// All nodes, with the numbers of replicas and leaderships that they report.
+fn nodes_with_counts(node: &Node, directory: &Directory, reports: &Reports) -> Vec<NodeDetails> {
+    let mut nodes = nodes(node, |id| reports.contains_key(&id));
+    let used: BTreeSet<ShardId> = directory.shards().filter_map(|shard| shard.carrier).collect();
+    for details in &mut nodes {
+        let report = reports.get(&details.id);
+        let count = |led: bool| {
+            // A carrier is counted by its guests. One without guests is about to be removed, and keeps its nodes
+            // from being empty until then.
+            let counts = |shard: &&ShardReport| !used.contains(&shard.shard) && (!led || shard.part == "leader");
+            report.map(|report| report.shards.iter().filter(counts).count() as u32)
+        };
+        details.replicas = count(false);
+        details.leaders = count(true);
+    }
+    nodes
 }
 
 /// A number with its noun: `1 shard`, `2 shards`.

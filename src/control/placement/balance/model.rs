@@ -10,7 +10,7 @@ use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
 
 use super::load::{FOLLOWING, LEADING};
 use super::shares::{self, Band, Sharer, Whole};
-use super::{Bounds, Faults, Inventory, Moving, NodeEntry, NodeState, Step, Why};
+use super::{Bounds, Faults, Inventory, Moving, NodeEntry, NodeState, ShardEntry, Step, Why};
 use crate::placement::CAPACITY_MAX;
 
 /// A node and what it holds.
@@ -176,7 +176,8 @@ impl<'a> Model<'a> {
         };
 
         let positions = model.read_nodes(picture, faults);
-        model.read_shards(picture, groups, &positions);
+        let tables = model.read_tables(picture, groups);
+        model.read_shards(picture, &tables, &positions);
 
         model.total_load = model.nodes.iter().map(|node| node.load).sum();
         model.heaviest = model.shards.iter().map(|shard| shard.load).max().unwrap_or(0);
@@ -236,13 +237,14 @@ impl<'a> Model<'a> {
         known.into_keys().enumerate().map(|(at, id)| (id, at)).collect()
     }
 
-    fn read_shards(&mut self, picture: &Inventory, groups: &[BTreeSet<TableId>], positions: &BTreeMap<NodeId, usize>) {
+    /// Creates the empty counts of each table. Returns the positions of the tables.
+    fn read_tables(&mut self, picture: &Inventory, groups: &[BTreeSet<TableId>]) -> BTreeMap<TableId, usize> {
         let nodes = self.nodes.len();
-        let users = || picture.shards.iter().filter(|shard| shard.shard != ShardId::SYSTEM);
-        let mut tables: BTreeMap<TableId, usize> = users().map(|shard| (shard.table, 0)).collect();
+        let mut tables: BTreeMap<TableId, usize> = user_shards(picture).map(|shard| (shard.table, 0)).collect();
         for (at, table) in tables.values_mut().enumerate() {
             *table = at;
         }
+
         self.tables = tables
             .keys()
             .map(|id| Table {
@@ -253,8 +255,16 @@ impl<'a> Model<'a> {
                 bands: vec![Band::default(); nodes],
             })
             .collect();
+        tables
+    }
 
-        let mut sorted: Vec<_> = users().collect();
+    fn read_shards(
+        &mut self,
+        picture: &Inventory,
+        tables: &BTreeMap<TableId, usize>,
+        positions: &BTreeMap<NodeId, usize>,
+    ) {
+        let mut sorted: Vec<_> = user_shards(picture).collect();
         sorted.sort_by_key(|shard| shard.shard);
         for shard in sorted {
             let mut replicas: Vec<Replica> = shard
@@ -558,4 +568,9 @@ impl<'a> Model<'a> {
         self.nodes[node].led -= 1;
         self.nodes[node].load -= (LEADING - FOLLOWING) * load;
     }
+}
+
+/// All shards but shard 0, which has a replica on every node.
+fn user_shards(picture: &Inventory) -> impl Iterator<Item = &ShardEntry> {
+    picture.shards.iter().filter(|shard| shard.shard != ShardId::SYSTEM)
 }

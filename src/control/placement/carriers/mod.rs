@@ -286,7 +286,8 @@ impl Planner {
         }
 
         for one in rest.iter_mut().filter(|one| one.carrier.group.members == *members && one.carrier.group.is_steady) {
-            if !std::mem::replace(&mut one.is_taken, true) {
+            if !one.is_taken {
+                one.is_taken = true;
                 plan.steps.push(Step::Leave(bound_guests(one)));
             }
         }
@@ -350,7 +351,12 @@ impl Planner {
             };
 
             plan.waits = true;
-            if due.is_empty() || std::mem::replace(&mut one.is_taken, true) || !one.carrier.group.is_steady {
+            if due.is_empty() || one.is_taken {
+                continue;
+            }
+            // Reserve the carrier even if it is not steady yet, so that it is not removed as unused.
+            one.is_taken = true;
+            if !one.carrier.group.is_steady {
                 continue;
             }
 
