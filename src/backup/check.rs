@@ -9,28 +9,28 @@ use futures::{StreamExt, stream};
 use indicatif::HumanBytes;
 
 use crate::error::{Cause, Result};
-use crate::manifest::{Backup, Backups, File, MANIFEST};
+use crate::manifest::{Backup, Backups, FileEntry, MANIFEST};
 use crate::meter::Meter;
-use crate::place::{Entry, Place};
+use crate::place::{ListedFile, Place};
 use crate::rows;
 
 /// Maximum number of files that are read at the same time.
 const READS_MAX: usize = 2;
 
 /// Checks files in one place. Each check returns the first fault, and fails only if the place does not respond.
-pub struct Checker<'a> {
+pub struct ChainChecker<'a> {
     place: &'a Place,
     meter: &'a Meter,
     /// The files in the folders of a bucket that were listed so far.
-    listings: HashMap<String, BTreeMap<String, Entry>>,
+    listings: HashMap<String, BTreeMap<String, ListedFile>>,
     /// The length of the files that were read so far.
     bytes: u64,
 }
 
-impl<'a> Checker<'a> {
+impl<'a> ChainChecker<'a> {
     /// A checker that has seen nothing yet.
-    pub fn new(place: &'a Place, meter: &'a Meter) -> Checker<'a> {
-        Checker { place, meter, listings: HashMap::new(), bytes: 0 }
+    pub fn new(place: &'a Place, meter: &'a Meter) -> ChainChecker<'a> {
+        ChainChecker { place, meter, listings: HashMap::new(), bytes: 0 }
     }
 
     /// Checks everything that a restore of this table from `last` needs.
@@ -49,7 +49,7 @@ impl<'a> Checker<'a> {
     }
 
     /// Checks these files in a folder.
-    pub async fn files(&mut self, folder: &str, mut files: Vec<&File>) -> Result<Option<String>> {
+    pub async fn files(&mut self, folder: &str, mut files: Vec<&FileEntry>) -> Result<Option<String>> {
         let place = self.place;
         if place.is_bucket() && !files.is_empty() {
             if !self.listings.contains_key(folder) {
@@ -59,7 +59,7 @@ impl<'a> Checker<'a> {
             // The manifest is written last, so a newer file was replaced after the backup.
             let listing = &self.listings[folder];
             let completed_ms = listing.get(MANIFEST).map_or(u64::MAX, |manifest| manifest.written_ms);
-            let is_unchanged = |file: &File| {
+            let is_unchanged = |file: &FileEntry| {
                 listing
                     .get(&file.name)
                     .is_some_and(|entry| entry.bytes == file.bytes && entry.written_ms <= completed_ms)
@@ -67,7 +67,7 @@ impl<'a> Checker<'a> {
             files.retain(|file| !is_unchanged(file));
         }
 
-        let reads: Vec<_> = files.into_iter().map(|file| rows::checked(place, folder, file)).collect();
+        let reads: Vec<_> = files.into_iter().map(|file| rows::read_checked(place, folder, file)).collect();
         let mut reads = stream::iter(reads).buffered(READS_MAX);
         while let Some(read) = reads.next().await {
             match read {

@@ -41,13 +41,13 @@ pub struct Process {
 
 /// The content of a claim.
 #[derive(Serialize, Deserialize)]
-struct Content {
+struct ClaimFile {
     writer: Process,
     saved_ms: u64,
 }
 
 /// The claim of this process to a place.
-pub struct Claim<'a> {
+pub struct PlaceClaim<'a> {
     place: &'a Place,
     clock: Clock,
     token: String,
@@ -108,12 +108,12 @@ fn is_silent(saved_ms: u64, now_ms: u64) -> bool {
     Duration::from_millis(now_ms.abs_diff(saved_ms)) > SILENT_MAX
 }
 
-impl<'a> Claim<'a> {
+impl<'a> PlaceClaim<'a> {
     /// Claims a place. It is an error if another process is writing to it.
-    pub async fn acquire(place: &'a Place, clock: Clock) -> Result<Claim<'a>> {
+    pub async fn acquire(place: &'a Place, clock: Clock) -> Result<PlaceClaim<'a>> {
         let mut attempts = 1;
         loop {
-            let claim = Claim {
+            let claim = PlaceClaim {
                 place,
                 clock: clock.clone(),
                 token: format!("{:016x}", random_u64()),
@@ -147,7 +147,7 @@ impl<'a> Claim<'a> {
 
     async fn write(&self) -> Result<()> {
         let saved_ms = self.clock.wall_ms();
-        let content = serde_json::to_vec(&Content { writer: Process::this(), saved_ms });
+        let content = serde_json::to_vec(&ClaimFile { writer: Process::this(), saved_ms });
         self.place.write(&self.name(), content.map_err(BackupError::internal)?).await?;
         self.renewed_ms.store(saved_ms, Ordering::Relaxed);
         Ok(())
@@ -163,18 +163,18 @@ impl<'a> Claim<'a> {
                 Err(error) if error.cause == Cause::Damaged => None,
                 stored => stored?,
             };
-            let Some(Ok(Content { writer, saved_ms })) = stored.map(|stored| serde_json::from_slice(&stored.content))
+            let Some(Ok(ClaimFile { writer, saved_ms })) = stored.map(|stored| serde_json::from_slice(&stored.content))
             else {
                 continue;
             };
 
             writer.check_gone(self.place, saved_ms, self.clock.wall_ms())?;
-            end(self.place, name).await;
+            end_claim(self.place, name).await;
         }
         Ok(())
     }
 
-    /// Renews the claim. A failure does no harm unless the claim lapses, which [`Claim::confirm`] handles.
+    /// Renews the claim. A failure does no harm unless the claim lapses, which [`PlaceClaim::confirm`] handles.
     pub async fn renew(&self) {
         let last_ms = self.renewed_ms.load(Ordering::Relaxed);
         let _ = self.write().await;
@@ -193,12 +193,12 @@ impl<'a> Claim<'a> {
 
     /// Ends the claim. If that fails, it ends after [`SILENT_MAX`].
     pub async fn release(&self) {
-        end(self.place, &self.name()).await;
+        end_claim(self.place, &self.name()).await;
     }
 }
 
 /// Ends a claim. In a place that forbids deleting, it empties the file.
-async fn end(place: &Place, name: &str) {
+async fn end_claim(place: &Place, name: &str) {
     if place.remove(name).await.is_err() {
         let _ = place.write(name, Vec::new()).await;
     }
@@ -220,10 +220,10 @@ mod tests {
         let (_directory, place) = place();
         let (clock, _) = Clock::manual(1_000_000);
         for _ in 0..10 {
-            let claims = futures::future::join_all((0..3).map(|_| Claim::acquire(&place, clock.clone()))).await;
+            let claims = futures::future::join_all((0..3).map(|_| PlaceClaim::acquire(&place, clock.clone()))).await;
             let held: Vec<_> = claims.into_iter().flatten().collect();
             assert!(held.len() <= 1, "{} processes hold the place", held.len());
-            futures::future::join_all(held.iter().map(Claim::release)).await;
+            futures::future::join_all(held.iter().map(PlaceClaim::release)).await;
             assert!(place.top().await.expect("listed").files.is_empty());
         }
     }
@@ -232,14 +232,14 @@ mod tests {
     async fn a_silent_process_loses_the_place_and_notices_it() {
         let (_directory, place) = place();
         let (clock, hands) = Clock::manual(1_000_000);
-        let first = Claim::acquire(&place, clock.clone()).await.expect("the place is free");
+        let first = PlaceClaim::acquire(&place, clock.clone()).await.expect("the place is free");
         hands.set_wall_ms(1_050_000);
         first.renew().await;
         hands.set_wall_ms(1_100_000);
-        let refused = Claim::acquire(&place, clock.clone()).await;
+        let refused = PlaceClaim::acquire(&place, clock.clone()).await;
         assert!(refused.is_err_and(|error| error.cause == Cause::Busy));
         hands.set_wall_ms(1_200_000);
-        let second = Claim::acquire(&place, clock).await.expect("the first one is silent");
+        let second = PlaceClaim::acquire(&place, clock).await.expect("the first one is silent");
         first.renew().await;
         assert!(first.confirm().await.is_err());
         second.confirm().await.expect("its claim has never lapsed");

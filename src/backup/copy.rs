@@ -19,21 +19,21 @@ use trivet_client::{Client, ReadFrom};
 use trivet_wire::admin::TableDetails;
 
 use crate::cipher::PublicKey;
-use crate::claim::Claim;
+use crate::claim::PlaceClaim;
 use crate::error::{BackupError, Cause, Result};
-use crate::hold::{self, Hold};
+use crate::hold::{self, BackupHold};
 use crate::manifest::{self, MANIFEST, Manifest};
 use crate::meter::Meter;
 use crate::place::Place;
-use crate::progress::{Part, Progress, Work};
-use crate::rows::{Writer, file_of};
+use crate::progress::{BackupPart, BackupProgress, PartContent};
+use crate::rows::{RowFileWriter, encode_file};
 use crate::time;
 
 /// Pause after each page, as a multiple of the time that the page took. So the backup is idle for most of the time, and a
 /// typical call of a client does not meet it.
-const REST_FACTOR: u32 = 2;
+const PAUSE_FACTOR: u32 = 2;
 /// No pause follows a page with fewer bytes of changes: its time was mostly spent waiting.
-const REST_BYTES_MIN: usize = 32 << 10;
+const PAUSE_BYTES_MIN: usize = 32 << 10;
 /// Changes requested per page.
 const PAGE_ROWS: usize = 4_096;
 /// How long a page may take, retries included: long enough for several elections.
@@ -50,13 +50,13 @@ const NAME_DIGITS: usize = 16;
 const SAVE_EVERY: Duration = Duration::from_secs(5);
 
 /// A backup that is being taken.
-pub struct Run<'a> {
+pub struct BackupRun<'a> {
     /// The client of the cluster.
     pub client: &'a Client,
     /// Where the backup is written.
     pub place: &'a Place,
     /// The claim to the place.
-    pub claim: &'a Claim<'a>,
+    pub claim: &'a PlaceClaim<'a>,
     /// Receives the notes and the current activity.
     pub meter: &'a Meter,
     /// Times the pauses, and dates the saved progress.
@@ -72,30 +72,30 @@ pub struct Run<'a> {
     /// The kind and the content of each file besides those of rows.
     pub extras: Vec<(&'static str, Vec<u8>)>,
     /// Keeps the history of the tables.
-    pub hold: Hold<'a>,
+    pub hold: BackupHold<'a>,
     /// What is done, and what remains.
-    pub progress: Mutex<Progress>,
+    pub progress: Mutex<BackupProgress>,
     /// The number of rows that this run has read.
     pub rows: AtomicU64,
 }
 
 /// Why a backup stopped.
-pub enum Failure {
+pub enum RunFailure {
     /// A table cannot be read at the version of the backup: it was replaced or dropped, or its history is too short.
     Outdated(BackupError),
     /// The next run can continue the backup.
     Other(BackupError),
 }
 
-impl From<BackupError> for Failure {
-    fn from(error: BackupError) -> Failure {
-        Failure::Other(error)
+impl From<BackupError> for RunFailure {
+    fn from(error: BackupError) -> RunFailure {
+        RunFailure::Other(error)
     }
 }
 
 /// Runs `work`, and `task` at intervals until the work has ended. A `task` that has begun is completed, so that no
 /// write of it arrives later.
-pub async fn beside<T, F: Future<Output = ()>>(
+pub async fn with_periodic_task<T, F: Future<Output = ()>>(
     work: impl Future<Output = T>,
     every: Duration,
     task: impl Fn() -> F,
@@ -115,20 +115,20 @@ pub async fn beside<T, F: Future<Output = ()>>(
 }
 
 /// The failure of a backup whose read of a table has failed.
-fn failure(error: Error, table: &str) -> Failure {
+fn failure(error: Error, table: &str) -> RunFailure {
     let text = if is_history_gone(&error) {
         format!("the backup took longer than the history of {table} reaches back: give the table a longer --history")
     } else if is_table_replaced(&error) {
         format!("{table} was dropped, renamed or truncated during the backup: run the backup again")
     } else {
-        return Failure::Other(BackupError::from(error).about(table));
+        return RunFailure::Other(BackupError::from(error).about(table));
     };
-    Failure::Outdated(BackupError::new(Cause::Conflict, text))
+    RunFailure::Outdated(BackupError::new(Cause::Conflict, text))
 }
 
-impl Run<'_> {
+impl BackupRun<'_> {
     /// Does all remaining work, and completes the backup.
-    pub async fn complete(&self) -> Result<Manifest, Failure> {
+    pub async fn complete(&self) -> Result<Manifest, RunFailure> {
         let needed = self.needed_from()?;
         assert!(needed <= self.version, "a backup continues only earlier versions");
 
@@ -138,18 +138,18 @@ impl Run<'_> {
 
         // A failure to save only makes the next run repeat more.
         let save = || self.save().map(drop);
-        let work = beside(Box::pin(self.parts()), SAVE_EVERY, &save);
-        if let Err(failure) = beside(work, hold::RENEW_EVERY, || self.hold.renew(needed)).await {
+        let work = with_periodic_task(Box::pin(self.copy_parts()), SAVE_EVERY, &save);
+        if let Err(failure) = with_periodic_task(work, hold::RENEW_EVERY, || self.hold.renew(needed)).await {
             save().await;
             return Err(failure);
         }
 
-        let Progress { mut manifest, parts, .. } = self.progress.lock().clone();
+        let BackupProgress { mut manifest, parts, .. } = self.progress.lock().clone();
         assert!(parts.iter().all(|part| part.done), "a backup is published only when all its parts are done");
         for (kind, plain) in &self.extras {
             let compressed =
                 zstd::encode_all(&plain[..], zstd::DEFAULT_COMPRESSION_LEVEL).map_err(BackupError::from)?;
-            let (content, mut file) = file_of(String::new(), compressed, 0, self.keys)?;
+            let (content, mut file) = encode_file(String::new(), compressed, 0, self.keys)?;
             // With the checksum in its name, no other run can replace the file by a different one.
             file.name = format!("{kind}-{}.json.zst", &file.sha256[..NAME_DIGITS]);
             self.place.write(&format!("{}/{}", self.name, file.name), content).await?;
@@ -180,7 +180,7 @@ impl Run<'_> {
         }
 
         manifest::complete(self.place, name, manifest).await?;
-        Progress::remove(self.place, name).await;
+        BackupProgress::remove(self.place, name).await;
         for file in stored.keys().filter(|file| file.ends_with(".zst") && !listed.contains(file.as_str())) {
             // Such a file only takes space.
             let _ = self.place.remove(&format!("{name}/{file}")).await;
@@ -192,8 +192,8 @@ impl Run<'_> {
     fn needed_from(&self) -> Result<Timestamp> {
         let progress = self.progress.lock();
         let after = progress.parts.iter().filter(|part| !part.done).filter_map(|part| match &part.work {
-            Work::Changes { after } => Some(time::parse_version(after)),
-            Work::Rows { .. } => None,
+            PartContent::Changes { after } => Some(time::parse_version(after)),
+            PartContent::Rows { .. } => None,
         });
         let versions = after.collect::<Result<Vec<_>, _>>().map_err(BackupError::internal)?;
         Ok(versions.into_iter().min().unwrap_or(self.version))
@@ -205,10 +205,10 @@ impl Run<'_> {
     }
 
     /// Does the parts one after the other. A part can add further ones.
-    async fn parts(&self) -> Result<(), Failure> {
+    async fn copy_parts(&self) -> Result<(), RunFailure> {
         for part in 0.. {
             let next = self.progress.lock().parts.get(part).cloned();
-            let Some(Part { table, work, cursor, done, .. }) = next else { break };
+            let Some(BackupPart { table, work, cursor, done, .. }) = next else { break };
             if done {
                 continue;
             }
@@ -216,12 +216,19 @@ impl Run<'_> {
             let unhex = |hex: &str| text::unhex(hex).map_err(BackupError::internal);
             let details = &self.tables[table];
             let cursor = cursor.as_deref().map(unhex).transpose()?;
-            self.show(details, 0);
+            self.count_rows(details, 0);
             match work {
-                Work::Rows { start, end } => self.rows(part, details, unhex(&start)?, &unhex(&end)?, cursor).await?,
-                Work::Changes { after } => {
-                    self.changes(part, details, time::parse_version(&after).map_err(BackupError::internal)?, cursor)
-                        .await?;
+                PartContent::Rows { start, end } => {
+                    self.copy_rows(part, details, unhex(&start)?, &unhex(&end)?, cursor).await?
+                }
+                PartContent::Changes { after } => {
+                    self.copy_changes(
+                        part,
+                        details,
+                        time::parse_version(&after).map_err(BackupError::internal)?,
+                        cursor,
+                    )
+                    .await?;
                 }
             }
         }
@@ -233,7 +240,7 @@ impl Run<'_> {
         let mut progress = self.progress.lock();
         let at = progress.parts[part].table;
         progress.parts[part].done = true;
-        progress.parts.extend(Part::rows(at, &self.tables[at]));
+        progress.parts.extend(BackupPart::rows(at, &self.tables[at]));
         let table = &mut progress.manifest.tables[at];
 
         self.meter.note(&format!(
@@ -246,14 +253,14 @@ impl Run<'_> {
     }
 
     /// Reads the rows in a range of encoded keys.
-    async fn rows(
+    async fn copy_rows(
         &self,
         part: usize,
         details: &TableDetails,
         start: Bytes,
         end: &[u8],
         cursor: Option<Bytes>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), RunFailure> {
         let layout = Layout::of(&details.table);
         let name = &details.table.name;
         let handle = self.client.table(name.as_str()).read_from(ReadFrom::LeastLoaded).within(PAGE_TIMEOUT);
@@ -261,21 +268,21 @@ impl Run<'_> {
 
         let resumed = cursor.map(|cursor| reader.position_of(&cursor)).transpose();
         let mut position = resumed.map_err(|error| failure(error, name))?.unwrap_or(start);
-        let mut file = Writer::new().map_err(BackupError::from)?;
+        let mut file = RowFileWriter::new().map_err(BackupError::from)?;
         loop {
             let began = self.clock.now();
             let (mut rows, next) = reader.page(position).await.map_err(|error| failure(error, name))?;
             // After a merge, a page can contain rows beyond the end of the part. They belong to the next part.
             rows.truncate(rows.partition_point(|row| &layout.encode(&row.key)[..] < end));
 
-            self.show(details, rows.len());
+            self.count_rows(details, rows.len());
             for row in rows {
                 assert!(row.timestamp <= self.version, "a scan returns no row that is newer than its version");
                 file.add(row).map_err(BackupError::from)?;
             }
 
             let Some(next) = next.filter(|next| &next[..] < end) else { break };
-            self.rest(began).await;
+            self.pause_after_page(began).await;
             self.store_if_full(part, &mut file, &reader.cursor_at(next.clone())).await?;
             position = next;
         }
@@ -283,13 +290,13 @@ impl Run<'_> {
     }
 
     /// Reads the changes after the last backup, up to the version of this one.
-    async fn changes(
+    async fn copy_changes(
         &self,
         part: usize,
         details: &TableDetails,
         after: Timestamp,
         cursor: Option<Bytes>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), RunFailure> {
         let layout = Layout::of(&details.table);
         let bounds = ScanBounds::All;
         let name = &details.table.name;
@@ -299,9 +306,9 @@ impl Run<'_> {
             cursor.map_or(changes.clone().after(after), |cursor| changes.resume(cursor)).follow()
         };
 
-        let mut pace = Pace::new(self.clock.now());
+        let mut pace = ChangesPace::new(self.clock.now());
         let mut followed = follow(cursor, pace.wait);
-        let mut file = Writer::new().map_err(BackupError::from)?;
+        let mut file = RowFileWriter::new().map_err(BackupError::from)?;
         let mut behind = Vec::new();
         loop {
             let began = self.clock.now();
@@ -322,7 +329,7 @@ impl Run<'_> {
             if planted::is(Bug::BackupWithoutDeletions) {
                 page.changes.retain(|change| change.value.is_some());
             }
-            self.show(details, page.changes.len());
+            self.count_rows(details, page.changes.len());
             let mut bytes = 0;
             for Change { key, timestamp, value, expires_ms, .. } in page.changes {
                 bytes += key.len() + value.as_ref().map_or(0, Bytes::len);
@@ -335,15 +342,15 @@ impl Run<'_> {
                 break;
             }
 
-            if bytes >= REST_BYTES_MIN {
-                self.rest(began).await;
+            if bytes >= PAUSE_BYTES_MIN {
+                self.pause_after_page(began).await;
             }
             self.store_if_full(part, &mut file, &page.cursor).await?;
 
             match pace.after_page(ranges != behind, self.clock.now()) {
-                Next::Continue => {}
-                Next::WaitLonger => followed = follow(Some(page.cursor), pace.wait),
-                Next::GiveUp => {
+                AfterPage::Continue => {}
+                AfterPage::WaitLonger => followed = follow(Some(page.cursor), pace.wait),
+                AfterPage::GiveUp => {
                     let message = format!(
                         "the changes of {name} have not advanced for {} s: check `trivet cluster status`, and run the \
                          backup again; if the cluster is healthy, add --full",
@@ -357,27 +364,27 @@ impl Run<'_> {
         Ok(self.store(part, file, None).await?)
     }
 
-    /// Rests after a page, so that clients of the cluster notice little of the backup.
-    async fn rest(&self, began: Instant) {
-        sleep((self.clock.now() - began) * REST_FACTOR).await;
+    /// Pauses after a page, so that clients of the cluster notice little of the backup.
+    async fn pause_after_page(&self, began: Instant) {
+        sleep((self.clock.now() - began) * PAUSE_FACTOR).await;
     }
 
     /// Counts rows that were read, and shows the progress.
-    fn show(&self, details: &TableDetails, rows: usize) {
+    fn count_rows(&self, details: &TableDetails, rows: usize) {
         let rows = self.rows.fetch_add(rows as u64, Ordering::Relaxed) + rows as u64;
         self.meter.set(format!("backing up {}: {} so far", details.table.name, text::count(rows, "row")));
     }
 
     /// Stores a full file and begins the next one. An interrupted backup continues at `cursor`.
-    async fn store_if_full(&self, part: usize, file: &mut Writer, cursor: &[u8]) -> Result<()> {
+    async fn store_if_full(&self, part: usize, file: &mut RowFileWriter, cursor: &[u8]) -> Result<()> {
         if !file.is_full() {
             return Ok(());
         }
-        self.store(part, std::mem::replace(file, Writer::new()?), Some(cursor)).await
+        self.store(part, std::mem::replace(file, RowFileWriter::new()?), Some(cursor)).await
     }
 
     /// Writes a file, and records it. Without a cursor, it is the last file of its part.
-    async fn store(&self, part: usize, file: Writer, cursor: Option<&[u8]>) -> Result<()> {
+    async fn store(&self, part: usize, file: RowFileWriter, cursor: Option<&[u8]>) -> Result<()> {
         if !file.is_empty() {
             let name = self.progress.lock().next_file(part, self.claim.token());
             let (content, entry) = file.finish(name.clone(), self.keys)?;
@@ -392,7 +399,7 @@ impl Run<'_> {
 }
 
 /// Decides how long requests for changes wait, and when to give up.
-struct Pace {
+struct ChangesPace {
     wait: Duration,
     /// When a position last advanced.
     advanced: Instant,
@@ -402,32 +409,32 @@ struct Pace {
 
 /// What follows a page of changes.
 #[derive(Debug, PartialEq, Eq)]
-enum Next {
+enum AfterPage {
     Continue,
     WaitLonger,
     GiveUp,
 }
 
-impl Pace {
-    fn new(now: Instant) -> Pace {
-        Pace { wait: WAIT_FIRST, advanced: now, changed: now }
+impl ChangesPace {
+    fn new(now: Instant) -> ChangesPace {
+        ChangesPace { wait: WAIT_FIRST, advanced: now, changed: now }
     }
 
-    fn after_page(&mut self, has_advanced: bool, now: Instant) -> Next {
+    fn after_page(&mut self, has_advanced: bool, now: Instant) -> AfterPage {
         if has_advanced {
             self.advanced = now;
             self.changed = now;
         }
 
         if now - self.advanced >= PAGE_TIMEOUT {
-            return Next::GiveUp;
+            return AfterPage::GiveUp;
         }
         if self.wait < WAIT_MAX && now - self.changed >= self.wait * IDLE_WAITS_MAX {
             self.wait = (self.wait * 2).min(WAIT_MAX);
             self.changed = now;
-            return Next::WaitLonger;
+            return AfterPage::WaitLonger;
         }
-        Next::Continue
+        AfterPage::Continue
     }
 }
 
@@ -438,13 +445,13 @@ mod tests {
     #[test]
     fn the_wait_for_changes_grows_only_without_progress_and_then_ends() {
         let mut now = Clock::system().now();
-        let mut pace = Pace::new(now);
+        let mut pace = ChangesPace::new(now);
         for _ in 0..100 {
             now += PAGE_TIMEOUT;
-            assert_eq!((pace.after_page(true, now), pace.wait), (Next::Continue, WAIT_FIRST));
+            assert_eq!((pace.after_page(true, now), pace.wait), (AfterPage::Continue, WAIT_FIRST));
         }
         let stalled = now;
-        while pace.after_page(false, now) != Next::GiveUp {
+        while pace.after_page(false, now) != AfterPage::GiveUp {
             now += pace.wait;
         }
         assert_eq!(pace.wait, WAIT_MAX);

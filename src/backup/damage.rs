@@ -3,12 +3,12 @@
 use std::collections::{BTreeSet, HashMap};
 
 use crate::error::{Cause, Result};
-use crate::manifest::{Backup, Backups, File};
+use crate::manifest::{Backup, Backups, FileEntry};
 use crate::meter::Meter;
 use crate::rows::BackupReader;
 
 /// Checks backups by the checksums of their files. It reads each file at most once.
-pub struct Survey<'a> {
+pub struct DamageSurvey<'a> {
     reader: &'a BackupReader,
     backups: &'a Backups,
     meter: &'a Meter,
@@ -16,14 +16,14 @@ pub struct Survey<'a> {
     files: HashMap<(&'a str, &'a str), bool>,
 }
 
-impl<'a> Survey<'a> {
+impl<'a> DamageSurvey<'a> {
     /// A survey that has read nothing yet.
-    pub fn new(reader: &'a BackupReader, backups: &'a Backups, meter: &'a Meter) -> Survey<'a> {
-        Survey { reader, backups, meter, files: HashMap::new() }
+    pub fn new(reader: &'a BackupReader, backups: &'a Backups, meter: &'a Meter) -> DamageSurvey<'a> {
+        DamageSurvey { reader, backups, meter, files: HashMap::new() }
     }
 
     /// Records the state of a file that the caller has read.
-    pub fn record(&mut self, backup: &'a Backup, file: &'a File, is_undamaged: bool) {
+    pub fn record(&mut self, backup: &'a Backup, file: &'a FileEntry, is_undamaged: bool) {
         self.files.insert((&backup.name, &file.name), is_undamaged);
     }
 
@@ -35,21 +35,22 @@ impl<'a> Survey<'a> {
         has_extra: impl Fn(&str) -> bool,
     ) -> Result<bool> {
         let extras = backup.manifest.extras.iter().filter(|(kind, _)| has_extra(kind));
-        let mut files: Vec<(&'a Backup, &'a File)> = extras.map(|(_, file)| (backup, file)).collect();
+        let mut files: Vec<(&'a Backup, &'a FileEntry)> = extras.map(|(_, file)| (backup, file)).collect();
         for table in backup.manifest.tables.iter().filter(|table| has_table(&table.name)) {
             let Ok(chain) = self.backups.chain(backup, &table.name) else { return Ok(false) };
-            files.extend(chain.into_iter().flat_map(|(link, entry)| entry.files.iter().map(move |file| (link, file))));
+            files
+                .extend(chain.into_iter().flat_map(|(owner, entry)| entry.files.iter().map(move |file| (owner, file))));
         }
 
-        for (link, file) in files {
-            if !self.is_undamaged(link, file).await? {
+        for (owner, file) in files {
+            if !self.is_undamaged(owner, file).await? {
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    async fn is_undamaged(&mut self, backup: &'a Backup, file: &'a File) -> Result<bool> {
+    async fn is_undamaged(&mut self, backup: &'a Backup, file: &'a FileEntry) -> Result<bool> {
         if let Some(&known) = self.files.get(&(backup.name.as_str(), file.name.as_str())) {
             return Ok(known);
         }

@@ -14,7 +14,7 @@ use crate::place::Place;
 use crate::seal::checksum;
 
 /// How long the hold of a running backup lasts after its last renewal.
-const RUNNING: Duration = Duration::from_secs(15 * 60);
+const RUNNING_HOLD: Duration = Duration::from_secs(15 * 60);
 /// How often a running backup renews its hold.
 pub const RENEW_EVERY: Duration = Duration::from_secs(60);
 /// How long a request waits for a catalog that has not answered the last one.
@@ -23,7 +23,7 @@ const SILENT_CATALOG_TIMEOUT: Duration = Duration::from_secs(2);
 const NAME_BYTES_MAX: usize = 512;
 
 /// The hold of the backups in one place.
-pub struct Hold<'a> {
+pub struct BackupHold<'a> {
     admin: Admin,
     place: &'a Place,
     tables: Vec<String>,
@@ -31,7 +31,7 @@ pub struct Hold<'a> {
     next: Option<Duration>,
 }
 
-impl<'a> Hold<'a> {
+impl<'a> BackupHold<'a> {
     /// A hold of the history of these tables.
     pub fn new(
         client: &Client,
@@ -39,9 +39,9 @@ impl<'a> Hold<'a> {
         tables: Vec<String>,
         next: Option<Duration>,
         is_catalog_silent: bool,
-    ) -> Hold<'a> {
+    ) -> BackupHold<'a> {
         let admin = if is_catalog_silent { client.admin().within(SILENT_CATALOG_TIMEOUT) } else { client.admin() };
-        Hold { admin, place, tables, next }
+        BackupHold { admin, place, tables, next }
     }
 
     async fn set(&self, place: &str, from: Timestamp, lasts: Duration) -> Result<(), Error> {
@@ -54,7 +54,7 @@ impl<'a> Hold<'a> {
 
     /// How long the hold of the running backup lasts. If the backup fails, the next one can still continue the last.
     fn lasts(&self) -> Duration {
-        self.next.unwrap_or_default().max(RUNNING)
+        self.next.unwrap_or_default().max(RUNNING_HOLD)
     }
 
     /// Keeps the history from this version on while the backup runs. If the cluster cannot do that, the backup works

@@ -73,32 +73,32 @@ pub struct Manifest {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub keys: BTreeSet<String>,
     /// The tables with their files. The parts of an unfinished backup refer to them by index.
-    pub tables: Vec<Table>,
+    pub tables: Vec<TableEntry>,
     /// The views. A backup contains their definitions, and no rows.
-    pub views: Vec<View>,
+    pub views: Vec<ViewEntry>,
     /// The files that contain no rows, by the kind of their content.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub extras: BTreeMap<String, File>,
+    pub extras: BTreeMap<String, FileEntry>,
 }
 
 /// A table in a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Table {
+pub struct TableEntry {
     /// The table's name at the version of the backup.
     pub name: String,
     /// The table's id. A table that was dropped and created again has another one.
     pub id: u32,
     /// The settings of the table.
-    pub settings: Settings,
+    pub settings: TableSettings,
     /// The backup whose state of this table the files change. `None`: the files contain all rows.
     pub continues: Option<String>,
     /// The files with the rows.
-    pub files: Vec<File>,
+    pub files: Vec<FileEntry>,
 }
 
 /// The settings with which a table is created again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Settings {
+pub struct TableSettings {
     /// How keys are assigned to shards.
     pub partitioning: Partitioning,
     /// The number of shards.
@@ -120,7 +120,7 @@ pub struct Settings {
 
 /// A file of a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct File {
+pub struct FileEntry {
     /// The name in the folder of the backup.
     pub name: String,
     /// The length of the file.
@@ -136,7 +136,7 @@ pub struct File {
 
 /// A view in a backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct View {
+pub struct ViewEntry {
     /// The view's name in the catalog. For an unfinished replacement, the definition has another one.
     pub name: String,
     /// The JSON from which a restore creates the view.
@@ -150,16 +150,16 @@ pub struct View {
     pub edition: Option<Edition>,
 }
 
-impl Settings {
+impl TableSettings {
     /// The settings of an existing table.
-    pub fn of(details: &TableDetails) -> Settings {
+    pub fn from_details(details: &TableDetails) -> TableSettings {
         let layout = Layout::of(&details.table);
         let starts = details.shards.iter().skip(1).filter_map(|shard| layout.decode(&shard.start).ok());
         let split_points = match details.table.partitioning {
             Partitioning::Hash => Vec::new(),
             Partitioning::Range { .. } => starts.map(|key| text::hex(&key)).collect(),
         };
-        Settings {
+        TableSettings {
             partitioning: details.table.partitioning.clone(),
             shards: u32::try_from(details.shards.len()).unwrap_or(u32::MAX),
             split_points,
@@ -174,7 +174,7 @@ impl Settings {
 
 impl Manifest {
     /// All files of the backup.
-    pub fn files(&self) -> impl Iterator<Item = &File> {
+    pub fn files(&self) -> impl Iterator<Item = &FileEntry> {
         self.tables.iter().flat_map(|table| &table.files).chain(self.extras.values())
     }
 }
@@ -234,12 +234,12 @@ impl Backup {
     }
 
     /// All files of the backup.
-    pub fn files(&self) -> impl Iterator<Item = &File> {
+    pub fn files(&self) -> impl Iterator<Item = &FileEntry> {
         self.manifest.files()
     }
 
     /// The table with this name.
-    pub fn table(&self, name: &str) -> Option<&Table> {
+    pub fn table(&self, name: &str) -> Option<&TableEntry> {
         self.manifest.tables.iter().find(|table| table.name == name)
     }
 
@@ -256,7 +256,7 @@ impl Backup {
 
 /// A backup whose manifest cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Damaged {
+pub struct DamagedBackup {
     /// The name of its folder.
     pub name: String,
     /// The time in the name of its folder, in milliseconds since 1970.
@@ -267,7 +267,7 @@ pub struct Damaged {
     pub is_newer: bool,
 }
 
-impl Damaged {
+impl DamagedBackup {
     /// The error of a command that needs this backup.
     pub fn error(&self) -> BackupError {
         BackupError::new(if self.is_newer { Cause::NewerFormat } else { Cause::Damaged }, &self.message)
@@ -276,7 +276,7 @@ impl Damaged {
 
 /// Why a manifest cannot be used.
 #[derive(Debug)]
-pub enum Fault {
+pub enum ManifestFault {
     /// It is damaged in this way.
     Damaged(String),
     /// It has this format, which only a newer release can read.
@@ -292,7 +292,7 @@ pub struct Backups {
     index: HashMap<String, usize>,
     /// When the manifest of each was written.
     written_ms: HashMap<String, u64>,
-    damaged: Vec<Damaged>,
+    damaged: Vec<DamagedBackup>,
     unfinished: Vec<String>,
 }
 
@@ -323,21 +323,21 @@ impl Backups {
                         readable.push((backup, stored.written_ms));
                         continue;
                     }
-                    Err(Fault::Damaged(why)) => (format!("{file} is damaged ({why}): {remedy}"), false),
-                    Err(Fault::Newer(format)) => {
+                    Err(ManifestFault::Damaged(why)) => (format!("{file} is damaged ({why}): {remedy}"), false),
+                    Err(ManifestFault::Newer(format)) => {
                         (format!("a newer release has written {file} (format {format}): use that release"), true)
                     }
                 },
                 Err(error) if error.cause == Cause::Damaged => (format!("{error}; {remedy}"), false),
                 Err(error) => return Err(error),
             };
-            damaged.extend(time_ms.map(|time_ms| Damaged { name, time_ms, message, is_newer }));
+            damaged.extend(time_ms.map(|time_ms| DamagedBackup { name, time_ms, message, is_newer }));
         }
         Ok(Backups::new(readable, damaged, unfinished))
     }
 
     /// Puts backups in order. Each readable one comes with the time at which its manifest was written.
-    pub fn new(readable: Vec<(Backup, u64)>, damaged: Vec<Damaged>, unfinished: Vec<String>) -> Backups {
+    pub fn new(readable: Vec<(Backup, u64)>, damaged: Vec<DamagedBackup>, unfinished: Vec<String>) -> Backups {
         let written_ms = readable.iter().map(|(backup, ms)| (backup.name.clone(), *ms)).collect();
         let all = order::sorted(readable.into_iter().map(|(backup, _)| backup).collect(), &written_ms);
         let index = all.iter().enumerate().map(|(at, backup)| (backup.name.clone(), at)).collect();
@@ -360,12 +360,12 @@ impl Backups {
     }
 
     /// The backups whose manifests cannot be used, by name.
-    pub fn damaged(&self) -> &[Damaged] {
+    pub fn damaged(&self) -> &[DamagedBackup] {
         &self.damaged
     }
 
     /// The damaged backups that may have been taken after this one.
-    pub fn damaged_after<'a>(&'a self, backup: &'a Backup) -> impl Iterator<Item = &'a Damaged> {
+    pub fn damaged_after<'a>(&'a self, backup: &'a Backup) -> impl Iterator<Item = &'a DamagedBackup> {
         self.damaged.iter().filter(move |damaged| {
             let is_known =
                 backup.manifest.follows.contains(&damaged.name) || backup.continued().any(|name| name == damaged.name);
@@ -439,20 +439,20 @@ impl Backups {
 
     /// The backups that together contain a table of `last`, oldest first, and their entries of the table. The first one
     /// contains all rows.
-    pub fn chain<'a>(&'a self, last: &'a Backup, name: &str) -> Result<Vec<(&'a Backup, &'a Table)>> {
+    pub fn chain<'a>(&'a self, last: &'a Backup, name: &str) -> Result<Vec<(&'a Backup, &'a TableEntry)>> {
         let absent = || BackupError::new(Cause::Refused, format!("the backup {} has no table '{name}'", last.name));
-        let mut link = (last, last.table(name).ok_or_else(absent)?);
-        let mut chain = vec![link];
+        let mut oldest = (last, last.table(name).ok_or_else(absent)?);
+        let mut chain = vec![oldest];
 
-        while let Some(before) = &link.1.continues {
-            let (later, table) = link;
+        while let Some(before) = &oldest.1.continues {
+            let (later, table) = oldest;
             // A backup continues only older ones, so the loop ends.
             let is_older = self.index.get(before) < self.index.get(&later.name);
             let backup =
                 self.named(before).filter(|backup| is_older && backup.manifest.cluster == later.manifest.cluster);
             let found = backup.and_then(|backup| Some((backup, backup.table(name).filter(|it| it.id == table.id)?)));
-            link = found.ok_or_else(|| self.missing(name, before))?;
-            chain.push(link);
+            oldest = found.ok_or_else(|| self.missing(name, before))?;
+            chain.push(oldest);
         }
 
         chain.reverse();
@@ -483,17 +483,17 @@ pub fn none_in(place: &Place) -> BackupError {
 }
 
 /// Checks and decodes the manifest in a folder.
-pub fn decode(name: &str, content: &[u8]) -> Result<Backup, Fault> {
+pub fn decode(name: &str, content: &[u8]) -> Result<Backup, ManifestFault> {
     #[derive(Deserialize)]
-    struct Head {
+    struct ManifestHead {
         format: u32,
         sequence: Option<IgnoredAny>,
         checksum: Option<IgnoredAny>,
     }
 
-    let damaged = |why: &str| Fault::Damaged(why.to_owned());
+    let damaged = |why: &str| ManifestFault::Damaged(why.to_owned());
     // The text of the error can quote a string of any length.
-    let invalid = |error: serde_json::Error| Fault::Damaged(format!("invalid JSON in line {}", error.line()));
+    let invalid = |error: serde_json::Error| ManifestFault::Damaged(format!("invalid JSON in line {}", error.line()));
 
     let seal = seal::check(content);
     if seal == Seal::Wrong {
@@ -501,9 +501,9 @@ pub fn decode(name: &str, content: &[u8]) -> Result<Backup, Fault> {
     }
 
     // The format is checked first, because a newer manifest may not decode as a `Manifest`.
-    let Head { format, sequence, checksum } = serde_json::from_slice(content).map_err(invalid)?;
+    let ManifestHead { format, sequence, checksum } = serde_json::from_slice(content).map_err(invalid)?;
     if format > FORMAT {
-        return Err(Fault::Newer(format));
+        return Err(ManifestFault::Newer(format));
     }
     // Only the manifests of 0.3.0 have no checksum, and they have no number either.
     if seal == Seal::Absent && (sequence.is_some() || checksum.is_some()) {

@@ -13,16 +13,16 @@ use trivet_client::Client;
 use trivet_wire::admin::TableDetails;
 
 use crate::error::Result;
-use crate::manifest::View;
+use crate::manifest::ViewEntry;
 use crate::meter::Meter;
 
 /// How long a backup waits for an answer that it can do without.
-const QUESTION_TIMEOUT: Duration = Duration::from_secs(5);
+const OPTIONAL_CALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The backup of a mirror gets a note if the cut is older than this, in milliseconds.
 const LAG_MS_NOTED: u64 = 60_000;
 
 /// The cluster of a backup.
-pub struct Origin<'a> {
+pub struct BackupOrigin<'a> {
     client: &'a Client,
     meter: &'a Meter,
     /// Whether the catalog has not answered. The tables may serve without it.
@@ -48,13 +48,13 @@ pub struct BackupMoment {
     pub notes: Vec<String>,
 }
 
-impl<'a> Origin<'a> {
+impl<'a> BackupOrigin<'a> {
     /// Finds out whether the catalog answers.
-    pub async fn probe(client: &'a Client, meter: &'a Meter) -> Origin<'a> {
-        let mut origin = Origin { client, meter, is_catalog_silent: false };
+    pub async fn probe(client: &'a Client, meter: &'a Meter) -> BackupOrigin<'a> {
+        let mut origin = BackupOrigin { client, meter, is_catalog_silent: false };
         meter.set("the backup waits for the catalog".to_owned());
         if origin.can_ask()
-            && let Err(error) = client.admin().within(QUESTION_TIMEOUT).mirror_schema(None).await
+            && let Err(error) = client.admin().within(OPTIONAL_CALL_TIMEOUT).mirror_schema(None).await
         {
             origin.is_catalog_silent = true;
             meter.note(&format!(
@@ -137,7 +137,7 @@ impl<'a> Origin<'a> {
     }
 
     /// These views with the editions that the cluster reports.
-    pub async fn with_editions(&self, mut views: Vec<View>) -> Result<Vec<View>> {
+    pub async fn with_editions(&self, mut views: Vec<ViewEntry>) -> Result<Vec<ViewEntry>> {
         if views.is_empty() || self.is_catalog_silent {
             return Ok(views);
         }
@@ -147,7 +147,7 @@ impl<'a> Origin<'a> {
             admin.view_editions().await?
         } else {
             // The node may not know the call.
-            admin.within(QUESTION_TIMEOUT).view_editions().await.unwrap_or_default()
+            admin.within(OPTIONAL_CALL_TIMEOUT).view_editions().await.unwrap_or_default()
         };
         for view in &mut views {
             view.edition = editions.get(&view.name).copied();
@@ -162,7 +162,7 @@ impl<'a> Origin<'a> {
         }
 
         self.meter.set("reading the states of the links".to_owned());
-        for link in self.client.admin().within(QUESTION_TIMEOUT).links().await.unwrap_or_default() {
+        for link in self.client.admin().within(OPTIONAL_CALL_TIMEOUT).links().await.unwrap_or_default() {
             if !link.row.link.is_source() || link.status.state == LinkState::Following {
                 continue;
             }
@@ -170,7 +170,7 @@ impl<'a> Origin<'a> {
             // The state of a paused link does not say how far it has come. A table has a source age once it is complete.
             for fed in tables.iter().filter(|details| link.row.uses(&details.table)) {
                 let name = &fed.table.name;
-                let probed = self.client.table(name.as_str()).within(QUESTION_TIMEOUT).get("any key").await;
+                let probed = self.client.table(name.as_str()).within(OPTIONAL_CALL_TIMEOUT).get("any key").await;
                 if !probed.is_ok_and(|answer| answer.header.source_age.is_some()) {
                     moment.notes.push(format!(
                         "{name} may lack rows, because its link has not finished copying: run `trivet link wait {}`, \

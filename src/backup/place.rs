@@ -38,7 +38,7 @@ pub struct Place {
 }
 
 /// A file that was read.
-pub struct Stored {
+pub struct FileContent {
     /// The whole file, still compressed and encrypted.
     pub content: Bytes,
     /// When the file was written, in milliseconds since 1970.
@@ -47,7 +47,7 @@ pub struct Stored {
 
 /// A file in a listing.
 #[derive(Clone, Copy, Debug)]
-pub struct Entry {
+pub struct ListedFile {
     /// The length of the file.
     pub bytes: u64,
     /// When the file was written, in milliseconds since 1970.
@@ -55,11 +55,11 @@ pub struct Entry {
 }
 
 /// The top level of a place.
-pub struct Top {
+pub struct TopLevel {
     /// The names of the folders, in ascending order.
     pub folders: Vec<String>,
     /// The files, by name.
-    pub files: BTreeMap<String, Entry>,
+    pub files: BTreeMap<String, ListedFile>,
 }
 
 /// Creates a directory that only its owner can enter, unless it exists.
@@ -148,8 +148,8 @@ impl Place {
         self.files.is_bucket()
     }
 
-    fn entry(&self, file: &ObjectMeta) -> Entry {
-        Entry { bytes: file.size, written_ms: self.files.written_ms(file) }
+    fn entry(&self, file: &ObjectMeta) -> ListedFile {
+        ListedFile { bytes: file.size, written_ms: self.files.written_ms(file) }
     }
 
     fn error(&self, verb: &str, name: &str, error: &dyn std::error::Error) -> BackupError {
@@ -184,7 +184,7 @@ impl Place {
     ///
     /// The error is [`Cause::Damaged`] if the fault lies with this file: it is longer than `bytes_max`, or cannot be
     /// read although the place responds.
-    pub async fn read(&self, name: &str, bytes_max: u64) -> Result<Option<Stored>> {
+    pub async fn read(&self, name: &str, bytes_max: u64) -> Result<Option<FileContent>> {
         let failed = |error: Error| {
             let of_this_file = !self.is_bucket() || matches!(error, Error::PermissionDenied { .. });
             let mut failure = self.error("read", name, &error);
@@ -195,17 +195,17 @@ impl Place {
         };
         let Some(found) = self.files.get(name).await.map_err(failed)? else { return Ok(None) };
 
-        let Entry { bytes, written_ms } = self.entry(&found.meta);
+        let ListedFile { bytes, written_ms } = self.entry(&found.meta);
         if bytes > bytes_max {
             let message =
                 format!("{name} in {} is damaged (it has {bytes} bytes, not at most {bytes_max})", self.shown);
             return Err(BackupError::new(Cause::Damaged, message));
         }
-        Ok(Some(Stored { content: found.bytes().await.map_err(failed)?, written_ms }))
+        Ok(Some(FileContent { content: found.bytes().await.map_err(failed)?, written_ms }))
     }
 
     /// Lists the folders and files at the top level.
-    pub async fn top(&self) -> Result<Top> {
+    pub async fn top(&self) -> Result<TopLevel> {
         let listed = self.files.top().await;
         let listed = listed.map_err(|error| self.error("list", "the backups", &error))?;
 
@@ -213,11 +213,11 @@ impl Place {
             listed.common_prefixes.iter().filter_map(|path| path.filename().map(str::to_owned)).collect();
         folders.sort_unstable();
         let entry = |meta: &ObjectMeta| Some((meta.location.filename()?.to_owned(), self.entry(meta)));
-        Ok(Top { folders, files: listed.objects.iter().filter_map(entry).collect() })
+        Ok(TopLevel { folders, files: listed.objects.iter().filter_map(entry).collect() })
     }
 
     /// Lists all files below a folder, by their names within it.
-    pub async fn files(&self, folder: &str) -> Result<BTreeMap<String, Entry>> {
+    pub async fn files(&self, folder: &str) -> Result<BTreeMap<String, ListedFile>> {
         let files = self.files.list(folder, None).map_ok(|(name, file)| (name, self.entry(&file)));
         files.try_collect().await.map_err(|error| self.error("list", folder, &error))
     }

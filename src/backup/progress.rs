@@ -12,7 +12,7 @@ use trivet_wire::admin::TableDetails;
 
 use crate::claim::Process;
 use crate::error::{Cause, Result};
-use crate::manifest::{File, MANIFEST_BYTES_MAX, Manifest};
+use crate::manifest::{FileEntry, MANIFEST_BYTES_MAX, Manifest};
 use crate::place::Place;
 use crate::seal::{self, Seal};
 
@@ -23,23 +23,23 @@ const PARTS_MAX: usize = 8;
 
 /// An unfinished backup.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Progress {
+pub struct BackupProgress {
     /// The process that writes the backup. 0.3.0 knows no claims, and checks this instead.
     writer: Process,
     /// When the progress was saved, in milliseconds since 1970.
     saved_ms: u64,
     /// The options with which the backup began.
     #[serde(default)]
-    pub scope: Scope,
+    pub scope: BackupScope,
     /// The manifest, with the files that are complete.
     pub manifest: Manifest,
     /// The parts of the work.
-    pub parts: Vec<Part>,
+    pub parts: Vec<BackupPart>,
 }
 
 /// The options that decide what a backup contains. Its keys are in the manifest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Scope {
+pub struct BackupScope {
     /// The names after `--table`.
     pub tables: BTreeSet<String>,
     /// Whether `--full` was given.
@@ -47,22 +47,22 @@ pub struct Scope {
 }
 
 /// The progress in a folder without a manifest.
-pub enum Found {
+pub enum SavedProgress {
     /// There is none. The folder may be a complete backup that has lost its manifest.
     Absent,
     /// It is damaged, or has no checksum.
     Unusable,
     /// The backup can be continued.
-    Usable(Box<Progress>),
+    Usable(Box<BackupProgress>),
 }
 
 /// A part of the work.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Part {
+pub struct BackupPart {
     /// Index of the table in the manifest.
     pub table: usize,
     /// What the part contains.
-    pub work: Work,
+    pub work: PartContent,
     /// Where the part continues after its last complete file, in hex.
     pub cursor: Option<String>,
     /// Number of complete files.
@@ -73,7 +73,7 @@ pub struct Part {
 
 /// What a part of the work contains.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Work {
+pub enum PartContent {
     /// The rows in a range of encoded keys, whose ends are in hex.
     Rows {
         /// Start of the range.
@@ -88,56 +88,63 @@ pub enum Work {
     },
 }
 
-impl Part {
-    fn new(table: usize, work: Work) -> Part {
-        Part { table, work, cursor: None, files: 0, done: false }
+impl BackupPart {
+    fn new(table: usize, work: PartContent) -> BackupPart {
+        BackupPart { table, work, cursor: None, files: 0, done: false }
     }
 
     /// The part with the changes of a table after a version.
-    pub fn changes(table: usize, after: &str) -> Part {
-        Part::new(table, Work::Changes { after: after.to_owned() })
+    pub fn changes(table: usize, after: &str) -> BackupPart {
+        BackupPart::new(table, PartContent::Changes { after: after.to_owned() })
     }
 
     /// Divides the rows of a table into parts of adjacent shards.
-    pub fn rows(table: usize, details: &TableDetails) -> Vec<Part> {
+    pub fn rows(table: usize, details: &TableDetails) -> Vec<BackupPart> {
         let (first, last) = Layout::of(&details.table).table_range();
         let size = details.shards.len().div_ceil(PARTS_MAX).max(1);
-        let cuts = details.shards.iter().skip(size).step_by(size).map(|shard| text::hex(&shard.start));
-        let starts: Vec<String> = std::iter::once(text::hex(&first)).chain(cuts).collect();
+        let split_keys = details.shards.iter().skip(size).step_by(size).map(|shard| text::hex(&shard.start));
+        let starts: Vec<String> = std::iter::once(text::hex(&first)).chain(split_keys).collect();
         let ends = starts.iter().skip(1).cloned().chain([text::hex(&last)]);
-        starts.iter().cloned().zip(ends).map(|(start, end)| Part::new(table, Work::Rows { start, end })).collect()
+        starts
+            .iter()
+            .cloned()
+            .zip(ends)
+            .map(|(start, end)| BackupPart::new(table, PartContent::Rows { start, end }))
+            .collect()
     }
 }
 
-impl Progress {
+impl BackupProgress {
     /// The progress of a backup that this process begins.
-    pub fn new(scope: Scope, manifest: Manifest, parts: Vec<Part>) -> Progress {
-        Progress { writer: Process::default(), saved_ms: 0, scope, manifest, parts }
+    pub fn new(scope: BackupScope, manifest: Manifest, parts: Vec<BackupPart>) -> BackupProgress {
+        BackupProgress { writer: Process::default(), saved_ms: 0, scope, manifest, parts }
     }
 
     /// Reads the progress in a folder. It is an error if a process of 0.3.0 is still writing this backup.
-    pub async fn read(place: &Place, name: &str, now_ms: u64) -> Result<Found> {
+    pub async fn read(place: &Place, name: &str, now_ms: u64) -> Result<SavedProgress> {
         let content = match place.read(&format!("{name}/{PROGRESS}"), 2 * MANIFEST_BYTES_MAX).await {
             Ok(Some(stored)) => stored.content,
-            Ok(None) => return Ok(Found::Absent),
-            Err(error) if error.cause == Cause::Damaged => return Ok(Found::Unusable),
+            Ok(None) => return Ok(SavedProgress::Absent),
+            Err(error) if error.cause == Cause::Damaged => return Ok(SavedProgress::Unusable),
             Err(error) => return Err(error),
         };
 
-        match (seal::check(&content), serde_json::from_slice::<Progress>(&content)) {
+        match (seal::check(&content), serde_json::from_slice::<BackupProgress>(&content)) {
             (Seal::Correct, Ok(progress))
                 if progress.parts.iter().all(|it| it.table < progress.manifest.tables.len()) =>
             {
-                Ok(Found::Usable(Box::new(progress)))
+                Ok(SavedProgress::Usable(Box::new(progress)))
             }
-            (Seal::Absent, Ok(old)) => old.writer.check_gone(place, old.saved_ms, now_ms).map(|()| Found::Unusable),
-            _ => Ok(Found::Unusable),
+            (Seal::Absent, Ok(old)) => {
+                old.writer.check_gone(place, old.saved_ms, now_ms).map(|()| SavedProgress::Unusable)
+            }
+            _ => Ok(SavedProgress::Unusable),
         }
     }
 
     /// Replaces the file `progress.json`, and records this process as its writer.
     pub async fn save(self, place: &Place, name: &str, now_ms: u64) -> Result<()> {
-        let content = seal::encode(&Progress { writer: Process::this(), saved_ms: now_ms, ..self })?;
+        let content = seal::encode(&BackupProgress { writer: Process::this(), saved_ms: now_ms, ..self })?;
         place.write(&format!("{name}/{PROGRESS}"), content).await
     }
 
@@ -147,7 +154,7 @@ impl Progress {
     }
 
     /// Records a complete file of a part, and where the part continues.
-    pub fn add_file(&mut self, part: usize, file: File, cursor: Option<&[u8]>) {
+    pub fn add_file(&mut self, part: usize, file: FileEntry, cursor: Option<&[u8]>) {
         let at = &mut self.parts[part];
         assert!(!at.done, "a complete part gets no further file");
         at.files += 1;

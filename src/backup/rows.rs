@@ -11,7 +11,7 @@ use trivet_wire::proto::v1;
 
 use crate::cipher::{self, PrivateKeys, PublicKey};
 use crate::error::{BackupError, Cause, Result};
-use crate::manifest::{Backup, File};
+use crate::manifest::{Backup, FileEntry};
 use crate::place::Place;
 use crate::seal::checksum;
 
@@ -25,17 +25,17 @@ const FILE_ROWS_MAX: u64 = 4 << 20;
 const LEVEL: i32 = 3;
 
 /// Rows that will become a file.
-pub struct Writer {
+pub struct RowFileWriter {
     out: zstd::Encoder<'static, Vec<u8>>,
     buffer: Vec<u8>,
     bytes: usize,
     rows: u64,
 }
 
-impl Writer {
+impl RowFileWriter {
     /// A file without rows.
-    pub fn new() -> std::io::Result<Writer> {
-        Ok(Writer { out: zstd::Encoder::new(Vec::new(), LEVEL)?, buffer: Vec::new(), bytes: 0, rows: 0 })
+    pub fn new() -> std::io::Result<RowFileWriter> {
+        Ok(RowFileWriter { out: zstd::Encoder::new(Vec::new(), LEVEL)?, buffer: Vec::new(), bytes: 0, rows: 0 })
     }
 
     /// Appends a row, or a deletion if it has no value.
@@ -59,28 +59,28 @@ impl Writer {
     }
 
     /// Returns the content, encrypted if there are keys, and its entry in the manifest.
-    pub fn finish(self, name: String, keys: &[PublicKey]) -> Result<(Vec<u8>, File)> {
+    pub fn finish(self, name: String, keys: &[PublicKey]) -> Result<(Vec<u8>, FileEntry)> {
         if self.bytes as u64 > FILE_BYTES_MAX || self.rows > FILE_ROWS_MAX {
             return Err(BackupError::new(
                 Cause::Refused,
                 "a page of rows is too long for a backup: lower limits.page_bytes_max on the nodes",
             ));
         }
-        file_of(name, self.out.finish()?, self.rows, keys)
+        encode_file(name, self.out.finish()?, self.rows, keys)
     }
 }
 
 /// Turns a zstd stream into the content of a file, encrypted if there are keys, and its entry in the manifest.
-pub fn file_of(name: String, compressed: Vec<u8>, rows: u64, keys: &[PublicKey]) -> Result<(Vec<u8>, File)> {
+pub fn encode_file(name: String, compressed: Vec<u8>, rows: u64, keys: &[PublicKey]) -> Result<(Vec<u8>, FileEntry)> {
     let encrypted = !keys.is_empty();
     let content = if encrypted { cipher::encrypt(keys, &compressed)? } else { compressed };
     let bytes = content.len() as u64;
     let sha256 = checksum(&content);
-    Ok((content, File { name, bytes, rows, sha256, encrypted }))
+    Ok((content, FileEntry { name, bytes, rows, sha256, encrypted }))
 }
 
 /// Reads a file in the folder of a backup, and compares its checksum.
-pub async fn checked(place: &Place, folder: &str, file: &File) -> Result<Bytes> {
+pub async fn read_checked(place: &Place, folder: &str, file: &FileEntry) -> Result<Bytes> {
     let remedy = "restore this file from another copy";
     let stored = match place.read(&format!("{folder}/{}", file.name), file.bytes.min(FILE_BYTES_MAX)).await {
         Err(error) if error.cause == Cause::Damaged => Err(error.advise(format!("; {remedy}"))),
@@ -96,7 +96,7 @@ pub async fn checked(place: &Place, folder: &str, file: &File) -> Result<Bytes> 
     Ok(content)
 }
 
-fn damaged(place: &Place, folder: &str, file: &File, why: &str) -> BackupError {
+fn damaged(place: &Place, folder: &str, file: &FileEntry, why: &str) -> BackupError {
     BackupError::new(Cause::Damaged, format!("{folder}/{} in {} {why}", file.name, place.shown()))
 }
 
@@ -110,15 +110,16 @@ pub struct BackupReader {
 
 impl BackupReader {
     /// Reads a file of rows, and checks it.
-    pub async fn rows(&self, backup: &Backup, file: &File) -> Result<Vec<Row>> {
+    pub async fn rows(&self, backup: &Backup, file: &FileEntry) -> Result<Vec<Row>> {
         let plain = self.bytes(backup, file).await?;
-        rows_of(plain, file, backup.version).map_err(|why| damaged(&self.place, &backup.name, file, &unreadable(why)))
+        decode_rows(plain, file, backup.version)
+            .map_err(|why| damaged(&self.place, &backup.name, file, &unreadable(why)))
     }
 
     /// Reads a file and checks it. Returns its content decrypted and decompressed.
-    pub async fn bytes(&self, backup: &Backup, file: &File) -> Result<Bytes> {
+    pub async fn bytes(&self, backup: &Backup, file: &FileEntry) -> Result<Bytes> {
         let damaged = |why: String| damaged(&self.place, &backup.name, file, &why);
-        let mut content = checked(&self.place, &backup.name, file).await?;
+        let mut content = read_checked(&self.place, &backup.name, file).await?;
         if file.encrypted {
             let plain = self.keys.decrypt(&content);
             content = plain
@@ -129,8 +130,8 @@ impl BackupReader {
     }
 
     /// Checks a file of a backup without reading its rows.
-    pub async fn check(&self, backup: &Backup, file: &File) -> Result<()> {
-        checked(&self.place, &backup.name, file).await.map(|_| ())
+    pub async fn check(&self, backup: &Backup, file: &FileEntry) -> Result<()> {
+        read_checked(&self.place, &backup.name, file).await.map(|_| ())
     }
 }
 
@@ -149,7 +150,7 @@ fn decompressed(content: &[u8], bytes_max: u64) -> Result<Bytes, String> {
 }
 
 /// Decodes the rows of a file. `newest` is the version of its backup.
-fn rows_of(mut rest: Bytes, file: &File, newest: Timestamp) -> Result<Vec<Row>, String> {
+fn decode_rows(mut rest: Bytes, file: &FileEntry, newest: Timestamp) -> Result<Vec<Row>, String> {
     let mut rows = Vec::new();
     while !rest.is_empty() && (rows.len() as u64) < file.rows.min(FILE_ROWS_MAX) {
         let row = v1::Row::decode_length_delimited(&mut rest).map_err(|error| error.to_string())?;
@@ -180,13 +181,13 @@ mod tests {
 
     #[test]
     fn a_file_must_have_the_rows_that_its_manifest_states() {
-        let mut writer = Writer::new().expect("a writer");
+        let mut writer = RowFileWriter::new().expect("a writer");
         for key in ["a", "b"] {
             writer.add(Row { key: key.into(), timestamp: Timestamp(7), value: None, expires_ms: None }).expect("added");
         }
         let (content, file) = writer.finish("f".to_owned(), &[]).expect("finished");
         let plain = decompressed(&content, FILE_BYTES_MAX).expect("decompressed");
-        let read = |rows, version| rows_of(plain.clone(), &File { rows, ..file.clone() }, Timestamp(version));
+        let read = |rows, version| decode_rows(plain.clone(), &FileEntry { rows, ..file.clone() }, Timestamp(version));
         assert_eq!(read(2, 7).map(|rows| rows.len()), Ok(2));
         assert!(read(1, 7).is_err() && read(3, 7).is_err() && read(2, 6).is_err());
     }

@@ -14,17 +14,17 @@ use trivet_client::Client;
 use trivet_client::leftovers::is_staging;
 use trivet_wire::admin::TableDetails;
 
-use crate::check::Checker;
+use crate::check::ChainChecker;
 use crate::cipher::{self, PublicKey};
-use crate::claim::{self, Claim};
-use crate::copy::{Failure, Run, beside};
+use crate::claim::{self, PlaceClaim};
+use crate::copy::{BackupRun, RunFailure, with_periodic_task};
 use crate::error::{BackupError, Cause, Result};
-use crate::hold::Hold;
-use crate::manifest::{self, Backup, Backups, FORMAT, Manifest, Settings, Table, View};
+use crate::hold::BackupHold;
+use crate::manifest::{self, Backup, Backups, FORMAT, Manifest, TableEntry, TableSettings, ViewEntry};
 use crate::meter::Meter;
-use crate::origin::{BackupMoment, Origin};
+use crate::origin::{BackupMoment, BackupOrigin};
 use crate::place::Place;
-use crate::progress::{Found, Part, Progress, Scope};
+use crate::progress::{BackupPart, BackupProgress, BackupScope, SavedProgress};
 use crate::time;
 use crate::{extras, keep, outage};
 
@@ -86,13 +86,13 @@ async fn claim_and_take(
 ) -> Result<Backup> {
     meter.set(format!("reading the backups in {}", place.shown()));
     let claim = tokio::select! {
-        claim = Claim::acquire(place, clock.clone()) => claim?,
+        claim = PlaceClaim::acquire(place, clock.clone()) => claim?,
         error = &mut stopped => return Err(error),
     };
 
     let taken = async {
-        let origin = Origin::probe(client, meter).await;
-        Taker { client, place, options, clock, claim: &claim, meter, origin }.take().await
+        let origin = BackupOrigin::probe(client, meter).await;
+        BackupCommand { client, place, options, clock, claim: &claim, meter, origin }.take().await
     };
     let work = async {
         tokio::select! {
@@ -100,33 +100,33 @@ async fn claim_and_take(
             error = stopped => Err(error),
         }
     };
-    let backup = beside(work, claim::RENEW_EVERY, || claim.renew()).await;
+    let backup = with_periodic_task(work, claim::RENEW_EVERY, || claim.renew()).await;
     claim.release().await;
     backup
 }
 
 /// A command that has claimed its place.
-struct Taker<'a> {
+struct BackupCommand<'a> {
     client: &'a Client,
     place: &'a Place,
     options: &'a BackupOptions,
     clock: Clock,
-    claim: &'a Claim<'a>,
+    claim: &'a PlaceClaim<'a>,
     meter: &'a Meter,
-    origin: Origin<'a>,
+    origin: BackupOrigin<'a>,
 }
 
 /// What a backup contains.
-struct Selection {
+struct BackupSelection {
     tables: Vec<TableDetails>,
-    views: Vec<View>,
+    views: Vec<ViewEntry>,
     /// The views that are left out, because they are being built to replace others.
     replacements: Vec<String>,
     /// The names of all tables of the cluster.
     existing: Vec<String>,
 }
 
-impl Selection {
+impl BackupSelection {
     fn identities(&self) -> impl Iterator<Item = (u32, &String)> {
         self.tables.iter().map(|details| (details.table.id.0, &details.table.name))
     }
@@ -137,7 +137,7 @@ impl Selection {
     }
 }
 
-impl Taker<'_> {
+impl BackupCommand<'_> {
     async fn take(&self) -> Result<Backup> {
         let mut selection = self.select().await?;
         for name in &selection.replacements {
@@ -153,7 +153,7 @@ impl Taker<'_> {
         }
         // The last run may have ended between its manifest and this step.
         if let Some(newest) = backups.newest() {
-            Progress::remove(self.place, &newest.name).await;
+            BackupProgress::remove(self.place, &newest.name).await;
         }
 
         let mut unfinished = self.unfinished(&backups, &selection).await?;
@@ -177,7 +177,7 @@ impl Taker<'_> {
                     self.remove_obsolete(&backup, &selection).await;
                     return Ok(backup);
                 }
-                Err(Failure::Outdated(error)) => {
+                Err(RunFailure::Outdated(error)) => {
                     self.abandon(&name).await;
                     selection = self.select().await?;
 
@@ -188,7 +188,7 @@ impl Taker<'_> {
                     }
                     self.meter.note("the backup starts again, because its tables can no longer be read at its version");
                 }
-                Err(Failure::Other(error)) => return Err(error),
+                Err(RunFailure::Other(error)) => return Err(error),
             }
             backups = Backups::load(self.place).await?;
         }
@@ -200,10 +200,10 @@ impl Taker<'_> {
     }
 
     /// The tables and views that the options name, or all.
-    async fn select(&self) -> Result<Selection> {
+    async fn select(&self) -> Result<BackupSelection> {
         let admin = self.client.admin();
         let names = &self.options.tables;
-        let wanted = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
+        let is_selected = |name: &String| (names.is_empty() && !is_staging(name)) || names.contains(name);
         let mut all = admin.tables().await?;
         // The positions of links are useless without the links, and their short history would limit `restore --as-of`.
         all.retain(|details| details.table.name != LINKS_TABLE || !names.is_empty());
@@ -216,7 +216,7 @@ impl Taker<'_> {
                 .partition(|TableDetails { table, .. }| table.view.is_some() || cut.tables.contains_key(&table.id));
         }
         let is_in_cut = |name: &String| after_cut.iter().all(|details| details.table.name != *name);
-        let wanted = |name: &String| wanted(name) && is_in_cut(name);
+        let is_selected = |name: &String| is_selected(name) && is_in_cut(name);
 
         let existing: Vec<String> = all.iter().map(|details| details.table.name.clone()).collect();
         if let Some(name) = names.iter().find(|name| !existing.contains(name)) {
@@ -232,7 +232,7 @@ impl Taker<'_> {
         let mut views = Vec::new();
         let mut replacements = Vec::new();
         for view in
-            found.into_iter().filter(|view| wanted(&view.table.table.name) && view.sources.iter().all(is_in_cut))
+            found.into_iter().filter(|view| is_selected(&view.table.table.name) && view.sources.iter().all(is_in_cut))
         {
             let table = view.table.table;
             let definition: serde_json::Value =
@@ -243,7 +243,13 @@ impl Taker<'_> {
                 continue;
             }
             let replication = table.desired_replication.unwrap_or(table.replication);
-            views.push(View { name: table.name, definition, replication, history_ms: table.history_ms, edition: None });
+            views.push(ViewEntry {
+                name: table.name,
+                definition,
+                replication,
+                history_ms: table.history_ms,
+                edition: None,
+            });
         }
         if let Some(name) = replacements.iter().find(|name| names.contains(name)) {
             return Err(BackupError::new(
@@ -253,22 +259,26 @@ impl Taker<'_> {
         }
 
         let is_stored = |details: &TableDetails| details.table.view.is_none() && details.table.id != TableId::SYSTEM;
-        let tables = all.into_iter().filter(|details| is_stored(details) && wanted(&details.table.name)).collect();
-        Ok(Selection { tables, views, replacements, existing })
+        let tables = all.into_iter().filter(|details| is_stored(details) && is_selected(&details.table.name)).collect();
+        Ok(BackupSelection { tables, views, replacements, existing })
     }
 
-    fn scope(&self, full: bool) -> Scope {
-        Scope { tables: self.options.tables.iter().cloned().collect(), full }
+    fn scope(&self, full: bool) -> BackupScope {
+        BackupScope { tables: self.options.tables.iter().cloned().collect(), full }
     }
 
     /// Finds the unfinished backup that this run continues, and removes the others.
-    async fn unfinished(&self, backups: &Backups, selection: &Selection) -> Result<Option<(String, Progress)>> {
+    async fn unfinished(
+        &self,
+        backups: &Backups,
+        selection: &BackupSelection,
+    ) -> Result<Option<(String, BackupProgress)>> {
         let mut continued = None;
         for name in backups.unfinished().iter().rev() {
-            let progress = match Progress::read(self.place, name, self.clock.wall_ms()).await? {
-                Found::Absent => continue,
-                Found::Unusable => None,
-                Found::Usable(progress) => Some(*progress),
+            let progress = match BackupProgress::read(self.place, name, self.clock.wall_ms()).await? {
+                SavedProgress::Absent => continue,
+                SavedProgress::Unusable => None,
+                SavedProgress::Usable(progress) => Some(*progress),
             };
 
             // A folder that a backup continues was complete, and has lost its manifest.
@@ -297,9 +307,9 @@ impl Taker<'_> {
     async fn obstacle(
         &self,
         name: &str,
-        progress: &Progress,
+        progress: &BackupProgress,
         backups: &Backups,
-        selection: &Selection,
+        selection: &BackupSelection,
     ) -> Result<Option<String>> {
         let manifest = &progress.manifest;
         if progress.scope != self.scope(self.options.full) || manifest.keys != cipher::fingerprints(&self.options.keys)
@@ -310,7 +320,7 @@ impl Taker<'_> {
             return Ok(Some("it had other tables".to_owned()));
         }
 
-        let mut checker = Checker::new(self.place, self.meter);
+        let mut checker = ChainChecker::new(self.place, self.meter);
         for table in &manifest.tables {
             let Some(base) = &table.continues else { continue };
             let fault = match backups.named(base) {
@@ -335,7 +345,7 @@ impl Taker<'_> {
     async fn bases<'b>(&self, backups: &'b Backups, tables: &[TableDetails]) -> Result<Vec<Option<&'b Backup>>> {
         let cluster = self.client.cluster().to_string();
         let newest = |details: &TableDetails| {
-            let is_same = |table: &Table| table.id == details.table.id.0;
+            let is_same = |table: &TableEntry| table.id == details.table.id.0;
             let mut own = backups.iter().filter(|backup| backup.manifest.cluster == cluster);
             own.rfind(|backup| backup.table(&details.table.name).is_some_and(is_same))
         };
@@ -351,7 +361,7 @@ impl Taker<'_> {
             return Ok(vec![None; tables.len()]);
         }
 
-        let mut checker = Checker::new(self.place, self.meter);
+        let mut checker = ChainChecker::new(self.place, self.meter);
         let mut faults = Vec::new();
         for (details, base) in tables.iter().zip(&mut bases) {
             let (name, Some(last)) = (&details.table.name, *base) else { continue };
@@ -389,7 +399,12 @@ impl Taker<'_> {
     }
 
     /// Chooses the version of a new backup, and plans the work.
-    async fn begin(&self, backups: &Backups, selection: &mut Selection, full: bool) -> Result<(String, Progress)> {
+    async fn begin(
+        &self,
+        backups: &Backups,
+        selection: &mut BackupSelection,
+        full: bool,
+    ) -> Result<(String, BackupProgress)> {
         let checked = if full { Vec::new() } else { self.bases(backups, &selection.tables).await? };
         let identity = |details: &TableDetails| (details.table.id, details.table.name.clone());
         let bases: BTreeMap<_, _> = selection.tables.iter().map(identity).zip(checked).collect();
@@ -397,20 +412,26 @@ impl Taker<'_> {
         // The check of the chains can take minutes, so the tables may be others by now.
         *selection = self.select().await?;
         let BackupMoment { version, primary_ms, mirror_since_ms, history_from, incomplete, .. } =
-            self.settle(selection).await?;
+            self.choose_moment(selection).await?;
 
         let mut entries = Vec::new();
         let mut parts = Vec::new();
         for (at, details) in selection.tables.iter().enumerate() {
             let base = bases.get(&identity(details)).copied().flatten().filter(|base| base.version <= version);
             match base {
-                Some(base) => parts.push(Part::changes(at, &base.manifest.version)),
-                None => parts.extend(Part::rows(at, details)),
+                Some(base) => parts.push(BackupPart::changes(at, &base.manifest.version)),
+                None => parts.extend(BackupPart::rows(at, details)),
             }
             let name = details.table.name.clone();
             let id = details.table.id.0;
             let continues = base.map(|base| base.name.clone());
-            entries.push(Table { name, id, settings: Settings::of(details), continues, files: Vec::new() });
+            entries.push(TableEntry {
+                name,
+                id,
+                settings: TableSettings::from_details(details),
+                continues,
+                files: Vec::new(),
+            });
         }
 
         let views = self.origin.with_editions(selection.views.clone()).await?;
@@ -432,12 +453,12 @@ impl Taker<'_> {
             views,
             ..Manifest::default()
         };
-        Ok((manifest::folder_name(time_ms), Progress::new(self.scope(full), manifest, parts)))
+        Ok((manifest::folder_name(time_ms), BackupProgress::new(self.scope(full), manifest, parts)))
     }
 
     /// Chooses a moment, and updates the selection until it has the tables of that moment. Without a table that was just
     /// created, the backup could contain a part of a transaction.
-    async fn settle(&self, selection: &mut Selection) -> Result<BackupMoment> {
+    async fn choose_moment(&self, selection: &mut BackupSelection) -> Result<BackupMoment> {
         let mut obstacle = "";
         for _ in 0..CHOICES_MAX {
             if selection.tables.is_empty() {
@@ -465,11 +486,16 @@ impl Taker<'_> {
     }
 
     /// Does the remaining work of a backup.
-    async fn copy(&self, name: String, progress: Progress, selection: &Selection) -> Result<Backup, Failure> {
-        let Taker { client, place, claim, meter, options, .. } = *self;
+    async fn copy(
+        &self,
+        name: String,
+        progress: BackupProgress,
+        selection: &BackupSelection,
+    ) -> Result<Backup, RunFailure> {
+        let BackupCommand { client, place, claim, meter, options, .. } = *self;
         let version = time::parse_version(&progress.manifest.version).map_err(BackupError::internal)?;
         let names = selection.tables.iter().map(|details| details.table.name.clone()).collect();
-        let run = Run {
+        let run = BackupRun {
             client,
             place,
             claim,
@@ -480,7 +506,7 @@ impl Taker<'_> {
             tables: &selection.tables,
             keys: &options.keys,
             extras: extras::collect(client, options.users).await?,
-            hold: Hold::new(client, place, names, options.hold, self.origin.is_catalog_silent),
+            hold: BackupHold::new(client, place, names, options.hold, self.origin.is_catalog_silent),
             progress: Mutex::new(progress),
             rows: AtomicU64::new(0),
         };
@@ -489,7 +515,7 @@ impl Taker<'_> {
     }
 
     /// Applies `--keep`. The new backup is complete, so a failure is only a note.
-    async fn remove_obsolete(&self, backup: &Backup, selection: &Selection) {
+    async fn remove_obsolete(&self, backup: &Backup, selection: &BackupSelection) {
         let Some(keep) = self.options.keep else { return };
         // The clock of this machine alone cannot make backups old.
         let now_ms = self.clock.wall_ms().min(backup.time_ms());

@@ -2,7 +2,7 @@
 
 use trivet_base::types::{Limits, Row};
 
-use crate::damage::Survey;
+use crate::damage::DamageSurvey;
 use crate::error::{Cause, Result};
 use crate::extras::{self, Access, USERS};
 use crate::manifest::{Backups, none_in};
@@ -18,14 +18,14 @@ pub async fn verify(reader: &BackupReader, backups: &Backups, meter: &Meter) -> 
         meter.note(&format!("{name} has no manifest: this backup is unfinished, or its manifest was lost"));
     }
 
-    let mut survey = Survey::new(reader, backups, meter);
+    let mut survey = DamageSurvey::new(reader, backups, meter);
     let mut found = check(reader, backups, meter, &mut survey).await?;
     found.is_newest_undamaged = found.damage.is_empty() || advise(backups, &mut survey, &mut found.damage).await?;
     Ok(found)
 }
 
 /// Adds what to do about damage to `lines`. Returns whether the newest backup can be restored.
-async fn advise<'a>(backups: &'a Backups, survey: &mut Survey<'a>, lines: &mut Vec<String>) -> Result<bool> {
+async fn advise<'a>(backups: &'a Backups, survey: &mut DamageSurvey<'a>, lines: &mut Vec<String>) -> Result<bool> {
     if backups.damaged().iter().any(|damaged| damaged.is_newer) {
         // Any folder may belong to the chain of a backup that this release cannot read.
         return Ok(false);
@@ -70,7 +70,7 @@ async fn check<'a>(
     reader: &BackupReader,
     backups: &'a Backups,
     meter: &Meter,
-    survey: &mut Survey<'a>,
+    survey: &mut DamageSurvey<'a>,
 ) -> Result<Verification> {
     let mut damage: Vec<String> = backups.damaged().iter().map(|damaged| damaged.message.clone()).collect();
     if backups.newest().is_none() && damage.is_empty() {

@@ -9,9 +9,9 @@ use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, ProposedStep};
 
 use super::Restore;
-use super::extras::Creation;
-use super::plan::{PlannedTable, RestorePlan, is_kept};
-use super::rows::Rows;
+use super::extras::AccessCreation;
+use super::plan::{PlannedTable, RestorePlan, is_internal_table};
+use super::rows::ChainReader;
 use crate::error::{BackupError, Result};
 
 impl Restore<'_> {
@@ -20,7 +20,7 @@ impl Restore<'_> {
         for table in std::mem::take(&mut plan.tables) {
             let name = &table.names.name;
             let trial = NewTable { dry_run: true, ..NewTable::hash(name, 1) };
-            if is_kept(name)
+            if is_internal_table(name)
                 && let Err(Error { reason: Reason::PermissionDenied, message, .. }) =
                     self.client.admin().create_table(trial).await
             {
@@ -39,7 +39,7 @@ impl Restore<'_> {
         }
 
         // Grants for prefixes may cover all keys of the backup.
-        let mut rows = Rows::of(self, table).await?;
+        let mut rows = ChainReader::read_changes(self, table).await?;
         while let Some(file) = rows.next_file("checking the rights for").await? {
             for row in file.iter().filter(|row| !rows.has_expired(row)) {
                 rights.require(Need::Table(Right::Write, name, Keys::Under(&row.key)))?;
@@ -105,8 +105,8 @@ fn steps_of(plan: &RestorePlan<'_>) -> Result<Vec<ProposedStep>> {
 
     steps.extend(plan.extras.rules_change()?.map(|change| step(Request::ApplyRules(change.into()))));
     steps.extend(plan.extras.creations().map(|creation| match creation {
-        Creation::Change(change) => step(Request::ChangeAccess(v1::AccessChange { change: Some(change) })),
-        Creation::Import(entry) => {
+        AccessCreation::Change(change) => step(Request::ChangeAccess(v1::AccessChange { change: Some(change) })),
+        AccessCreation::Import(entry) => {
             let request = v1::ImportAccessRequest { entry: Some(entry) }.encode_to_vec().into();
             ProposedStep { method: "/trivet.v1.Backup/ImportAccess".to_owned(), request }
         }

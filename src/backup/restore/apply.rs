@@ -19,10 +19,10 @@ const VIEW_TIMEOUT: Duration = Duration::from_secs(24 * 60 * 60);
 /// How long the state of a view may be unknown: long enough for several elections.
 const VIEW_SILENCE_MAX: Duration = Duration::from_secs(60);
 /// Interval at which the state of a view is read.
-const VIEW_STEP: Duration = Duration::from_millis(200);
+const VIEW_POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The ids of the restored tables and views, by their staging names.
-type Ids<'a> = BTreeMap<&'a str, TableId>;
+type StagingIds<'a> = BTreeMap<&'a str, TableId>;
 
 /// The result of a restore.
 #[derive(Debug, Default)]
@@ -90,9 +90,10 @@ impl Restore<'_> {
     }
 
     /// Creates the tables with their rows, then the views, all under their staging names.
-    pub(super) async fn fill<'p>(&self, plan: &'p RestorePlan<'_>, restored: &mut Restored) -> Result<Ids<'p>> {
+    pub(super) async fn fill<'p>(&self, plan: &'p RestorePlan<'_>, restored: &mut Restored) -> Result<StagingIds<'p>> {
         let admin = self.client.admin();
-        let mut ids: Ids<'p> = plan.names().filter_map(|names| Some((names.staging.as_str(), names.begun?))).collect();
+        let mut ids: StagingIds<'p> =
+            plan.names().filter_map(|names| Some((names.staging.as_str(), names.begun?))).collect();
         if !ids.is_empty() {
             self.meter.milestone("continuing an interrupted restore");
         }
@@ -139,7 +140,7 @@ impl Restore<'_> {
     }
 
     /// Gives the staging tables and views their names, and the former ones other names.
-    async fn publish(&self, plan: &RestorePlan<'_>, ids: &Ids<'_>) -> Result<()> {
+    async fn publish(&self, plan: &RestorePlan<'_>, ids: &StagingIds<'_>) -> Result<()> {
         assert!(plan.names().all(|names| ids.contains_key(names.staging.as_str())), "all tables and views exist");
 
         let renamings = plan.renamings(|names| ids[names.staging.as_str()]);
@@ -204,7 +205,7 @@ impl Restore<'_> {
                 Err(error) if error.is_outage() && clock.now() < answered + VIEW_SILENCE_MAX => {}
                 Err(error) => return Err(error.about(name)),
             }
-            sleep(VIEW_STEP).await;
+            sleep(VIEW_POLL_INTERVAL).await;
         }
 
         let message = format!("the view {name} is still being built: `trivet view describe {current}` says why");

@@ -7,30 +7,30 @@ use std::collections::BTreeSet;
 
 use trivet_base::types::{Level, Timestamp};
 
-use super::state::{Known, Source, State, time_of};
+use super::state::{RowCoverage, StateAtMoment, TableAtMoment, time_of};
 use super::{Restore, RestoreRequest};
 use crate::error::{BackupError, Cause, Result};
 use crate::extras::{self, RULES, Rules};
-use crate::manifest::{Backup, Backups, Settings};
+use crate::manifest::{Backup, Backups, TableSettings};
 use crate::time;
 
 /// The only release that has mirrors, but does not name them in its manifests.
 const RELEASE_WITHOUT_ROLES: &str = "0.4.0";
 
 /// Fails if the rows of a table at the moment are not known. Returns notes about its name and settings.
-pub fn check_table(state: &State<'_>, source: &Source<'_>) -> Result<Vec<String>> {
+pub fn check_table(state: &StateAtMoment<'_>, source: &TableAtMoment<'_>) -> Result<Vec<String>> {
     let name = &source.name;
-    let (next, why) = match source.known {
-        Known::Exactly => {
+    let (next, why) = match source.coverage {
+        RowCoverage::Exactly => {
             check_own_history(state, source)?;
 
             let renamed = source.later_name.iter().map(|later| format!("{name} is called {later} in the next backup"));
-            let altered = differing(source.settings, &source.entry.settings)
-                .map(|settings| changed(&format!("the settings of {name} ({settings})")));
+            let altered = differing_settings(source.settings, &source.entry.settings)
+                .map(|settings| change_note(&format!("the settings of {name} ({settings})")));
             return Ok(renamed.chain(altered).collect());
         }
-        Known::Unknown(next) => (next, "the next backup starts a new chain with all its rows".to_owned()),
-        Known::Gone(next) => (next, fate(source, next)),
+        RowCoverage::Unknown(next) => (next, "the next backup starts a new chain with all its rows".to_owned()),
+        RowCoverage::Gone(next) => (next, why_gone(source, next)),
     };
 
     let later = match (&source.later_name, next.table(name)) {
@@ -50,7 +50,7 @@ pub fn check_table(state: &State<'_>, source: &Source<'_>) -> Result<Vec<String>
 
 /// Fails if the cluster may have been a mirror at the moment. The versions of that time tell only when a row was copied,
 /// so the rows up to one of them may lack earlier writes and parts of transactions.
-fn check_own_history(state: &State<'_>, source: &Source<'_>) -> Result<()> {
+fn check_own_history(state: &StateAtMoment<'_>, source: &TableAtMoment<'_>) -> Result<()> {
     let Some(next) = state.next else { return Ok(()) };
     let later = &source.backup.manifest;
     let own_from = later.history_from.as_deref().map(time::parse_version).transpose().map_err(BackupError::internal)?;
@@ -77,7 +77,7 @@ fn check_own_history(state: &State<'_>, source: &Source<'_>) -> Result<()> {
 pub async fn check_unrecorded_role(
     job: &Restore<'_>,
     backups: &Backups,
-    state: &State<'_>,
+    state: &StateAtMoment<'_>,
     moment: Timestamp,
 ) -> Result<Option<String>> {
     let Some(next) = state.next.filter(|next| next.manifest.trivet == RELEASE_WITHOUT_ROLES) else { return Ok(None) };
@@ -105,7 +105,7 @@ pub async fn check_unrecorded_role(
 }
 
 /// Why the next backup does not contain a table under its name.
-fn fate(source: &Source<'_>, next: &Backup) -> String {
+fn why_gone(source: &TableAtMoment<'_>, next: &Backup) -> String {
     match (&source.later_name, next.table(&source.name)) {
         _ if next.manifest.cluster != source.backup.manifest.cluster => {
             "the next backup comes from another cluster".to_owned()
@@ -117,9 +117,9 @@ fn fate(source: &Source<'_>, next: &Backup) -> String {
 }
 
 /// How to get the rows from the cluster, if the table has survived there.
-fn export_advice(source: &Source<'_>) -> String {
-    let name = match (&source.known, &source.later_name) {
-        (Known::Unknown(_), _) => &source.name,
+fn export_advice(source: &TableAtMoment<'_>) -> String {
+    let name = match (&source.coverage, &source.later_name) {
+        (RowCoverage::Unknown(_), _) => &source.name,
         (_, Some(later)) => later,
         _ => return String::new(),
     };
@@ -127,7 +127,7 @@ fn export_advice(source: &Source<'_>) -> String {
 }
 
 /// The settings that an operator has changed. Shards split and merge by themselves, so they do not count.
-fn differing(one: &Settings, other: &Settings) -> Option<String> {
+fn differing_settings(one: &TableSettings, other: &TableSettings) -> Option<String> {
     let settings = [
         ("history", one.history_ms != other.history_ms),
         ("default time to live", one.default_ttl_ms != other.default_ttl_ms),
@@ -139,23 +139,23 @@ fn differing(one: &Settings, other: &Settings) -> Option<String> {
     (!names.is_empty()).then(|| names.join(", "))
 }
 
-fn changed(what: &str) -> String {
+fn change_note(what: &str) -> String {
     format!("{what} changed between two backups, at an unknown time: the restore follows the earlier backup")
 }
 
 /// The note for a view that differs between the two backups.
-pub fn view_note(state: &State<'_>, name: &str) -> Option<String> {
+pub fn view_note(state: &StateAtMoment<'_>, name: &str) -> Option<String> {
     let [earlier, later] = [&state.views, &state.later_views].map(|views| views.iter().find(|view| view.name == name));
     // Older backups record no edition.
     let has_editions = [earlier, later].iter().flatten().all(|view| view.edition.is_some());
     let [earlier, later] = [earlier, later].map(|view| {
         view.map(|view| (&view.definition, view.replication, view.history_ms, view.edition.filter(|_| has_editions)))
     });
-    (state.next.is_some() && earlier != later).then(|| changed(&format!("the view {name}")))
+    (state.next.is_some() && earlier != later).then(|| change_note(&format!("the view {name}")))
 }
 
 /// The note for the rules that differ in the next backup.
-pub async fn rules_note(job: &Restore<'_>, state: &State<'_>) -> Option<String> {
+pub async fn rules_note(job: &Restore<'_>, state: &StateAtMoment<'_>) -> Option<String> {
     let read = |backup| extras::read::<Rules>(job.reader, backup, RULES);
     let Ok(later) = read(state.next?).await else {
         return Some("the rules are those of the earlier backup; those of the next one cannot be read".to_owned());
@@ -165,11 +165,11 @@ pub async fn rules_note(job: &Restore<'_>, state: &State<'_>) -> Option<String> 
     let later = later?;
     let all = earlier.keys().chain(later.keys());
     let names: BTreeSet<&str> = all.filter(|name| earlier.get(*name) != later.get(*name)).map(String::as_str).collect();
-    (!names.is_empty()).then(|| changed(&format!("the rules ({})", Vec::from_iter(names).join(", "))))
+    (!names.is_empty()).then(|| change_note(&format!("the rules ({})", Vec::from_iter(names).join(", "))))
 }
 
 /// Fails if a table had rows at the moment, but only the next backup contains it. The restore would miss these rows.
-pub async fn check_new_tables(job: &Restore<'_>, state: &State<'_>, request: &RestoreRequest) -> Result<()> {
+pub async fn check_new_tables(job: &Restore<'_>, state: &StateAtMoment<'_>, request: &RestoreRequest) -> Result<()> {
     let (Some(next), Some(moment)) = (state.next, request.as_of) else { return Ok(()) };
     let is_missed =
         |name: &String| request.tables.is_empty() && state.is_absent(name) && !request.without.contains(name);

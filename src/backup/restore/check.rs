@@ -6,7 +6,7 @@ use trivet_base::types::{Class, Error, Facts, Limits, Reason, Row, Verb};
 use trivet_wire::admin::{NewTable, NewView, TableChange};
 
 use super::plan::{PlannedTable, RestorePlan};
-use super::rows::Rows;
+use super::rows::ChainReader;
 use super::{Restore, RestoreRequest};
 use crate::error::{BackupError, Cause, Result};
 use crate::extras::rules_of;
@@ -154,9 +154,9 @@ impl Restore<'_> {
 
     /// Reads all files of a table, and checks its rows against the limits of the cluster.
     async fn check_rows(&self, table: &mut PlannedTable<'_>, limits: Option<&Limits>) -> Result<Option<String>> {
-        let mut rows = Rows::of(self, table).await?;
+        let mut rows = ChainReader::read_changes(self, table).await?;
         let mut count = 0;
-        let mut doubt = None;
+        let mut note = None;
         let name = &table.names.original;
         let assumed = limits.copied().unwrap_or_default();
 
@@ -174,14 +174,14 @@ impl Restore<'_> {
                         format!("the row {key} of {name} is too large: {excess}; {advice}"),
                     ));
                 }
-                doubt = Some(format!(
+                note = Some(format!(
                     "the nodes do not report their limits; with the default ones, the row {key} of {name} fails: {excess}"
                 ));
             }
         }
 
         table.rows = count;
-        Ok(doubt)
+        Ok(note)
     }
 }
 

@@ -16,33 +16,33 @@ use crate::manifest::Backup;
 
 /// The rules, roles, users and tokens that a restore creates.
 #[derive(Default)]
-pub struct Extras {
+pub struct PlannedExtras {
     /// The rules that the cluster lacks or that are replaced.
     pub rules: Rules,
     /// Turns restored rules on or off where an emergency plan of the cluster would keep them in another state.
     switches: Vec<RuleSwitch>,
     /// The roles, users, tokens and audited tables that the cluster lacks, each with its kind and name.
-    access: Vec<(&'static str, String, Creation)>,
+    access: Vec<(&'static str, String, AccessCreation)>,
 }
 
 /// The call that creates a part of the policy.
 #[derive(Clone)]
-pub enum Creation {
+pub enum AccessCreation {
     /// Creates a role, or audits tables.
     Change(AccessChange),
     /// Creates a user or a token.
     Import(AccessEntry),
 }
 
-impl Extras {
+impl PlannedExtras {
     /// Compares the backup with the cluster, and checks that the cluster accepts the difference.
     pub async fn plan(
         job: &Restore<'_>,
         backup: &Backup,
         request: &RestoreRequest,
         notes: &mut Vec<String>,
-    ) -> Result<Extras> {
-        let mut planned = Extras::default();
+    ) -> Result<PlannedExtras> {
+        let mut planned = PlannedExtras::default();
         let is_whole = request.tables.is_empty();
 
         if request.has_rules() {
@@ -84,15 +84,15 @@ impl Extras {
         let mut all = Vec::new();
         for (name, role) in stored.roles {
             let info = RoleInfo { name: name.clone(), grants: role.grants.iter().map(Into::into).collect() };
-            let creation = Creation::Change(AccessChange::CreateRole(info));
+            let creation = AccessCreation::Change(AccessChange::CreateRole(info));
             all.push(("role", name.clone(), PolicyChange::CreateRole(name, role.grants), creation));
         }
         for (name, user) in stored.users {
-            let creation = Creation::Import(AccessEntry::User((name.clone(), user.clone()).into()));
+            let creation = AccessCreation::Import(AccessEntry::User((name.clone(), user.clone()).into()));
             all.push(("user", name.clone(), PolicyChange::CreateUser(name, user), creation));
         }
         for (name, token) in stored.tokens {
-            let creation = Creation::Import(AccessEntry::Token((name.clone(), token.clone()).into()));
+            let creation = AccessCreation::Import(AccessEntry::Token((name.clone(), token.clone()).into()));
             all.push(("token", name.clone(), PolicyChange::CreateToken(name, token), creation));
         }
 
@@ -100,7 +100,7 @@ impl Extras {
         let mut patterns = policy.settings.audited.clone();
         for pattern in stored.audited.into_iter().filter(|pattern| !policy.settings.audited.contains(pattern)) {
             patterns.push(pattern.clone());
-            let creation = Creation::Change(AccessChange::Audit(AuditedTables { patterns: patterns.clone() }));
+            let creation = AccessCreation::Change(AccessChange::Audit(AuditedTables { patterns: patterns.clone() }));
             all.push(("audit pattern", pattern, PolicyChange::Audit(patterns.clone()), creation));
         }
 
@@ -142,7 +142,7 @@ impl Extras {
     }
 
     /// The calls that restore the roles, users and tokens.
-    pub(super) fn creations(&self) -> impl Iterator<Item = Creation> {
+    pub(super) fn creations(&self) -> impl Iterator<Item = AccessCreation> {
         self.access.iter().map(|(_, _, creation)| creation.clone())
     }
 
@@ -155,8 +155,8 @@ impl Extras {
 
         for (kind, name, creation) in &self.access {
             let created = match creation.clone() {
-                Creation::Change(change) => admin.change_access(change).await.map(drop),
-                Creation::Import(entry) => admin.import_access(entry).await,
+                AccessCreation::Change(change) => admin.change_access(change).await.map(drop),
+                AccessCreation::Import(entry) => admin.import_access(entry).await,
             };
             created.map_err(|error| BackupError::from(error).about(format!("the {kind} {name}")))?;
         }

@@ -34,9 +34,9 @@ use trivet_base::types::{Class, Timestamp};
 use trivet_client::Client;
 
 pub use self::apply::Restored;
-use self::extras::Extras;
+use self::extras::PlannedExtras;
 pub use self::plan::{Names, RestorePlan};
-use super::damage::Survey;
+use super::damage::DamageSurvey;
 use super::extras::{RULES, USERS};
 use super::manifest::{Backup, Backups};
 use super::meter::Meter;
@@ -122,7 +122,7 @@ impl Restore<'_> {
         };
         let has_extra = |kind: &str| (kind == RULES && request.has_rules()) || (kind == USERS && request.users);
 
-        let mut survey = Survey::new(self.reader, backups, self.meter);
+        let mut survey = DamageSurvey::new(self.reader, backups, self.meter);
         for backup in backups.iter().rev() {
             let has =
                 |name: &str| backup.table(name).is_some() || backup.manifest.views.iter().any(|it| it.name == name);
@@ -137,11 +137,11 @@ impl Restore<'_> {
 
     async fn plan_and_check<'b>(&self, backups: &'b Backups, request: &RestoreRequest) -> Result<RestorePlan<'b>> {
         self.meter.set("planning the restore".to_owned());
-        let mut state = state::State::at(backups, &self.reader.place, request)?;
+        let mut state = state::StateAtMoment::at(backups, &self.reader.place, request)?;
         request.tables.iter().for_each(|(name, _)| state.include_later_view(name));
 
         let mut plan = RestorePlan::new(self, backups, &state, request).await?;
-        plan.extras = Extras::plan(self, state.base, request, &mut plan.notes).await?;
+        plan.extras = PlannedExtras::plan(self, state.base, request, &mut plan.notes).await?;
         if request.has_rules() {
             plan.notes.extend(between::rules_note(self, &state).await);
         }

@@ -13,15 +13,15 @@ use trivet_client::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
 
-use super::extras::Extras;
-use super::state::{State, is_replacement, time_of, with_sources};
+use super::extras::PlannedExtras;
+use super::state::{StateAtMoment, is_replacement, time_of, with_sources};
 use super::{Restore, RestoreRequest, between};
 use crate::error::{BackupError, Cause, Result};
-use crate::manifest::{Backup, Backups, Settings, Table, View};
+use crate::manifest::{Backup, Backups, TableEntry, TableSettings, ViewEntry};
 use crate::time;
 
 /// The tables that a restore of all tables leaves alone if the cluster has them, each with the reason.
-const KEPT: [(&str, &str); 4] = [
+const INTERNAL_TABLES: [(&str, &str); 4] = [
     (LEASES_TABLE, "running programs hold the cluster's leases"),
     (trivet_base::types::LINKS_TABLE, "it has the positions of the cluster's own links"),
     (trivet_base::types::QUOTAS_TABLE, "it has the cluster's own counts of today"),
@@ -36,7 +36,7 @@ const DIGEST_BYTES: usize = 5;
 const VOTERS_DEFAULT: u32 = 3;
 
 /// The tables and views of the cluster, by name.
-type Existing = BTreeMap<String, TableDescriptor>;
+type ExistingTables = BTreeMap<String, TableDescriptor>;
 
 /// What a restore creates.
 #[derive(Default)]
@@ -48,7 +48,7 @@ pub struct RestorePlan<'a> {
     /// The selected views, and the cluster's own views of the replaced tables.
     pub views: Vec<PlannedView>,
     /// The rules and users.
-    pub extras: Extras,
+    pub extras: PlannedExtras,
     /// What the restore leaves out, and where it differs from the request.
     pub notes: Vec<String>,
     /// A sentence for each view of the backup that cannot be created.
@@ -85,7 +85,7 @@ pub struct PlannedTable<'a> {
     /// The default time to live.
     pub default_ttl: Option<Duration>,
     /// The backups that contain the table, oldest first.
-    pub chain: Vec<(&'a Backup, &'a Table)>,
+    pub chain: Vec<(&'a Backup, &'a TableEntry)>,
     /// The version up to which rows are restored.
     pub upto: Timestamp,
     /// Number of rows, as the check has counted them.
@@ -97,11 +97,11 @@ pub struct PlannedView {
     /// The view's names before, during and after the restore.
     pub names: Names,
     /// The view. Its definition uses the names that the sources have after the restore.
-    pub(super) view: View,
+    pub(super) view: ViewEntry,
 }
 
 impl Names {
-    fn new(original: &str, name: &str, content: &str, existing: &Existing) -> Names {
+    fn new(original: &str, name: &str, content: &str, existing: &ExistingTables) -> Names {
         let digest = Sha256::digest(format!("{name} {content}"));
         let staging = suffixed(name, &format!("{STAGING}{}", text::hex(&digest[..DIGEST_BYTES])));
         let id = |name: &str| existing.get(name).map(|table| table.id);
@@ -143,8 +143,8 @@ impl PlannedTable<'_> {
 }
 
 /// Whether this is one of the cluster's own tables.
-pub fn is_kept(name: &str) -> bool {
-    KEPT.iter().any(|(kept, _)| name == *kept)
+pub fn is_internal_table(name: &str) -> bool {
+    INTERNAL_TABLES.iter().any(|(kept, _)| name == *kept)
 }
 
 /// A name with a suffix. A long name is truncated.
@@ -157,12 +157,13 @@ impl<'a> RestorePlan<'a> {
     pub async fn new(
         job: &Restore<'_>,
         backups: &'a Backups,
-        state: &State<'a>,
+        state: &StateAtMoment<'a>,
         request: &RestoreRequest,
     ) -> Result<RestorePlan<'a>> {
         check_names(backups, state, request)?;
         let listed = job.client.admin().tables().await?;
-        let existing: Existing = listed.into_iter().map(|known| (known.table.name.clone(), known.table)).collect();
+        let existing: ExistingTables =
+            listed.into_iter().map(|known| (known.table.name.clone(), known.table)).collect();
 
         let mut plan = RestorePlan { time_ms: state.time_ms, ..RestorePlan::default() };
         for name in backups.unfinished().iter().filter(|name| request.as_of.is_none() && **name > state.base.name) {
@@ -172,7 +173,7 @@ impl<'a> RestorePlan<'a> {
         for source in &state.tables {
             let is_meant = |name: &str| state.table(name).is_some_and(|meant| meant.name == source.name);
             let Some(name) = new_name(request, &source.name, is_meant) else { continue };
-            let kept = KEPT.iter().find(|(kept, _)| name == *kept);
+            let kept = INTERNAL_TABLES.iter().find(|(kept, _)| name == *kept);
             if let Some((_, why)) = kept.filter(|_| request.tables.is_empty() && existing.contains_key(name)) {
                 plan.notes.push(format!("{name} is left out, because {why}"));
                 continue;
@@ -218,7 +219,7 @@ impl<'a> RestorePlan<'a> {
             let replication = table.desired_replication.unwrap_or(table.replication);
             let history_ms = table.history_ms;
             plan.add_view(
-                View { name: table.name.clone(), definition, replication, history_ms, edition: None },
+                ViewEntry { name: table.name.clone(), definition, replication, history_ms, edition: None },
                 &table.name,
                 &existing,
             );
@@ -260,7 +261,7 @@ impl<'a> RestorePlan<'a> {
         if let Some(fields) = definition.as_object_mut() {
             fields.insert("name".to_owned(), planned.names.staging.as_str().into());
         }
-        let replication = asked_voters(planned.view.replication);
+        let replication = voters_to_request(planned.view.replication);
         let history_ms = Some(planned.view.history_ms);
         NewView { replication, history_ms, ..NewView::of(&definition.to_string()) }
     }
@@ -322,12 +323,12 @@ impl<'a> RestorePlan<'a> {
         Ok(())
     }
 
-    fn over_staging_tables(&self, view: &View) -> serde_json::Value {
+    fn over_staging_tables(&self, view: &ViewEntry) -> serde_json::Value {
         let names = self.tables.iter().map(|table| (table.names.name.as_str(), table.names.staging.as_str()));
         with_sources(&view.definition, &names.collect())
     }
 
-    fn add_view(&mut self, view: View, name: &str, existing: &Existing) {
+    fn add_view(&mut self, view: ViewEntry, name: &str, existing: &ExistingTables) {
         let older = view.edition.filter(|edition| *edition < Edition::NEWEST);
         let suffix = older.map(|edition| u32::from(edition).to_string()).unwrap_or_default();
         let content = format!("{}{suffix}", self.over_staging_tables(&view));
@@ -336,7 +337,12 @@ impl<'a> RestorePlan<'a> {
     }
 
     /// Adds the selected views of the backup.
-    fn add_views(&mut self, state: &State<'_>, request: &RestoreRequest, existing: &Existing) -> Result<()> {
+    fn add_views(
+        &mut self,
+        state: &StateAtMoment<'_>,
+        request: &RestoreRequest,
+        existing: &ExistingTables,
+    ) -> Result<()> {
         let is_named = !request.tables.is_empty();
         for view in &state.views {
             let Some(name) = new_name(request, &view.name, |name| name == view.name) else { continue };
@@ -372,7 +378,7 @@ impl<'a> RestorePlan<'a> {
                 None => {
                     let definition = with_sources(&view.definition, &restored);
                     self.notes.extend(between::view_note(state, &view.name));
-                    self.add_view(View { definition, ..view.clone() }, name, existing);
+                    self.add_view(ViewEntry { definition, ..view.clone() }, name, existing);
                 }
             }
         }
@@ -380,7 +386,7 @@ impl<'a> RestorePlan<'a> {
     }
 
     /// Checks that the restore takes no name that is in use, except to replace a table by a table or a view by a view.
-    fn check_free(&self, request: &RestoreRequest, existing: &Existing) -> Result<()> {
+    fn check_free(&self, request: &RestoreRequest, existing: &ExistingTables) -> Result<()> {
         let taken: Vec<&Names> = self.names().filter(|names| names.former.is_some()).collect();
         if let Some(Names { original, .. }) = taken.last().filter(|_| !request.replace) {
             let names: Vec<&str> = taken.iter().map(|names| names.name.as_str()).collect();
@@ -413,7 +419,7 @@ impl<'a> RestorePlan<'a> {
     }
 
     /// Adds notes about the tables and views that the restore does not touch.
-    fn note_left_out(&mut self, state: &State<'_>, request: &RestoreRequest, existing: &Existing) {
+    fn note_left_out(&mut self, state: &StateAtMoment<'_>, request: &RestoreRequest, existing: &ExistingTables) {
         if request.tables.is_empty() {
             let unexpected = state.absent.iter().filter(|(name, _)| !request.without.contains(name));
             self.notes.extend(unexpected.map(|(_, why)| why.clone()));
@@ -424,7 +430,7 @@ impl<'a> RestorePlan<'a> {
             }
         } else {
             let is_restored = |name: &str| self.names().any(|names| names.original == name);
-            let is_left_out = |view: &&View| {
+            let is_left_out = |view: &&ViewEntry| {
                 !is_replacement(view) && !is_restored(&view.name) && tables_of_view(&view.definition).any(is_restored)
             };
             let views: Vec<&str> = state.views.iter().filter(is_left_out).map(|view| view.name.as_str()).collect();
@@ -442,11 +448,11 @@ impl<'a> RestorePlan<'a> {
     }
 }
 
-/// The note about these tables of the cluster, which the backup lacks. It omits [`KEPT`] and the tables of restores.
+/// The note about these tables of the cluster, which the backup lacks. It omits [`INTERNAL_TABLES`] and the tables of restores.
 fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
     let queue_prefix = table_of_queue("");
     let mut kept: Vec<String> = tables
-        .filter(|name| !is_kept(name) && !is_leftover(name))
+        .filter(|name| !is_internal_table(name) && !is_leftover(name))
         .map(|name| match name.strip_prefix(queue_prefix.as_str()) {
             Some(queue) => format!("queue {queue}"),
             None => format!("table {name}"),
@@ -470,7 +476,7 @@ fn new_name<'r>(request: &'r RestoreRequest, own: &'r str, is_meant: impl Fn(&st
 }
 
 /// Checks that the options name tables and views of the backup, and give each one name of its own.
-fn check_names(backups: &Backups, state: &State<'_>, request: &RestoreRequest) -> Result<()> {
+fn check_names(backups: &Backups, state: &StateAtMoment<'_>, request: &RestoreRequest) -> Result<()> {
     let own_name = |name: &String| {
         let view = || state.views.iter().find(|view| view.name == *name).map(|view| view.name.clone());
         state.table(name).map(|table| table.name.clone()).or_else(view).ok_or_else(|| {
@@ -512,7 +518,7 @@ fn check_names(backups: &Backups, state: &State<'_>, request: &RestoreRequest) -
 }
 
 /// The request for a table with these settings. A table that was split very often begins with fewer shards.
-pub fn new_table(settings: &Settings, shards: Option<u32>) -> Result<NewTable> {
+pub fn new_table(settings: &TableSettings, shards: Option<u32>) -> Result<NewTable> {
     let base = match settings.partitioning {
         Partitioning::Hash => NewTable::hash("", shards.unwrap_or(settings.shards).min(SHARDS_MAX)),
         Partitioning::Range { .. } => {
@@ -525,7 +531,7 @@ pub fn new_table(settings: &Settings, shards: Option<u32>) -> Result<NewTable> {
 
     Ok(NewTable {
         partitioning: settings.partitioning.clone(),
-        replication: asked_voters(settings.replication),
+        replication: voters_to_request(settings.replication),
         read_replicas: settings.read_replicas,
         // A table keeps its zone when it loses its read replicas, but a new table cannot have only a zone.
         read_replica_zone: settings.read_replica_zone.clone().filter(|_| settings.read_replicas > 0),
@@ -536,7 +542,7 @@ pub fn new_table(settings: &Settings, shards: Option<u32>) -> Result<NewTable> {
 
 /// The number of voters to request for a table or view. Without a number, it gets the default, which also works in a
 /// cluster that is still too small for it.
-fn asked_voters(voters: u32) -> Option<u32> {
+fn voters_to_request(voters: u32) -> Option<u32> {
     Some(voters).filter(|&voters| voters != VOTERS_DEFAULT)
 }
 

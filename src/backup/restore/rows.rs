@@ -18,21 +18,21 @@ use super::check::KEY_SHOWN_MAX;
 use super::plan::PlannedTable;
 use super::{Restore, Restored};
 use crate::error::{BackupError, Cause, Result};
-use crate::manifest::{Backup, File};
+use crate::manifest::{Backup, FileEntry};
 
 /// Maximum number of writes in flight. Writes that wait together share log entries, so a smaller number makes a restore
 /// slower.
 const WRITES_MAX: usize = 512;
 /// How long a call may take, retries included: long enough for several elections.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
-/// Number of rows that one step of a comparison reads, and after which the progress is updated.
-const STEP_ROWS: usize = 1_024;
+/// Number of rows that a comparison reads with one call, and after which the progress is updated.
+const BATCH_ROWS: usize = 1_024;
 
 /// The rows of a table at the restored moment, file by file.
-pub struct Rows<'a> {
+pub struct ChainReader<'a> {
     job: &'a Restore<'a>,
     table: &'a PlannedTable<'a>,
-    files: Vec<(&'a Backup, &'a File)>,
+    files: Vec<(&'a Backup, &'a FileEntry)>,
     /// Number of files that were returned.
     done: usize,
     /// The newest version of each key that was changed after the first backup. `None` once it was returned.
@@ -40,9 +40,9 @@ pub struct Rows<'a> {
     clock: Clock,
 }
 
-impl<'a> Rows<'a> {
+impl<'a> ChainReader<'a> {
     /// Reads the changes of a table.
-    pub async fn of(job: &'a Restore<'a>, table: &'a PlannedTable<'a>) -> Result<Rows<'a>> {
+    pub async fn read_changes(job: &'a Restore<'a>, table: &'a PlannedTable<'a>) -> Result<ChainReader<'a>> {
         let is_whole = table.chain.first().is_some_and(|(_, first)| first.continues.is_none());
         assert!(is_whole, "a chain begins with all rows");
 
@@ -63,7 +63,7 @@ impl<'a> Rows<'a> {
                 }
             }
         }
-        Ok(Rows { job, table, files, done: 0, changed, clock: Clock::system() })
+        Ok(ChainReader { job, table, files, done: 0, changed, clock: Clock::system() })
     }
 
     /// The current rows in the next file, also those that have expired since. `doing` is the verb for the progress.
@@ -95,7 +95,7 @@ impl Restore<'_> {
         let target = self.client.table(table.names.staging.as_str()).within(CALL_TIMEOUT);
         let writer = RowWriter::new(self.client, target.clone(), Clock::system());
 
-        let mut rows = Rows::of(self, table).await?;
+        let mut rows = ChainReader::read_changes(self, table).await?;
         while let Some(mut file) = rows.next_file("restoring").await? {
             let all = file.len();
             if file.iter().any(|row| row.expires_ms.is_some()) {
@@ -119,7 +119,7 @@ impl Restore<'_> {
                 let mut writes = stream::iter(rows).map(put).buffer_unordered(WRITES_MAX);
                 while let Some(shard) = writes.next().await {
                     *(if shard?.is_some() { &mut restored.rows } else { &mut restored.expired }) += 1;
-                    if restored.rows.is_multiple_of(STEP_ROWS as u64) {
+                    if restored.rows.is_multiple_of(BATCH_ROWS as u64) {
                         self.meter.set(format!("restoring {}: {} of {total} rows", table.names.name, restored.rows));
                     }
                 }
@@ -136,12 +136,12 @@ impl Restore<'_> {
         let target = self.client.table(name).within(CALL_TIMEOUT);
         let clock = Clock::system();
 
-        let mut rows = Rows::of(self, table).await?;
+        let mut rows = ChainReader::read_changes(self, table).await?;
         let mut present = 0;
         while let Some(file) = rows.next_file("comparing").await? {
-            for step in file.chunks(STEP_ROWS) {
-                let keys: Vec<Bytes> = step.iter().map(|row| row.key.clone()).collect();
-                for (row, found) in step.iter().zip(target.batch_get(&keys).await?) {
+            for batch in file.chunks(BATCH_ROWS) {
+                let keys: Vec<Bytes> = batch.iter().map(|row| row.key.clone()).collect();
+                for (row, found) in batch.iter().zip(target.batch_get(&keys).await?) {
                     present += u64::from(found.body.is_some());
                     let how = match found.body {
                         None if row.expires_ms.is_some_and(|end| end <= clock.wall_ms() + EXPIRY_ERROR_MS_MAX) => {

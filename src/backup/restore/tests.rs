@@ -19,7 +19,7 @@ use super::{Restore, RestoreRequest, Restored};
 use crate::cipher::{PrivateKeys, parse_public_keys};
 use crate::error::{Cause, Result};
 use crate::extras::rules_of;
-use crate::manifest::{self, Backup, Backups, Settings};
+use crate::manifest::{self, Backup, Backups, TableSettings};
 use crate::meter::Meter;
 use crate::place::{Credentials, Place};
 use crate::rows::BackupReader;
@@ -171,7 +171,7 @@ async fn every_version_between_backups_restores_to_the_rows_of_a_model() {
         let job = setup.job();
         let mut found = Vec::new();
         let plan = job.prepare(&backups, &request).await.expect("planned");
-        let mut rows = super::rows::Rows::of(&job, &plan.tables[0]).await.expect("read");
+        let mut rows = super::rows::ChainReader::read_changes(&job, &plan.tables[0]).await.expect("read");
         while let Some(file) = rows.next_file("reading").await.expect("read") {
             let value = |row: &trivet_base::types::Row| text::show(row.value.as_deref().expect("a value"));
             found.extend(file.iter().map(|row| format!("{}={}", text::show(&row.key), value(row))));
@@ -330,7 +330,7 @@ async fn a_stopped_view_is_named_and_an_unfinished_replacement_is_left_out() {
 
 #[test]
 fn a_table_with_too_many_shards_begins_with_fewer_that_are_evenly_spread() {
-    let settings = |partitioning: serde_json::Value, shards: u32| -> Settings {
+    let settings = |partitioning: serde_json::Value, shards: u32| -> TableSettings {
         let points: Vec<String> = (1..shards).map(|at| format!("{at:04x}")).collect();
         let settings = serde_json::json!({
             "partitioning": partitioning, "shards": shards, "split_points": points, "replication": 3,

@@ -10,9 +10,9 @@ use trivet_client::Client;
 use trivet_wire::admin::{NewTable, NewView};
 
 use super::super::cipher::parse_public_keys;
-use super::super::manifest::{self, Backup, Backups, Fault, MANIFEST_BYTES_MAX, Manifest};
+use super::super::manifest::{self, Backup, Backups, MANIFEST_BYTES_MAX, Manifest, ManifestFault};
 use super::super::place::{Credentials, Place};
-use super::super::progress::{Progress, Scope};
+use super::super::progress::{BackupProgress, BackupScope};
 use super::super::take::{BackupOptions, take_until};
 use super::super::{rows, seal};
 use super::{Setup, back_up, reader, rows as stored_rows};
@@ -49,7 +49,7 @@ pub async fn assert_restorable(client: &Client, place: &Place, table: &str) {
 
 /// Turns a complete backup into one that was interrupted just before its manifest.
 pub async fn interrupt(place: &Place, backup: &Backup) {
-    let progress = Progress::new(Scope::default(), backup.manifest.clone(), Vec::new());
+    let progress = BackupProgress::new(BackupScope::default(), backup.manifest.clone(), Vec::new());
     progress.save(place, &backup.name, 0).await.expect("saved");
     place.remove(&format!("{}/manifest.json", backup.name)).await.expect("removed");
 }
@@ -211,7 +211,7 @@ async fn retention_starts_new_chains_and_replacements_of_views_are_left_out() {
 
 #[test]
 fn every_flipped_bit_of_a_manifest_is_found() {
-    let (_, file) = rows::file_of("f".to_owned(), Vec::new(), 0, &[]).expect("a file");
+    let (_, file) = rows::encode_file("f".to_owned(), Vec::new(), 0, &[]).expect("a file");
     let manifest = Manifest {
         format: 1,
         version: "0".to_owned(),
@@ -225,10 +225,10 @@ fn every_flipped_bit_of_a_manifest_is_found() {
     for bit in 0..content.len() * 8 {
         let mut flipped = content.clone();
         flipped[bit / 8] ^= 1 << (bit % 8);
-        assert!(matches!(manifest::decode("b", &flipped), Err(Fault::Damaged(_))), "bit {bit}");
+        assert!(matches!(manifest::decode("b", &flipped), Err(ManifestFault::Damaged(_))), "bit {bit}");
     }
     let newer = seal::encode(&Manifest { format: 2, ..manifest }).expect("encoded");
-    assert!(matches!(manifest::decode("b", &newer), Err(Fault::Newer(2))));
+    assert!(matches!(manifest::decode("b", &newer), Err(ManifestFault::Newer(2))));
 
     let old = |version: u64| {
         let manifest = serde_json::json!({

@@ -6,16 +6,18 @@ use std::time::Duration;
 use trivet_base::types::{Partitioning, Timestamp};
 
 use super::super::keep::{is_chain_too_old, obsolete};
-use super::super::manifest::{Backup, Backups, Damaged, Manifest, Settings, Table, folder_name, folder_time_ms};
-use super::super::rows::file_of;
+use super::super::manifest::{
+    Backup, Backups, DamagedBackup, Manifest, TableEntry, TableSettings, folder_name, folder_time_ms,
+};
+use super::super::rows::encode_file;
 use crate::time::show_time_ms;
 
 const DAY_MS: u64 = 86_400_000;
 /// A time in 2026.
 const START_MS: u64 = 20_500 * DAY_MS;
 
-fn table(name: &str, id: u32, continues: Option<&Backup>, has_rows: bool) -> Table {
-    let settings = Settings {
+fn table(name: &str, id: u32, continues: Option<&Backup>, has_rows: bool) -> TableEntry {
+    let settings = TableSettings {
         partitioning: Partitioning::Hash,
         shards: 1,
         split_points: Vec::new(),
@@ -25,18 +27,18 @@ fn table(name: &str, id: u32, continues: Option<&Backup>, has_rows: bool) -> Tab
         history_ms: 0,
         default_ttl_ms: None,
     };
-    let files = Vec::from_iter(has_rows.then(|| file_of("f".to_owned(), Vec::new(), 1, &[]).expect("a file").1));
-    Table { name: name.to_owned(), id, settings, continues: continues.map(|backup| backup.name.clone()), files }
+    let files = Vec::from_iter(has_rows.then(|| encode_file("f".to_owned(), Vec::new(), 1, &[]).expect("a file").1));
+    TableEntry { name: name.to_owned(), id, settings, continues: continues.map(|backup| backup.name.clone()), files }
 }
 
 /// A backup as 0.3.0 takes it. `number` distinguishes the folders of one version.
-fn unnumbered(version_ms: u64, number: &str, tables: Vec<Table>) -> Backup {
+fn unnumbered(version_ms: u64, number: &str, tables: Vec<TableEntry>) -> Backup {
     let manifest = Manifest { time: show_time_ms(version_ms), tables, ..Manifest::default() };
     Backup { name: folder_name(version_ms) + number, version: Timestamp::from_millis(version_ms), manifest }
 }
 
 /// The next backup in a place.
-fn numbered(place: &Backups, version_ms: u64, now_ms: u64, tables: Vec<Table>) -> Backup {
+fn numbered(place: &Backups, version_ms: u64, now_ms: u64, tables: Vec<TableEntry>) -> Backup {
     let version = Timestamp::from_millis(version_ms);
     let time_ms = place.next_time_ms(version, now_ms);
     let sequence = place.next_sequence();
@@ -106,8 +108,8 @@ fn the_order_and_the_times_of_backups_do_not_depend_on_versions_or_clocks() {
     }
 }
 
-fn damaged(backup: &Backup) -> Damaged {
-    Damaged { name: backup.name.clone(), time_ms: backup.time_ms(), message: String::new(), is_newer: false }
+fn damaged(backup: &Backup) -> DamagedBackup {
+    DamagedBackup { name: backup.name.clone(), time_ms: backup.time_ms(), message: String::new(), is_newer: false }
 }
 
 #[test]
