@@ -31,7 +31,7 @@ impl Client {
 
         // A consumer of changes that this client has just created must see this transaction.
         for (written, _) in &transaction.operations {
-            core.beginnings.settled(written).await;
+            core.starting_consumers.settled(written).await;
         }
         let result = core.execute(table, &request, Anchor::Key(anchor), ReadFrom::Leader, &self.origin, deadline).await;
 

@@ -20,7 +20,7 @@ impl Admin {
     /// Like [`Admin::create_table_with_ttl`], but an existing table stays as it is. Returns and logs a warning if that
     /// table has another kind or default time to live.
     pub async fn ensure_table(&self, table: NewTable, ttl: Option<Duration>) -> Result<Vec<String>> {
-        match settled(|| self.create_table_with_ttl(table.clone(), ttl)).await {
+        match create_until_determined(|| self.create_table_with_ttl(table.clone(), ttl)).await {
             Err(error) if error.reason == Reason::TableExists => {
                 let found = self.table(&table.name).await?.table;
                 Ok(logged(Vec::from_iter(difference(&found, &table.partitioning, ttl.map(millis)))))
@@ -33,7 +33,7 @@ impl Admin {
     /// logs the node's warnings about a new view, or the difference between an existing view and this definition.
     pub async fn ensure_view(&self, view: NewView) -> Result<Vec<String>> {
         let create = || self.create_view(view.clone());
-        let created = if view.replace { create().await } else { settled(create).await };
+        let created = if view.replace { create().await } else { create_until_determined(create).await };
 
         let warnings = match created {
             Err(error) if error.reason == Reason::TableExists && !view.replace => {
@@ -69,7 +69,7 @@ impl Admin {
 }
 
 /// Repeats a creation whose outcome is unknown. If it has taken effect, the repeat fails with `TABLE_EXISTS`.
-async fn settled<T, F: Future<Output = Result<T>>>(create: impl Fn() -> F) -> Result<T> {
+async fn create_until_determined<T, F: Future<Output = Result<T>>>(create: impl Fn() -> F) -> Result<T> {
     for _ in 1..CREATIONS_MAX {
         match create().await {
             Err(error) if error.reason == Reason::ResultUndetermined => {}

@@ -104,7 +104,7 @@ use trivet_base::types::{Allowance, Check, Class, ClusterId, Epoch, Level, NodeI
 use trivet_wire::Credentials;
 
 use self::options::TIMEOUT_MAX;
-use self::origin::Origin;
+use self::origin::CallOrigin;
 use routing::core::Core;
 use routing::topologies::Topologies;
 pub use trivet_wire::{AccessToken, Tls};
@@ -114,7 +114,7 @@ pub use trivet_wire::{AccessToken, Tls};
 #[derive(Clone)]
 pub struct Client {
     core: Arc<Core>,
-    origin: Origin,
+    origin: CallOrigin,
 }
 
 impl Client {
@@ -149,7 +149,7 @@ impl Client {
         let deadline = clock.now() + timeout.min(TIMEOUT_MAX);
         let credentials = Credentials::new(options.tls.clone(), options.token.clone())?;
         let topologies = Topologies::connect(endpoints, credentials, clock.clone(), deadline).await?;
-        Ok(Client { core: Arc::new(Core::new(topologies, options, clock)), origin: Origin::default() })
+        Ok(Client { core: Arc::new(Core::new(topologies, options, clock)), origin: CallOrigin::default() })
     }
 
     /// Returns a handle to the data of a table. If the table does not exist, the first request through the handle
@@ -161,28 +161,28 @@ impl Client {
     /// Returns a client whose calls have this timeout, including all retries. The handles made from it have it too.
     pub fn within(&self, timeout: Duration) -> Client {
         let timeout = Some(timeout.min(TIMEOUT_MAX));
-        Client { core: self.core.clone(), origin: Origin { timeout, ..self.origin.clone() } }
+        Client { core: self.core.clone(), origin: CallOrigin { timeout, ..self.origin.clone() } }
     }
 
     /// Returns a client whose tables and sessions have this class: see [`Table::class`].
     pub fn class(&self, class: Class) -> Client {
-        Client { core: self.core.clone(), origin: Origin { class: Some(class), ..self.origin.clone() } }
+        Client { core: self.core.clone(), origin: CallOrigin { class: Some(class), ..self.origin.clone() } }
     }
 
     /// Returns a client whose calls are made on behalf of this end user: see [`Table::on_behalf_of`].
     pub fn on_behalf_of(&self, user: impl Into<Arc<str>>) -> Client {
-        Client { core: self.core.clone(), origin: Origin { user: Some(user.into()), ..self.origin.clone() } }
+        Client { core: self.core.clone(), origin: CallOrigin { user: Some(user.into()), ..self.origin.clone() } }
     }
 
     /// Returns a client whose calls belong to this span: see [`Table::traced`].
     pub fn traced(&self, parent: TraceParent) -> Client {
-        Client { core: self.core.clone(), origin: Origin { trace: Some(parent), ..self.origin.clone() } }
+        Client { core: self.core.clone(), origin: CallOrigin { trace: Some(parent), ..self.origin.clone() } }
     }
 
     /// Returns a client whose reads and snapshots show the stored rows, also on a mirror or a fenced cluster. It is meant
     /// for the runner of a mirror: the rows after the cut can contain parts of transactions.
     pub fn beyond_cut(&self) -> Client {
-        Client { core: self.core.clone(), origin: Origin { beyond_cut: true, ..self.origin.clone() } }
+        Client { core: self.core.clone(), origin: CallOrigin { beyond_cut: true, ..self.origin.clone() } }
     }
 
     /// Returns a client with this class and this user, where given.
@@ -191,14 +191,14 @@ impl Client {
         let user = user.map(Arc::from).or_else(|| self.origin.user.clone());
         Client {
             core: self.core.clone(),
-            origin: Origin { class: class.or(self.origin.class), user, ..self.origin.clone() },
+            origin: CallOrigin { class: class.or(self.origin.class), user, ..self.origin.clone() },
         }
     }
 
     /// Returns a client whose calls count for rules as coming from this address. Only nodes may name one.
     #[doc(hidden)]
     pub fn called_from(&self, address: Option<IpAddr>) -> Client {
-        Client { core: self.core.clone(), origin: Origin { address, ..self.origin.clone() } }
+        Client { core: self.core.clone(), origin: CallOrigin { address, ..self.origin.clone() } }
     }
 
     /// The source of time for deadlines and expiries. The simulation replaces it.
@@ -217,10 +217,13 @@ impl Client {
     }
 
     /// Returns a client with this class and user, where this one has none.
-    pub(crate) fn unless_said(&self, class: Class, user: &str) -> Client {
-        let Origin { class: said, user: named, .. } = self.origin.clone();
-        let origin =
-            Origin { class: said.or(Some(class)), user: named.or_else(|| Some(user.into())), ..self.origin.clone() };
+    pub(crate) fn with_defaults(&self, class: Class, user: &str) -> Client {
+        let CallOrigin { class: said, user: named, .. } = self.origin.clone();
+        let origin = CallOrigin {
+            class: said.or(Some(class)),
+            user: named.or_else(|| Some(user.into())),
+            ..self.origin.clone()
+        };
         Client { core: self.core.clone(), origin }
     }
 
@@ -257,7 +260,7 @@ impl Client {
         let _place = self.core.window.enter(self.clock().now(), deadline).await?;
         let left = deadline.saturating_duration_since(self.clock().now());
         let ask = |node: Connection, until| async move { node.check(origin, check.clone(), until).await };
-        self.admin().within(left).ask(Some(admin::QUESTION_MAX), ask).await
+        self.admin().within(left).ask(Some(admin::READ_ATTEMPT_MAX), ask).await
     }
 
     /// Starts a session. Its reads see its own writes and never go back in time.

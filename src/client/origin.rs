@@ -9,7 +9,7 @@ use trivet_base::types::{Class, Rank, Request, Timestamp, TraceParent};
 
 /// The class and the end user of all calls of a handle. An overloaded node uses it to decide which calls to refuse.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Origin {
+pub(super) struct CallOrigin {
     /// How important the calls are. `None`: the kind of each request decides.
     pub(super) class: Option<Class>,
     /// The end user on whose behalf the calls are made. Rules and the rank of a call depend on it.
@@ -28,7 +28,7 @@ pub(super) struct Origin {
     pub(super) last_node: Option<Arc<AtomicU64>>,
 }
 
-impl Origin {
+impl CallOrigin {
     /// The class of a request. `ruled` is the class that a rule gives it.
     pub(super) fn class_of(&self, request: &Request, ruled: Option<Class>) -> Class {
         ruled.or(self.class).unwrap_or_else(|| Class::of(request))

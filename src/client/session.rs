@@ -10,7 +10,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use trivet_base::types::{Answer, Epoch, Header, Outcome, Result, ShardId, Timestamp, Token, Transaction};
 
-use crate::origin::Origin;
+use crate::origin::CallOrigin;
 use crate::routing::core::Core;
 use crate::{Client, Table};
 
@@ -25,12 +25,12 @@ const FIRST_EPOCH: Epoch = Epoch(1);
 #[derive(Clone)]
 pub struct Session {
     core: Arc<Core>,
-    origin: Origin,
-    seen: Arc<Seen>,
+    origin: CallOrigin,
+    seen: Arc<SeenVersions>,
 }
 
 impl Session {
-    pub(super) fn new(core: Arc<Core>, origin: Origin) -> Session {
+    pub(super) fn new(core: Arc<Core>, origin: CallOrigin) -> Session {
         Session { core, origin, seen: Arc::default() }
     }
 
@@ -62,26 +62,26 @@ impl Session {
 
 /// The newest versions that a session has seen.
 #[derive(Default)]
-pub(super) struct Seen {
-    state: Mutex<State>,
+pub(super) struct SeenVersions {
+    state: Mutex<ShardVersions>,
 }
 
 #[derive(Default)]
-struct State {
+struct ShardVersions {
     shards: HashMap<ShardId, (Epoch, Timestamp)>,
     /// Reads of every shard must return at least this version.
     floor: Timestamp,
     newest: Timestamp,
 }
 
-impl State {
+impl ShardVersions {
     fn floor(&mut self, timestamp: Timestamp) {
         self.floor = self.floor.max(timestamp);
         self.newest = self.newest.max(timestamp);
     }
 }
 
-impl Seen {
+impl SeenVersions {
     /// Records the version and shard of a response.
     pub(super) fn note(&self, header: &Header) {
         let mut state = self.state.lock();
@@ -146,13 +146,13 @@ mod tests {
         }
     }
 
-    fn token(seen: &Seen, shard: u64, epoch: u64) -> u64 {
+    fn token(seen: &SeenVersions, shard: u64, epoch: u64) -> u64 {
         seen.token(Some((ShardId(shard), Epoch(epoch)))).timestamp.0
     }
 
     #[test]
     fn a_session_keeps_a_token_per_shard_that_never_decreases() {
-        let seen = Seen::default();
+        let seen = SeenVersions::default();
         seen.note(&header(1, 1, 100));
         seen.note(&header(2, 1, 50));
         seen.note(&header(1, 1, 80));
@@ -164,7 +164,7 @@ mod tests {
 
     #[test]
     fn after_a_shard_range_changes_reads_use_the_newest_token_of_the_session() {
-        let seen = Seen::default();
+        let seen = SeenVersions::default();
         seen.note(&header(1, 1, 100));
         seen.note(&header(2, 1, 50));
         assert_eq!(token(&seen, 7, 2), 100, "it may have split off from shard 1");
@@ -176,7 +176,7 @@ mod tests {
 
     #[test]
     fn the_token_of_another_session_applies_to_every_shard() {
-        let seen = Seen::default();
+        let seen = SeenVersions::default();
         seen.note(&header(1, 1, 100));
         seen.state.lock().floor(Timestamp(90));
         assert_eq!(token(&seen, 1, 1), 100);
@@ -185,7 +185,7 @@ mod tests {
 
     #[test]
     fn a_session_beyond_its_shard_limit_still_sees_its_own_writes() {
-        let seen = Seen::default();
+        let seen = SeenVersions::default();
         for shard in 0..SHARDS_MAX as u64 + 10 {
             seen.note(&header(shard, 1, shard));
         }

@@ -19,7 +19,7 @@ use trivet_base::keyspace::{Layout, ShardMap};
 use trivet_base::runtime::{self, Clock, Instant};
 use trivet_base::types::{Error, Header, ReadLevel, Reason, Result, ShardDescriptor, TableId, Timestamp};
 
-use crate::origin::Origin;
+use crate::origin::CallOrigin;
 use crate::routing::core::Core;
 use crate::{Client, Connection, Table};
 
@@ -53,7 +53,7 @@ pub trait SnapshotReads: Sync {
 }
 
 /// A shard, and a key in it.
-struct Probe {
+struct ShardProbe {
     table: Arc<str>,
     key: Bytes,
     shard: Arc<ShardDescriptor>,
@@ -83,7 +83,7 @@ impl Client {
         }
 
         // The node is too old to choose a snapshot.
-        choose(&Reads { core: self.core.clone(), origin: self.origin.clone() }, &names, &clock, until).await
+        choose(&ClientReads { core: self.core.clone(), origin: self.origin.clone() }, &names, &clock, until).await
     }
 
     /// Asks one node after another, because a node may be cut off from its peers. A snapshot of many shards is slow on
@@ -117,7 +117,7 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
             probes => probes?,
         };
 
-        let asked = stream::iter(probes).map(|probe: Probe| async move {
+        let asked = stream::iter(probes).map(|probe: ShardProbe| async move {
             let header = reads.read(&probe.table, probe.key.clone(), ReadLevel::Linearizable, until).await?;
             // If the shard's range has changed, the newest version may not cover all keys of this map's shard.
             let same = (header.shard, header.epoch) == (probe.shard.id, probe.shard.epoch);
@@ -139,7 +139,7 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
 
     // After a read at this version, a shard gives all further writes later versions.
     runtime::sleep(MILLISECOND).await;
-    let passed = stream::iter(probes(reads.tables(), names)?).map(|probe: Probe| async move {
+    let passed = stream::iter(probes(reads.tables(), names)?).map(|probe: ShardProbe| async move {
         loop {
             let read = reads.read(&probe.table, probe.key.clone(), ReadLevel::AsOf(at), until).await;
             match read {
@@ -156,7 +156,7 @@ pub async fn choose(reads: &impl SnapshotReads, names: &[String], clock: &Clock,
 }
 
 /// One key in each shard of these tables. A shard whose range can hold no key is left out.
-fn probes(tables: Vec<SnapshotTable>, names: &[String]) -> Result<Vec<Probe>> {
+fn probes(tables: Vec<SnapshotTable>, names: &[String]) -> Result<Vec<ShardProbe>> {
     for name in names {
         let known = tables.iter().find(|table| table.name == *name);
         let known = known.ok_or_else(|| {
@@ -181,19 +181,19 @@ fn probes(tables: Vec<SnapshotTable>, names: &[String]) -> Result<Vec<Probe>> {
         let table: Arc<str> = name.into();
         for shard in &shards {
             let key = layout.some_key(&shard.start, &shard.end);
-            found.extend(key.map(|key| Probe { table: table.clone(), key, shard: shard.clone() }));
+            found.extend(key.map(|key| ShardProbe { table: table.clone(), key, shard: shard.clone() }));
         }
     }
     Ok(found)
 }
 
 /// The reads of a client.
-struct Reads {
+struct ClientReads {
     core: Arc<Core>,
-    origin: Origin,
+    origin: CallOrigin,
 }
 
-impl SnapshotReads for Reads {
+impl SnapshotReads for ClientReads {
     fn present(&self) -> Timestamp {
         Timestamp::ZERO
     }

@@ -17,7 +17,7 @@ use trivet_wire::admin::{
     NewTable, NewView, NodeDetails, ReplicaDetails, ShardDetails, TableDetails, Topology, ViewState,
 };
 
-use crate::channel::fake::{Act, FakeNode, Importance, Seen, header, plain_answer};
+use crate::channel::fake::{Act, FakeNode, Importance, ReceivedCall, header, plain_answer};
 use crate::*;
 
 /// A table with these shards. Each shard is given by its id and the nodes of its replicas. The first of these nodes
@@ -91,7 +91,7 @@ pub(super) async fn connect(nodes: &[&FakeNode]) -> Client {
     Client::connect(&endpoints(nodes), Options::default()).await.expect("connected")
 }
 
-pub(super) fn ok(node: u64, seen: &Seen) -> Act {
+pub(super) fn ok(node: u64, seen: &ReceivedCall) -> Act {
     Act::Answer(Ok(plain_answer(header(node, 1), &seen.request)))
 }
 
@@ -111,7 +111,7 @@ pub(super) fn one_shard(nodes: &[&FakeNode]) -> Topology {
 }
 
 fn ids(node: &FakeNode) -> Vec<RequestId> {
-    let id = |seen: Seen| match seen.request {
+    let id = |seen: ReceivedCall| match seen.request {
         Request::Write(write) => write.request,
         _ => None,
     };
@@ -243,7 +243,8 @@ async fn a_hung_leader_delays_one_call_by_a_second_and_later_calls_not_at_all() 
 #[tokio::test(start_paused = true)]
 async fn a_call_that_times_out_is_sent_to_the_same_leader_again_if_others_get_answers() {
     let count = AtomicUsize::new(0);
-    let is_slow = |seen: &Seen| matches!(&seen.request, Request::Write(write) if write.operations[0].key == "slow");
+    let is_slow =
+        |seen: &ReceivedCall| matches!(&seen.request, Request::Write(write) if write.operations[0].key == "slow");
     let first = FakeNode::start(move |seen| match is_slow(seen) && count.fetch_add(1, Ordering::Relaxed) == 0 {
         true => Act::Hang,
         false => ok(1, seen),
@@ -705,7 +706,7 @@ async fn the_nearest_replica_is_the_fastest_one_in_the_clients_zone() {
     let counts = all.map(|node| node.seen().len());
     assert_eq!((counts[0], counts[1] + counts[2]), (1, 30), "only the write goes to the leader outside of the zone");
     assert!(counts[1] <= 1, "at most one read measures the latency of the slow replica again: {counts:?}");
-    let asks_any = |seen: &Seen| matches!(&seen.request, Request::Read(read) if read.any_replica);
+    let asks_any = |seen: &ReceivedCall| matches!(&seen.request, Request::Read(read) if read.any_replica);
     assert!(nodes[2].seen().iter().all(asks_any), "any replica may answer");
     client.table("t").read_from(ReadFrom::Leader).get("k").await.expect("answered");
     assert_eq!(nodes[0].seen().len(), 2);
@@ -807,7 +808,7 @@ impl Digits {
         Digits { nodes, wrong }
     }
 
-    fn page(node: u64, details: &TableDetails, seen: &Seen, wrong: &Mutex<Vec<String>>) -> Act {
+    fn page(node: u64, details: &TableDetails, seen: &ReceivedCall, wrong: &Mutex<Vec<String>>) -> Act {
         let Request::Scan(scan) = &seen.request else { return fail(Reason::Internal) };
         let layout = Layout::of(&details.table);
         let map = ShardMap::new(details.shards.iter().map(ShardDetails::descriptor), &layout).unwrap();

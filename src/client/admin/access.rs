@@ -6,7 +6,7 @@ use trivet_base::types::{Error, Result};
 use trivet_wire::Tls;
 use trivet_wire::access::{AccessChange, AccessList, CallersResponse, IssuedToken, LoginRequest, WhoAmIResponse};
 
-use crate::admin::{Admin, QUESTION_MAX};
+use crate::admin::{Admin, READ_ATTEMPT_MAX};
 use crate::channel::Connection;
 
 /// Exchanges a password for a token that lasts twelve hours. Tries the endpoints in turn, each for at most `timeout`.
@@ -27,12 +27,12 @@ pub async fn login(endpoints: &[String], tls: Tls, request: LoginRequest, timeou
 impl Admin {
     /// Returns the identity of this client.
     pub async fn who_am_i(&self) -> Result<WhoAmIResponse> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.who_am_i(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.who_am_i(until).await }).await
     }
 
     /// Returns all roles, users and tokens, without secrets.
     pub async fn access(&self) -> Result<AccessList> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.list_access(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.list_access(until).await }).await
     }
 
     /// Changes a role, a user, a token or a setting. Returns the new token, if the change creates one.

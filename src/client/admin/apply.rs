@@ -7,7 +7,7 @@ use trivet_wire::admin::NewView;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ListObjectsRequest, ListObjectsResponse, RunStepRequest, Step};
 
-use crate::admin::{Admin, Presence, QUESTION_MAX};
+use crate::admin::{Admin, Presence, READ_ATTEMPT_MAX};
 
 impl Admin {
     /// Returns the settings, tables, views, roles, links and rules that this client may see, with every change that was
@@ -19,7 +19,7 @@ impl Admin {
                 all.objects.last().map(|last| (last.kind, last.name.clone())).unwrap_or_default();
             let request = &ListObjectsRequest { after_kind, after_name };
             let mut part = self
-                .ask(Some(QUESTION_MAX), |node, until| async move {
+                .ask(Some(READ_ATTEMPT_MAX), |node, until| async move {
                     node.read_from_newer_build(request.clone(), until).await
                 })
                 .await?;
@@ -50,7 +50,7 @@ impl Admin {
         let step = Some(Step { expected: Vec::new(), request: Some(Request::CreateView(view.encode())) });
         self.send_step(&RunStepRequest { step, mirror: None, view_edition: Some(edition.into()) }).await?;
         if !dry_run {
-            self.settle(name, Presence::Present).await;
+            self.wait_for_map(name, Presence::Present).await;
         }
         Ok(())
     }

@@ -5,17 +5,15 @@ use trivet_base::types::{Limits, Result};
 use trivet_wire::admin::{AccessEntry, Renaming};
 use trivet_wire::proto::v1;
 
-use crate::admin::{Admin, QUESTION_MAX};
+use crate::admin::{Admin, READ_ATTEMPT_MAX};
 
 impl Admin {
     /// Returns the limits on writes that one of the nodes checks. The limits on reads have their default values. `None`
     /// if the node's release does not report its limits.
     pub async fn limits(&self) -> Result<Option<Limits>> {
-        let limits =
-            self.ask(
-                Some(QUESTION_MAX),
-                |node, until| async move { node.read_if_known(v1::LimitsRequest {}, until).await },
-            );
+        let limits = self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move {
+            node.read_if_known(v1::LimitsRequest {}, until).await
+        });
         Ok(limits.await?.map(Into::into))
     }
 

@@ -9,7 +9,7 @@ use trivet_base::types::{
 };
 use trivet_wire::proto::v1;
 
-use crate::admin::{Admin, QUESTION_MAX};
+use crate::admin::{Admin, READ_ATTEMPT_MAX};
 use crate::channel::unary::CallKind;
 
 impl Admin {
@@ -74,7 +74,7 @@ impl Admin {
     async fn send_mirror_change(&self, seen: LinkId, change: &MirrorChange) -> Result<Option<MirrorRow>> {
         let is_slow = matches!(change, MirrorChange::Create { .. } | MirrorChange::Discard);
         let may_have_effect = &AtomicBool::new(false);
-        let sent = self.ask((!is_slow).then_some(QUESTION_MAX), |node, until| async move {
+        let sent = self.ask((!is_slow).then_some(READ_ATTEMPT_MAX), |node, until| async move {
             let response = node.send(v1::ChangeMirrorRequest::new(seen, change), CallKind::Write, until).await;
             match response.and_then(|response| response.decoded()) {
                 Err(error) if error.kind() == Kind::Undetermined => {

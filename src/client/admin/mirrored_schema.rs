@@ -31,7 +31,7 @@ impl MirroredSchema {
     pub async fn create_table(&self, table: NewTable, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
         let name = table.name.clone();
         self.run(Request::CreateTable(v1::CreateTableRequest { default_ttl_ms, ..table.encode() })).await?;
-        self.admin.settle(&name, Presence::Present).await;
+        self.admin.wait_for_map(&name, Presence::Present).await;
         self.admin.table(&name).await
     }
 
@@ -50,7 +50,7 @@ impl MirroredSchema {
     /// Like [`Admin::drop_table`].
     pub async fn drop_table(&self, name: &str) -> Result<()> {
         self.run(Request::DropTable(v1::DropTableRequest { name: name.to_owned(), ..Default::default() })).await?;
-        self.admin.settle(name, Presence::Absent).await;
+        self.admin.wait_for_map(name, Presence::Absent).await;
         Ok(())
     }
 

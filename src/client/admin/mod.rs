@@ -37,11 +37,11 @@ use crate::{Connection, metrics};
 const PAUSE_FIRST: Duration = Duration::from_millis(50);
 const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 /// How long a read-only request waits for one node. Then the client asks the next node.
-pub(super) const QUESTION_MAX: Duration = Duration::from_secs(2);
+pub(super) const READ_ATTEMPT_MAX: Duration = Duration::from_secs(2);
 /// How long a probe waits for one node. A probe may take 6 s.
 const PROBE_MAX: Duration = Duration::from_secs(8);
 /// Longest wait until this client's own cluster map shows that a table was created or dropped.
-const SETTLE_MAX: Duration = Duration::from_secs(2);
+const MAP_WAIT_MAX: Duration = Duration::from_secs(2);
 
 /// A handle to the administrative operations of the cluster.
 #[derive(Clone)]
@@ -84,18 +84,18 @@ impl Admin {
 
     /// Returns the topology by which clients route requests, as one of the nodes knows it.
     pub async fn topology(&self) -> Result<Topology> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.topology(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.topology(until).await }).await
     }
 
     /// Returns the state of the cluster as one of the nodes sees it.
     pub async fn status(&self) -> Result<ClusterStatus> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.status(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.status(until).await }).await
     }
 
     /// Returns the newest slow calls of all nodes that ended within the `last` time: at most `limit`, and at most
     /// 1,000. Zero means no restriction, for both parameters.
     pub async fn slow_calls(&self, last: Duration, limit: u32) -> Result<SlowCalls> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.slow_calls(last, limit, until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.slow_calls(last, limit, until).await }).await
     }
 
     /// Returns the slow calls of all nodes that match a filter, and their groups. A call has its caller, end user and
@@ -104,17 +104,17 @@ impl Admin {
     /// Errors: `INVALID_REQUEST` for an unknown cause.
     pub async fn slow_report(&self, filter: &SlowFilter) -> Result<SlowReport> {
         filter.check()?;
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.slow_report(filter, until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.slow_report(filter, until).await }).await
     }
 
     /// Returns what the nodes have left, and whether the cluster survives the loss of any node or zone.
     pub async fn capacity(&self) -> Result<v1::CapacityResponse> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.capacity(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.capacity(until).await }).await
     }
 
     /// Returns rows, size and calls per second of every table and view.
     pub async fn table_loads(&self) -> Result<TableLoads> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.table_loads(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.table_loads(until).await }).await
     }
 
     /// Sends a canary read and write to up to 32 Raft groups, from `first` on. Returns the results, and the nodes' counts
@@ -125,17 +125,17 @@ impl Admin {
 
     /// Returns all tables with their shards.
     pub async fn tables(&self) -> Result<Vec<TableDetails>> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.list_tables(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.list_tables(until).await }).await
     }
 
     /// Returns a table with its shards.
     pub async fn table(&self, name: &str) -> Result<TableDetails> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.describe_table(name, until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.describe_table(name, until).await }).await
     }
 
     /// Returns a shard as its leader sees it.
     pub async fn shard(&self, shard: ShardId) -> Result<ShardDetails> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.describe_shard(shard, until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.describe_shard(shard, until).await }).await
     }
 
     /// Returns the checksums of a shard's content on all its replicas, all at the same applied index.
@@ -166,7 +166,7 @@ impl Admin {
             .await?;
 
         if !table.dry_run {
-            self.settle(&table.name, Presence::Present).await;
+            self.wait_for_map(&table.name, Presence::Present).await;
         }
         Ok(created)
     }
@@ -187,7 +187,7 @@ impl Admin {
     async fn send_drop(&self, request: &v1::DropTableRequest) -> Result<()> {
         self.ask(None, |node, until| async move { node.send_drop_table(request.clone(), until).await }).await?;
         if !request.dry_run {
-            self.settle(&request.name, Presence::Absent).await;
+            self.wait_for_map(&request.name, Presence::Absent).await;
         }
         Ok(())
     }
@@ -220,7 +220,7 @@ impl Admin {
             .await?;
 
         if !request.dry_run {
-            self.settle(&altered.table.name, Presence::Present).await;
+            self.wait_for_map(&altered.table.name, Presence::Present).await;
         }
         Ok(altered)
     }
@@ -236,7 +236,7 @@ impl Admin {
 
     /// Returns all views. Only [`Admin::view`] also returns the sources that a view lags behind.
     pub async fn views(&self) -> Result<Vec<ViewDetails>> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.list_views(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.list_views(until).await }).await
     }
 
     /// Returns a view and the sources that it lags behind. This queries all shards of the view and of its sources.
@@ -272,7 +272,7 @@ impl Admin {
             .await?;
 
         if !view.dry_run {
-            self.settle(&created.table.table.name, Presence::Present).await;
+            self.wait_for_map(&created.table.table.name, Presence::Present).await;
         }
         Ok(created)
     }
@@ -331,12 +331,13 @@ impl Admin {
 
     /// Sets the desired state of a node: `serving`, `spare` or `draining`. Returns the resulting balance report.
     pub async fn set_node_state(&self, node: NodeId, state: &str, dry_run: bool) -> Result<BalanceReport> {
-        self.ask(None, |asked, until| async move { asked.set_node_state(node, state, dry_run, until).await }).await
+        self.ask(None, |connection, until| async move { connection.set_node_state(node, state, dry_run, until).await })
+            .await
     }
 
     /// Removes a node from the cluster. The node must hold no replica except that of the catalog.
     pub async fn decommission(&self, node: NodeId, dry_run: bool) -> Result<()> {
-        self.ask(None, |asked, until| async move { asked.decommission(node, dry_run, until).await }).await
+        self.ask(None, |connection, until| async move { connection.decommission(node, dry_run, until).await }).await
     }
 
     /// Raises the feature level of the cluster to the newest one that the builds of all nodes know. Afterwards, older
@@ -376,12 +377,12 @@ impl Admin {
 
     /// Returns the rules that one of the nodes follows.
     pub async fn rules(&self) -> Result<RuleSet> {
-        self.ask(Some(QUESTION_MAX), |node, until| async move { node.list_rules(until).await }).await
+        self.ask(Some(READ_ATTEMPT_MAX), |node, until| async move { node.list_rules(until).await }).await
     }
 
     /// Sends a request that changes nothing and is answered quickly. A silent node is skipped.
     async fn read<R: AdminRequest>(&self, request: R) -> Result<R::Response> {
-        self.send(request, CallKind::Read, Some(QUESTION_MAX)).await
+        self.send(request, CallKind::Read, Some(READ_ATTEMPT_MAX)).await
     }
 
     /// Sends a request that changes the cluster. Without a response, it fails with `RESULT_UNDETERMINED`.
@@ -407,7 +408,7 @@ impl Admin {
     /// Sends the request to one node after another until one succeeds or returns an error that any other node would
     /// return too. With `attempt_max`, a node that does not respond within that time is skipped. Set `attempt_max` only
     /// for requests that change nothing.
-    pub(super) async fn ask<T, F, Fut>(&self, attempt_max: Option<Duration>, question: F) -> Result<T>
+    pub(super) async fn ask<T, F, Fut>(&self, attempt_max: Option<Duration>, attempt: F) -> Result<T>
     where
         F: Fn(Connection, Instant) -> Fut,
         Fut: Future<Output = Result<T>>,
@@ -425,7 +426,7 @@ impl Admin {
                 }
 
                 let until = attempt_max.map_or(deadline, |max| deadline.min(now + max));
-                match question(node, until).await {
+                match attempt(node, until).await {
                     Ok(answer) => return Ok(answer),
                     Err(error) => {
                         outage.note(&error);
@@ -452,10 +453,10 @@ impl Admin {
     }
 
     /// Waits until the table is present in this client's own cluster map, or absent from it.
-    pub(super) async fn settle(&self, name: &str, desired: Presence) {
+    pub(super) async fn wait_for_map(&self, name: &str, desired: Presence) {
         let present = desired == Presence::Present;
         let topologies = &self.core.topologies;
-        let deadline = self.core.clock.now() + SETTLE_MAX;
+        let deadline = self.core.clock.now() + MAP_WAIT_MAX;
 
         while self.core.clock.now() < deadline {
             if topologies.current().as_ref().is_some_and(|map| map.table(name).is_some() == present) {

@@ -97,7 +97,7 @@ impl Table {
         let request = Request::Feed(Box::new(feed));
         let Request::Feed(feed) = &request else { unreachable!("it was built above") };
 
-        self.core.beginnings.settled(&self.name).await;
+        self.core.starting_consumers.settled(&self.name).await;
         let result = self.send_to_range(&feed.start, &request).await;
 
         if let (Some(near), Some(id)) = (&self.core.near, self.core.table_id(&self.name)) {

@@ -74,7 +74,7 @@ pub struct Rollback {
 }
 
 /// The write of one difference.
-struct Step {
+struct KeyRollback {
     condition: Condition,
     deletes: bool,
 }
@@ -155,48 +155,48 @@ impl Rollback {
     /// After an error, some keys may have changed. Plan and apply the same rollback again to complete it.
     pub async fn apply(mut self) -> Result<RollbackReport> {
         let mut report = RollbackReport::default();
-        let mut steps = Vec::new();
+        let mut rollbacks = Vec::new();
         while let Some(Difference { key, now, then, .. }) = self.next_difference().await? {
             let test = now.map_or(Test::Absent, |now| Test::Version(now.timestamp));
             // The key is copied, because it would keep its whole page in memory.
             let condition = Condition { key: Bytes::copy_from_slice(&key), test };
-            steps.push(Step { condition, deletes: then.is_none() });
+            rollbacks.push(KeyRollback { condition, deletes: then.is_none() });
 
             // While one batch may still hold all changes, nothing is written.
-            if !self.is_atomic() && steps.len() >= WRITES_MAX {
-                self.write_each(std::mem::take(&mut steps), &mut report).await?;
+            if !self.is_atomic() && rollbacks.len() >= WRITES_MAX {
+                self.write_each(std::mem::take(&mut rollbacks), &mut report).await?;
             }
         }
 
         report.atomic = self.is_atomic();
-        if report.atomic && !steps.is_empty() {
-            report.add(&steps, write(&self.table, self.to, &steps).await?);
+        if report.atomic && !rollbacks.is_empty() {
+            report.add(&rollbacks, write(&self.table, self.to, &rollbacks).await?);
         } else {
-            self.write_each(steps, &mut report).await?;
+            self.write_each(rollbacks, &mut report).await?;
         }
         Ok(report)
     }
 
-    async fn write_each(&self, steps: Vec<Step>, report: &mut RollbackReport) -> Result<()> {
+    async fn write_each(&self, rollbacks: Vec<KeyRollback>, report: &mut RollbackReport) -> Result<()> {
         let table = &self.table;
         let to = self.to;
-        let writes = stream::iter(steps).map(|step: Step| async move {
-            let steps = [step];
-            write(table, to, &steps).await.map(|conflict| (steps, conflict))
+        let writes = stream::iter(rollbacks).map(|rollback: KeyRollback| async move {
+            let rollbacks = [rollback];
+            write(table, to, &rollbacks).await.map(|conflict| (rollbacks, conflict))
         });
 
         let mut writes = writes.buffer_unordered(WRITES_MAX);
         while let Some(written) = writes.next().await {
-            let (steps, conflict) = written?;
-            report.add(&steps, conflict);
+            let (rollbacks, conflict) = written?;
+            report.add(&rollbacks, conflict);
         }
         Ok(())
     }
 }
 
 /// Rolls these keys back in one batch. If the batch is not applied, returns the key whose condition has failed.
-async fn write(table: &Table, to: Timestamp, steps: &[Step]) -> Result<Option<Bytes>> {
-    let conditions: Vec<Condition> = steps.iter().map(|step| step.condition.clone()).collect();
+async fn write(table: &Table, to: Timestamp, rollbacks: &[KeyRollback]) -> Result<Option<Bytes>> {
+    let conditions: Vec<Condition> = rollbacks.iter().map(|rollback| rollback.condition.clone()).collect();
     let operation = |condition: &Condition| Operation { key: condition.key.clone(), action: Action::Rollback { to } };
     let operations = conditions.iter().map(operation).collect();
 
@@ -205,13 +205,13 @@ async fn write(table: &Table, to: Timestamp, steps: &[Step]) -> Result<Option<By
         return Ok(None);
     }
 
-    let failed = outcome.observed.and_then(|observed| steps.get(observed.condition as usize));
+    let failed = outcome.observed.and_then(|observed| rollbacks.get(observed.condition as usize));
     let failed = failed.ok_or_else(|| Error::internal("unexpected response: no failed condition"))?;
     Ok(Some(failed.condition.key.clone()))
 }
 
 impl RollbackReport {
-    fn add(&mut self, steps: &[Step], conflict: Option<Bytes>) {
+    fn add(&mut self, rollbacks: &[KeyRollback], conflict: Option<Bytes>) {
         if let Some(key) = conflict {
             self.conflicts += 1;
             self.conflict_keys.push(key);
@@ -219,9 +219,9 @@ impl RollbackReport {
             return;
         }
 
-        let deleted = steps.iter().filter(|step| step.deletes).count();
+        let deleted = rollbacks.iter().filter(|rollback| rollback.deletes).count();
         self.deleted += deleted as u64;
-        self.restored += (steps.len() - deleted) as u64;
+        self.restored += (rollbacks.len() - deleted) as u64;
     }
 }
 

@@ -10,8 +10,8 @@ const DIGITS_MAX: usize = 19;
 
 /// What the cache knows about a key. Times are milliseconds since 1970.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Entry {
-    pub(super) content: Content,
+pub(super) struct CacheEntry {
+    pub(super) content: CachedContent,
     pub(super) fresh_until_ms: u64,
     /// The end of a loader's claim; 0 without a claim.
     pub(super) loading_until_ms: u64,
@@ -19,7 +19,7 @@ pub(super) struct Entry {
 
 /// The last result of a loader.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) enum Content {
+pub(super) enum CachedContent {
     /// No load has ended yet.
     #[default]
     Empty,
@@ -28,18 +28,18 @@ pub(super) enum Content {
 }
 
 /// The state of a key in the table. A missing key has no version and an empty entry.
-pub(super) struct Stored {
+pub(super) struct StoredEntry {
     pub(super) version: Option<Timestamp>,
-    pub(super) entry: Entry,
+    pub(super) entry: CacheEntry,
 }
 
-impl Stored {
-    pub(super) fn decode(row: Option<Versioned>) -> Result<Stored> {
-        let Some(row) = row else { return Ok(Stored { version: None, entry: Entry::default() }) };
-        let entry = Entry::decode(&row.value).ok_or_else(|| {
+impl StoredEntry {
+    pub(super) fn decode(row: Option<Versioned>) -> Result<StoredEntry> {
+        let Some(row) = row else { return Ok(StoredEntry { version: None, entry: CacheEntry::default() }) };
+        let entry = CacheEntry::decode(&row.value).ok_or_else(|| {
             Error::invalid("the key's value was not written by get_or_load: use a table of its own, or delete the key")
         })?;
-        Ok(Stored { version: Some(row.timestamp), entry })
+        Ok(StoredEntry { version: Some(row.timestamp), entry })
     }
 
     /// The test that passes while the key has this state.
@@ -48,30 +48,30 @@ impl Stored {
     }
 }
 
-impl Entry {
+impl CacheEntry {
     pub(super) fn encode(&self) -> Bytes {
         let (kind, value): (&str, &[u8]) = match &self.content {
-            Content::Empty => ("empty", b""),
-            Content::Absent => ("absent", b""),
-            Content::Value(value) => ("value", value),
+            CachedContent::Empty => ("empty", b""),
+            CachedContent::Absent => ("absent", b""),
+            CachedContent::Value(value) => ("value", value),
         };
         let line = format!("{MARK} {kind} {} {}\n", self.fresh_until_ms, self.loading_until_ms);
         [line.as_bytes(), value].concat().into()
     }
 
-    pub(super) fn decode(bytes: &Bytes) -> Option<Entry> {
+    pub(super) fn decode(bytes: &Bytes) -> Option<CacheEntry> {
         let end = bytes.iter().position(|&byte| byte == b'\n')?;
         let words: Vec<&str> = str::from_utf8(&bytes[..end]).ok()?.splitn(5, ' ').collect();
         let [MARK, kind, fresh_until, loading_until] = words[..] else { return None };
 
         let value = bytes.slice(end + 1..);
         let content = match kind {
-            "value" => Content::Value(value),
-            "absent" if value.is_empty() => Content::Absent,
-            "empty" if value.is_empty() => Content::Empty,
+            "value" => CachedContent::Value(value),
+            "absent" if value.is_empty() => CachedContent::Absent,
+            "empty" if value.is_empty() => CachedContent::Empty,
             _ => return None,
         };
-        Some(Entry { content, fresh_until_ms: number(fresh_until)?, loading_until_ms: number(loading_until)? })
+        Some(CacheEntry { content, fresh_until_ms: number(fresh_until)?, loading_until_ms: number(loading_until)? })
     }
 
     /// The content, if it is fresh.
@@ -82,9 +82,9 @@ impl Entry {
     /// The content of any age, unless it is empty.
     pub(super) fn loaded(&self, source: Source) -> Option<Loaded> {
         match &self.content {
-            Content::Empty => None,
-            Content::Absent => Some(Loaded { value: None, source }),
-            Content::Value(value) => Some(Loaded { value: Some(value.clone()), source }),
+            CachedContent::Empty => None,
+            CachedContent::Absent => Some(Loaded { value: None, source }),
+            CachedContent::Value(value) => Some(Loaded { value: Some(value.clone()), source }),
         }
     }
 }

@@ -15,15 +15,15 @@ use super::outcome::{LoadError, Loaded};
 const FLIGHTS_MAX: usize = 65_536;
 
 /// A table and a key.
-type Subject = (Arc<str>, Bytes);
+type FlightKey = (Arc<str>, Bytes);
 
 /// The flights that callers can still join.
 #[derive(Clone, Default)]
-pub(crate) struct Flights(Arc<Mutex<BTreeMap<Subject, Waiter>>>);
+pub(crate) struct Flights(Arc<Mutex<BTreeMap<FlightKey, FlightWaiter>>>);
 
 /// The result of a flight.
 #[derive(Clone)]
-pub(super) struct Ended {
+pub(super) struct FlightResult {
     pub(super) result: Result<Loaded, LoadError>,
     /// Whether the result also holds for callers that began after the flight. A delete may precede their calls.
     pub(super) is_shareable: bool,
@@ -32,21 +32,21 @@ pub(super) struct Ended {
 /// Whether a caller has started a flight or found one in progress.
 pub(super) enum Joined {
     /// The caller must run the flight.
-    First(Flight, Waiter),
-    Later(Waiter),
+    First(Flight, FlightWaiter),
+    Later(FlightWaiter),
 }
 
 /// The right to load a key. Dropping it closes the flight, also if the runtime stops its task.
 pub(super) struct Flight {
     flights: Flights,
     /// `None` once the flight is closed.
-    subject: Option<Subject>,
-    ended: watch::Sender<Option<Ended>>,
+    subject: Option<FlightKey>,
+    ended: watch::Sender<Option<FlightResult>>,
 }
 
 /// Receives the result of a flight.
 #[derive(Clone)]
-pub(super) struct Waiter(watch::Receiver<Option<Ended>>);
+pub(super) struct FlightWaiter(watch::Receiver<Option<FlightResult>>);
 
 impl Flights {
     pub(super) fn join(&self, table: &Arc<str>, key: &Bytes) -> Result<Joined> {
@@ -62,8 +62,8 @@ impl Flights {
         }
 
         let (ended, receiver) = watch::channel(None);
-        open.insert(subject.clone(), Waiter(receiver.clone()));
-        Ok(Joined::First(Flight { flights: self.clone(), subject: Some(subject), ended }, Waiter(receiver)))
+        open.insert(subject.clone(), FlightWaiter(receiver.clone()));
+        Ok(Joined::First(Flight { flights: self.clone(), subject: Some(subject), ended }, FlightWaiter(receiver)))
     }
 }
 
@@ -76,7 +76,7 @@ impl Flight {
     }
 
     /// Sends the result to all callers.
-    pub(super) fn end(mut self, ended: Ended) {
+    pub(super) fn end(mut self, ended: FlightResult) {
         self.close();
         self.ended.send_replace(Some(ended));
     }
@@ -88,12 +88,12 @@ impl Drop for Flight {
     }
 }
 
-impl Waiter {
-    pub(super) async fn wait(mut self) -> Ended {
+impl FlightWaiter {
+    pub(super) async fn wait(mut self) -> FlightResult {
         let ended = self.0.wait_for(Option::is_some).await.ok().and_then(|ended| ended.clone());
         ended.unwrap_or_else(|| {
             let error = Error::new(Reason::NotReady, "the runtime of the load has stopped: try again");
-            Ended { result: Err(error.into()), is_shareable: false }
+            FlightResult { result: Err(error.into()), is_shareable: false }
         })
     }
 }

@@ -33,17 +33,17 @@ const GATHER_MAX: Duration = Duration::from_millis(5);
 const SLOTS: usize = 1_024;
 
 /// The hot keys of a client.
-pub(crate) struct Hot {
+pub(crate) struct HotKeys {
     /// Each slot holds the hash of a key in its high half, and the number of its readers in the low half. A key keeps
     /// its slot while it has readers, so a hot key soon gets one.
     slots: Box<[AtomicU64]>,
     /// The newest round of each hot key, until its read has ended.
-    rounds: Mutex<BTreeMap<Subject, Round>>,
+    rounds: Mutex<BTreeMap<SharedReadKey, ReadRound>>,
 }
 
 /// Everything that the callers of a round have in common.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Subject {
+struct SharedReadKey {
     key: Bytes,
     table: Arc<str>,
     /// `None` for a linearizable read.
@@ -53,22 +53,22 @@ struct Subject {
 }
 
 /// Receives the result of a round's read.
-type Outcome = watch::Receiver<Option<Result<Response>>>;
+type RoundResult = watch::Receiver<Option<Result<Response>>>;
 
-struct Round {
-    outcome: Outcome,
+struct ReadRound {
+    outcome: RoundResult,
     /// Whether callers may still join.
     open: bool,
 }
 
 /// A counted read. Dropping it ends the count.
-pub(crate) struct Reader<'a> {
+pub(crate) struct CountedRead<'a> {
     slot: &'a AtomicU64,
     /// Whether so many other callers read the key that this one should share its read.
     pub(crate) is_hot: bool,
 }
 
-impl Drop for Reader<'_> {
+impl Drop for CountedRead<'_> {
     fn drop(&mut self) {
         let held = self.slot.fetch_sub(1, Ordering::Relaxed);
         assert!(held as u32 > 0, "a read ends, but its slot {held:#x} counts no reader");
@@ -78,24 +78,24 @@ impl Drop for Reader<'_> {
 /// The read of a round. Dropping it removes the round, also if the runtime stops its task.
 struct RoundRead {
     table: Table,
-    subject: Subject,
-    outcome: Outcome,
+    subject: SharedReadKey,
+    outcome: RoundResult,
 }
 
-impl Hot {
-    pub(crate) fn new() -> Hot {
-        Hot { slots: (0..SLOTS).map(|_| AtomicU64::new(0)).collect(), rounds: Mutex::default() }
+impl HotKeys {
+    pub(crate) fn new() -> HotKeys {
+        HotKeys { slots: (0..SLOTS).map(|_| AtomicU64::new(0)).collect(), rounds: Mutex::default() }
     }
 
     /// Counts a request that callers could share. `None` for other requests, and if another key holds the slot.
-    pub(crate) fn count(&self, request: &Request) -> Option<Reader<'_>> {
+    pub(crate) fn count(&self, request: &Request) -> Option<CountedRead<'_>> {
         let hash = crc32fast::hash(sharable(request)?.0);
         let slot = &self.slots[hash as usize % SLOTS];
         let counted = slot.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |held| match held as u32 {
             0 => Some(u64::from(hash) << u32::BITS | 1),
             _ => (held >> u32::BITS == u64::from(hash)).then_some(held + 1),
         });
-        counted.ok().map(|before| Reader { slot, is_hot: before as u32 >= ALONE_MAX })
+        counted.ok().map(|before| CountedRead { slot, is_hot: before as u32 >= ALONE_MAX })
     }
 }
 
@@ -119,9 +119,14 @@ impl Table {
             return None;
         }
 
-        let class = self.core.manner(&self.name, request, &self.origin).class.or(class);
-        let subject =
-            Subject { key: key.clone(), table: self.name.clone(), age_max, class, any_replica: self.any_replica() };
+        let class = self.core.rule_effects(&self.name, request, &self.origin).class.or(class);
+        let subject = SharedReadKey {
+            key: key.clone(),
+            table: self.name.clone(),
+            age_max,
+            class,
+            any_replica: self.any_replica(),
+        };
         let (mut outcome, is_first) = self.join(subject, request, deadline);
         let ended = async { outcome.wait_for(Option::is_some).await.ok().and_then(|result| result.clone()) };
 
@@ -139,14 +144,14 @@ impl Table {
     }
 
     /// Joins the open round, or opens one. Also returns whether this caller is the first of the round.
-    fn join(&self, subject: Subject, request: &Request, deadline: Instant) -> (Outcome, bool) {
+    fn join(&self, subject: SharedReadKey, request: &Request, deadline: Instant) -> (RoundResult, bool) {
         let mut rounds = self.core.hot.rounds.lock();
         if let Some(round) = rounds.get(&subject).filter(|round| round.open || planted::is(Bug::JoinsSentRead)) {
             return (round.outcome.clone(), false);
         }
 
         let (sender, outcome) = watch::channel(None);
-        let previous = rounds.insert(subject.clone(), Round { outcome: outcome.clone(), open: true });
+        let previous = rounds.insert(subject.clone(), ReadRound { outcome: outcome.clone(), open: true });
         drop(rounds);
         if previous.is_none() {
             ::metrics::gauge!(metrics::HOT_KEYS).increment(1);
@@ -177,7 +182,7 @@ impl RoundRead {
         round.open = false;
     }
 
-    async fn read(&self, previous: Option<Round>, request: &Request, deadline: Instant) -> Result<Response> {
+    async fn read(&self, previous: Option<ReadRound>, request: &Request, deadline: Instant) -> Result<Response> {
         let core = &self.table.core;
         if let Some(mut previous) = previous {
             // A caller with a short deadline keeps most of its time for the read.
@@ -206,14 +211,14 @@ mod tests {
     use trivet_base::types::RuleSet;
 
     use super::*;
-    use crate::fake::{Act, FakeNode, Seen};
+    use crate::fake::{Act, FakeNode, ReceivedCall};
     use crate::tests::{connect, fail, ok, one_shard};
     use crate::{Client, Options};
 
     const CALLERS: usize = 100;
     const ALONE: usize = ALONE_MAX as usize;
 
-    async fn start(handler: impl Fn(&Seen) -> Act + Send + Sync + 'static) -> (FakeNode, Client) {
+    async fn start(handler: impl Fn(&ReceivedCall) -> Act + Send + Sync + 'static) -> (FakeNode, Client) {
         let node = FakeNode::start(handler);
         node.set_topology(one_shard(&[&node]));
         let client = connect(&[&node]).await;

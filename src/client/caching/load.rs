@@ -9,8 +9,8 @@ use futures::future::BoxFuture;
 use trivet_base::runtime;
 use trivet_base::types::{Error, Outcome, Reason, Result, Test, Timestamp};
 
-use super::entry::{Content, Entry, Stored};
-use super::flights::{Ended, Flight};
+use super::entry::{CacheEntry, CachedContent, StoredEntry};
+use super::flights::{Flight, FlightResult};
 use super::options::Caching;
 use super::outcome::{LoadError, Loaded, Source};
 use crate::table::Table;
@@ -22,11 +22,11 @@ const PAUSE_LONGEST: Duration = Duration::from_millis(200);
 /// Number of refused claims after which a flight loads without one, and stores nothing.
 const CLAIMS_MAX: usize = 8;
 
-type Failure = Box<dyn std::error::Error + Send + Sync>;
-pub(super) type Loader = BoxFuture<'static, Result<Option<Bytes>, Failure>>;
+type LoaderFailure = Box<dyn std::error::Error + Send + Sync>;
+pub(super) type Loader = BoxFuture<'static, Result<Option<Bytes>, LoaderFailure>>;
 
 /// The load of one key.
-pub(super) struct Load {
+pub(super) struct KeyLoad {
     /// A handle with linearizable reads.
     pub(super) table: Table,
     pub(super) key: Bytes,
@@ -34,7 +34,7 @@ pub(super) struct Load {
 }
 
 /// The result of the attempt to claim a key.
-enum Claimed {
+enum ClaimOutcome {
     /// This client holds the claim, and wrote it at this version.
     Version(Timestamp),
     /// Another client has stored a fresh value.
@@ -47,19 +47,19 @@ pub(super) fn is_outage(error: &Error) -> bool {
     error.is_outage() || error.reason == Reason::ResultUndetermined
 }
 
-impl Load {
+impl KeyLoad {
     /// `stored` is what the first caller has read; `None` if the cluster did not answer.
-    pub(super) async fn run(self, mut flight: Flight, stored: Option<Stored>, loader: Loader) {
+    pub(super) async fn run(self, mut flight: Flight, stored: Option<StoredEntry>, loader: Loader) {
         let (claimed, old) = match stored {
             Some(mut stored) => (self.claim(&mut stored).await, stored.entry),
-            None => (Ok(Claimed::No), Entry::default()),
+            None => (Ok(ClaimOutcome::No), CacheEntry::default()),
         };
         let claim = match claimed {
-            Ok(Claimed::Version(version)) => Some(version),
-            Ok(Claimed::Hit(hit)) => return flight.end(Ended { result: Ok(hit), is_shareable: false }),
-            Ok(Claimed::No) => None,
+            Ok(ClaimOutcome::Version(version)) => Some(version),
+            Ok(ClaimOutcome::Hit(hit)) => return flight.end(FlightResult { result: Ok(hit), is_shareable: false }),
+            Ok(ClaimOutcome::No) => None,
             Err(error) if is_outage(&error) => None,
-            Err(error) => return flight.end(Ended { result: Err(error.into()), is_shareable: false }),
+            Err(error) => return flight.end(FlightResult { result: Err(error.into()), is_shareable: false }),
         };
 
         let loaded = match runtime::timeout(self.caching.load_timeout, AssertUnwindSafe(loader).catch_unwind()).await {
@@ -74,14 +74,14 @@ impl Load {
             Ok(value) => self.store(claim, &old, value).await,
             Err(failure) => {
                 let result = self.release(claim, &old).await.ok_or_else(|| LoadError::Loader(failure.into()));
-                Ended { result, is_shareable: true }
+                FlightResult { result, is_shareable: true }
             }
         };
         flight.end(ended);
     }
 
     /// Waits while another client loads the key, then claims it. Keeps `stored` at the newest state that it has seen.
-    async fn claim(&self, stored: &mut Stored) -> Result<Claimed> {
+    async fn claim(&self, stored: &mut StoredEntry) -> Result<ClaimOutcome> {
         let clock = &self.table.core.clock;
         let timeout_ms = millis(self.caching.load_timeout);
         // The other client's clock may be ahead, so the wait also has a limit by this client's clock.
@@ -92,81 +92,81 @@ impl Load {
         loop {
             let now_ms = clock.wall_ms();
             if let Some(hit) = stored.entry.hit(now_ms) {
-                return Ok(Claimed::Hit(hit));
+                return Ok(ClaimOutcome::Hit(hit));
             }
             if refused == CLAIMS_MAX {
-                return Ok(Claimed::No);
+                return Ok(ClaimOutcome::No);
             }
 
             if stored.entry.loading_until_ms > now_ms && clock.now() < wait_until {
                 runtime::sleep(pause).await;
                 pause = (2 * pause).min(PAUSE_LONGEST);
-                *stored = Stored::decode(self.table.get(self.key.clone()).await?.body)?;
+                *stored = StoredEntry::decode(self.table.get(self.key.clone()).await?.body)?;
                 continue;
             }
 
-            let claim = Entry { loading_until_ms: now_ms + timeout_ms, ..stored.entry.clone() };
+            let claim = CacheEntry { loading_until_ms: now_ms + timeout_ms, ..stored.entry.clone() };
             let ttl_ms = self.usable_ms(&stored.entry, now_ms) + 2 * timeout_ms;
             let outcome = self.write(stored.unchanged(), Some((&claim, ttl_ms))).await?;
             if outcome.applied {
-                return Ok(Claimed::Version(outcome.timestamp));
+                return Ok(ClaimOutcome::Version(outcome.timestamp));
             }
 
             // The failed condition returns the current row, which saves a read.
-            *stored = Stored::decode(outcome.observed.and_then(|observed| observed.current))?;
+            *stored = StoredEntry::decode(outcome.observed.and_then(|observed| observed.current))?;
             refused += 1;
         }
     }
 
     /// Replaces the claim by the loader's result.
-    async fn store(&self, claim: Option<Timestamp>, old: &Entry, value: Option<Bytes>) -> Ended {
+    async fn store(&self, claim: Option<Timestamp>, old: &CacheEntry, value: Option<Bytes>) -> FlightResult {
         let result = Ok(Loaded { value: value.clone(), source: Source::Loader });
-        let Some(version) = claim else { return Ended { result, is_shareable: true } };
+        let Some(version) = claim else { return FlightResult { result, is_shareable: true } };
 
         let lifetime_ms = self.caching.draw_lifetime_ms(value.is_none());
-        let entry = Entry {
-            content: value.map_or(Content::Absent, Content::Value),
+        let entry = CacheEntry {
+            content: value.map_or(CachedContent::Absent, CachedContent::Value),
             fresh_until_ms: self.table.core.clock.wall_ms() + lifetime_ms,
             loading_until_ms: 0,
         };
         let new = (lifetime_ms > 0).then_some((&entry, lifetime_ms + millis(self.caching.stale_if_error)));
 
         match self.write(Test::Version(version), new).await {
-            Ok(outcome) => Ended { result, is_shareable: outcome.applied },
-            Err(error) if is_outage(&error) => Ended { result, is_shareable: true },
+            Ok(outcome) => FlightResult { result, is_shareable: outcome.applied },
+            Err(error) if is_outage(&error) => FlightResult { result, is_shareable: true },
             Err(error) if matches!(error.reason, Reason::ValueTooLarge | Reason::BatchTooLarge) => {
                 let table = self.table.name();
                 tracing::warn!(table, %error, "a loaded value is too large to be cached: split or compress it");
                 // The old value is outdated now. After an error, the claim ends by its time.
                 let removed = self.write(Test::Version(version), None).await;
-                Ended { result, is_shareable: !removed.is_ok_and(|outcome| !outcome.applied) }
+                FlightResult { result, is_shareable: !removed.is_ok_and(|outcome| !outcome.applied) }
             }
             Err(error) => {
                 self.release(claim, old).await;
-                Ended { result: Err(error.into()), is_shareable: true }
+                FlightResult { result: Err(error.into()), is_shareable: true }
             }
         }
     }
 
     /// Ends a claim without a new value. Returns the old value, unless it is too old or was invalidated.
-    async fn release(&self, claim: Option<Timestamp>, old: &Entry) -> Option<Loaded> {
+    async fn release(&self, claim: Option<Timestamp>, old: &CacheEntry) -> Option<Loaded> {
         let usable_ms = self.usable_ms(old, self.table.core.clock.wall_ms());
         let stale = old.loaded(Source::Stale).filter(|_| usable_ms > 0);
         let Some(version) = claim else { return stale };
 
-        let entry = Entry { loading_until_ms: 0, ..old.clone() };
+        let entry = CacheEntry { loading_until_ms: 0, ..old.clone() };
         // After an error, the claim ends by its time.
         let released = self.write(Test::Version(version), stale.is_some().then_some((&entry, usable_ms))).await;
         stale.filter(|_| !released.is_ok_and(|outcome| !outcome.applied))
     }
 
     /// For how much longer an entry may replace the result of a failed loader.
-    fn usable_ms(&self, entry: &Entry, now_ms: u64) -> u64 {
+    fn usable_ms(&self, entry: &CacheEntry, now_ms: u64) -> u64 {
         (entry.fresh_until_ms + millis(self.caching.stale_if_error)).saturating_sub(now_ms)
     }
 
     /// If the key passes the test, stores an entry with a time to live in milliseconds, or deletes the key.
-    async fn write(&self, test: Test, new: Option<(&Entry, u64)>) -> Result<Outcome> {
+    async fn write(&self, test: Test, new: Option<(&CacheEntry, u64)>) -> Result<Outcome> {
         let key = self.key.clone();
         let answer = match new {
             Some((entry, ttl_ms)) => {

@@ -30,9 +30,9 @@ use trivet_base::runtime;
 pub use options::Caching;
 pub use outcome::{LoadError, Loaded, Source};
 
-use self::entry::Stored;
+use self::entry::StoredEntry;
 use self::flights::Joined;
-use self::load::{Load, Loader, is_outage};
+use self::load::{KeyLoad, Loader, is_outage};
 use crate::Table;
 
 impl Table {
@@ -76,7 +76,7 @@ impl Table {
         let mut has_waited = false;
         loop {
             let stored = match reader.get(key.clone()).await {
-                Ok(answer) => Some(Stored::decode(answer.body)?),
+                Ok(answer) => Some(StoredEntry::decode(answer.body)?),
                 Err(error) if is_outage(&error) => None,
                 Err(error) => return Err(error.into()),
             };
@@ -89,7 +89,7 @@ impl Table {
 
             match self.core.flights.join(&self.name, &key)? {
                 Joined::First(flight, waiter) => {
-                    let load = Load { table: self.strict(), key, caching };
+                    let load = KeyLoad { table: self.strict(), key, caching };
                     runtime::spawn(load.run(flight, stored, loader));
                     return waiter.wait().await.result;
                 }

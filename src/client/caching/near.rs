@@ -24,7 +24,7 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{self, Clock, Instant, random_u64, timeout_at};
 use trivet_base::types::{Answer, Read, ReadLevel, Request, Result, TableId, Versioned, Write};
 
-use crate::origin::Origin;
+use crate::origin::CallOrigin;
 use crate::{Table, metrics};
 
 /// Reads that allow a shorter age do not use the cache, because their callers could rarely share an entry.
@@ -32,12 +32,12 @@ const AGE_MIN: Duration = Duration::from_millis(20);
 /// Longest wait for another caller's read of the same key.
 const SHARED_MAX: Duration = Duration::from_millis(100);
 /// For this long, a key whose answer cannot be stored is read without the cache.
-const PASSED_BY: Duration = Duration::from_secs(10);
+const BYPASS_UNCACHEABLE: Duration = Duration::from_secs(10);
 /// For this long, a key that this client has written is read without the cache. After that, all replicas have probably
 /// applied the write.
-const WRITTEN: Duration = Duration::from_secs(1);
+const BYPASS_WRITTEN: Duration = Duration::from_secs(1);
 /// Memory of an entry besides its key and value, in bytes.
-const AROUND: usize = 256;
+const OVERHEAD_BYTES: usize = 256;
 /// Expected size of an entry, in bytes. Determines how much memory the cache reserves for its index.
 const ENTRY_BYTES: usize = 1_024;
 
@@ -47,23 +47,23 @@ pub(crate) type Key = (TableId, Bytes);
 pub(crate) type Found = Answer<Option<Versioned>>;
 
 /// The cache of a client.
-pub(crate) struct Near {
-    cache: Cache<Key, Entry, Size>,
+pub(crate) struct NearCache {
+    cache: Cache<Key, NearEntry, EntryWeight>,
     /// The keys that callers are reading now. Each token fires when the read has ended.
     reading: Mutex<HashMap<Key, CancellationToken>>,
     clock: Clock,
 }
 
 #[derive(Clone)]
-enum Entry {
-    Stored(Stored),
+enum NearEntry {
+    Stored(NearCopy),
     /// Until this time, the key is read without the cache.
-    PassedBy(Instant),
+    Bypassed(Instant),
 }
 
 /// A copy of an answer, with the proof of its age.
 #[derive(Clone)]
-struct Stored {
+struct NearCopy {
     answer: Found,
     /// The answer contains every write that was acknowledged before this time.
     proven: Instant,
@@ -74,34 +74,34 @@ struct Stored {
 }
 
 #[derive(Clone)]
-struct Size;
+struct EntryWeight;
 
-impl Weighter<Key, Entry> for Size {
-    fn weight(&self, key: &Key, entry: &Entry) -> u64 {
+impl Weighter<Key, NearEntry> for EntryWeight {
+    fn weight(&self, key: &Key, entry: &NearEntry) -> u64 {
         let value = match entry {
-            Entry::Stored(Stored { answer: Answer { body: Some(found), .. }, .. }) => found.value.len(),
+            NearEntry::Stored(NearCopy { answer: Answer { body: Some(found), .. }, .. }) => found.value.len(),
             _ => 0,
         };
-        (AROUND + key.1.len() + value) as u64
+        (OVERHEAD_BYTES + key.1.len() + value) as u64
     }
 }
 
 /// How a caller gets a key that is not in the cache.
-enum Start<'a> {
+enum OnMiss<'a> {
     /// It reads the key for all callers. The read ends when this is dropped.
-    First(Reading<'a>),
+    First(ReadInProgress<'a>),
     /// Another caller reads the key until this fires.
     Join(CancellationToken),
     /// It reads the key for itself.
     Alone,
 }
 
-struct Reading<'a> {
-    near: &'a Near,
+struct ReadInProgress<'a> {
+    near: &'a NearCache,
     key: Key,
 }
 
-impl Drop for Reading<'_> {
+impl Drop for ReadInProgress<'_> {
     fn drop(&mut self) {
         if let Some(ended) = self.near.reading.lock().remove(&self.key) {
             ended.cancel();
@@ -109,29 +109,29 @@ impl Drop for Reading<'_> {
     }
 }
 
-impl Near {
+impl NearCache {
     /// A cache for this many bytes.
-    pub(crate) fn new(bytes: usize, clock: Clock) -> Near {
-        let cache = Cache::with_weighter((bytes / ENTRY_BYTES).max(1), bytes as u64, Size);
-        Near { cache, reading: Mutex::default(), clock }
+    pub(crate) fn new(bytes: usize, clock: Clock) -> NearCache {
+        let cache = Cache::with_weighter((bytes / ENTRY_BYTES).max(1), bytes as u64, EntryWeight);
+        NearCache { cache, reading: Mutex::default(), clock }
     }
 
     /// Returns a copy that is at most this old, and whether the caller should read the key again in the background.
     fn find(&self, key: &Key, age_max: Duration) -> Option<(Found, bool)> {
         let now = self.clock.now();
         // Most lookups find an entry that needs no renewal. They take only a shared lock.
-        let Entry::Stored(found) = self.cache.get(key)? else { return None };
+        let NearEntry::Stored(found) = self.cache.get(key)? else { return None };
         let age = found.age(now);
         if age > age_max {
             return None;
         }
 
-        let is_due = |stored: &Stored| !stored.renewed && age.div_duration_f64(age_max) > stored.renewal;
+        let is_due = |stored: &NearCopy| !stored.renewed && age.div_duration_f64(age_max) > stored.renewal;
         let renew = is_due(&found)
             && matches!(
                 self.cache.entry(key, Some(Duration::ZERO), |_, entry| {
-                    let renew = matches!(entry, Entry::Stored(stored) if is_due(stored));
-                    if let Entry::Stored(stored) = entry {
+                    let renew = matches!(entry, NearEntry::Stored(stored) if is_due(stored));
+                    if let NearEntry::Stored(stored) = entry {
                         stored.renewed |= renew;
                     }
                     EntryAction::Retain(renew)
@@ -141,28 +141,28 @@ impl Near {
         Some((found.aged(age), renew))
     }
 
-    fn start(&self, key: &Key) -> Start<'_> {
-        if let Some(Entry::PassedBy(until)) = self.cache.get(key)
+    fn start(&self, key: &Key) -> OnMiss<'_> {
+        if let Some(NearEntry::Bypassed(until)) = self.cache.get(key)
             && self.clock.now() < until
         {
-            return Start::Alone;
+            return OnMiss::Alone;
         }
 
         let mut reading = self.reading.lock();
         if let Some(ended) = reading.get(key) {
-            return Start::Join(ended.clone());
+            return OnMiss::Join(ended.clone());
         }
         reading.insert(key.clone(), CancellationToken::new());
-        Start::First(Reading { near: self, key: key.clone() })
+        OnMiss::First(ReadInProgress { near: self, key: key.clone() })
     }
 
     /// Stores the answer to a read that was sent at this time, unless the entry is fresher or the key bypasses the
     /// cache.
-    fn store(&self, key: &Key, answer: &Found, asked: Instant) {
+    fn store(&self, key: &Key, answer: &Found, sent_at: Instant) {
         let now = self.clock.now();
-        let new = match answer.header.age.and_then(|age| asked.checked_sub(age)) {
+        let new = match answer.header.age.and_then(|age| sent_at.checked_sub(age)) {
             _ if answer.header.degraded => return,
-            None => Entry::PassedBy(now + PASSED_BY),
+            None => NearEntry::Bypassed(now + BYPASS_UNCACHEABLE),
             Some(proven) => {
                 let mut answer = answer.clone();
                 if let Some(found) = &mut answer.body {
@@ -170,24 +170,26 @@ impl Near {
                     found.value = Bytes::copy_from_slice(&found.value);
                 }
                 let renewal = 0.5 + (random_u64() % 1_000) as f64 / 2_000.0;
-                Entry::Stored(Stored { answer, proven, renewal, renewed: false })
+                NearEntry::Stored(NearCopy { answer, proven, renewal, renewed: false })
             }
         };
 
         let key = (key.0, Bytes::copy_from_slice(&key.1));
         let stored = self.cache.entry(&key, Some(Duration::ZERO), |_, entry| {
             let keeps = match (&*entry, &new) {
-                (Entry::PassedBy(until), _) => now < *until,
-                (Entry::Stored(old), Entry::Stored(new)) => old.proven > new.proven && !new.is_nearer_to_source(old),
-                (Entry::Stored(_), Entry::PassedBy(_)) => false,
+                (NearEntry::Bypassed(until), _) => now < *until,
+                (NearEntry::Stored(old), NearEntry::Stored(new)) => {
+                    old.proven > new.proven && !new.is_nearer_to_source(old)
+                }
+                (NearEntry::Stored(_), NearEntry::Bypassed(_)) => false,
             };
             if !keeps {
                 *entry = new.clone();
             }
             EntryAction::Retain(())
         });
-        if let EntryResult::Vacant(place) = stored {
-            let _ = place.insert(new);
+        if let EntryResult::Vacant(slot) = stored {
+            let _ = slot.insert(new);
         }
     }
 
@@ -195,12 +197,12 @@ impl Near {
     /// that misses the write cannot bring the old value back.
     pub(crate) fn forget(&self, key: &Key) {
         if self.cache.contains_key(key) || self.reading.lock().contains_key(key) {
-            self.cache.insert(key.clone(), Entry::PassedBy(self.clock.now() + WRITTEN));
+            self.cache.insert(key.clone(), NearEntry::Bypassed(self.clock.now() + BYPASS_WRITTEN));
         }
     }
 }
 
-impl Stored {
+impl NearCopy {
     /// The answer when it has this age. Its source age has grown by as much as its age.
     fn aged(self, age: Duration) -> Found {
         let mut answer = self.answer;
@@ -211,8 +213,8 @@ impl Stored {
 
     /// Whether this answer has a smaller source age and no older state. Reads that share a replica's proof of age differ
     /// only in that.
-    fn is_nearer_to_source(&self, other: &Stored) -> bool {
-        let source_time = |stored: &Stored| {
+    fn is_nearer_to_source(&self, other: &NearCopy) -> bool {
+        let source_time = |stored: &NearCopy| {
             let header = &stored.answer.header;
             stored.proven.checked_add(header.age?)?.checked_sub(header.source_age?)
         };
@@ -238,27 +240,27 @@ impl Table {
             return self.get_from_cluster(key, level).await;
         }
 
-        let place = (table, key.clone());
+        let cache_key = (table, key.clone());
         let begun = self.core.clock.now();
         let deadline = begun + self.timeout;
-        if let Some(answer) = self.find_near(near, &place, age_max) {
+        if let Some(answer) = self.find_near(near, &cache_key, age_max) {
             return Ok(answer);
         }
 
         ::metrics::counter!(metrics::NEAR, "result" => "miss").increment(1);
-        match near.start(&place) {
-            Start::First(_reading) => {
+        match near.start(&cache_key) {
+            OnMiss::First(_reading) => {
                 let answer = self.get_from_cluster(key, level).await?;
-                self.store_near(near, &place, &answer, begun);
+                self.store_near(near, &cache_key, &answer, begun);
                 return Ok(answer);
             }
-            Start::Join(ended) => {
+            OnMiss::Join(ended) => {
                 let _ = timeout_at(deadline.min(begun + SHARED_MAX), ended.cancelled()).await;
-                if let Some(answer) = self.find_near(near, &place, age_max) {
+                if let Some(answer) = self.find_near(near, &cache_key, age_max) {
                     return Ok(answer);
                 }
             }
-            Start::Alone => {}
+            OnMiss::Alone => {}
         }
 
         // The cache cannot help, so the caller reads for itself in its remaining time.
@@ -278,12 +280,12 @@ impl Table {
         let missing: Vec<Bytes> = missing.map(|(key, _)| key.clone()).collect();
         ::metrics::counter!(metrics::NEAR, "result" => "miss").increment(missing.len() as u64);
 
-        let asked = self.core.clock.now();
+        let sent_at = self.core.clock.now();
         let starts: Vec<_> = missing.iter().map(|key| near.start(&(table, key.clone()))).collect();
         let answers = self.batch_get_from_cluster(&missing).await?;
         for (start, answer) in starts.iter().zip(&answers) {
-            if let Start::First(reading) = start {
-                self.store_near(near, &reading.key, answer, asked);
+            if let OnMiss::First(reading) = start {
+                self.store_near(near, &reading.key, answer, sent_at);
             }
         }
 
@@ -292,8 +294,8 @@ impl Table {
     }
 
     /// Returns a copy that is at most this old. If it is due, reads the key again in the background.
-    fn find_near(&self, near: &Near, place: &Key, age_max: Duration) -> Option<Found> {
-        let (answer, renew) = near.find(place, age_max)?;
+    fn find_near(&self, near: &NearCache, cache_key: &Key, age_max: Duration) -> Option<Found> {
+        let (answer, renew) = near.find(cache_key, age_max)?;
         if !answer.header.is_within_source_age(self.max_source_age) || !self.may_copy(&answer) {
             return None;
         }
@@ -302,10 +304,10 @@ impl Table {
         self.note(&answer.header);
         if renew {
             // The renewal serves all callers, so it has neither the session nor the user of this one.
-            let mut table = Table::new(self.core.clone(), self.name.clone(), None, Origin::default());
+            let mut table = Table::new(self.core.clone(), self.name.clone(), None, CallOrigin::default());
             table.checks_expiry_itself = self.checks_expiry_itself;
-            let place = place.clone();
-            runtime::spawn(async move { table.renew_near(place, age_max).await });
+            let cache_key = cache_key.clone();
+            runtime::spawn(async move { table.renew_near(cache_key, age_max).await });
         }
         Some(answer)
     }
@@ -316,7 +318,7 @@ impl Table {
         let table = self.core.table_id(&self.name)?;
 
         let copy = |key: &Bytes| {
-            let Entry::Stored(stored) = near.cache.get(&(table, key.clone()))? else { return None };
+            let NearEntry::Stored(stored) = near.cache.get(&(table, key.clone()))? else { return None };
             let age = stored.age(near.clock.now());
             (age <= age_max && self.may_copy(&stored.answer)).then(|| stored.aged(age))
         };
@@ -328,23 +330,23 @@ impl Table {
         self.checks_expiry_itself || answer.body.as_ref().is_none_or(|found| found.expires_ms.is_none())
     }
 
-    fn store_near(&self, near: &Near, place: &Key, answer: &Found, asked: Instant) {
+    fn store_near(&self, near: &NearCache, cache_key: &Key, answer: &Found, sent_at: Instant) {
         if self.may_copy(answer) {
-            near.store(place, answer, asked);
+            near.store(cache_key, answer, sent_at);
         } else {
-            let key = (place.0, Bytes::copy_from_slice(&place.1));
-            near.cache.insert(key, Entry::PassedBy(near.clock.now() + PASSED_BY));
+            let key = (cache_key.0, Bytes::copy_from_slice(&cache_key.1));
+            near.cache.insert(key, NearEntry::Bypassed(near.clock.now() + BYPASS_UNCACHEABLE));
         }
     }
 
-    async fn renew_near(&self, place: Key, age_max: Duration) {
-        let asked = self.core.clock.now();
+    async fn renew_near(&self, cache_key: Key, age_max: Duration) {
+        let sent_at = self.core.clock.now();
         // If this fails, a caller reads the key when the entry is too old.
         let level = ReadLevel::MaxAge(age_max / 4);
-        if let Ok(answer) = self.get_from_cluster(place.1.clone(), level).await
+        if let Ok(answer) = self.get_from_cluster(cache_key.1.clone(), level).await
             && let Some(near) = &self.core.near
         {
-            self.store_near(near, &place, &answer, asked);
+            self.store_near(near, &cache_key, &answer, sent_at);
         }
     }
 
@@ -393,13 +395,13 @@ mod tests {
         Answer { header, body: Some(Versioned { timestamp: Timestamp(version), value: "v".into(), expires_ms }) }
     }
 
-    fn version(near: &Near) -> Option<u64> {
+    fn version(near: &NearCache) -> Option<u64> {
         near.find(&key(), AGE).map(|(answer, _)| answer.header.as_of.0)
     }
 
     #[tokio::test(start_paused = true)]
     async fn the_source_age_of_a_copy_grows_until_a_fresher_answer_replaces_it() {
-        let near = Near::new(1 << 20, Clock::system());
+        let near = NearCache::new(1 << 20, Clock::system());
         let store = |version, age_ms| {
             let mut answer = found(version, Some(age_ms), None);
             answer.header.source_age = Some(Duration::from_secs(1));
@@ -417,7 +419,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_copy_answers_until_it_is_too_old_and_states_its_age() {
-        let near = Near::new(1 << 20, Clock::system());
+        let near = NearCache::new(1 << 20, Clock::system());
         near.store(&key(), &found(1, Some(3_000), None), near.clock.now());
         runtime::sleep(Duration::from_secs(5)).await;
         let (answer, _) = near.find(&key(), AGE).expect("young enough");
@@ -430,7 +432,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_older_answer_replaces_nothing_and_a_written_key_stays_away() {
-        let near = Near::new(1 << 20, Clock::system());
+        let near = NearCache::new(1 << 20, Clock::system());
         let begun = near.clock.now();
         runtime::sleep(Duration::from_millis(50)).await;
         near.store(&key(), &found(2, Some(0), None), near.clock.now());
@@ -440,22 +442,22 @@ mod tests {
         assert_eq!(version(&near), None);
         near.store(&key(), &found(2, Some(0), None), near.clock.now());
         assert_eq!(version(&near), None, "a replica may not have applied the write");
-        runtime::sleep(WRITTEN).await;
+        runtime::sleep(BYPASS_WRITTEN).await;
         near.store(&key(), &found(3, Some(0), None), near.clock.now());
         assert_eq!(version(&near), Some(3));
     }
 
     #[tokio::test(start_paused = true)]
     async fn callers_of_a_missing_entry_share_one_read() {
-        let near = Near::new(1 << 20, Clock::system());
-        let Start::First(reading) = near.start(&key()) else { panic!("nobody reads the key yet") };
-        let Start::Join(ended) = near.start(&key()) else { panic!("another caller reads it") };
+        let near = NearCache::new(1 << 20, Clock::system());
+        let OnMiss::First(reading) = near.start(&key()) else { panic!("nobody reads the key yet") };
+        let OnMiss::Join(ended) = near.start(&key()) else { panic!("another caller reads it") };
         assert!(!ended.is_cancelled());
         drop(reading);
         assert!(ended.is_cancelled(), "also if the first caller gives up");
-        assert!(matches!(near.start(&key()), Start::First(_)));
+        assert!(matches!(near.start(&key()), OnMiss::First(_)));
         near.store(&key(), &found(1, None, None), near.clock.now());
-        assert!(version(&near).is_none() && matches!(near.start(&key()), Start::Alone));
+        assert!(version(&near).is_none() && matches!(near.start(&key()), OnMiss::Alone));
     }
 
     #[tokio::test(start_paused = true)]
@@ -480,9 +482,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn one_caller_renews_an_entry_before_it_is_too_old() {
-        let near = Near::new(1 << 20, Clock::system());
+        let near = NearCache::new(1 << 20, Clock::system());
         near.store(&key(), &found(1, Some(0), None), near.clock.now());
-        let renewals = |near: &Near| (0..10).filter(|_| near.find(&key(), AGE).expect("young enough").1).count();
+        let renewals = |near: &NearCache| (0..10).filter(|_| near.find(&key(), AGE).expect("young enough").1).count();
         runtime::sleep(AGE / 3).await;
         assert_eq!(renewals(&near), 0);
         runtime::sleep(AGE.mul_f64(0.666)).await;

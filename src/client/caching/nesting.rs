@@ -10,11 +10,11 @@ use super::load::Loader;
 use crate::Table;
 
 /// A cluster, a table and a key.
-type Subject = (Option<ClusterId>, Arc<str>, Bytes);
+type LoadingKey = (Option<ClusterId>, Arc<str>, Bytes);
 
 tokio::task_local! {
     /// The keys whose loads wait for the running loader.
-    static LOADING: Vec<Subject>;
+    static LOADING: Vec<LoadingKey>;
 }
 
 /// Returns a loader whose nested calls know that it loads this key. Fails if the caller is such a nested call.

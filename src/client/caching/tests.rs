@@ -13,7 +13,7 @@ use trivet_base::types::{
     Action, Answer, Observed, Outcome, Reason, Request, Response, Test, Timestamp, Versioned, Write,
 };
 
-use super::entry::{Content, Entry};
+use super::entry::{CacheEntry, CachedContent};
 use super::*;
 use crate::fake::{Act, FakeNode, header};
 use crate::tests::{fail, one_shard};
@@ -322,15 +322,19 @@ fn lifetimes_are_spread_below_the_time_to_live() {
 
 #[test]
 fn entries_keep_any_bytes_and_other_values_are_refused() {
-    for content in [Content::Empty, Content::Absent, Content::Value(Bytes::new()), Content::Value(b"\n\xff"[..].into())]
-    {
-        let entry = Entry { content, fresh_until_ms: 7, loading_until_ms: 8 };
-        assert_eq!(Entry::decode(&entry.encode()), Some(entry));
+    for content in [
+        CachedContent::Empty,
+        CachedContent::Absent,
+        CachedContent::Value(Bytes::new()),
+        CachedContent::Value(b"\n\xff"[..].into()),
+    ] {
+        let entry = CacheEntry { content, fresh_until_ms: 7, loading_until_ms: 8 };
+        assert_eq!(CacheEntry::decode(&entry.encode()), Some(entry));
     }
     let lines =
         ["value 1 0", "value 1\n", "value 1 0 0\n", "value +1 0\n", "value  1\n", "absent 1 0\nx", "other 1 0\n"];
     for line in lines.into_iter().chain(["value 10000000000000000000 0\n"]) {
-        assert_eq!(Entry::decode(&format!("trivet-cache/1 {line}").into()), None, "{line:?}");
+        assert_eq!(CacheEntry::decode(&format!("trivet-cache/1 {line}").into()), None, "{line:?}");
     }
-    assert_eq!(Entry::decode(&"trivet-cache/2 value 1 0\n".into()), None);
+    assert_eq!(CacheEntry::decode(&"trivet-cache/2 value 1 0\n".into()), None);
 }

@@ -45,40 +45,40 @@ pub trait Ask: Send {
 }
 
 /// The response to the request of one range.
-struct PieceResponse {
+struct RangeResponse {
     number: usize,
-    asked: Instant,
+    sent_at: Instant,
     result: Result<Answer<ChangesPage>>,
 }
 
 /// The request that fixes the start position.
-struct First {
-    asked: Instant,
+struct FirstRequest {
+    sent_at: Instant,
     answer: BoxFuture<'static, Result<Answer<ChangesPage>>>,
 }
 
 /// A followed key range within one shard, with its own requests.
-struct Piece {
+struct FollowedRange {
     part: Part,
-    proven: Proven,
+    proven: ProvenTimes,
     pauses: Backoff,
 }
 
 /// The times before which the caller has received all changes of a range.
 #[derive(Clone, Copy)]
-struct Proven {
+struct ProvenTimes {
     /// For the changes that this cluster has acknowledged.
     here: Option<Instant>,
     /// For the changes that the primary of a mirror has acknowledged.
     source: Option<Instant>,
 }
 
-impl Proven {
+impl ProvenTimes {
     /// The ages refer to the time at which the node answered. That time is unknown here, so this subtracts them from the
     /// time of the request, which was earlier.
-    fn of(header: &Header, asked: Instant) -> Proven {
-        let time = |age: Option<Duration>| asked.checked_sub(age?);
-        Proven { here: time(header.age), source: time(header.source_age) }
+    fn from_header(header: &Header, sent_at: Instant) -> ProvenTimes {
+        let time = |age: Option<Duration>| sent_at.checked_sub(age?);
+        ProvenTimes { here: time(header.age), source: time(header.source_age) }
     }
 }
 
@@ -97,10 +97,10 @@ pub struct Following<A> {
     /// The original request, with the cursor from which the consumer started.
     request: ChangesRequest,
     layout: Option<Layout>,
-    pieces: Vec<Option<Piece>>,
-    asked: FuturesUnordered<BoxFuture<'static, PieceResponse>>,
+    pieces: Vec<Option<FollowedRange>>,
+    in_flight: FuturesUnordered<BoxFuture<'static, RangeResponse>>,
     /// The first request. None after its response was processed.
-    first: Option<First>,
+    first: Option<FirstRequest>,
     /// The header of the latest response.
     header: Option<Header>,
 }
@@ -117,14 +117,14 @@ impl<A: Ask> Following<A> {
     /// changes.
     pub fn new(ask: A, clock: Clock, request: ChangesRequest) -> Following<A> {
         let pieces = Vec::new();
-        let asked = FuturesUnordered::new();
-        Following { ask, clock, request, layout: None, pieces, asked, first: None, header: None }
+        let in_flight = FuturesUnordered::new();
+        Following { ask, clock, request, layout: None, pieces, in_flight, first: None, header: None }
     }
 
     /// Sends the first request at once, in a separate task. `until_begun` is dropped when the request has completed,
     /// whether or not it succeeded.
     pub fn begin_ahead(&mut self, until_begun: impl Send + 'static) {
-        let First { asked, answer } = self.first_question();
+        let FirstRequest { sent_at, answer } = self.first_request();
         let task = runtime::spawn(async move {
             let _until_begun = until_begun;
             answer.await
@@ -132,7 +132,7 @@ impl<A: Ask> Following<A> {
         let answer = async {
             task.await.unwrap_or_else(|_| Err(Error::internal("the first request for changes was cancelled")))
         };
-        self.first = Some(First { asked, answer: Box::pin(answer) });
+        self.first = Some(FirstRequest { sent_at, answer: Box::pin(answer) });
     }
 
     /// Returns the next page as soon as there are changes. If there are none within the interval, returns an empty page
@@ -148,14 +148,14 @@ impl<A: Ask> Following<A> {
         let until = self.clock.now() + self.request.wait;
         loop {
             // `timeout_at` polls the requests first, so an available response is returned even if the time is over.
-            let Some(received) = runtime::timeout_at(until, self.asked.next()).await else { break };
-            let Some(PieceResponse { number, asked, result }) = received else {
+            let Some(received) = runtime::timeout_at(until, self.in_flight.next()).await else { break };
+            let Some(RangeResponse { number, sent_at, result }) = received else {
                 // There is nothing to follow, because no key can lie within the bounds.
                 runtime::sleep_until(until).await;
                 break;
             };
 
-            match result.and_then(|page| self.take(number, asked, page)) {
+            match result.and_then(|page| self.take(number, sent_at, page)) {
                 Ok(changes) if changes.is_empty() => {}
                 Ok(changes) => return self.page(changes),
                 Err(error) => {
@@ -180,18 +180,18 @@ impl<A: Ask> Following<A> {
     }
 
     /// Requests the start position for all followed keys, without waiting for changes.
-    fn first_question(&mut self) -> First {
+    fn first_request(&mut self) -> FirstRequest {
         self.write_bounds_as_stored();
-        let asked = self.clock.now();
-        First { asked, answer: self.ask.ask(ChangesRequest { wait: Duration::ZERO, ..self.request.clone() }) }
+        let sent_at = self.clock.now();
+        FirstRequest { sent_at, answer: self.ask.ask(ChangesRequest { wait: Duration::ZERO, ..self.request.clone() }) }
     }
 
     /// Returns the response to the first request, and when the request was sent. If this future is dropped, the request
     /// stays in `first` and the next call continues to wait for it.
     async fn first_answer(&mut self) -> (Instant, Result<Answer<ChangesPage>>) {
-        let question = self.first.take().unwrap_or_else(|| self.first_question());
+        let question = self.first.take().unwrap_or_else(|| self.first_request());
         let first = self.first.insert(question);
-        let answered = (first.asked, (&mut first.answer).await);
+        let answered = (first.sent_at, (&mut first.answer).await);
         self.first = None;
         answered
     }
@@ -199,10 +199,10 @@ impl<A: Ask> Following<A> {
     /// Waits for the first response, which fixes the start position, and starts one request per range.
     async fn begin(&mut self) -> Result<Answer<ChangesPage>> {
         let ahead = self.first.is_some();
-        let (mut asked, mut first) = self.first_answer().await;
+        let (mut sent_at, mut first) = self.first_answer().await;
         if ahead && first.is_err() {
             // The request was sent early and may have failed long ago, so try again.
-            (asked, first) = self.first_answer().await;
+            (sent_at, first) = self.first_answer().await;
         }
         let first = first?;
 
@@ -212,7 +212,7 @@ impl<A: Ask> Following<A> {
         let cursor = ChangesCursor::decode(&first.body.cursor, &layout, &self.request.bounds)?;
         self.layout = Some(layout);
 
-        let proven = Proven::of(&first.header, asked);
+        let proven = ProvenTimes::from_header(&first.header, sent_at);
         self.header = Some(first.header);
         for part in cursor.parts {
             self.follow(part, proven);
@@ -226,10 +226,10 @@ impl<A: Ask> Following<A> {
         let layout = self.layout.as_ref().ok_or_else(unbegun)?;
         let mut header = self.header.clone().ok_or_else(unbegun)?;
 
-        let mut pieces: Vec<&Piece> = self.pieces.iter().flatten().collect();
+        let mut pieces: Vec<&FollowedRange> = self.pieces.iter().flatten().collect();
         // A range without a request would miss changes, and one with two requests would report them twice.
         let ranges = pieces.len();
-        let requests = self.asked.len();
+        let requests = self.in_flight.len();
         assert!(ranges == requests, "{ranges} ranges are followed with {requests} requests");
         pieces.sort_by(|one, other| one.part.start.cmp(&other.part.start));
 
@@ -248,7 +248,7 @@ impl<A: Ask> Following<A> {
     fn take(
         &mut self,
         number: usize,
-        asked: Instant,
+        sent_at: Instant,
         page: Answer<ChangesPage>,
     ) -> Result<Vec<trivet_base::types::Change>> {
         let layout = self
@@ -256,17 +256,17 @@ impl<A: Ask> Following<A> {
             .as_ref()
             .ok_or_else(|| Error::internal("a response for a key range arrived before the start position was known"))?;
         let cursor = ChangesCursor::decode(&page.body.cursor, layout, &self.request.bounds)?;
-        let proven = Proven::of(&page.header, asked);
+        let proven = ProvenTimes::from_header(&page.header, sent_at);
         self.header = Some(page.header);
 
         // Several parts mean that the shard was split. Each of them is then followed as a range of its own.
         let same = matches!(&cursor.parts[..], [_]);
         let Some(before) = self.pieces[number].take() else { return Ok(Vec::new()) };
         for part in cursor.parts {
-            let proven = Proven { here: proven.here.max(before.proven.here), ..proven };
+            let proven = ProvenTimes { here: proven.here.max(before.proven.here), ..proven };
             if same {
                 let pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
-                self.pieces[number] = Some(Piece { part, proven, pauses });
+                self.pieces[number] = Some(FollowedRange { part, proven, pauses });
                 self.ask_again(number, Delay::None);
             } else {
                 self.follow(part, proven);
@@ -275,9 +275,9 @@ impl<A: Ask> Following<A> {
         Ok(page.body.changes)
     }
 
-    fn follow(&mut self, part: Part, proven: Proven) {
+    fn follow(&mut self, part: Part, proven: ProvenTimes) {
         let free = self.pieces.iter().position(Option::is_none);
-        let piece = Some(Piece { part, proven, pauses: Backoff::new(PAUSE_FIRST, PAUSE_LONGEST) });
+        let piece = Some(FollowedRange { part, proven, pauses: Backoff::new(PAUSE_FIRST, PAUSE_LONGEST) });
         let number = match free {
             Some(free) => {
                 self.pieces[free] = piece;
@@ -304,12 +304,12 @@ impl<A: Ask> Following<A> {
         };
 
         let clock = self.clock.clone();
-        self.asked.push(Box::pin(async move {
+        self.in_flight.push(Box::pin(async move {
             if !pause.is_zero() {
                 runtime::sleep(pause).await;
             }
-            let asked = clock.now();
-            PieceResponse { number, asked, result: question.await }
+            let sent_at = clock.now();
+            RangeResponse { number, sent_at, result: question.await }
         }));
     }
 }

@@ -6,7 +6,7 @@
 //! changes between two versions, and then ends.
 //!
 //! A consumer without a start position begins with the changes made from now on. It requests its position as soon as it
-//! is created, and later writes of the same client wait until the position is known ([`Beginnings`]). So the consumer
+//! is created, and later writes of the same client wait until the position is known ([`StartingConsumers`]). So the consumer
 //! sees all these writes, even if its first page is read much later.
 
 pub mod between;
@@ -47,16 +47,16 @@ pub struct Changes {
 
 /// A consumer of the changes of a table.
 pub struct Followed {
-    following: Following<Questions>,
+    following: Following<TableRequests>,
 }
 
-struct Questions {
+struct TableRequests {
     table: Table,
 }
 
 /// The consumers of one client that do not know their start position yet.
 #[derive(Default)]
-pub(super) struct Beginnings {
+pub(super) struct StartingConsumers {
     /// Number of these consumers. While it is 0, writes need not lock `tables`.
     open: AtomicUsize,
     /// The table of each consumer.
@@ -64,17 +64,17 @@ pub(super) struct Beginnings {
     ended: Notify,
 }
 
-/// The registration of one consumer in [`Beginnings`]. It is dropped when the consumer's position is known.
-struct Beginning {
-    all: Arc<Beginnings>,
+/// The registration of one consumer in [`StartingConsumers`]. It is dropped when the consumer's position is known.
+struct StartingConsumer {
+    all: Arc<StartingConsumers>,
     table: Arc<str>,
 }
 
-impl Beginnings {
-    fn begin(self: &Arc<Self>, table: &Arc<str>) -> Beginning {
+impl StartingConsumers {
+    fn begin(self: &Arc<Self>, table: &Arc<str>) -> StartingConsumer {
         self.tables.lock().push(table.clone());
         self.open.fetch_add(1, Ordering::SeqCst);
-        Beginning { all: self.clone(), table: table.clone() }
+        StartingConsumer { all: self.clone(), table: table.clone() }
     }
 
     fn are_open(&self, table: &str) -> bool {
@@ -103,7 +103,7 @@ impl Beginnings {
     }
 }
 
-impl Drop for Beginning {
+impl Drop for StartingConsumer {
     fn drop(&mut self) {
         let mut tables = self.all.tables.lock();
         if let Some(at) = tables.iter().position(|table| *table == self.table) {
@@ -169,10 +169,10 @@ impl Changes {
         let core = self.table.core.clone();
         let table = self.table.name.clone();
         let begins_now = self.request.cursor.is_none() && self.request.after.is_none();
-        let mut following = Following::new(Questions { table: self.table }, core.clock.clone(), self.request);
+        let mut following = Following::new(TableRequests { table: self.table }, core.clock.clone(), self.request);
 
         if begins_now && tokio::runtime::Handle::try_current().is_ok() {
-            following.begin_ahead(core.beginnings.begin(&table));
+            following.begin_ahead(core.starting_consumers.begin(&table));
         }
         Followed { following }
     }
@@ -200,7 +200,7 @@ impl Followed {
     }
 }
 
-impl Ask for Questions {
+impl Ask for TableRequests {
     fn ask(&self, request: ChangesRequest) -> BoxFuture<'static, Result<Answer<ChangesPage>>> {
         let table = self.table.clone();
         async move {
@@ -240,20 +240,20 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_write_waits_briefly_until_new_change_consumers_know_their_start_positions() {
-        let beginnings = Arc::new(Beginnings::default());
+        let starting_consumers = Arc::new(StartingConsumers::default());
         let table = Arc::from("t");
-        assert!(beginnings.settled("t").now_or_never().is_some(), "nothing to wait for");
-        let one = beginnings.begin(&table);
-        let other = beginnings.begin(&table);
-        assert!(beginnings.settled("other").now_or_never().is_some(), "another table");
-        let mut write = Box::pin(beginnings.settled("t"));
+        assert!(starting_consumers.settled("t").now_or_never().is_some(), "nothing to wait for");
+        let one = starting_consumers.begin(&table);
+        let other = starting_consumers.begin(&table);
+        assert!(starting_consumers.settled("other").now_or_never().is_some(), "another table");
+        let mut write = Box::pin(starting_consumers.settled("t"));
         assert!(futures::poll!(&mut write).is_pending());
         drop(one);
         assert!(futures::poll!(&mut write).is_pending());
         drop(other);
         assert!(futures::poll!(&mut write).is_ready());
-        let _hangs = beginnings.begin(&table);
+        let _hangs = starting_consumers.begin(&table);
         // This wait ends after [`BEGIN_MAX`]. The paused clock of the test advances when all tasks wait.
-        beginnings.settled("t").await;
+        starting_consumers.settled("t").await;
     }
 }

@@ -9,7 +9,7 @@ use trivet_wire::unary::{AdminRequest, call_method};
 use trivet_wire::{Credentials, REVISION_HEADER};
 
 use super::Connection;
-use super::link::{Failed, open};
+use super::transport::{ConnectFailure, open};
 use super::unary::{CallKind, into_result, is_unimplemented, outdated_node, with_timeout};
 
 impl Connection {
@@ -75,7 +75,7 @@ impl Connection {
     ) -> Result<IssuedToken> {
         let unavailable = |why: &str| Error::new(Reason::NotReady, format!("the node at {address} {why}"));
         let call = async {
-            let channel = open(address, credentials).await.map_err(|Failed { why, .. }| unavailable(&why))?;
+            let channel = open(address, credentials).await.map_err(|ConnectFailure { why, .. }| unavailable(&why))?;
             into_result(call_method(channel, with_timeout(request, timeout)).await, CallKind::Read)
         };
         runtime::timeout(timeout, call).await.unwrap_or_else(|| Err(unavailable("does not answer")))

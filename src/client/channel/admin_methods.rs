@@ -18,7 +18,7 @@ impl Connection {
     pub async fn topology(&self, deadline: Instant) -> Result<Topology> {
         let mut answer = self.send(v1::TopologyRequest {}, CallKind::Read, deadline).await?;
         if let Some(rules) = answer.rules.take() {
-            self.link().rules.learn(rules.into());
+            self.transport().rules.learn(rules.into());
         }
         answer.try_into()
     }

@@ -51,7 +51,7 @@ impl Act {
 
 /// A call as received by a fake node.
 #[derive(Clone, Debug)]
-pub(crate) struct Seen {
+pub(crate) struct ReceivedCall {
     pub(crate) table: String,
     pub(crate) request: Request,
     pub(crate) forwarded: bool,
@@ -68,14 +68,14 @@ pub(crate) enum Importance {
     Metadata(Option<String>, Option<String>),
 }
 
-type Handler = Arc<dyn Fn(&Seen) -> Act + Send + Sync>;
+type Handler = Arc<dyn Fn(&ReceivedCall) -> Act + Send + Sync>;
 
 /// State that survives a restart of the node.
 #[derive(Clone)]
 struct SharedState {
     handler: Handler,
     topology: Arc<Mutex<Option<Topology>>>,
-    seen: Arc<Mutex<Vec<Seen>>>,
+    seen: Arc<Mutex<Vec<ReceivedCall>>>,
     messages: Arc<Mutex<Vec<usize>>>,
     topologies: Arc<Mutex<usize>>,
 }
@@ -87,7 +87,7 @@ pub(crate) struct FakeNode {
 }
 
 impl FakeNode {
-    pub(crate) fn start(handler: impl Fn(&Seen) -> Act + Send + Sync + 'static) -> FakeNode {
+    pub(crate) fn start(handler: impl Fn(&ReceivedCall) -> Act + Send + Sync + 'static) -> FakeNode {
         let state = SharedState {
             handler: Arc::new(handler),
             topology: Arc::default(),
@@ -135,7 +135,7 @@ impl FakeNode {
         *self.state.topology.lock() = Some(topology);
     }
 
-    pub(crate) fn seen(&self) -> Vec<Seen> {
+    pub(crate) fn seen(&self) -> Vec<ReceivedCall> {
         self.state.seen.lock().clone()
     }
 
@@ -192,7 +192,7 @@ pub(crate) fn plain_answer(header: Header, request: &Request) -> Response {
 }
 
 impl SharedState {
-    fn act(&self, seen: Seen) -> Act {
+    fn act(&self, seen: ReceivedCall) -> Act {
         let act = (self.handler)(&seen);
         self.seen.lock().push(seen);
         act
@@ -207,7 +207,7 @@ impl SharedState {
         let decoded = question.into_inner().decode(&Limits::default());
         let (table, request) = decoded.map_err(|error| to_status(&error))?;
 
-        let result = match self.act(Seen { table, request, forwarded: false, timeout: None, importance }) {
+        let result = match self.act(ReceivedCall { table, request, forwarded: false, timeout: None, importance }) {
             Act::Answer(result) => result,
             Act::Later(pause, result) => {
                 trivet_base::runtime::sleep(pause).await;
@@ -325,7 +325,7 @@ impl Kv for SharedState {
                     let id = call.id;
                     let single = call.single;
                     let act = match call.question {
-                        Ok((table, request)) => state.act(Seen {
+                        Ok((table, request)) => state.act(ReceivedCall {
                             table,
                             request,
                             forwarded: call.forwarded,

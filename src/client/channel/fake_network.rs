@@ -12,7 +12,7 @@ use tonic::codegen::StdError;
 use trivet_base::runtime::simulation::{self, Scope, Settings};
 use trivet_wire::channel::{Simulated, dial_with, over_stream};
 
-use super::link::endpoint;
+use super::transport::endpoint;
 
 const SETTINGS: Settings = Settings { seed: 1, wall_ms: 1_800_000_000_000, put_off_per_mille: 0 };
 /// Bytes that a connection buffers in each direction.

@@ -22,7 +22,7 @@ use trivet_base::types::{Class, Error, Rank, Reason, Result};
 use trivet_wire::proto::v1;
 use trivet_wire::{encode_timeout, waits_for_changes};
 
-use super::queue::{Queue, Queued};
+use super::queue::{QueuedCall, SendQueue};
 use crate::metrics;
 
 /// Maximum number of calls that are queued or unanswered on one connection. Further calls fail with `OVERLOADED`, so
@@ -47,22 +47,22 @@ const SILENT_FOR: Duration = Duration::from_secs(1);
 const UNREACHABLE: u64 = u64::MAX;
 
 /// The table of calls in flight.
-pub(super) struct Flight {
+pub(super) struct CallsInFlight {
     address: Arc<str>,
     clock: Clock,
     created: Instant,
-    state: Mutex<State>,
+    state: Mutex<CallTable>,
     /// The node counts as unhealthy until this many microseconds after `created`; 0 if it is healthy.
     unhealthy_until: AtomicU64,
     /// Wakes the sweeper, the task that fails overdue calls. It sleeps while no call is in flight.
     pub(super) busy: Notify,
 }
 
-struct State {
-    waiters: SlotMap<DefaultKey, Waiter>,
+struct CallTable {
+    waiters: SlotMap<DefaultKey, CallWaiter>,
     /// Number of `waiters` whose calls are still queued. The queue can also contain abandoned calls.
     queued: usize,
-    queue: Queue,
+    queue: SendQueue,
     /// Number of calls that were sent on the current stream and not answered. Abandoned calls count, because the node
     /// still works on them. The calls in `polls` do not count.
     working: usize,
@@ -72,7 +72,7 @@ struct State {
     /// exists.
     stream: u64,
     /// Wakes the stream when a call is queued.
-    taker: Option<Waker>,
+    stream_waker: Option<Waker>,
     /// The error for new calls while the node cannot be reached.
     refusal: Option<Error>,
     /// Number of messages received from the node. If it does not change while a call waits, the node is unresponsive
@@ -84,24 +84,24 @@ struct State {
     fresh: bool,
 }
 
-struct Waiter {
+struct CallWaiter {
     answer: oneshot::Sender<Result<v1::Answer>>,
     deadline: Instant,
     write: bool,
-    /// Value of `State::received` when the call was sent. None while the call is queued.
+    /// Value of `CallTable::received` when the call was sent. None while the call is queued.
     sent: Option<u64>,
-    /// Value of `State::received` when the call was queued.
+    /// Value of `CallTable::received` when the call was queued.
     queued: u64,
     rank: Rank,
 }
 
-impl Flight {
-    pub(super) fn new(address: Arc<str>, clock: &Clock) -> Flight {
-        Flight {
+impl CallsInFlight {
+    pub(super) fn new(address: Arc<str>, clock: &Clock) -> CallsInFlight {
+        CallsInFlight {
             address,
             clock: clock.clone(),
             created: clock.now(),
-            state: Mutex::new(State::new(clock.now())),
+            state: Mutex::new(CallTable::new(clock.now())),
             unhealthy_until: AtomicU64::new(0),
             busy: Notify::new(),
         }
@@ -115,7 +115,7 @@ impl Flight {
         write: bool,
         deadline: Instant,
         rank: Rank,
-    ) -> Result<Waiting<'_>> {
+    ) -> Result<PendingAnswer<'_>> {
         if write {
             call.seen = self.clock.newest_seen().0;
         }
@@ -135,24 +135,24 @@ impl Flight {
             return Err(Error::new(Reason::Overloaded, text));
         }
 
-        let waiter = Waiter { answer, deadline, write, sent: None, queued: state.received, rank };
+        let waiter = CallWaiter { answer, deadline, write, sent: None, queued: state.received, rank };
         let id = state.waiters.insert(waiter).data().as_ffi();
         call.id = id;
-        state.queue.push(Queued { call, weight, rank, since: now, deadline });
+        state.queue.push(QueuedCall { call, weight, rank, since: now, deadline });
         state.queued += 1;
         state.fresh = true;
         let wake_sweeper = !std::mem::replace(&mut state.sweeping, true);
-        let taker = state.taker_with_work();
+        let stream_waker = state.waker_if_sendable();
         drop(state);
 
         // The tasks are woken without the lock, because they need it first.
-        if let Some(taker) = taker {
-            taker.wake();
+        if let Some(stream_waker) = stream_waker {
+            stream_waker.wake();
         }
         if wake_sweeper {
             self.busy.notify_one();
         }
-        Ok(Waiting { flight: self, id, receiver, done: false })
+        Ok(PendingAnswer { flight: self, id, receiver, done: false })
     }
 
     /// Delivers the answers of one message to their callers.
@@ -172,10 +172,10 @@ impl Flight {
                 matched.push((waiter, answer));
             }
         }
-        let taker = state.taker_with_work();
+        let stream_waker = state.waker_if_sendable();
         drop(state);
-        if let Some(taker) = taker {
-            taker.wake();
+        if let Some(stream_waker) = stream_waker {
+            stream_waker.wake();
         }
 
         self.mark_healthy();
@@ -230,20 +230,20 @@ impl Flight {
     }
 
     /// Registers a new stream. From now on, this stream takes all calls from the queue.
-    pub(super) fn open(self: &Arc<Self>) -> Calls {
+    pub(super) fn open(self: &Arc<Self>) -> OutgoingCalls {
         let mut state = self.state.lock();
         state.stream += 1;
         state.begin_stream(self.clock.now());
-        Calls { flight: self.clone(), stream: state.stream, rested: false }
+        OutgoingCalls { flight: self.clone(), stream: state.stream, has_yielded: false }
     }
 
     /// Fails all calls that were sent on the broken stream. Queued calls wait for the next stream.
-    pub(super) fn break_off(&self, why: &str) {
+    pub(super) fn fail_sent_calls(&self, why: &str) {
         let mut state = self.state.lock();
         // Invalidates the broken stream, so that it takes no more calls.
         state.stream += 1;
         state.begin_stream(self.clock.now());
-        let lingering = state.taker.take();
+        let lingering = state.stream_waker.take();
 
         let lost = state.remove(|waiter, _| waiter.sent.is_some());
         let left = state.waiters.len();
@@ -260,7 +260,7 @@ impl Flight {
         }
     }
 
-    /// Fails all queued calls, because the node cannot be reached. New calls fail as well until [`Flight::accept`] is
+    /// Fails all queued calls, because the node cannot be reached. New calls fail as well until [`CallsInFlight::accept`] is
     /// called.
     pub(super) fn refuse(&self, error: Error) {
         let mut state = self.state.lock();
@@ -283,7 +283,7 @@ impl Flight {
     }
 
     /// Number of queued and unanswered calls.
-    pub(super) fn under_way(&self) -> usize {
+    pub(super) fn calls_in_flight(&self) -> usize {
         self.state.lock().waiters.len()
     }
 
@@ -331,16 +331,16 @@ impl Flight {
     }
 }
 
-impl State {
-    fn new(now: Instant) -> State {
-        State {
+impl CallTable {
+    fn new(now: Instant) -> CallTable {
+        CallTable {
             waiters: SlotMap::new(),
             queued: 0,
-            queue: Queue::new(now),
+            queue: SendQueue::new(now),
             working: 0,
             polls: HashSet::new(),
             stream: 0,
-            taker: None,
+            stream_waker: None,
             refusal: None,
             received: 0,
             sweeping: false,
@@ -384,22 +384,22 @@ impl State {
     }
 
     /// Removes the calls that satisfy `chosen`, and returns their waiters.
-    fn remove(&mut self, chosen: impl Fn(&Waiter, &Queue) -> bool) -> Vec<Waiter> {
+    fn remove(&mut self, chosen: impl Fn(&CallWaiter, &SendQueue) -> bool) -> Vec<CallWaiter> {
         let chosen = self.waiters.iter().filter(|(_, waiter)| chosen(waiter, &self.queue));
         let ids: Vec<_> = chosen.map(|(key, _)| key.data().as_ffi()).collect();
         ids.into_iter().filter_map(|id| self.take(id)).collect()
     }
 
     /// Removes the waiter of a call, if the call has not ended.
-    fn take(&mut self, id: u64) -> Option<Waiter> {
+    fn take(&mut self, id: u64) -> Option<CallWaiter> {
         let waiter = self.waiters.remove(key(id))?;
         self.queued -= usize::from(waiter.sent.is_none());
         Some(waiter)
     }
 
     /// The waker of the stream, if a queued call may be sent.
-    fn taker_with_work(&mut self) -> Option<Waker> {
-        if self.queue.has_next(self.working) { self.taker.take() } else { None }
+    fn waker_if_sendable(&mut self) -> Option<Waker> {
+        if self.queue.has_next(self.working) { self.stream_waker.take() } else { None }
     }
 }
 
@@ -409,14 +409,14 @@ fn key(id: u64) -> DefaultKey {
 }
 
 /// A future that resolves to the answer of a call. Dropping it before that abandons the call.
-pub(super) struct Waiting<'a> {
-    flight: &'a Flight,
+pub(super) struct PendingAnswer<'a> {
+    flight: &'a CallsInFlight,
     id: u64,
     receiver: oneshot::Receiver<Result<v1::Answer>>,
     done: bool,
 }
 
-impl Future for Waiting<'_> {
+impl Future for PendingAnswer<'_> {
     type Output = Result<v1::Answer>;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
@@ -428,7 +428,7 @@ impl Future for Waiting<'_> {
     }
 }
 
-impl Drop for Waiting<'_> {
+impl Drop for PendingAnswer<'_> {
     fn drop(&mut self) {
         if !self.done {
             self.flight.forget(self.id);
@@ -438,14 +438,14 @@ impl Drop for Waiting<'_> {
 
 /// The messages of one pipelined stream. Each message contains the calls that are queued when it is made, up to the
 /// size limits.
-pub(super) struct Calls {
-    flight: Arc<Flight>,
+pub(super) struct OutgoingCalls {
+    flight: Arc<CallsInFlight>,
     stream: u64,
     /// Whether this task has yielded once since the queue was last empty.
-    rested: bool,
+    has_yielded: bool,
 }
 
-impl Stream for Calls {
+impl Stream for OutgoingCalls {
     type Item = v1::PipelineRequest;
 
     fn poll_next(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Self::Item>> {
@@ -457,17 +457,17 @@ impl Stream for Calls {
         }
 
         if !state.queue.has_next(state.working) {
-            this.rested = false;
-            if !state.taker.as_ref().is_some_and(|taker| taker.will_wake(cx.waker())) {
-                state.taker = Some(cx.waker().clone());
+            this.has_yielded = false;
+            if !state.stream_waker.as_ref().is_some_and(|stream_waker| stream_waker.will_wake(cx.waker())) {
+                state.stream_waker = Some(cx.waker().clone());
             }
             return Poll::Pending;
         }
 
-        if !this.rested {
+        if !this.has_yielded {
             // If several callers are ready at the same time, the first one wakes this task before the others have run.
             // Yielding once lets them queue their calls, so that one message contains all of them.
-            this.rested = true;
+            this.has_yielded = true;
             drop(locked);
             cx.waker().wake_by_ref();
             return Poll::Pending;
@@ -484,7 +484,7 @@ impl Stream for Calls {
         while calls.len() < FLUSH_CALLS_MAX
             && let Some(weight) = state.queue.next_weight(state.working, now)
             && (calls.is_empty() || bytes + weight <= FLUSH_BYTES_MAX)
-            && let Some(Queued { mut call, weight, rank, .. }) = state.queue.pop(state.working, now)
+            && let Some(QueuedCall { mut call, weight, rank, .. }) = state.queue.pop(state.working, now)
         {
             let received = state.received;
             // An abandoned call is not sent.
@@ -543,12 +543,12 @@ mod tests {
 
     use super::*;
 
-    fn flight() -> (Arc<Flight>, Clock) {
+    fn flight() -> (Arc<CallsInFlight>, Clock) {
         let clock = Clock::system();
-        (Arc::new(Flight::new("node".into(), &clock)), clock)
+        (Arc::new(CallsInFlight::new("node".into(), &clock)), clock)
     }
 
-    fn submit<'a>(flight: &'a Flight, clock: &Clock, write: bool, millis: u64) -> Waiting<'a> {
+    fn submit<'a>(flight: &'a CallsInFlight, clock: &Clock, write: bool, millis: u64) -> PendingAnswer<'a> {
         let deadline = clock.now() + Duration::from_millis(millis);
         flight.submit(v1::Call::default(), 10, write, deadline, Rank::TOP).expect("accepted")
     }
@@ -558,13 +558,13 @@ mod tests {
     }
 
     /// Returns the ids of the calls in the next message, or `None` if there is no message.
-    fn take(calls: &mut Calls) -> Option<Vec<u64>> {
+    fn take(calls: &mut OutgoingCalls) -> Option<Vec<u64>> {
         message(calls).map(|calls| calls.iter().map(|call| call.id).collect())
     }
 
     /// Returns the calls of the next message. Polls several times, because the stream yields to other tasks before it
     /// sends.
-    fn message(calls: &mut Calls) -> Option<Vec<v1::Call>> {
+    fn message(calls: &mut OutgoingCalls) -> Option<Vec<v1::Call>> {
         let waker = noop_waker();
         let mut cx = Context::from_waker(&waker);
         for _ in 0..3 {
@@ -628,7 +628,7 @@ mod tests {
         let read = submit(&flight, &clock, false, 1_000);
         take(&mut calls);
         let queued = submit(&flight, &clock, true, 1_000);
-        flight.break_off("went away");
+        flight.fail_sent_calls("went away");
         assert_eq!(take(&mut calls), None);
         assert_eq!(now(write).expect("failed").expect_err("lost").kind(), Kind::Undetermined);
         assert_eq!(now(read).expect("failed").expect_err("lost").kind(), Kind::Unavailable);
@@ -730,7 +730,7 @@ mod tests {
         let message = v1::PipelineResponse { window: 2, ..answered(sent[0]) };
         flight.deliver(message);
         assert_eq!(take(&mut calls), Some(vec![kept[0].id]));
-        flight.break_off("went away");
+        flight.fail_sent_calls("went away");
         assert_eq!(take(&mut flight.open()), Some(vec![kept[1].id]), "the node works on nothing of the old stream");
     }
 

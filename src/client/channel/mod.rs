@@ -5,7 +5,7 @@
 //! response fails with `RESULT_UNDETERMINED`.
 //!
 //! How a call is sent: [`Connection::call`] encodes it and adds it to the table of calls in flight ([`flight`]). The
-//! connection has one pipelined stream ([`link`]), which sends all queued calls in one message. So concurrent callers
+//! connection has one pipelined stream ([`transport`]), which sends all queued calls in one message. So concurrent callers
 //! share messages, system calls and wake-ups without a batching timer. Answers are matched to their calls by id, with
 //! one lock per message. A call needs no task and no timer of its own. Instead, each connection has one sweeper task,
 //! which fails the calls whose deadline has passed. It runs only while calls are in flight.
@@ -28,10 +28,10 @@ pub(crate) mod fake;
 #[cfg(test)]
 mod fake_network;
 mod flight;
-mod link;
 mod queue;
 #[cfg(test)]
 mod tests;
+mod transport;
 pub(crate) mod unary;
 
 use std::net::IpAddr;
@@ -40,7 +40,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use link::{Cause, Failed, Link};
+use transport::{ConnectCause, ConnectFailure, Transport};
 
 use crate::routing::known_rules::KnownRules;
 use trivet_base::runtime::{Clock, Instant, Stopwatch};
@@ -65,7 +65,7 @@ const CALL_BYTES_MAX: usize = REQUEST_BYTES_MAX - (1 << 20);
 /// A connection to one node. Clones share it, and it is closed when the last clone is dropped.
 #[derive(Clone)]
 pub struct Connection {
-    handle: Arc<Handle>,
+    handle: Arc<ConnectionInner>,
 }
 
 trivet_base::thread_safe!(Connection: handle);
@@ -97,8 +97,8 @@ pub(crate) struct CallOptions {
     pub address: Option<IpAddr>,
 }
 
-struct Handle {
-    link: Arc<Link>,
+struct ConnectionInner {
+    transport: Arc<Transport>,
     started: AtomicBool,
     /// See [`Connection::latency_us`].
     latency_us: AtomicU64,
@@ -106,9 +106,9 @@ struct Handle {
     drawn: AtomicU64,
 }
 
-impl Drop for Handle {
+impl Drop for ConnectionInner {
     fn drop(&mut self) {
-        self.link.close();
+        self.transport.close();
     }
 }
 
@@ -128,33 +128,33 @@ impl Connection {
         address: impl Into<Arc<str>>,
         clock: Clock,
     ) -> Connection {
-        let link = Arc::new(Link::new(address.into(), clock, meant, credentials, rules));
+        let transport = Arc::new(Transport::new(address.into(), clock, meant, credentials, rules));
         let started = AtomicBool::new(false);
         let latency_us = AtomicU64::new(0);
         let drawn = AtomicU64::new(0);
-        Connection { handle: Arc::new(Handle { link, started, latency_us, drawn }) }
+        Connection { handle: Arc::new(ConnectionInner { transport, started, latency_us, drawn }) }
     }
 
     /// The node's address, as given to [`Connection::new`].
     pub fn address(&self) -> &str {
-        &self.link().address
+        &self.transport().address
     }
 
     /// Whether a call is likely to succeed. False if the last attempt to connect failed. Also false for a short time
     /// after a call timed out and the node had sent nothing in the meantime.
     pub fn is_healthy(&self) -> bool {
-        self.link().flight.is_healthy(&self.link().clock)
+        self.transport().flight.is_healthy(&self.transport().clock)
     }
 
     /// Whether the node is connected now.
     pub(super) fn is_open(&self) -> bool {
-        self.link().is_open()
+        self.transport().is_open()
     }
 
     /// Why the last attempt to connect failed; `None` if it did not fail. The text continues a sentence that begins
     /// with the node's address.
-    pub(super) fn trouble(&self) -> Option<String> {
-        self.link().failure().map(|failed| failed.why)
+    pub(super) fn failure_text(&self) -> Option<String> {
+        self.transport().failure().map(|failed| failed.why)
     }
 
     /// The error that ends all attempts to connect to these nodes: one of them refuses the client's identity, or the
@@ -162,9 +162,9 @@ impl Connection {
     pub(super) fn refusal(all: &[Connection]) -> Option<Error> {
         let mut distrusted = Vec::new();
         for connection in all {
-            match connection.link().failure() {
-                Some(Failed { cause: Cause::Refused(error), .. }) => return Some(error),
-                Some(Failed { cause: Cause::Distrusted, why }) => {
+            match connection.transport().failure() {
+                Some(ConnectFailure { cause: ConnectCause::Refused(error), .. }) => return Some(error),
+                Some(ConnectFailure { cause: ConnectCause::Distrusted, why }) => {
                     distrusted.push(format!("the node at {} {why}", connection.address()))
                 }
                 _ => {}
@@ -190,8 +190,8 @@ impl Connection {
     }
 
     /// Number of calls that are queued or sent and not answered yet.
-    pub(super) fn under_way(&self) -> usize {
-        self.link().flight.under_way()
+    pub(super) fn calls_in_flight(&self) -> usize {
+        self.transport().flight.calls_in_flight()
     }
 
     /// Sends `request` for `table` over the pipelined stream and waits for the response until `deadline`. If
@@ -248,31 +248,31 @@ impl Connection {
         caller: Caller<'_>,
         options: CallOptions,
     ) -> Result<Response> {
-        let link = self.started();
-        let timeout = deadline.saturating_duration_since(link.clock.now());
+        let transport = self.started();
+        let timeout = deadline.saturating_duration_since(transport.clock.now());
         if timeout.is_zero() {
-            return Err(late(link));
+            return Err(late(transport));
         }
 
-        let weight = weigh(request)?;
+        let weight = estimate_bytes(request)?;
         let write = request.is_write();
         let call = encode_call(table.into(), request, timeout, caller, options);
-        let waiting = link.flight.submit(call, weight, write, deadline, caller.ruled.unwrap_or(caller.rank))?;
+        let waiting = transport.flight.submit(call, weight, write, deadline, caller.ruled.unwrap_or(caller.rank))?;
         let answer = waiting.await?;
         wire::decode_answer(answer, write).map_err(|error| wire::explain_old_node(error, request))
     }
 
-    fn link(&self) -> &Arc<Link> {
-        &self.handle.link
+    fn transport(&self) -> &Arc<Transport> {
+        &self.handle.transport
     }
 
     /// Returns the transport, and starts its tasks if they do not run yet.
-    fn started(&self) -> &Arc<Link> {
+    fn started(&self) -> &Arc<Transport> {
         let started = &self.handle.started;
         if !started.load(Ordering::Relaxed) && !started.swap(true, Ordering::Relaxed) {
-            link::start(self.link());
+            transport::start(self.transport());
         }
-        self.link()
+        self.transport()
     }
 }
 
@@ -302,35 +302,38 @@ pub(crate) fn encode_call(
 }
 
 /// The error for a call whose deadline passed before it was sent.
-fn late(link: &Link) -> Error {
-    Error::new(Reason::DeadlineExceeded, format!("the deadline passed before the call was sent to {}", link.address))
+fn late(transport: &Transport) -> Error {
+    Error::new(
+        Reason::DeadlineExceeded,
+        format!("the deadline passed before the call was sent to {}", transport.address),
+    )
 }
 
 /// Returns an upper estimate of the size of a request on the wire. Fails if the request is too large for any server.
-pub(crate) fn weigh(request: &Request) -> Result<usize> {
+pub(crate) fn estimate_bytes(request: &Request) -> Result<usize> {
     /// Upper bound for the protobuf tags, lengths and numbers that accompany one key and its value.
-    const AROUND: usize = 48;
-    let tested = |condition: &Condition| condition.key.len() + condition.test.bytes() + AROUND;
+    const OVERHEAD_BYTES: usize = 48;
+    let tested = |condition: &Condition| condition.key.len() + condition.test.bytes() + OVERHEAD_BYTES;
     let changed = |operation: &Operation| {
         let fields = if let Action::Patch { changes } = &operation.action { changes.len() } else { 0 };
-        operation.key.len() + operation.action.bytes() + AROUND * (1 + fields)
+        operation.key.len() + operation.action.bytes() + OVERHEAD_BYTES * (1 + fields)
     };
 
     let weight = match request {
-        Request::Read(read) => read.keys.iter().map(|key| key.len() + AROUND).sum(),
+        Request::Read(read) => read.keys.iter().map(|key| key.len() + OVERHEAD_BYTES).sum(),
         Request::Write(write) => write.conditions.iter().map(tested).chain(write.operations.iter().map(changed)).sum(),
         Request::Transact(transaction) => {
             let conditions = transaction.conditions.iter().map(|(table, condition)| table.len() + tested(condition));
             let operations = transaction.operations.iter().map(|(table, operation)| table.len() + changed(operation));
-            conditions.chain(operations).map(|bytes| bytes + AROUND).sum()
+            conditions.chain(operations).map(|bytes| bytes + OVERHEAD_BYTES).sum()
         }
-        Request::Scan(scan) => bounds_bytes(&scan.bounds) + scan.cursor.as_ref().map_or(0, Bytes::len) + AROUND,
+        Request::Scan(scan) => bounds_bytes(&scan.bounds) + scan.cursor.as_ref().map_or(0, Bytes::len) + OVERHEAD_BYTES,
         Request::Changes(changes) => {
-            bounds_bytes(&changes.bounds) + changes.cursor.as_ref().map_or(0, Bytes::len) + AROUND
+            bounds_bytes(&changes.bounds) + changes.cursor.as_ref().map_or(0, Bytes::len) + OVERHEAD_BYTES
         }
-        Request::History { key, .. } => key.len() + AROUND,
-        Request::Claim(claim) => claim.start.len() + AROUND,
-        Request::Feed(feed) => feed.bytes() + AROUND * (2 + feed.rows.len()),
+        Request::History { key, .. } => key.len() + OVERHEAD_BYTES,
+        Request::Claim(claim) => claim.start.len() + OVERHEAD_BYTES,
+        Request::Feed(feed) => feed.bytes() + OVERHEAD_BYTES * (2 + feed.rows.len()),
     };
 
     if weight > CALL_BYTES_MAX {

@@ -24,7 +24,7 @@ const SHARES: [(Class, usize); 3] = [(Class::Critical, 8), (Class::Normal, 1), (
 const SENT_MAX: usize = 1_024;
 
 /// A call that waits until it is sent.
-pub(super) struct Queued {
+pub(super) struct QueuedCall {
     pub(super) call: v1::Call,
     /// Estimated size in bytes.
     pub(super) weight: usize,
@@ -34,8 +34,8 @@ pub(super) struct Queued {
 }
 
 /// The waiting calls, by class.
-pub(super) struct Queue {
-    classes: [VecDeque<Queued>; 3],
+pub(super) struct SendQueue {
+    classes: [VecDeque<QueuedCall>; 3],
     bytes: usize,
     /// How many calls the node wants to have in progress.
     window: usize,
@@ -44,9 +44,9 @@ pub(super) struct Queue {
     admission: Admission,
 }
 
-impl Queue {
-    pub(super) fn new(now: Instant) -> Queue {
-        Queue {
+impl SendQueue {
+    pub(super) fn new(now: Instant) -> SendQueue {
+        SendQueue {
             classes: Default::default(),
             bytes: 0,
             window: Window::FIRST,
@@ -60,7 +60,7 @@ impl Queue {
         self.admission.admits(rank, || now)
     }
 
-    pub(super) fn push(&mut self, queued: Queued) {
+    pub(super) fn push(&mut self, queued: QueuedCall) {
         self.bytes += queued.weight;
         self.classes[queued.rank.class() as usize].push_back(queued);
     }
@@ -107,7 +107,7 @@ impl Queue {
     }
 
     /// Takes the next call, if one may be sent.
-    pub(super) fn pop(&mut self, sent: usize, now: Instant) -> Option<Queued> {
+    pub(super) fn pop(&mut self, sent: usize, now: Instant) -> Option<QueuedCall> {
         let queue = &mut self.classes[self.next_class(sent)? as usize];
         let next = if is_late(queue, now) { queue.pop_back() } else { queue.pop_front() }?;
         self.bytes -= next.weight;
@@ -147,7 +147,7 @@ impl Queue {
     }
 }
 
-fn is_late(queue: &VecDeque<Queued>, now: Instant) -> bool {
+fn is_late(queue: &VecDeque<QueuedCall>, now: Instant) -> bool {
     queue.front().is_some_and(|oldest| {
         let timeout = oldest.deadline.saturating_duration_since(oldest.since);
         oldest.deadline.saturating_duration_since(now) < timeout / 2
@@ -160,19 +160,19 @@ mod tests {
 
     use super::*;
 
-    fn queued(id: u64, class: Class, since: Instant) -> Queued {
+    fn queued(id: u64, class: Class, since: Instant) -> QueuedCall {
         let call = v1::Call { id, ..v1::Call::default() };
-        Queued { call, weight: 10, rank: Rank::new(class, id), since, deadline: since + Duration::from_secs(1) }
+        QueuedCall { call, weight: 10, rank: Rank::new(class, id), since, deadline: since + Duration::from_secs(1) }
     }
 
-    fn ids(queue: &mut Queue, sent: usize, now: Instant) -> Vec<u64> {
+    fn ids(queue: &mut SendQueue, sent: usize, now: Instant) -> Vec<u64> {
         (sent..).map_while(|sent| queue.pop(sent, now)).map(|queued| queued.call.id).collect()
     }
 
     #[test]
     fn important_calls_are_sent_first_and_have_a_larger_window() {
         let now = Clock::system().now();
-        let mut queue = Queue::new(now);
+        let mut queue = SendQueue::new(now);
         queue.note_answers(4, 0);
         for id in 0..40 {
             queue.push(queued(id, Class::Bulk, now));
@@ -190,7 +190,7 @@ mod tests {
     #[test]
     fn the_newest_call_is_sent_first_while_the_oldest_has_used_half_of_its_time() {
         let start = Clock::system().now();
-        let mut queue = Queue::new(start);
+        let mut queue = SendQueue::new(start);
         let at = |millis| start + Duration::from_millis(millis);
         (0..6).for_each(|id| queue.push(queued(id, Class::Normal, at(100 * id))));
         assert_eq!(queue.pop(0, at(490)).map(|next| next.call.id), Some(0));
@@ -207,9 +207,9 @@ mod tests {
     #[test]
     fn bulk_work_is_refused_while_calls_wait_too_long() {
         let mut now = Clock::system().now();
-        let mut queue = Queue::new(now);
+        let mut queue = SendQueue::new(now);
         let refused =
-            |queue: &Queue, class, now| (0..100).filter(|lot| !queue.admits(Rank::new(class, *lot), now)).count();
+            |queue: &SendQueue, class, now| (0..100).filter(|lot| !queue.admits(Rank::new(class, *lot), now)).count();
         assert_eq!(refused(&queue, Class::Bulk, now), 0);
         queue.push(queued(1, Class::Bulk, now));
         for _ in 0..10 {

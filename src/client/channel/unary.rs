@@ -11,10 +11,10 @@ use trivet_wire::proto::v1::{self, call::Call, kv_client::KvClient};
 use trivet_wire::unary::call_method;
 use trivet_wire::{CLASS_HEADER, Channel, USER_HEADER, encode_call, error_of_status};
 
-use super::link::sized;
-use super::{Connection, late, weigh};
+use super::transport::with_response_limit;
+use super::{Connection, estimate_bytes, late};
 use crate::metrics;
-use crate::origin::Origin;
+use crate::origin::CallOrigin;
 
 /// Whether a call may change something. This decides the error for a call that gets no response.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -29,62 +29,63 @@ impl Connection {
     /// Sends `request` for `table` as a unary call. The errors are those of [`Connection::call`]. A write without a
     /// response fails with `RESULT_UNDETERMINED`, unless there was no connection.
     pub async fn call_unary(&self, table: &str, request: &Request, deadline: Instant) -> Result<Response> {
-        self.call_unary_for(&Origin::default(), table, request, deadline).await
+        self.call_unary_for(&CallOrigin::default(), table, request, deadline).await
     }
 
     /// Like [`Connection::call_unary`], and says why the call is made.
     pub(crate) async fn call_unary_for(
         &self,
-        origin: &Origin,
+        origin: &CallOrigin,
         table: &str,
         request: &Request,
         deadline: Instant,
     ) -> Result<Response> {
-        weigh(request)?;
+        estimate_bytes(request)?;
         let (channel, timeout) = self.channel(deadline).await?;
         let kind = if request.is_write() { CallKind::Write } else { CallKind::Read };
         let call = encode_call(0, table, request, timeout, false).call;
-        let mut kv = sized(KvClient::new(channel));
+        let mut kv = with_response_limit(KvClient::new(channel));
 
         ::metrics::counter!(metrics::CALLS).increment(1);
         match call {
-            Some(Call::Get(mut question)) => {
-                question.unless_version = origin.unless_version.map(|version| version.0);
-                into_result(kv.get(data(question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::Get(mut message)) => {
+                message.unless_version = origin.unless_version.map(|version| version.0);
+                into_result(kv.get(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::BatchGet(question)) => {
-                into_result(kv.batch_get(data(question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::BatchGet(message)) => {
+                into_result(kv.batch_get(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::Write(question)) => {
-                let reply = kv.batch(self.with_seen(data(question, timeout, origin)?)).await;
+            Some(Call::Write(message)) => {
+                let reply = kv.batch(self.with_seen(data_message(message, timeout, origin)?)).await;
                 into_result(reply, kind).map_err(|error| trivet_wire::explain_old_node(error, request))?.try_into()
             }
-            Some(Call::Transact(question)) => {
-                into_result(kv.transact(self.with_seen(data(question, timeout, origin)?)).await, kind)?.try_into()
+            Some(Call::Transact(message)) => {
+                into_result(kv.transact(self.with_seen(data_message(message, timeout, origin)?)).await, kind)?
+                    .try_into()
             }
-            Some(Call::Claim(question)) => {
-                into_result(kv.claim(data(question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::Claim(message)) => {
+                into_result(kv.claim(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::Feed(question)) => {
-                into_result(kv.feed(self.with_seen(data(*question, timeout, origin)?)).await, kind)?.try_into()
+            Some(Call::Feed(message)) => {
+                into_result(kv.feed(self.with_seen(data_message(*message, timeout, origin)?)).await, kind)?.try_into()
             }
-            Some(Call::ScanPage(question)) => {
-                into_result(kv.scan_page(data(question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::ScanPage(message)) => {
+                into_result(kv.scan_page(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::Lookup(question)) => {
-                into_result(kv.lookup(data(question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::Lookup(message)) => {
+                into_result(kv.lookup(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::FilteredScan(question)) => {
-                into_result(kv.filtered_scan(data(*question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::FilteredScan(message)) => {
+                into_result(kv.filtered_scan(data_message(*message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::FilteredLookup(question)) => {
-                into_result(kv.filtered_lookup(data(*question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::FilteredLookup(message)) => {
+                into_result(kv.filtered_lookup(data_message(*message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::History(question)) => {
-                into_result(kv.history(data(question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::History(message)) => {
+                into_result(kv.history(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
-            Some(Call::Changes(question)) => {
-                into_result(kv.changes_page(data(question, timeout, origin)?).await, kind)?.try_into()
+            Some(Call::Changes(message)) => {
+                into_result(kv.changes_page(data_message(message, timeout, origin)?).await, kind)?.try_into()
             }
             None => Err(Error::internal("the request was not encoded as a call")),
         }
@@ -92,7 +93,7 @@ impl Connection {
 
     /// Adds the newest version that this client has seen to a write, which then gets a later one.
     fn with_seen<T>(&self, mut message: Message<T>) -> Message<T> {
-        message.metadata_mut().insert(Timestamp::SEEN_HEADER, self.link().clock.newest_seen().0.into());
+        message.metadata_mut().insert(Timestamp::SEEN_HEADER, self.transport().clock.newest_seen().0.into());
         message
     }
 
@@ -104,33 +105,33 @@ impl Connection {
         deadline: Instant,
     ) -> Result<Option<Timestamp>> {
         let (channel, timeout) = self.channel(deadline).await?;
-        let question = with_timeout(v1::SnapshotRequest { tables: tables.to_vec(), beyond_cut }, timeout);
-        match KvClient::new(channel).snapshot(question).await {
+        let message = with_timeout(v1::SnapshotRequest { tables: tables.to_vec(), beyond_cut }, timeout);
+        match KvClient::new(channel).snapshot(message).await {
             Err(status) if status.code() == tonic::Code::Unimplemented => Ok(None),
             reply => Ok(Some(Timestamp(into_result(reply, CallKind::Read)?.version))),
         }
     }
 
     /// Asks whether the user of `origin` may do an action now. A repeat may count twice, but never allows too much.
-    pub(crate) async fn check(&self, origin: &Origin, check: Check, deadline: Instant) -> Result<Allowance> {
+    pub(crate) async fn check(&self, origin: &CallOrigin, check: Check, deadline: Instant) -> Result<Allowance> {
         let (channel, timeout) = self.channel(deadline).await?;
-        let question = data(v1::CheckRequest::from(check), timeout, origin)?;
-        let reply = call_method(channel, question).await;
+        let message = data_message(v1::CheckRequest::from(check), timeout, origin)?;
+        let reply = call_method(channel, message).await;
         if is_unimplemented(&reply) { Err(outdated_node()) } else { into_result(reply, CallKind::Read).map(Into::into) }
     }
 
     /// Waits for the channel. Returns it with the time that remains until the deadline.
     pub(super) async fn channel(&self, deadline: Instant) -> Result<(Channel, std::time::Duration)> {
-        let link = self.started();
-        let channel = link.channel(deadline).await?;
-        let timeout = deadline.saturating_duration_since(link.clock.now());
-        if timeout.is_zero() { Err(late(link)) } else { Ok((channel, timeout)) }
+        let transport = self.started();
+        let channel = transport.channel(deadline).await?;
+        let timeout = deadline.saturating_duration_since(transport.clock.now());
+        if timeout.is_zero() { Err(late(transport)) } else { Ok((channel, timeout)) }
     }
 }
 
 /// A data call, with its timeout and the reason why it is made.
-fn data<Q>(question: Q, timeout: std::time::Duration, origin: &Origin) -> Result<Message<Q>> {
-    let mut message = with_timeout(question, timeout);
+fn data_message<Q>(message: Q, timeout: std::time::Duration, origin: &CallOrigin) -> Result<Message<Q>> {
+    let mut message = with_timeout(message, timeout);
 
     let class = origin.class.map(Class::as_str);
     for (name, value) in [(CLASS_HEADER, class), (USER_HEADER, origin.user.as_deref())] {
@@ -147,8 +148,8 @@ fn data<Q>(question: Q, timeout: std::time::Duration, origin: &Origin) -> Result
     Ok(message)
 }
 
-pub(super) fn with_timeout<Q>(question: Q, timeout: std::time::Duration) -> Message<Q> {
-    let mut message = Message::new(question);
+pub(super) fn with_timeout<Q>(message: Q, timeout: std::time::Duration) -> Message<Q> {
+    let mut message = Message::new(message);
     message.set_timeout(timeout);
     message
 }

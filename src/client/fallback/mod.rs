@@ -15,7 +15,7 @@ use trivet_base::types::{
 };
 
 use crate::Table;
-use crate::fallback::outage::Need;
+use crate::fallback::outage::Freshness;
 use crate::routing::map::Anchor;
 
 /// What the reads of a handle accept if the cluster cannot answer as requested.
@@ -57,7 +57,7 @@ impl Table {
         let now = self.core.clock.now();
         let response = match request.level() {
             Some(level) if self.fallback.older.is_some() || self.fallback.value.is_some() => {
-                Box::pin(self.execute_in_steps(request, level, anchor, now)).await
+                Box::pin(self.execute_with_fallback(request, level, anchor, now)).await
             }
             _ => self.execute_until(request, anchor, now + self.timeout).await,
         };
@@ -68,7 +68,7 @@ impl Table {
         }
     }
 
-    async fn execute_in_steps(
+    async fn execute_with_fallback(
         &self,
         request: &Request,
         level: ReadLevel,
@@ -79,7 +79,7 @@ impl Table {
         let older = self.fallback.older.and_then(|age| request.older(age));
         let has_default = self.fallback.value.is_some() && matches!(request, Request::Read(_));
         let copies = || self.copies_for(older.as_ref()?, self.fallback.older?);
-        let prefers_older = older.is_some() && self.core.manner(&self.name, request, &self.origin).fallback;
+        let prefers_older = older.is_some() && self.core.rule_effects(&self.name, request, &self.origin).fallback;
         let mut last = None;
 
         // First choice: the requested level. A failing shard is skipped only if the read has something to fall back on.
@@ -114,7 +114,7 @@ impl Table {
     /// Whether a read at this level should wait for the shard.
     fn may_try(&self, level: ReadLevel, anchor: Anchor<'_>, now: Instant) -> bool {
         let shard = self.core.state_of(&self.name, anchor);
-        shard.is_none_or(|shard| shard.outages.may_try(Need::of(level), now))
+        shard.is_none_or(|shard| shard.outages.may_try(Freshness::for_level(level), now))
     }
 
     async fn attempt(
@@ -128,7 +128,7 @@ impl Table {
         let result = self.execute_until(request, anchor, until).await;
         if let Some(shard) = self.core.state_of(&self.name, anchor) {
             let now = self.core.clock.now();
-            shard.outages.note(Need::of(level), &result, now.saturating_duration_since(begun), now);
+            shard.outages.note(Freshness::for_level(level), &result, now.saturating_duration_since(begun), now);
         }
         result
     }

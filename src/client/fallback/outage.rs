@@ -12,35 +12,35 @@ const TRY_EVERY: Duration = Duration::from_secs(1);
 /// A read that waited for less time than this says nothing about the shard if it fails.
 const WAITED_MIN: Duration = Duration::from_millis(100);
 
-/// The outages of a shard. Reads that need the leader can fail while other reads succeed, so each [`Need`] has its own.
+/// The outages of a shard. Reads that need the leader can fail while other reads succeed, so each [`Freshness`] has its own.
 #[derive(Debug, Default)]
 pub(crate) struct Outages {
     /// When a read may try the shard again.
-    next_try: Mutex<BTreeMap<Need, Instant>>,
+    next_try: Mutex<BTreeMap<Freshness, Instant>>,
 }
 
 /// The freshness that a read needs from a shard. Reads with nearly the same maximum age share one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Need {
+pub(crate) enum Freshness {
     Leader,
     /// The number of binary digits of the age in milliseconds.
     Age(u32),
     Any,
 }
 
-impl Need {
-    pub(crate) fn of(level: ReadLevel) -> Need {
+impl Freshness {
+    pub(crate) fn for_level(level: ReadLevel) -> Freshness {
         match level {
-            ReadLevel::MaxAge(age) => Need::Age(u128::BITS - age.as_millis().leading_zeros()),
-            ReadLevel::Any => Need::Any,
-            ReadLevel::Linearizable | ReadLevel::AtLeast(_) | ReadLevel::AsOf(_) => Need::Leader,
+            ReadLevel::MaxAge(age) => Freshness::Age(u128::BITS - age.as_millis().leading_zeros()),
+            ReadLevel::Any => Freshness::Any,
+            ReadLevel::Linearizable | ReadLevel::AtLeast(_) | ReadLevel::AsOf(_) => Freshness::Leader,
         }
     }
 }
 
 impl Outages {
     /// Whether a read should try the shard. During an outage, this is true for one caller at a time.
-    pub(crate) fn may_try(&self, need: Need, now: Instant) -> bool {
+    pub(crate) fn may_try(&self, need: Freshness, now: Instant) -> bool {
         match self.next_try.lock().get_mut(&need) {
             None => true,
             Some(next) if now >= *next => {
@@ -52,7 +52,7 @@ impl Outages {
     }
 
     /// Notes the result of a read that has waited for this time.
-    pub(crate) fn note<T>(&self, need: Need, result: &Result<T, Error>, waited: Duration, now: Instant) {
+    pub(crate) fn note<T>(&self, need: Freshness, result: &Result<T, Error>, waited: Duration, now: Instant) {
         match result {
             Ok(_) => {
                 self.next_try.lock().remove(&need);
@@ -81,10 +81,10 @@ mod tests {
     fn one_read_per_second_tries_a_failed_shard() {
         let outages = Outages::default();
         let now = Clock::system().now();
-        let may_try = |after| outages.may_try(Need::Leader, now + after);
+        let may_try = |after| outages.may_try(Freshness::Leader, now + after);
         let note = |reason| {
             let result = Err::<(), _>(Error::new(reason, "for a test"));
-            outages.note(Need::Leader, &result, WAITED_MIN / 2, now);
+            outages.note(Freshness::Leader, &result, WAITED_MIN / 2, now);
         };
         for harmless in [Reason::Overloaded, Reason::DeadlineExceeded, Reason::UnknownTable] {
             note(harmless);
@@ -93,8 +93,8 @@ mod tests {
         note(Reason::NoQuorum);
         assert!(!may_try(TRY_EVERY / 2));
         assert!(may_try(TRY_EVERY) && !may_try(TRY_EVERY));
-        assert!(outages.may_try(Need::of(ReadLevel::MaxAge(TRY_EVERY)), now), "another replica may answer");
-        outages.note(Need::Leader, &Ok(()), Duration::ZERO, now);
+        assert!(outages.may_try(Freshness::for_level(ReadLevel::MaxAge(TRY_EVERY)), now), "another replica may answer");
+        outages.note(Freshness::Leader, &Ok(()), Duration::ZERO, now);
         assert!(may_try(TRY_EVERY) && may_try(TRY_EVERY));
     }
 }

@@ -34,8 +34,8 @@ impl Amount {
 
     /// Parses `12`, `12.5`, `12.50` or `12.5000`. It never rounds.
     pub fn parse(text: &str) -> Result<Amount> {
-        let cut = text.find('.').and_then(|point| text.split_at_checked(point + ".00".len()));
-        match cut {
+        let split = text.find('.').and_then(|point| text.split_at_checked(point + ".00".len()));
+        match split {
             Some((amount, rest)) if rest.bytes().all(|digit| digit == b'0') => Amount::parse_stored(amount),
             _ => Amount::parse_stored(text),
         }

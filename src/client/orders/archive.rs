@@ -30,7 +30,7 @@ use trivet_base::types::{
 
 use super::document::{self, Order};
 use super::schema::{ORDERS, ORDERS_ARCHIVE};
-use super::{Orders, hint, keys, page_token};
+use super::{Orders, keys, page_token, setup_hint};
 
 /// Default for the number of orders archived in one call.
 pub const ARCHIVE_LIMIT_DEFAULT: u32 = 500;
@@ -80,7 +80,7 @@ pub struct Archived {
 
 /// A row of the archive: the document of the order, byte for byte, and the version that the order had.
 #[derive(Serialize, Deserialize)]
-struct Copy {
+struct ArchivedCopy {
     order: Box<RawValue>,
     /// Stored as text, because not every JSON parser keeps such large numbers exact.
     version: String,
@@ -88,7 +88,7 @@ struct Copy {
 }
 
 /// What a call has done with one order.
-enum Fate {
+enum ArchiveOutcome {
     Young,
     Unreadable,
     Changed,
@@ -97,11 +97,11 @@ enum Fate {
 
 /// Decodes a row of the archive into the order and the version that it had when it was archived.
 pub(super) fn read(value: &[u8]) -> Result<(Order, Timestamp)> {
-    let copy: Copy = document::decode(ORDERS_ARCHIVE, value)?;
+    let copy: ArchivedCopy = document::decode(ORDERS_ARCHIVE, value)?;
     Ok((document::decode(ORDERS_ARCHIVE, copy.order.get().as_bytes())?, version_of(&copy)?))
 }
 
-fn version_of(copy: &Copy) -> Result<Timestamp> {
+fn version_of(copy: &ArchivedCopy) -> Result<Timestamp> {
     copy.version.parse().map(Timestamp).map_err(|_| {
         let text = format!("a row of table {ORDERS_ARCHIVE} has no valid version: repair or remove the row");
         Error::new(Reason::PreconditionFailed, text)
@@ -115,8 +115,9 @@ impl Orders {
     /// Errors: `INVALID_CURSOR` if the page token is invalid or belongs to a call with another `older_than` or
     /// `dry_run`.
     pub async fn archive(&self, params: &ArchiveParams) -> Result<Answer<Archived>> {
-        let question = format!("archive {} {}", params.older_than.as_millis(), params.dry_run);
-        let mut cursor = params.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
+        let fixed_params = format!("archive {} {}", params.older_than.as_millis(), params.dry_run);
+        let mut cursor =
+            params.page_token.as_ref().map(|token| page_token::decode(&fixed_params, token)).transpose()?;
         let limit = match params.limit {
             0 => ARCHIVE_LIMIT_DEFAULT,
             limit => limit.min(ARCHIVE_LIMIT_MAX),
@@ -131,21 +132,21 @@ impl Orders {
                 cursor: cursor.take(),
                 ..ScanRequest::default()
             };
-            let Answer { header, body: page } = self.table(ORDERS).scan_page(request).await.map_err(hint)?;
+            let Answer { header, body: page } = self.table(ORDERS).scan_page(request).await.map_err(setup_hint)?;
             let orders = page.rows.into_iter().filter(|row| !keys::is_fence(&row.key));
-            let fates: Vec<Fate> = stream::iter(orders.map(|row| self.archive_one(row, params)))
+            let outcomes: Vec<ArchiveOutcome> = stream::iter(orders.map(|row| self.archive_one(row, params)))
                 .buffered(MOVES_AT_ONCE)
                 .try_collect()
                 .await
-                .map_err(hint)?;
+                .map_err(setup_hint)?;
 
-            for fate in fates {
+            for outcome in outcomes {
                 done.examined += 1;
-                match fate {
-                    Fate::Young => {}
-                    Fate::Unreadable => done.unreadable += 1,
-                    Fate::Changed => done.changed += 1,
-                    Fate::Moved { order_id, resumed } => {
+                match outcome {
+                    ArchiveOutcome::Young => {}
+                    ArchiveOutcome::Unreadable => done.unreadable += 1,
+                    ArchiveOutcome::Changed => done.changed += 1,
+                    ArchiveOutcome::Moved { order_id, resumed } => {
                         done.order_ids.push(order_id);
                         done.resumed += u32::from(resumed);
                     }
@@ -154,31 +155,33 @@ impl Orders {
 
             cursor = page.cursor;
             if cursor.is_none() || done.order_ids.len() >= limit || done.examined >= EXAMINED_MAX {
-                done.page_token = cursor.map(|cursor| page_token::encode(&question, &cursor));
+                done.page_token = cursor.map(|cursor| page_token::encode(&fixed_params, &cursor));
                 return Ok(Answer { header, body: done });
             }
         }
     }
 
-    async fn archive_one(&self, row: Row, params: &ArchiveParams) -> Result<Fate> {
-        let Some(value) = row.value else { return Ok(Fate::Unreadable) };
+    async fn archive_one(&self, row: Row, params: &ArchiveParams) -> Result<ArchiveOutcome> {
+        let Some(value) = row.value else { return Ok(ArchiveOutcome::Unreadable) };
         let (Ok(order), Ok(document)) = (document::decode::<Order>(ORDERS, &value), serde_json::from_slice(&value))
         else {
-            return Ok(Fate::Unreadable);
+            return Ok(ArchiveOutcome::Unreadable);
         };
 
         let now_ms = self.clock.wall_ms();
         let age = Duration::from_millis(now_ms.saturating_sub(order.changed_ms()));
         if !order.status.is_closed() || age < params.older_than {
-            return Ok(Fate::Young);
+            return Ok(ArchiveOutcome::Young);
         }
         if params.dry_run {
-            return Ok(Fate::Moved { order_id: order.order_id, resumed: false });
+            return Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed: false });
         }
 
         // The copy comes first. After a crash between the two writes, the order is in both tables, never in neither.
-        let copy = Copy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };
-        let Some(resumed) = self.copy(&row.key, &copy, row.timestamp).await? else { return Ok(Fate::Changed) };
+        let copy = ArchivedCopy { order: document, version: row.timestamp.to_string(), archived_ms: now_ms };
+        let Some(resumed) = self.copy(&row.key, &copy, row.timestamp).await? else {
+            return Ok(ArchiveOutcome::Changed);
+        };
 
         let fence = Action::Put { value: Bytes::from_static(b"{}"), ttl_ms: Some(FENCE_TTL.as_millis() as u64) };
         let write = Write {
@@ -190,14 +193,14 @@ impl Orders {
             ],
         };
         match self.table(ORDERS).batch(write).await?.body.applied {
-            true => Ok(Fate::Moved { order_id: order.order_id, resumed }),
-            false => Ok(Fate::Changed),
+            true => Ok(ArchiveOutcome::Moved { order_id: order.order_id, resumed }),
+            false => Ok(ArchiveOutcome::Changed),
         }
     }
 
     /// Makes sure that the archive has a copy of this version. Returns whether the copy was there already, or `None` if
     /// the archive has a copy of a later version.
-    async fn copy(&self, key: &Bytes, copy: &Copy, version: Timestamp) -> Result<Option<bool>> {
+    async fn copy(&self, key: &Bytes, copy: &ArchivedCopy, version: Timestamp) -> Result<Option<bool>> {
         let value = document::encode(copy)?;
         let mut expected = Test::Absent;
         for _ in 0..COPIES_MAX {
@@ -212,10 +215,11 @@ impl Orders {
                 expected = Test::Absent;
                 continue;
             };
-            let there = document::decode::<Copy>(ORDERS_ARCHIVE, &current.value).and_then(|copy| version_of(&copy));
-            match there {
-                Ok(there) if there == version => return Ok(Some(true)),
-                Ok(there) if there > version => return Ok(None),
+            let stored_version =
+                document::decode::<ArchivedCopy>(ORDERS_ARCHIVE, &current.value).and_then(|copy| version_of(&copy));
+            match stored_version {
+                Ok(stored_version) if stored_version == version => return Ok(Some(true)),
+                Ok(stored_version) if stored_version > version => return Ok(None),
                 // The copy has an older version or is not readable. It can be replaced, because the order itself still
                 // exists.
                 Ok(_) | Err(_) => expected = Test::Version(current.timestamp),

@@ -18,10 +18,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use trivet_base::types::{Action, Answer, Error, Failed, Level, Operation, ReadLevel, Reason, Result, Versioned};
 
-use super::create::{self, CLAIM_CONDITION, Created, RESERVATION_CONDITION, Reservation, Terms};
+use super::create::{self, CLAIM_CONDITION, CheckoutTerms, Created, RESERVATION_CONDITION, Reservation};
 use super::document::{self, NewOrder};
 use super::read::Found;
-use super::returns::Taken;
+use super::returns::TakenStock;
 use super::schema::{ORDER_KEYS, ORDERS, PRODUCT_STOCK, TIMEOUTS};
 use super::{Amount, Orders, OwnFields, checkout_hint, keys};
 use crate::queue::{DELAY_MAX, NewJob, Queue};
@@ -141,7 +141,7 @@ impl Orders {
 
     async fn check_out(&self, checkout: &Checkout) -> Result<Answer<CheckedOut>> {
         let new = &checkout.order;
-        let taken = Taken::of(&checkout.order.submission, checkout.debit);
+        let taken = TakenStock::for_checkout(&checkout.order.submission, checkout.debit);
         // A commit creates missing queues. So fail before it if the cluster is not set up for checkouts.
         if self.client.locate(PRODUCT_STOCK, b"").is_none() {
             self.table(PRODUCT_STOCK).get(new.submission.items[0].product_id.clone()).await?;
@@ -156,7 +156,7 @@ impl Orders {
 
         let mut is_claimed = false;
         for _ in 0..ATTEMPTS_MAX {
-            let terms = Some(Terms { debit: checkout.debit });
+            let terms = Some(CheckoutTerms { debit: checkout.debit });
             let reservation = Reservation { checkout: terms, ..self.reservation(new, &checkout.fields) };
             let order = reservation.order();
             let note = Action::Put { value: document::encode(&taken)?, ttl_ms: None };

@@ -23,34 +23,34 @@ const STATUSES_MAX: usize = 32;
 impl TryFrom<v1::CreateOrderRequest> for NewOrder {
     type Error = Error;
 
-    fn try_from(asked: v1::CreateOrderRequest) -> Result<NewOrder> {
-        if asked.items.len() > ITEMS_MAX {
-            let text = format!("the order has {} items; at most {ITEMS_MAX} are allowed", asked.items.len());
+    fn try_from(request: v1::CreateOrderRequest) -> Result<NewOrder> {
+        if request.items.len() > ITEMS_MAX {
+            let text = format!("the order has {} items; at most {ITEMS_MAX} are allowed", request.items.len());
             return Err(Error::invalid(text));
         }
 
-        let amount = match (asked.amount.as_str(), asked.credit.as_str()) {
+        let amount = match (request.amount.as_str(), request.credit.as_str()) {
             ("", "") => return Err(Error::invalid("the amount is missing: set a decimal number such as 12.50")),
             (amount, "") | ("", amount) => Amount::parse(amount)?,
             _ => return Err(Error::invalid("a credit note has `credit` in place of `amount`: set only one of them")),
         };
         let submission = Submission {
-            business_key: asked.business_key,
-            user_id: asked.user_id,
+            business_key: request.business_key,
+            user_id: request.user_id,
             amount,
-            items: asked.items.into_iter().map(item).collect::<Result<_>>()?,
-            created_ms: asked.created_ms,
+            items: request.items.into_iter().map(item).collect::<Result<_>>()?,
+            created_ms: request.created_ms,
         };
-        Ok(NewOrder { request_id: asked.request_id, submission })
+        Ok(NewOrder { request_id: request.request_id, submission })
     }
 }
 
 impl TryFrom<&v1::CreateOrderRequest> for OwnFields {
     type Error = Error;
 
-    fn try_from(asked: &v1::CreateOrderRequest) -> Result<OwnFields> {
-        let mut fields = own_fields(&asked.fields)?;
-        for (index, item) in asked.items.iter().enumerate().take(ITEMS_MAX) {
+    fn try_from(request: &v1::CreateOrderRequest) -> Result<OwnFields> {
+        let mut fields = own_fields(&request.fields)?;
+        for (index, item) in request.items.iter().enumerate().take(ITEMS_MAX) {
             let about_item = |error: Error| Error::invalid(format!("item {}: {}", index + 1, error.message));
             fields = fields.with_item(index, own_fields(&item.fields).map_err(about_item)?);
         }
@@ -73,8 +73,8 @@ fn amount_text(amount: Option<Amount>) -> String {
 impl TryFrom<v1::CheckoutRequest> for Checkout {
     type Error = Error;
 
-    fn try_from(asked: v1::CheckoutRequest) -> Result<Checkout> {
-        let order = asked.order.ok_or_else(|| Error::invalid("the checkout has no order: set the field `order`"))?;
+    fn try_from(request: v1::CheckoutRequest) -> Result<Checkout> {
+        let order = request.order.ok_or_else(|| Error::invalid("the checkout has no order: set the field `order`"))?;
         if !order.credit.is_empty() {
             return Err(Error::invalid("a checkout cannot be a credit note: use CreateOrder"));
         }
@@ -87,42 +87,42 @@ impl TryFrom<v1::CheckoutRequest> for Checkout {
         Ok(Checkout {
             fields: OwnFields::try_from(&order)?,
             order: order.try_into()?,
-            debit: if asked.debit.is_empty() { Amount::default() } else { Amount::parse(&asked.debit)? },
-            pay_within: asked.pay_within_ms.map_or(PAY_WITHIN_DEFAULT, Duration::from_millis),
-            jobs: asked.jobs.into_iter().map(job).collect(),
+            debit: if request.debit.is_empty() { Amount::default() } else { Amount::parse(&request.debit)? },
+            pay_within: request.pay_within_ms.map_or(PAY_WITHIN_DEFAULT, Duration::from_millis),
+            jobs: request.jobs.into_iter().map(job).collect(),
         })
     }
 }
 
-fn item(asked: v1::Item) -> Result<Item> {
-    let price = Some(asked.price).filter(|price| !price.is_empty());
+fn item(request: v1::Item) -> Result<Item> {
+    let price = Some(request.price).filter(|price| !price.is_empty());
     let price = price.map(|price| Amount::parse(&price)).transpose()?;
-    Ok(Item { product_id: asked.product_id, quantity: asked.quantity, price })
+    Ok(Item { product_id: request.product_id, quantity: request.quantity, price })
 }
 
 impl TryFrom<v1::TransitionRequest> for TransitionParams {
     type Error = Error;
 
-    fn try_from(asked: v1::TransitionRequest) -> Result<TransitionParams> {
-        let to = status("to", asked.to)?;
-        let step = Move { to, who: asked.who, note: asked.note, request_id: asked.request_id };
-        Ok(TransitionParams { order_id: asked.order_id, step, if_version: asked.if_version.map(Timestamp) })
+    fn try_from(request: v1::TransitionRequest) -> Result<TransitionParams> {
+        let to = status("to", request.to)?;
+        let step = Move { to, who: request.who, note: request.note, request_id: request.request_id };
+        Ok(TransitionParams { order_id: request.order_id, step, if_version: request.if_version.map(Timestamp) })
     }
 }
 
 impl TryFrom<v1::UpdateOrderRequest> for Update {
     type Error = Error;
 
-    fn try_from(asked: v1::UpdateOrderRequest) -> Result<Update> {
+    fn try_from(request: v1::UpdateOrderRequest) -> Result<Update> {
         Ok(Update {
-            order_id: asked.order_id,
-            request_id: asked.request_id,
-            who: asked.who,
-            note: asked.note,
-            if_version: asked.if_version.map(Timestamp),
-            to: asked.to,
-            refund: asked.refund.as_deref().map(Amount::parse).transpose()?,
-            fields: own_fields(&asked.fields)?,
+            order_id: request.order_id,
+            request_id: request.request_id,
+            who: request.who,
+            note: request.note,
+            if_version: request.if_version.map(Timestamp),
+            to: request.to,
+            refund: request.refund.as_deref().map(Amount::parse).transpose()?,
+            fields: own_fields(&request.fields)?,
         })
     }
 }
@@ -130,9 +130,9 @@ impl TryFrom<v1::UpdateOrderRequest> for Update {
 impl TryFrom<v1::SetStepsRequest> for Steps {
     type Error = Error;
 
-    fn try_from(asked: v1::SetStepsRequest) -> Result<Steps> {
+    fn try_from(request: v1::SetStepsRequest) -> Result<Steps> {
         let mut steps = Steps::default();
-        for step in asked.steps {
+        for step in request.steps {
             let status = (step.status != 0).then(|| status("status", step.status)).transpose()?;
             if steps.0.insert(step.name, StepRule { status, after: step.after.into_iter().collect() }).is_some() {
                 return Err(Error::invalid("two steps have the same name: list each step once"));
@@ -145,19 +145,19 @@ impl TryFrom<v1::SetStepsRequest> for Steps {
 impl TryFrom<v1::ListUserOrdersRequest> for ListParams {
     type Error = Error;
 
-    fn try_from(asked: v1::ListUserOrdersRequest) -> Result<ListParams> {
-        if asked.statuses.len() > STATUSES_MAX {
+    fn try_from(request: v1::ListUserOrdersRequest) -> Result<ListParams> {
+        if request.statuses.len() > STATUSES_MAX {
             return Err(Error::invalid("the filter has too many statuses: list each status once"));
         }
 
         Ok(ListParams {
-            user_id: asked.user_id,
-            statuses: asked.statuses.into_iter().map(|number| status("statuses", number)).collect::<Result<_>>()?,
-            since_ms: asked.since_ms,
-            until_ms: asked.until_ms,
-            page_size: asked.page_size,
-            page_token: Some(asked.page_token).filter(|token| !token.is_empty()),
-            level: read_level(asked.level)?,
+            user_id: request.user_id,
+            statuses: request.statuses.into_iter().map(|number| status("statuses", number)).collect::<Result<_>>()?,
+            since_ms: request.since_ms,
+            until_ms: request.until_ms,
+            page_size: request.page_size,
+            page_token: Some(request.page_token).filter(|token| !token.is_empty()),
+            level: read_level(request.level)?,
         })
     }
 }
@@ -165,12 +165,12 @@ impl TryFrom<v1::ListUserOrdersRequest> for ListParams {
 impl TryFrom<v1::ArchiveRequest> for ArchiveParams {
     type Error = Error;
 
-    fn try_from(asked: v1::ArchiveRequest) -> Result<ArchiveParams> {
+    fn try_from(request: v1::ArchiveRequest) -> Result<ArchiveParams> {
         Ok(ArchiveParams {
-            older_than: Duration::from_millis(asked.older_than_ms),
-            dry_run: asked.dry_run,
-            limit: asked.limit,
-            page_token: Some(asked.page_token).filter(|token| !token.is_empty()),
+            older_than: Duration::from_millis(request.older_than_ms),
+            dry_run: request.dry_run,
+            limit: request.limit,
+            page_token: Some(request.page_token).filter(|token| !token.is_empty()),
         })
     }
 }
@@ -180,8 +180,8 @@ macro_rules! read_params {
         impl TryFrom<v1::$message> for ReadParams {
             type Error = Error;
 
-            fn try_from(asked: v1::$message) -> Result<ReadParams> {
-                Ok(ReadParams { id: asked.$id, level: read_level(asked.level)? })
+            fn try_from(request: v1::$message) -> Result<ReadParams> {
+                Ok(ReadParams { id: request.$id, level: read_level(request.level)? })
             }
         }
     )*};

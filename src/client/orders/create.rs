@@ -45,7 +45,7 @@ use super::own_fields::CREDIT_FIELD;
 use super::read::Found;
 use super::schema::{ORDER_KEYS, ORDERS};
 use super::state::Status;
-use super::{Amount, Orders, OwnFields, hint, keys, unfinished};
+use super::{Amount, Orders, OwnFields, keys, setup_hint, unfinished};
 use crate::Table;
 
 /// How long a request id is remembered: longer than any caller keeps repeating a call.
@@ -84,12 +84,12 @@ pub(super) struct Reservation {
     pub(super) fields: OwnFields,
     /// Set if a checkout has written this row.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) checkout: Option<Terms>,
+    pub(super) checkout: Option<CheckoutTerms>,
 }
 
 /// The part of a checkout that a repeat must not change, besides the order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Terms {
+pub(super) struct CheckoutTerms {
     pub(super) debit: Amount,
 }
 
@@ -214,17 +214,17 @@ impl Orders {
         let request = RequestId { client: random_u64(), sequence: 1, issued_ms: self.clock.wall_ms() };
         let orders = self.critical(&new.submission.user_id);
         let reservation = self.reservation(new, fields);
-        if let Some(answer) = orders.create_at_once(&reservation).await.map_err(hint)? {
+        if let Some(answer) = orders.create_at_once(&reservation).await.map_err(setup_hint)? {
             return Ok(answer);
         }
 
         // Row 2 decides. An error after it must not claim that the call had no effect, so `unfinished` converts it.
-        orders.claim(new).await.map_err(hint)?;
-        let (reservation, fresh) = orders.reserve(reservation).await.map_err(hint)?;
+        orders.claim(new).await.map_err(setup_hint)?;
+        let (reservation, fresh) = orders.reserve(reservation).await.map_err(setup_hint)?;
         let duplicate = !reservation.is_of_request(&new.request_id, self.id_owner.as_deref());
         let to_answer =
             |answer: Answer<Found>| Answer { header: answer.header, body: Created { found: answer.body, duplicate } };
-        orders.finish(&reservation, fresh, request).await.map(to_answer).map_err(|error| unfinished(hint(error)))
+        orders.finish(&reservation, fresh, request).await.map(to_answer).map_err(|error| unfinished(setup_hint(error)))
     }
 
     /// Row 2 for a new order.

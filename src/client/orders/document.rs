@@ -133,8 +133,8 @@ impl Order {
     /// Returns the order after one more step, or an error if the step is not allowed.
     pub fn moved(&self, request: &Move, now_ms: u64) -> Result<Order> {
         state::check(self.status, self.refund_origin(), request.to)?;
-        let asked = self.trace.iter().filter(|step| step.to == Status::Refunding).count();
-        if request.to == Status::Refunding && asked >= REFUNDS_MAX {
+        let refunds = self.trace.iter().filter(|step| step.to == Status::Refunding).count();
+        if request.to == Status::Refunding && refunds >= REFUNDS_MAX {
             let text = format!("{REFUNDS_MAX} refunds of this order were requested and rejected: no more are allowed");
             return Err(Error::new(Reason::PreconditionFailed, text));
         }
@@ -245,9 +245,9 @@ pub(super) fn check_request(request_id: &str, who: &str, note: &str) -> Result<(
 }
 
 /// The fields of a JSON object in their order, with their values as text. So numbers keep all their digits.
-struct Fields(Vec<(String, Box<RawValue>)>);
+struct RawFields(Vec<(String, Box<RawValue>)>);
 
-impl Fields {
+impl RawFields {
     fn get(&self, name: &str) -> Option<&RawValue> {
         self.0.iter().find(|(field, _)| field == name).map(|(_, value)| &**value)
     }
@@ -260,26 +260,26 @@ impl Fields {
     }
 }
 
-impl Serialize for Fields {
+impl Serialize for RawFields {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self.0.iter().map(|(name, value)| (name, value)))
     }
 }
 
-impl<'de> Deserialize<'de> for Fields {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Fields, D::Error> {
-        deserializer.deserialize_map(Fields(Vec::new()))
+impl<'de> Deserialize<'de> for RawFields {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<RawFields, D::Error> {
+        deserializer.deserialize_map(RawFields(Vec::new()))
     }
 }
 
-impl<'de> Visitor<'de> for Fields {
-    type Value = Fields;
+impl<'de> Visitor<'de> for RawFields {
+    type Value = RawFields;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a JSON object")
     }
 
-    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<Fields, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<RawFields, A::Error> {
         while let Some(field) = entries.next_entry()? {
             self.0.push(field);
         }
@@ -298,8 +298,8 @@ struct StoredStep<'a> {
 
 /// For each step of a live order's document: the caller that its request id belongs to, if any.
 pub(super) fn request_owners(stored: &[u8]) -> Result<Vec<Option<String>>> {
-    let fields: Fields = decode(ORDERS, stored)?;
-    let trace: Vec<Fields> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
+    let fields: RawFields = decode(ORDERS, stored)?;
+    let trace: Vec<RawFields> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;
     Ok(trace.iter().map(|step| serde_json::from_str(step.get("request_owner")?.get()).ok()).collect())
 }
 
@@ -309,7 +309,7 @@ pub(super) fn rewritten(stored: &[u8], before: &Order, after: &Order, request_ow
         to_raw_value(value).map_err(|_| Error::internal("a step cannot be encoded as JSON"))
     }
 
-    let mut fields: Fields = decode(ORDERS, stored)?;
+    let mut fields: RawFields = decode(ORDERS, stored)?;
 
     if let Some(step) = after.trace.get(before.trace.len()) {
         let mut trace: Vec<Box<RawValue>> = decode(ORDERS, fields.get("trace").map_or("[]", RawValue::get).as_bytes())?;

@@ -18,7 +18,7 @@ use trivet_base::types::{Error, ReadLevel, Reason, RequestId, Result, Test, Vers
 use super::create::Reservation;
 use super::document::{self, NewOrder, Order, Submission};
 use super::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE};
-use super::{Amount, Orders, archive, flaws, hint, keys};
+use super::{Amount, Orders, archive, flaws, keys, setup_hint};
 
 /// Maximum number of documents in one call.
 pub const IMPORT_DOCUMENTS_MAX: usize = 128;
@@ -81,7 +81,7 @@ pub struct ImportOutcome {
 }
 
 impl ImportOutcome {
-    fn of(imported: Imported) -> ImportOutcome {
+    fn without_differences(imported: Imported) -> ImportOutcome {
         ImportOutcome { imported, differences: Vec::new() }
     }
 }
@@ -121,13 +121,13 @@ impl Orders {
         let client = random_u64();
         let issued_ms = self.clock.wall_ms();
         let ids: Vec<Bytes> = orders.iter().map(|checked| keys::order(&checked.order.order_id)).collect();
-        let copies = self.table(ORDERS_ARCHIVE).batch_get(&ids).await.map_err(hint)?;
+        let copies = self.table(ORDERS_ARCHIVE).batch_get(&ids).await.map_err(setup_hint)?;
 
         let mut imports = Vec::with_capacity(orders.len());
         for ((checked, copy), sequence) in orders.iter().zip(copies).zip(1..) {
             imports.push(self.import_one(checked, copy.body, RequestId { client, sequence, issued_ms }));
         }
-        try_join_all(imports).await.map_err(hint)
+        try_join_all(imports).await.map_err(setup_hint)
     }
 
     /// Makes steps 2 and 3. `copy` is the row of the order in the archive.
@@ -140,7 +140,7 @@ impl Orders {
         match self.write_imported(checked, copy, request).await {
             // These errors concern only this order.
             Err(error) if matches!(error.reason, Reason::KeyTaken | Reason::PreconditionFailed) => {
-                Ok(ImportOutcome::of(Imported::Rejected(error.message)))
+                Ok(ImportOutcome::without_differences(Imported::Rejected(error.message)))
             }
             outcome => outcome,
         }
@@ -170,7 +170,7 @@ impl Orders {
             None => {
                 let outcome = self.put_order(id, document.clone(), request).await?.body;
                 match outcome.observed {
-                    _ if outcome.applied => return Ok(ImportOutcome::of(Imported::Written)),
+                    _ if outcome.applied => return Ok(ImportOutcome::without_differences(Imported::Written)),
                     Some(observed) if observed.condition == 0 => {
                         document::decode(ORDERS, &observed.current.map(|row| row.value).unwrap_or_default())
                     }

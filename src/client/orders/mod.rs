@@ -92,7 +92,7 @@ use trivet_base::runtime::{Clock, Instant};
 use trivet_base::types::{Action, Answer, Class, Error, Kind, Level, Outcome, ReadLevel, Reason, Result, Transaction};
 
 use self::recent_sales::RecentSales;
-use crate::origin::Origin;
+use crate::origin::CallOrigin;
 use crate::queue::{NewJob, Queue};
 use crate::{Client, Table};
 
@@ -174,7 +174,7 @@ impl Orders {
     /// Returns a copy of this handle for the requests of one critical call, which an overloaded cluster accepts or
     /// refuses together. A class or user that the caller has set takes precedence.
     fn critical(&self, user: &str) -> Orders {
-        Orders { client: self.client.unless_said(Class::Critical, user), max_source_age: None, ..self.clone() }
+        Orders { client: self.client.with_defaults(Class::Critical, user), max_source_age: None, ..self.clone() }
     }
 
     /// Checks that the cluster has [`Level::ORDER_CHANGES`], which `feature` needs.
@@ -209,7 +209,7 @@ impl Orders {
                 queues.clear();
             }
             // Other callers share the handle, so it must not keep the class and the user of this one.
-            let anonymous = Client { origin: Origin::default(), ..self.client.clone() };
+            let anonymous = Client { origin: CallOrigin::default(), ..self.client.clone() };
             queues.insert(name.to_owned(), anonymous.queue(name)?);
         }
 
@@ -267,11 +267,11 @@ fn counter_names(counters: &[(&'static str, Bytes)]) -> String {
 }
 
 /// Extends the error for a missing table with the command that creates it.
-fn hint(error: Error) -> Error {
+fn setup_hint(error: Error) -> Error {
     with_advice(error, "`trivet order setup`")
 }
 
-/// Like [`hint`], for the tables of checkouts.
+/// Like [`setup_hint`], for the tables of checkouts.
 fn checkout_hint(error: Error) -> Error {
     with_advice(error, "`trivet order setup --checkout`")
 }

@@ -13,18 +13,18 @@ const ENVELOPE_BYTES: usize = 9;
 /// Maximum length of a token. A cursor contains one encoded key and a few more bytes.
 const TOKEN_BYTES_MAX: usize = 16 << 10;
 
-/// Makes a token that continues at this cursor. `question` contains the parameters that must be the same for all pages.
-pub fn encode(question: &str, cursor: &[u8]) -> Bytes {
+/// Makes a token that continues at this cursor. `fixed_params` contains the parameters that must be the same for all pages.
+pub fn encode(fixed_params: &str, cursor: &[u8]) -> Bytes {
     let mut token = Vec::with_capacity(ENVELOPE_BYTES + cursor.len());
     token.put_u8(FORMAT);
-    token.put_u32(crc32fast::hash(question.as_bytes()));
+    token.put_u32(crc32fast::hash(fixed_params.as_bytes()));
     token.put_slice(cursor);
     token.put_u32(crc32fast::hash(&token));
     token.into()
 }
 
 /// Checks a token and returns the cursor in it.
-pub fn decode(question: &str, token: &[u8]) -> Result<Bytes> {
+pub fn decode(fixed_params: &str, token: &[u8]) -> Result<Bytes> {
     let refuse = |what: &str| {
         Err(Error::new(Reason::InvalidCursor, format!("the page token {what}: start again from the first page")))
     };
@@ -40,8 +40,8 @@ pub fn decode(question: &str, token: &[u8]) -> Result<Bytes> {
     let Some((&FORMAT, body)) = body.split_first() else {
         return refuse("was made by an incompatible version of Trivet");
     };
-    let Some((asked, cursor)) = body.split_first_chunk::<4>() else { return refuse("is too short") };
-    if u32::from_be_bytes(*asked) != crc32fast::hash(question.as_bytes()) {
+    let Some((fingerprint, cursor)) = body.split_first_chunk::<4>() else { return refuse("is too short") };
+    if u32::from_be_bytes(*fingerprint) != crc32fast::hash(fixed_params.as_bytes()) {
         return refuse("belongs to another request (another user, status, time or age)");
     }
     Ok(Bytes::copy_from_slice(cursor))
@@ -57,8 +57,8 @@ mod tests {
     fn a_page_token_is_valid_only_for_its_own_request() {
         let token = encode("list 42", b"cursor");
         assert_eq!(decode("list 42", &token).as_deref(), Ok(&b"cursor"[..]));
-        for (question, token) in [("list 43", &token[..]), ("list 42", b""), ("list 42", b"1234567")] {
-            assert_eq!(decode(question, token).expect_err("refused").reason, Reason::InvalidCursor, "{token:?}");
+        for (fixed_params, token) in [("list 43", &token[..]), ("list 42", b""), ("list 42", b"1234567")] {
+            assert_eq!(decode(fixed_params, token).expect_err("refused").reason, Reason::InvalidCursor, "{token:?}");
         }
     }
 

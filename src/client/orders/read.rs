@@ -24,7 +24,7 @@ use super::keys::ID_BYTES_MAX;
 use super::schema::{ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, PRODUCTS};
 use super::state::Status;
 use super::transition::unknown_order;
-use super::{Orders, hint, keys, page_token, parsing};
+use super::{Orders, keys, page_token, parsing, setup_hint};
 use crate::Table;
 
 /// Default number of orders in a page.
@@ -146,7 +146,7 @@ impl Orders {
     /// Errors: `INVALID_REQUEST`, `UNKNOWN_DOCUMENT`.
     pub async fn get(&self, order_id: &str, level: ReadLevel) -> Result<Answer<Found>> {
         keys::check_order_id(order_id)?;
-        self.existing(order_id, level).await.map_err(hint)
+        self.existing(order_id, level).await.map_err(setup_hint)
     }
 
     /// Like [`Orders::get`], for a caller that adds its own advice to errors.
@@ -187,8 +187,9 @@ impl Orders {
     /// errors of a view that is not as fresh as requested.
     pub async fn list(&self, params: &ListParams) -> Result<Answer<Listed>> {
         keys::check_text("the user id", &params.user_id, ID_BYTES_MAX)?;
-        let question = params.question();
-        let mut cursor = params.page_token.as_ref().map(|token| page_token::decode(&question, token)).transpose()?;
+        let fixed_params = params.fixed_params();
+        let mut cursor =
+            params.page_token.as_ref().map(|token| page_token::decode(&fixed_params, token)).transpose()?;
         let page_size = match params.page_size {
             0 => PAGE_SIZE_DEFAULT,
             size => size.min(PAGE_SIZE_MAX),
@@ -208,7 +209,7 @@ impl Orders {
                 level: params.level,
                 ..ScanRequest::default()
             };
-            let Answer { header, body: page } = view.scan_page(request).await.map_err(hint)?;
+            let Answer { header, body: page } = view.scan_page(request).await.map_err(setup_hint)?;
             // All rows of a user have the same tag, so all pages come from one shard. The list is as old as its oldest
             // page.
             first = Some(first.map_or(header.clone(), |first| older(first, header)));
@@ -231,7 +232,7 @@ impl Orders {
             }
         }
 
-        listed.page_token = cursor.map(|cursor| page_token::encode(&question, &cursor));
+        listed.page_token = cursor.map(|cursor| page_token::encode(&fixed_params, &cursor));
         let header = first.ok_or_else(|| Error::internal("a list was made without reading a page"))?;
         Ok(Answer { header, body: listed })
     }
@@ -261,7 +262,7 @@ impl Orders {
     }
 
     pub(super) async fn view_row(&self, view: &Table, id: &str, level: ReadLevel) -> Result<Answer<Option<Versioned>>> {
-        view.get_with(keys::view_row(id), level).await.map_err(hint)
+        view.get_with(keys::view_row(id), level).await.map_err(setup_hint)
     }
 }
 
@@ -283,7 +284,7 @@ impl ListParams {
     }
 
     /// The parameters that must be the same for all pages.
-    fn question(&self) -> String {
+    fn fixed_params(&self) -> String {
         let mut statuses: Vec<&str> = self.statuses.iter().map(|status| status.as_str()).collect();
         statuses.sort_unstable();
         statuses.dedup();

@@ -34,7 +34,7 @@ const OVERDUE_COUNTED_MAX: u64 = 4_096;
 
 /// What a checkout takes.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Taken {
+pub(super) struct TakenStock {
     /// The number of pieces, by product id.
     pub(super) products: BTreeMap<String, u64>,
     /// Not called `user_id`, so that a view of orders by user cannot take this row for an order.
@@ -42,13 +42,13 @@ pub(super) struct Taken {
     debit: Amount,
 }
 
-impl Taken {
-    pub(super) fn of(submission: &Submission, debit: Amount) -> Taken {
+impl TakenStock {
+    pub(super) fn for_checkout(submission: &Submission, debit: Amount) -> TakenStock {
         let mut products = BTreeMap::new();
         for item in &submission.items {
             *products.entry(item.product_id.clone()).or_default() += u64::from(item.quantity);
         }
-        Taken { products, buyer: submission.user_id.clone(), debit }
+        TakenStock { products, buyer: submission.user_id.clone(), debit }
     }
 
     /// The operations that take the pieces of each product, and then the debit.
@@ -69,7 +69,7 @@ impl Taken {
 
 /// Extends a transaction, so that it returns what `row` lists and deletes the row.
 pub(super) fn returning(transaction: Transaction, order_id: &str, row: &Versioned) -> Result<Transaction> {
-    let (taken, key): (Taken, _) = (document::decode(ORDERS, &row.value)?, keys::taken(order_id));
+    let (taken, key): (TakenStock, _) = (document::decode(ORDERS, &row.value)?, keys::taken(order_id));
     let mut transaction =
         transaction.when(ORDERS, key.clone(), Test::Version(row.timestamp)).then(ORDERS, key, Action::Delete);
     // As the first key, a stock is not locked.
@@ -183,7 +183,7 @@ mod tests {
 
     #[test]
     fn the_row_of_taken_stock_has_no_field_of_an_order() {
-        let taken = Taken { products: BTreeMap::new(), buyer: "u".into(), debit: Amount::default() };
+        let taken = TakenStock { products: BTreeMap::new(), buyer: "u".into(), debit: Amount::default() };
         let row: BTreeMap<String, serde_json::Value> =
             serde_json::from_slice(&document::encode(&taken).expect("encoded")).expect("an object");
         assert_eq!(Vec::from_iter(row.keys()), ["buyer", "debit", "products"]);

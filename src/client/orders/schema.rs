@@ -221,7 +221,7 @@ pub async fn check_views(admin: &Admin, names: &[&str]) -> Result<()> {
 async fn table(client: &Client, name: &'static str, options: &SetUp) -> Result<Made> {
     let admin = client.admin();
     let fits = |table: &TableDescriptor| table.partitioning == Partitioning::Hash && table.view.is_none();
-    if let Some(made) = there(&admin, name, "hash table", fits, options).await? {
+    if let Some(made) = check_existing(&admin, name, "hash table", fits, options).await? {
         return Ok(made);
     }
     made(admin.create_table(NewTable::hash(name, options.shards)).await)
@@ -230,7 +230,7 @@ async fn table(client: &Client, name: &'static str, options: &SetUp) -> Result<M
 /// Creates one view from its definition, if the view is missing.
 async fn view(client: &Client, name: &'static str, definition: &str, options: &SetUp) -> Result<Made> {
     let admin = client.admin();
-    if let Some(made) = there(&admin, name, "view", |table| table.view.is_some(), options).await? {
+    if let Some(made) = check_existing(&admin, name, "view", |table| table.view.is_some(), options).await? {
         return Ok(made);
     }
     made(admin.create_view(NewView::of(definition)).await)
@@ -238,7 +238,7 @@ async fn view(client: &Client, name: &'static str, definition: &str, options: &S
 
 /// Looks up a table or view. Returns `None` if it does not exist and must be created, and an error if the name belongs
 /// to a table of another kind.
-async fn there(
+async fn check_existing(
     admin: &Admin,
     name: &str,
     wanted: &str,

@@ -14,7 +14,7 @@ use trivet_base::types::{Answer, Error, ReadLevel, Reason, Result};
 use super::document::{self, Order};
 use super::schema::ORDERS;
 use super::state::{self, Status};
-use super::{Orders, hint, keys};
+use super::{Orders, keys, setup_hint};
 
 /// Maximum number of named steps and restricted statuses of a shop.
 pub const STEPS_MAX: usize = 64;
@@ -168,7 +168,7 @@ impl Orders {
     /// Returns the shop's named steps.
     pub async fn steps(&self) -> Result<Answer<Steps>> {
         let read = self.table(ORDERS).get_with(keys::STEPS, ReadLevel::Linearizable).await;
-        let Answer { header, body: row } = read.map_err(hint)?;
+        let Answer { header, body: row } = read.map_err(setup_hint)?;
         let Some(row) = row else { return Ok(Answer { header, body: Steps::default() }) };
 
         let checked = document::decode::<Steps>(ORDERS, &row.value).and_then(|steps| steps.check().map(|()| steps));
@@ -187,7 +187,7 @@ impl Orders {
         steps.check()?;
         self.require_order_changes("named steps").await?;
 
-        let written = self.table(ORDERS).put(keys::STEPS, document::encode(steps)?).await.map_err(hint)?;
+        let written = self.table(ORDERS).put(keys::STEPS, document::encode(steps)?).await.map_err(setup_hint)?;
         *self.without_steps_until.lock() = None;
         Ok(Answer { header: written.header, body: steps.clone() })
     }

@@ -14,7 +14,7 @@ use trivet_base::types::{Answer, Error, Header, ReadLevel, Reason, Result, ScanB
 use super::keys::{self, ID_BYTES_MAX};
 use super::read::{UserStats, older, two_places};
 use super::schema::{ARCHIVE_BY_USER, ORDERS_BY_USER, USER_STATS};
-use super::{Amount, Orders, Status, document, hint};
+use super::{Amount, Orders, Status, document, setup_hint};
 
 /// Maximum number of orders of one user, including cancelled and refunded ones.
 pub const TOTALS_ORDERS_MAX: usize = 100_000;
@@ -72,7 +72,7 @@ struct StatsRow {
 
 /// The fields of an order that the totals need.
 #[derive(Deserialize)]
-struct Counted {
+struct CountedOrder {
     order_id: String,
     status: Status,
     amount: Amount,
@@ -83,7 +83,7 @@ struct Counted {
 /// A row of the view of the archive.
 #[derive(Deserialize)]
 struct ArchivedRow {
-    order: Counted,
+    order: CountedOrder,
 }
 
 impl Orders {
@@ -135,7 +135,7 @@ impl Orders {
     }
 
     /// The view of the archive has no credits, so only its document tells a credit note from an order over 0.
-    async fn credit_of(&self, order: Counted) -> Result<Option<Amount>> {
+    async fn credit_of(&self, order: CountedOrder) -> Result<Option<Amount>> {
         if order.trivet_credit.is_some() {
             return Ok(order.trivet_credit);
         }
@@ -144,10 +144,10 @@ impl Orders {
     }
 
     /// The totals over live and archived orders, and the orders that they count.
-    async fn count_all(&self, user_id: &str, level: ReadLevel) -> Result<(Answer<UserStats>, Vec<Counted>)> {
+    async fn count_all(&self, user_id: &str, level: ReadLevel) -> Result<(Answer<UserStats>, Vec<CountedOrder>)> {
         keys::check_text("the user id", user_id, ID_BYTES_MAX)?;
         let mut orders = HashMap::new();
-        let live = self.add_rows(ORDERS_BY_USER, user_id, level, &mut orders).await.map_err(hint)?;
+        let live = self.add_rows(ORDERS_BY_USER, user_id, level, &mut orders).await.map_err(setup_hint)?;
         let archived = self.add_rows(ARCHIVE_BY_USER, user_id, ReadLevel::Linearizable, &mut orders).await;
         let archived = archived.map_err(|error| super::with_advice(error, "`trivet order setup --archived-stats`"))?;
         orders.retain(|_, order| !matches!(order.status, Status::Cancelled | Status::Refunded));
@@ -171,14 +171,14 @@ impl Orders {
         view: &'static str,
         user_id: &str,
         level: ReadLevel,
-        orders: &mut HashMap<String, Counted>,
+        orders: &mut HashMap<String, CountedOrder>,
     ) -> Result<Header> {
         let mut scan = self.table(view).at(level).scan(ScanBounds::Tag(keys::view_tag(user_id)));
         let mut oldest: Option<Header> = None;
         while let Some(Answer { header, body: page }) = scan.next_page().await? {
             oldest = Some(oldest.map_or(header.clone(), |oldest| older(oldest, header)));
             for value in page.rows.into_iter().filter_map(|row| row.value) {
-                let order: Counted = match view {
+                let order: CountedOrder = match view {
                     ARCHIVE_BY_USER => document::decode::<ArchivedRow>(view, &value)?.order,
                     _ => document::decode(view, &value)?,
                 };

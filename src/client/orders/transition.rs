@@ -24,7 +24,7 @@ use super::read::Found;
 use super::schema::{ORDER_KEYS, ORDERS};
 use super::steps::Steps;
 use super::update::Update;
-use super::{Orders, Status, checkout_hint, hint, keys, returns};
+use super::{Orders, Status, checkout_hint, keys, returns, setup_hint};
 
 /// Maximum number of attempts while other writes keep changing the order. An attempt only fails if another write
 /// succeeded.
@@ -138,7 +138,7 @@ impl Orders {
 
     /// Plans the write from a state of the order that may be outdated. `None` if that state leads to no write.
     async fn plan_unconfirmed(&self, params: &Update) -> Result<Option<PlannedWrite>> {
-        let read = self.table(ORDERS).get_with(keys::order(&params.order_id), UNCONFIRMED).await.map_err(hint)?;
+        let read = self.table(ORDERS).get_with(keys::order(&params.order_id), UNCONFIRMED).await.map_err(setup_hint)?;
         let Some(row) = read.body else { return Ok(None) };
         let Ok(order) = document::decode(ORDERS, &row.value) else { return Ok(None) };
 
@@ -152,7 +152,7 @@ impl Orders {
 
     /// Decides about a request from the current state of the order.
     async fn plan_confirmed(&self, params: &Update) -> Result<UpdatePlan> {
-        let found = self.find_stored(&params.order_id, ReadLevel::Linearizable).await.map_err(hint)?;
+        let found = self.find_stored(&params.order_id, ReadLevel::Linearizable).await.map_err(setup_hint)?;
         let (answer, stored) = found.ok_or_else(unknown_order)?;
         self.plan(answer, &stored, params).await
     }

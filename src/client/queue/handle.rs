@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use trivet_base::types::{Class, Error, Result, TABLE_NAME_BYTES_MAX, check_table_name};
 
 use super::head::Floor;
-use super::priority::Survey;
+use super::priority::KnownPriorities;
 use super::rows::{LANES, Lane};
 use super::table::{OwnTable, PREFIX};
 use super::waiting::Timetable;
@@ -23,7 +23,7 @@ pub struct Queue {
     /// The floor of each lane, as last seen.
     floors: Arc<[AtomicU64; LANES]>,
     pub(super) timetable: Arc<Timetable>,
-    pub(super) survey: Arc<Mutex<Survey>>,
+    pub(super) known_priorities: Arc<Mutex<KnownPriorities>>,
     /// Whether a take creates a missing queue.
     pub(super) take_creates: bool,
     /// In the handle of a worker: the key and the token of each job whose result it has not reported yet.
@@ -47,7 +47,7 @@ impl Client {
             rows: OwnTable::new(self, &table),
             floors: Arc::default(),
             timetable: Arc::new(Timetable::new()),
-            survey: Arc::default(),
+            known_priorities: Arc::default(),
             take_creates: true,
             held: Arc::default(),
         })

@@ -19,7 +19,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use trivet_base::types::{Condition, Operation, Result, Test, Versioned};
 
-use super::rows::{self, Lane, Position};
+use super::rows::{self, Lane, SchedulePosition};
 
 /// A lane is busy if workers have taken this many jobs from beyond the floor.
 const BUSY_JOBS: u32 = 64;
@@ -56,10 +56,10 @@ pub fn head_keys() -> Vec<Bytes> {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Head {
     /// Scans of all jobs begin here.
-    pub(super) from: Position,
+    pub(super) from: SchedulePosition,
     /// Scans of one priority begin here. Workers of 0.3.0 drop this field, which only makes the next scan longer.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    from_by_priority: BTreeMap<u32, Position>,
+    from_by_priority: BTreeMap<u32, SchedulePosition>,
     /// About how many jobs workers have taken since the floor rose.
     taken: u32,
     /// Until this time, the schedule has many deleted rows: each acknowledged job leaves one at the end of its lease.
@@ -71,7 +71,7 @@ pub(super) struct Scanned {
     /// The priority of the schedule.
     pub(super) priority: u32,
     /// The first position at which a job may remain.
-    pub(super) rest: Position,
+    pub(super) rest: SchedulePosition,
     /// Number of jobs that the worker takes.
     pub(super) taken: u32,
     /// When their leases end.
@@ -93,7 +93,7 @@ impl Head {
     }
 
     /// Where the schedule of this priority begins.
-    pub(super) fn of(&self, priority: u32) -> Position {
+    pub(super) fn start_of(&self, priority: u32) -> SchedulePosition {
         if priority == 0 {
             self.from.clone()
         } else {
@@ -109,7 +109,7 @@ impl Head {
             0 => &mut head.from,
             priority => head.from_by_priority.entry(priority).or_default(),
         };
-        *from = scanned.rest.min(Position::at(floor.0));
+        *from = scanned.rest.min(SchedulePosition::at(floor.0));
 
         if scanned.taken > 0 && head.taken >= BUSY_JOBS {
             head.busy_until_ms = head.busy_until_ms.max(scanned.leased_until_ms);
@@ -134,7 +134,7 @@ mod tests {
     fn scanned(rest_ms: u64, taken: u32, now_ms: u64) -> Scanned {
         Scanned {
             priority: 0,
-            rest: Position::at(rest_ms),
+            rest: SchedulePosition::at(rest_ms),
             taken,
             leased_until_ms: now_ms + 30_000,
             now_ms,
@@ -145,9 +145,9 @@ mod tests {
     #[test]
     fn the_head_passes_neither_a_job_nor_the_floor_that_was_read() {
         let (head, floor) = Head::default().after(FLOOR, scanned(500, 100, 2_000_000));
-        assert_eq!((head.from, floor), (Position::at(500), FLOOR), "a backlog does not disturb the writers");
+        assert_eq!((head.from, floor), (SchedulePosition::at(500), FLOOR), "a backlog does not disturb the writers");
         let (head, floor) = Head::default().after(FLOOR, scanned(2_000_000, 100, 2_000_000));
-        assert_eq!((head.from, floor), (Position::at(FLOOR.0), Floor(2_000_000)));
+        assert_eq!((head.from, floor), (SchedulePosition::at(FLOOR.0), Floor(2_000_000)));
     }
 
     #[test]
@@ -168,7 +168,7 @@ mod tests {
         let (head, _) = Head::default().after(FLOOR, Scanned { priority: 3, ..scanned(500, 1, 2_000_000) });
         let (head, _) = head.after(FLOOR, scanned(400, 1, 2_000_000));
         let stored: Head = rows::from_json(b"head", &rows::to_json(&head)).expect("a head");
-        assert_eq!([0, 3, 4].map(|priority| stored.of(priority).due_ms), [400, 500, 0]);
+        assert_eq!([0, 3, 4].map(|priority| stored.start_of(priority).due_ms), [400, 500, 0]);
     }
 
     #[test]

@@ -9,7 +9,7 @@ use trivet_base::types::{Error, Reason, Result, ScanBounds};
 
 use super::handle::Queue;
 use super::job::{Job, State};
-use super::rows::{self, LANES, Lane, NEVER_MS, Position, Summary};
+use super::rows::{self, JobSummary, LANES, Lane, NEVER_MS, SchedulePosition};
 use super::table::is_temporary;
 
 /// Maximum number of jobs in one page of dead letters.
@@ -17,7 +17,7 @@ pub const DEAD_PAGE_MAX: usize = 100;
 /// A page of dead letters ends after the job with which the bodies reach this many bytes.
 const DEAD_PAGE_BYTES_MAX: usize = 1 << 20;
 /// How often [`Queue::until_empty`] looks at the queue.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_EVERY: Duration = Duration::from_millis(250);
 
 /// The jobs of a queue by state. The lanes are counted at slightly different times.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -76,7 +76,7 @@ impl Queue {
                 Ok(true) => return Ok(()),
                 Err(error) if error.reason == Reason::UnknownTable => return Ok(()),
                 Err(error) if !is_temporary(&error) => return Err(error),
-                _ => sleep(LOOK_EVERY).await,
+                _ => sleep(POLL_EVERY).await,
             }
         }
     }
@@ -103,7 +103,7 @@ impl Queue {
     async fn are_lanes_empty(&self) -> Result<bool> {
         for lane in Lane::all_from(0) {
             let head = self.start(lane).await?.head;
-            let bounds = ScanBounds::Range(Some(lane.due(&head.from)), Some(lane.due(&Position::at(NEVER_MS))));
+            let bounds = ScanBounds::Range(Some(lane.due(&head.from)), Some(lane.due(&SchedulePosition::at(NEVER_MS))));
             if !Box::pin(self.rows.table.scan(bounds).limit(1).collect()).await?.is_empty() {
                 return Ok(false);
             }
@@ -114,7 +114,8 @@ impl Queue {
     async fn count_lane(&self, lane: Lane, limit: u64) -> Result<Counts> {
         let head = self.start(lane).await?.head;
         let now_ms = self.now_ms();
-        let [first, later, end] = [head.from, Position::at(now_ms + 1), Position::at(NEVER_MS)].map(|at| lane.due(&at));
+        let [first, later, end] =
+            [head.from, SchedulePosition::at(now_ms + 1), SchedulePosition::at(NEVER_MS)].map(|at| lane.due(&at));
         let ranges = [(first, later.clone()), (later, end), dead_range(lane, None)];
 
         let mut counts = Counts::default();
@@ -122,7 +123,7 @@ impl Queue {
             let mut scan = self.rows.table.scan(ScanBounds::Range(Some(from), Some(to))).limit(limit);
             while let Some(page) = Box::pin(scan.next_page()).await? {
                 for row in &page.body.rows {
-                    let Summary { state, due_ms, .. } = Summary::of(row)?;
+                    let JobSummary { state, due_ms, .. } = JobSummary::from_index_row(row)?;
                     match state {
                         State::Dead => counts.dead += 1,
                         _ if due_ms <= now_ms => {
@@ -148,13 +149,13 @@ impl Queue {
         let mut keys = Vec::<String>::new();
         let mut bytes = 0;
         let mut next = None;
-        let first = after.map_or(Lane(0), Lane::of);
+        let first = after.map_or(Lane(0), Lane::for_job);
         'lanes: for lane in (first.0..LANES).map(Lane) {
             let (from, to) = dead_range(lane, after.filter(|_| lane == first));
             let scan = self.rows.table.scan(ScanBounds::Range(Some(from), Some(to))).limit((limit - keys.len()) as u64);
             for row in Box::pin(scan.collect()).await.map_err(|error| self.rows.explained(error))? {
                 keys.push(String::from_utf8_lossy(&row.key[lane.key("dead", "").len()..]).into_owned());
-                bytes += Summary::of(&row)?.bytes as usize;
+                bytes += JobSummary::from_index_row(&row)?.bytes as usize;
                 if keys.len() == limit || bytes >= DEAD_PAGE_BYTES_MAX {
                     next = keys.last().cloned();
                     break 'lanes;

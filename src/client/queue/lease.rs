@@ -22,7 +22,7 @@ use crate::Client;
 /// The table of all leases.
 pub const LEASES_TABLE: &str = trivet_base::types::LEASES_TABLE;
 /// How often a waiting caller looks at a lease. The change stream cannot wake it, because an expiry is not a change.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_EVERY: Duration = Duration::from_millis(100);
 /// [`Leases::hold`] renews a lease this many times within its length.
 const RENEWALS: u32 = 4;
 
@@ -56,7 +56,7 @@ pub enum Acquired {
 
 /// The value of a lease's row.
 #[derive(Serialize, Deserialize)]
-struct Stored {
+struct LeaseRow {
     holder: String,
     /// Missing until the first renewal, because the version of the row is the token.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -89,7 +89,7 @@ impl Leases {
         check_name("the name of a holder", holder)?;
 
         let until = self.rows.clock().now() + wait.min(LEASE_MAX);
-        let value = rows::to_json(&Stored { holder: holder.to_owned(), token: None });
+        let value = rows::to_json(&LeaseRow { holder: holder.to_owned(), token: None });
         let write = replace(&key, None, Action::Put { value, ttl_ms: Some(ttl_ms) });
         loop {
             let outcome = self.rows.creating(|| self.rows.write(write.clone())).await?;
@@ -106,7 +106,7 @@ impl Leases {
                 if left.is_zero() {
                     return decode(name, &row).map(Acquired::Busy);
                 }
-                sleep(LOOK_EVERY.min(left)).await;
+                sleep(POLL_EVERY.min(left)).await;
                 held = self.rows.get(key.clone()).await?;
             }
         }
@@ -196,7 +196,7 @@ impl Leases {
             let lease = current.as_ref().map(|row| decode(name, row)).transpose()?;
             let Some(lease) = lease.filter(|lease| lease.token == token) else { return Ok(None) };
 
-            let value = rows::to_json(&Stored { holder: lease.holder.clone(), token: Some(token) });
+            let value = rows::to_json(&LeaseRow { holder: lease.holder.clone(), token: Some(token) });
             let action = if ttl_ms == 0 { Action::Delete } else { Action::Put { value, ttl_ms: Some(ttl_ms) } };
             let outcome = self.rows.write(replace(&key, current.as_ref(), action)).await?;
             match outcome.observed {
@@ -210,9 +210,9 @@ impl Leases {
 
 /// The row of a lease in a form that keeps its token under another version, as in another cluster.
 pub fn portable_lease(row: Row) -> Row {
-    match row.value.as_deref().map(serde_json::from_slice::<Stored>) {
-        Some(Ok(Stored { holder, token: None })) => {
-            Row { value: Some(rows::to_json(&Stored { holder, token: Some(row.timestamp.0) })), ..row }
+    match row.value.as_deref().map(serde_json::from_slice::<LeaseRow>) {
+        Some(Ok(LeaseRow { holder, token: None })) => {
+            Row { value: Some(rows::to_json(&LeaseRow { holder, token: Some(row.timestamp.0) })), ..row }
         }
         _ => row,
     }
@@ -230,7 +230,7 @@ fn replace(key: &Bytes, old: Option<&Versioned>, action: Action) -> Write {
 }
 
 fn decode(name: &str, row: &Versioned) -> Result<Lease> {
-    let Stored { holder, token } = rows::from_json(name.as_bytes(), &row.value)?;
+    let LeaseRow { holder, token } = rows::from_json(name.as_bytes(), &row.value)?;
     let expires_ms = row.expires_ms.ok_or_else(|| rows::foreign(name.as_bytes()))?;
     Ok(Lease { name: name.to_owned(), holder, token: token.unwrap_or(row.timestamp.0), expires_ms })
 }

@@ -37,17 +37,17 @@ impl Priorities {
 
 /// What a handle has learned about the priorities of its queue. It has at most one entry for each priority and lane.
 #[derive(Default)]
-pub(super) struct Survey {
+pub(super) struct KnownPriorities {
     /// The priorities that the handle has found in all lanes.
     announced: BTreeSet<u32>,
-    seen: BTreeMap<Schedule, Seen>,
+    seen: BTreeMap<Schedule, LastScan>,
     /// For each priority, the lane at which the next take begins.
     turns: BTreeMap<u32, usize>,
 }
 
 /// The result of the last scan of a schedule.
 #[derive(Clone, Copy)]
-enum Seen {
+enum LastScan {
     /// A job may be due.
     Due,
     /// No job is due before this time, while the lane's stamp has this version.
@@ -74,13 +74,13 @@ impl Queue {
         }
 
         // An operator may have dropped the queue since this handle announced the priority.
-        let is_known = self.survey.lock().announced.contains(&priority);
+        let is_known = self.known_priorities.lock().announced.contains(&priority);
         if is_known {
             let row = self.rows.get(lane.key("priorities", "")).await?;
             if Priorities::decode(lane, row.as_ref())?.0.contains(&priority) {
                 return Ok(());
             }
-            self.survey.lock().announced.clear();
+            self.known_priorities.lock().announced.clear();
         }
         self.announce_everywhere(priority).boxed().await
     }
@@ -99,7 +99,7 @@ impl Queue {
             }
 
             if try_join_all(writes).await?.iter().all(|outcome| outcome.applied) {
-                self.survey.lock().announced.insert(priority);
+                self.known_priorities.lock().announced.insert(priority);
                 return Ok(());
             }
         }
@@ -114,7 +114,7 @@ impl Queue {
                 continue;
             }
 
-            let turn = self.survey.lock().turns.get(&priority).copied();
+            let turn = self.known_priorities.lock().turns.get(&priority).copied();
             let mut schedules = Vec::new();
             for lane in Lane::all_from(turn.unwrap_or_else(|| self.timetable.turn())) {
                 // A lane without a stamp has never had a job with a priority.
@@ -122,8 +122,8 @@ impl Queue {
             }
 
             // All lanes are checked concurrently, but their jobs are leased one lane after the other.
-            let looks: Vec<_> = schedules.iter().map(|&(schedule, stamp)| self.may_be_due(schedule, stamp)).collect();
-            let due = try_join_all(looks).await?;
+            let checks: Vec<_> = schedules.iter().map(|&(schedule, stamp)| self.may_be_due(schedule, stamp)).collect();
+            let due = try_join_all(checks).await?;
             for ((schedule, stamp), is_due) in schedules.into_iter().zip(due) {
                 if !is_due {
                     continue;
@@ -131,7 +131,7 @@ impl Queue {
                 let next_ms = self.fill_from(taking, schedule, None).await?;
                 self.remember(schedule, stamp, next_ms);
                 if taking.is_full() {
-                    self.survey.lock().turns.insert(priority, schedule.lane.0 + 1);
+                    self.known_priorities.lock().turns.insert(priority, schedule.lane.0 + 1);
                     return Ok(());
                 }
             }
@@ -141,19 +141,19 @@ impl Queue {
 
     /// Whether a schedule may have a due job. The caller has just read the version `stamp` of the lane's stamp.
     async fn may_be_due(&self, schedule: Schedule, stamp: Timestamp) -> Result<bool> {
-        let seen = self.survey.lock().seen.get(&schedule).copied();
+        let seen = self.known_priorities.lock().seen.get(&schedule).copied();
         match seen {
-            Some(Seen::Due) => Ok(true),
-            Some(Seen::Idle { stamp: seen, until_ms }) if seen == stamp && self.now_ms() < until_ms => Ok(false),
-            _ => Ok(matches!(self.remember(schedule, stamp, self.peek(schedule).await?), Seen::Due)),
+            Some(LastScan::Due) => Ok(true),
+            Some(LastScan::Idle { stamp: seen, until_ms }) if seen == stamp && self.now_ms() < until_ms => Ok(false),
+            _ => Ok(matches!(self.remember(schedule, stamp, self.peek(schedule).await?), LastScan::Due)),
         }
     }
 
     /// Keeps the result of a scan. `stamp` must have been read before this scan.
-    fn remember(&self, schedule: Schedule, stamp: Timestamp, next_ms: Option<u64>) -> Seen {
+    fn remember(&self, schedule: Schedule, stamp: Timestamp, next_ms: Option<u64>) -> LastScan {
         let later = next_ms.filter(|next_ms| *next_ms > self.now_ms());
-        let seen = later.map_or(Seen::Due, |until_ms| Seen::Idle { stamp, until_ms });
-        self.survey.lock().seen.insert(schedule, seen);
+        let seen = later.map_or(LastScan::Due, |until_ms| LastScan::Idle { stamp, until_ms });
+        self.known_priorities.lock().seen.insert(schedule, seen);
         seen
     }
 

@@ -2,7 +2,7 @@
 //!
 //! | key | value |
 //! |---|---|
-//! | `job/{L}KEY` | the [`Summary`] as one line of JSON, then the body |
+//! | `job/{L}KEY` | the [`JobSummary`] as one line of JSON, then the body |
 //! | `due/{L}TIME/KEY` | the summary of a waiting or leased job; these rows are the lane's *schedule* |
 //! | `dead/{L}KEY` | the summary of a dead letter |
 //! | `priority/{L}P/TIME/KEY` | a copy of the row `due/` of a job with the priority `P` above 0: a further schedule |
@@ -34,7 +34,7 @@ pub(super) struct Lane(pub(super) usize);
 
 impl Lane {
     /// The lane of a job.
-    pub(super) fn of(key: &str) -> Lane {
+    pub(super) fn for_job(key: &str) -> Lane {
         Lane(crc32fast::hash(tag(key.as_bytes())) as usize % LANES)
     }
 
@@ -49,7 +49,7 @@ impl Lane {
     }
 
     /// The key of a position in the schedule of all jobs.
-    pub(super) fn due(self, position: &Position) -> Bytes {
+    pub(super) fn due(self, position: &SchedulePosition) -> Bytes {
         self.key("due", &format!("{:0TIME_DIGITS$}/{}", position.due_ms, position.key))
     }
 }
@@ -63,8 +63,8 @@ pub(super) struct Schedule {
 
 impl Schedule {
     /// The key of a position.
-    pub(super) fn key(self, position: &Position) -> Bytes {
-        let Position { due_ms, key } = position;
+    pub(super) fn key(self, position: &SchedulePosition) -> Bytes {
+        let SchedulePosition { due_ms, key } = position;
         match self.priority {
             0 => self.lane.due(position),
             priority => self.lane.key("priority", &format!("{priority}/{due_ms:0TIME_DIGITS$}/{key}")),
@@ -72,34 +72,34 @@ impl Schedule {
     }
 
     /// Decodes the key of a row of this schedule.
-    pub(super) fn position(self, key: &[u8]) -> Option<Position> {
+    pub(super) fn position(self, key: &[u8]) -> Option<SchedulePosition> {
         let (_, rest) = std::str::from_utf8(key).ok()?.split_once('}')?;
         let (time, job) = if self.priority == 0 { rest } else { rest.split_once('/')?.1 }.split_once('/')?;
-        let position = Position { due_ms: time.parse().ok()?, key: job.to_owned() };
-        (Lane::of(job) == self.lane && self.key(&position) == key).then_some(position)
+        let position = SchedulePosition { due_ms: time.parse().ok()?, key: job.to_owned() };
+        (Lane::for_job(job) == self.lane && self.key(&position) == key).then_some(position)
     }
 
     /// Whether a job belongs at this position.
-    pub(super) fn has(self, job: &Job, position: &Position) -> bool {
+    pub(super) fn has(self, job: &Job, position: &SchedulePosition) -> bool {
         job.state.is_scheduled() && job.due_ms == position.due_ms && [0, job.priority].contains(&self.priority)
     }
 }
 
 /// A position in a schedule. Positions have the same order as their keys.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(super) struct Position {
+pub(super) struct SchedulePosition {
     pub(super) due_ms: u64,
     pub(super) key: String,
 }
 
-impl Position {
+impl SchedulePosition {
     /// The position before all jobs that are due at this time.
-    pub(super) fn at(due_ms: u64) -> Position {
-        Position { due_ms, key: String::new() }
+    pub(super) fn at(due_ms: u64) -> SchedulePosition {
+        SchedulePosition { due_ms, key: String::new() }
     }
 
     /// Decodes the key of a row `due/`.
-    pub(super) fn parse(key: &[u8]) -> Option<(Lane, Position)> {
+    pub(super) fn parse(key: &[u8]) -> Option<(Lane, SchedulePosition)> {
         let digit = char::from(*key.get(DUE.len() + 1)?).to_digit(LANES as u32)?;
         let lane = Lane(digit as usize);
         Some((lane, Schedule { lane, priority: 0 }.position(key)?))
@@ -108,7 +108,7 @@ impl Position {
 
 /// A job without its key and body.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Summary {
+pub(super) struct JobSummary {
     pub(super) state: State,
     pub(super) due_ms: u64,
     attempts: u32,
@@ -128,23 +128,25 @@ fn is_zero(number: &u32) -> bool {
     *number == 0
 }
 
-impl Summary {
+impl JobSummary {
     /// Decodes a row of an index.
-    pub(super) fn of(row: &Row) -> Result<Summary> {
+    pub(super) fn from_index_row(row: &Row) -> Result<JobSummary> {
         from_json(&row.key, row.value.as_deref().unwrap_or_default())
     }
 }
 
 /// The key of a job's row.
 pub(super) fn job_key(key: &str) -> Bytes {
-    Lane::of(key).key("job", key)
+    Lane::for_job(key).key("job", key)
 }
 
 /// The key of a job's row in an index, if it has one.
 pub(super) fn index_key(job: &Job) -> Option<Bytes> {
-    let lane = Lane::of(&job.key);
+    let lane = Lane::for_job(&job.key);
     match job.state {
-        State::Waiting | State::Leased => Some(lane.due(&Position { due_ms: job.due_ms, key: job.key.clone() })),
+        State::Waiting | State::Leased => {
+            Some(lane.due(&SchedulePosition { due_ms: job.due_ms, key: job.key.clone() }))
+        }
         State::Dead => Some(lane.key("dead", &job.key)),
         State::Done | State::Cancelled => None,
     }
@@ -153,15 +155,15 @@ pub(super) fn index_key(job: &Job) -> Option<Bytes> {
 /// The key of a job's row in the schedule of its priority, if it has one.
 fn priority_key(job: &Job) -> Option<Bytes> {
     (job.priority > 0 && job.state.is_scheduled()).then(|| {
-        let schedule = Schedule { lane: Lane::of(&job.key), priority: job.priority };
-        schedule.key(&Position { due_ms: job.due_ms, key: job.key.clone() })
+        let schedule = Schedule { lane: Lane::for_job(&job.key), priority: job.priority };
+        schedule.key(&SchedulePosition { due_ms: job.due_ms, key: job.key.clone() })
     })
 }
 
 /// Decodes a job's row.
 pub(super) fn decode(key: &str, row: Versioned) -> Result<Job> {
     let end = row.value.iter().position(|byte| *byte == b'\n').ok_or_else(|| foreign(&job_key(key)))?;
-    let Summary { state, due_ms, attempts, attempts_max, token, error, priority, .. } =
+    let JobSummary { state, due_ms, attempts, attempts_max, token, error, priority, .. } =
         from_json(&job_key(key), &row.value[..end])?;
     let token = token.unwrap_or(if state == State::Leased { row.timestamp.0 } else { 0 });
     let body = row.value.slice(end + 1..);
@@ -175,7 +177,7 @@ pub(super) fn step(write: &mut Write, old: Option<&Job>, new: &Job) -> Bytes {
     let bytes = new.body.len() as u32;
     let token = Some(new.token).filter(|token| *token != 0);
     let error = new.error.clone();
-    let summary = to_json(&Summary { state, due_ms, attempts, attempts_max, bytes, token, error, priority });
+    let summary = to_json(&JobSummary { state, due_ms, attempts, attempts_max, bytes, token, error, priority });
     let value = Bytes::from([&summary[..], b"\n", &new.body].concat());
 
     let ttl_ms = state.is_final().then_some(DONE_KEPT.as_millis() as u64);
@@ -188,7 +190,7 @@ pub(super) fn step(write: &mut Write, old: Option<&Job>, new: &Job) -> Bytes {
     write.operations.extend(left.map(|key| Operation { key, action: Action::Delete }));
     if let Some(key) = priority_key(new) {
         write.operations.push(put(key, summary.clone()));
-        let stamp = Lane::of(&new.key).key("stamp", "");
+        let stamp = Lane::for_job(&new.key).key("stamp", "");
         if write.operations.iter().all(|operation| operation.key != stamp) {
             write.operations.push(put(stamp, Bytes::new()));
         }
@@ -261,14 +263,14 @@ mod tests {
             one in (0..NEVER_MS, "[a{}/é]{1,6}"),
             other in (0..NEVER_MS, "[a{}/é]{1,6}"),
         ) {
-            let [one, other] = [one, other].map(|(due_ms, key)| Position { due_ms, key });
-            let lane = Lane::of(&one.key);
+            let [one, other] = [one, other].map(|(due_ms, key)| SchedulePosition { due_ms, key });
+            let lane = Lane::for_job(&one.key);
             let (due, job) = (lane.due(&one), job_key(&one.key));
             prop_assert_eq!(tag(&due), tag(&job));
             prop_assert_eq!(due.cmp(&lane.due(&other)), one.cmp(&other));
             let urgent = Schedule { lane, priority: 9 };
             prop_assert_eq!(urgent.position(&urgent.key(&one)), Some(one.clone()));
-            prop_assert_eq!(Position::parse(&due), Some((lane, one)));
+            prop_assert_eq!(SchedulePosition::parse(&due), Some((lane, one)));
         }
     }
 }

@@ -17,7 +17,7 @@ use super::table::{CONFLICTS_MAX, contended};
 type Decide<'a> = &'a (dyn Fn(&Job, u64) -> Result<Option<Job>> + Sync);
 
 /// The result of a conditional batch.
-enum Written {
+enum JobWrite {
     /// The job has this new row.
     Applied(Versioned),
     /// The job had another row than expected.
@@ -29,7 +29,7 @@ impl Queue {
     pub async fn put(&self, new: NewJob) -> Result<bool> {
         let job = new.checked(self.now_ms())?;
         let written = self.rows.creating(|| self.write_new(None, &job).boxed()).await?;
-        Ok(matches!(written, Written::Applied(_)))
+        Ok(matches!(written, JobWrite::Applied(_)))
     }
 
     /// Adds a job, also if the queue knows its key: the new job replaces a waiting, dead, cancelled or done one. So
@@ -47,8 +47,8 @@ impl Queue {
 
             let written = self.rows.creating(|| self.write_new(old.as_ref(), &job).boxed()).await?;
             match written {
-                Written::Applied(row) => return rows::decode(&job.key, row),
-                Written::Found(row) => old = row.map(|row| rows::decode(&job.key, row)).transpose()?,
+                JobWrite::Applied(row) => return rows::decode(&job.key, row),
+                JobWrite::Found(row) => old = row.map(|row| rows::decode(&job.key, row)).transpose()?,
             }
         }
         Err(contended())
@@ -156,7 +156,7 @@ impl Queue {
         let job = self.get(key).await?;
         // A refused call must not announce a priority, which makes all later takes of the queue slower.
         let Some(new) = decide(&job, 0)? else { return Ok(job) };
-        self.announce(Lane::of(key), new.priority).await?;
+        self.announce(Lane::for_job(key), new.priority).await?;
         self.change(key, job.row, &decide).await
     }
 
@@ -192,22 +192,22 @@ impl Queue {
             let old = rows::decode(key, row.ok_or_else(unknown)?)?;
             let Some(new) = decide(&old, self.now_ms())? else { return Ok(old) };
             match self.write(Some(&old), &new).await? {
-                Written::Applied(row) => return rows::decode(key, row),
-                Written::Found(found) => row = found,
+                JobWrite::Applied(row) => return rows::decode(key, row),
+                JobWrite::Found(found) => row = found,
             }
         }
         Err(contended())
     }
 
     /// Like [`Queue::write`], for a job whose priority may be new to the queue.
-    async fn write_new(&self, old: Option<&Job>, new: &Job) -> Result<Written> {
-        self.announce(Lane::of(&new.key), new.priority).await?;
+    async fn write_new(&self, old: Option<&Job>, new: &Job) -> Result<JobWrite> {
+        self.announce(Lane::for_job(&new.key), new.priority).await?;
         self.write(old, new).await
     }
 
     /// Replaces `old` with `new`, and keeps the due time at or after the lane's floor.
-    async fn write(&self, old: Option<&Job>, new: &Job) -> Result<Written> {
-        let lane = Lane::of(&new.key);
+    async fn write(&self, old: Option<&Job>, new: &Job) -> Result<JobWrite> {
+        let lane = Lane::for_job(&new.key);
         let mut floor = self.floor(lane);
         for _ in 0..CONFLICTS_MAX {
             let is_bound = new.state.is_scheduled() && !planted::is(Bug::JobBeforeHead);
@@ -221,9 +221,9 @@ impl Queue {
             let outcome = self.rows.write(write).await?;
             match outcome.observed {
                 None => {
-                    return Ok(Written::Applied(Versioned { timestamp: outcome.timestamp, value, expires_ms: None }));
+                    return Ok(JobWrite::Applied(Versioned { timestamp: outcome.timestamp, value, expires_ms: None }));
                 }
-                Some(Observed { condition: 0, current }) => return Ok(Written::Found(current)),
+                Some(Observed { condition: 0, current }) => return Ok(JobWrite::Found(current)),
                 Some(Observed { current, .. }) => floor = Floor::decode(lane, current.as_ref())?,
             }
             self.learn_floor(lane, floor);

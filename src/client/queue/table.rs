@@ -21,7 +21,7 @@ pub(super) const CONFLICTS_MAX: usize = 16;
 /// Pause before a renewal or a report is repeated during an outage.
 pub(super) const RETRY_AFTER: Duration = Duration::from_millis(200);
 /// Pause while another client creates the table.
-const CREATED_STEP: Duration = Duration::from_millis(50);
+const CREATION_PAUSE: Duration = Duration::from_millis(50);
 
 /// A table, and the client that can create it. The calls are boxed, which keeps the futures of all steps small.
 #[derive(Clone)]
@@ -127,7 +127,7 @@ impl OwnTable {
             Ok(_) => Ok(None),
             Err(error) if error.kind() == Kind::Invalid && !is_passing(error.reason) => Err(error),
             Err(error) => {
-                sleep(CREATED_STEP).await;
+                sleep(CREATION_PAUSE).await;
                 Ok(Some(error).filter(|error| error.reason != Reason::TableExists))
             }
         }

@@ -41,17 +41,17 @@ pub fn next_attempt_id(id: RequestId) -> RequestId {
 }
 
 /// A lane that gets jobs, and the floor that the next attempt assumes.
-struct Assumed<'a> {
+struct AssumedFloor<'a> {
     queue: &'a Queue,
     lane: Lane,
     floor: Floor,
 }
 
 /// The jobs of a transaction.
-struct Plan<'a> {
+struct TransactionJobs<'a> {
     /// Each job with the index of its lane in `lanes`.
     jobs: Vec<(Job, usize)>,
-    lanes: Vec<Assumed<'a>>,
+    lanes: Vec<AssumedFloor<'a>>,
 }
 
 impl Client {
@@ -92,11 +92,11 @@ impl Client {
         deadline: Instant,
     ) -> Result<Answer<Outcome>> {
         let mut id = transaction.request.unwrap_or_else(|| self.core.request_id());
-        let mut plan = Plan::new(jobs, id.issued_ms, transaction.request.is_some())?;
+        let mut puts = TransactionJobs::new(jobs, id.issued_ms, transaction.request.is_some())?;
 
         // An outcome reveals only one floor.
-        for round in 0..plan.lanes.len() + CONFLICTS_MAX {
-            let mut result = self.attempt_with_jobs(&transaction, &plan, id, round == 0, deadline).await;
+        for round in 0..puts.lanes.len() + CONFLICTS_MAX {
+            let mut result = self.attempt_with_jobs(&transaction, &puts, id, round == 0, deadline).await;
             let reason = result.as_ref().err().map(|error| error.reason);
             // A node reports all other faults of a transaction first, unless the missing table has the first key.
             let is_missing = reason == Some(Reason::UnknownTable);
@@ -108,14 +108,14 @@ impl Client {
                 return Ok(failure);
             }
             if is_missing {
-                self.create_queues(&transaction, &plan, deadline).boxed().await?;
+                self.create_queues(&transaction, &puts, deadline).boxed().await?;
             }
             if is_missing || rehearses {
-                result = self.attempt_with_jobs(&transaction, &plan, id, is_missing, deadline).await;
+                result = self.attempt_with_jobs(&transaction, &puts, id, is_missing, deadline).await;
             }
 
             let mut answer = result?;
-            if plan.settle(&transaction, &mut answer.body)? {
+            if puts.settle(&transaction, &mut answer.body)? {
                 return Ok(answer);
             }
             id = next_attempt_id(id);
@@ -127,15 +127,15 @@ impl Client {
     async fn attempt_with_jobs(
         &self,
         transaction: &Transaction,
-        plan: &Plan<'_>,
+        puts: &TransactionJobs<'_>,
         id: RequestId,
         announces: bool,
         deadline: Instant,
     ) -> Result<Answer<Outcome>> {
         if announces {
-            plan.announce(deadline).await?;
+            puts.announce(deadline).await?;
         }
-        self.commit_until(plan.attempt(transaction, id), deadline).await
+        self.commit_until(puts.attempt(transaction, id), deadline).await
     }
 
     /// Returns the outcome of a transaction that would not be applied. Advances `id` past the rehearsals.
@@ -158,14 +158,19 @@ impl Client {
     }
 
     /// Creates the missing queues of the jobs, if the cluster accepts a transaction on the caller's tables.
-    async fn create_queues(&self, transaction: &Transaction, plan: &Plan<'_>, deadline: Instant) -> Result<()> {
+    async fn create_queues(
+        &self,
+        transaction: &Transaction,
+        puts: &TransactionJobs<'_>,
+        deadline: Instant,
+    ) -> Result<()> {
         let left = || deadline.saturating_duration_since(self.clock().now());
         for table in BTreeSet::from_iter(transaction.keys().map(|(table, _)| table)) {
             self.admin().within(left()).table(table).await?.table.check_writable()?;
         }
         self.level().require(Level::TRANSACTIONS, "transactions")?;
 
-        for assumed in &plan.lanes {
+        for assumed in &puts.lanes {
             // A read of a row would count for the limits of the caller.
             let describe = || async move { self.admin().within(left()).table(assumed.table()).await }.boxed();
             assumed.queue.rows.within(left()).creating(describe).await?;
@@ -174,28 +179,28 @@ impl Client {
     }
 }
 
-impl<'a> Plan<'a> {
+impl<'a> TransactionJobs<'a> {
     /// Checks the jobs. If the call `is_repeatable`, all floors begin at 0, whatever the handles of the queues know.
-    fn new(jobs: &'a [(Queue, NewJob)], now_ms: u64, is_repeatable: bool) -> Result<Plan<'a>> {
-        let mut plan = Plan { jobs: Vec::new(), lanes: Vec::new() };
+    fn new(jobs: &'a [(Queue, NewJob)], now_ms: u64, is_repeatable: bool) -> Result<TransactionJobs<'a>> {
+        let mut puts = TransactionJobs { jobs: Vec::new(), lanes: Vec::new() };
         for (queue, new) in jobs {
             let job = new.clone().checked(now_ms.min(rows::NEVER_MS))?;
 
-            let lane = Lane::of(&job.key);
-            let is_same = |known: &Assumed<'_>| known.lane == lane && known.table() == queue.rows.table.name();
-            let at = plan.lanes.iter().position(is_same).unwrap_or(plan.lanes.len());
-            if at == plan.lanes.len() {
+            let lane = Lane::for_job(&job.key);
+            let is_same = |known: &AssumedFloor<'_>| known.lane == lane && known.table() == queue.rows.table.name();
+            let at = puts.lanes.iter().position(is_same).unwrap_or(puts.lanes.len());
+            if at == puts.lanes.len() {
                 let floor = if is_repeatable { Floor(0) } else { queue.floor(lane) };
-                plan.lanes.push(Assumed { queue, lane, floor });
+                puts.lanes.push(AssumedFloor { queue, lane, floor });
             }
 
-            if plan.jobs.iter().any(|(other, of)| *of == at && other.key == job.key) {
+            if puts.jobs.iter().any(|(other, of)| *of == at && other.key == job.key) {
                 let text = format!("the transaction puts the job '{}' twice: give each job its own key", job.key);
                 return Err(Error::invalid(text));
             }
-            plan.jobs.push((job, at));
+            puts.jobs.push((job, at));
         }
-        Ok(plan)
+        Ok(puts)
     }
 
     /// Announces the priorities of the jobs in their queues.
@@ -203,7 +208,7 @@ impl<'a> Plan<'a> {
         let urgent = self.jobs.iter().filter(|(job, _)| job.priority > 0);
         let urgent: BTreeSet<(usize, u32)> = urgent.map(|(job, at)| (*at, job.priority)).collect();
         for (at, priority) in urgent {
-            let Assumed { queue, lane, .. } = &self.lanes[at];
+            let AssumedFloor { queue, lane, .. } = &self.lanes[at];
             let queue = queue.within(deadline.saturating_duration_since(queue.rows.clock().now()));
             queue.announce(*lane, priority).await?;
         }
@@ -252,7 +257,7 @@ impl<'a> Plan<'a> {
     }
 }
 
-impl Assumed<'_> {
+impl AssumedFloor<'_> {
     fn table(&self) -> &str {
         self.queue.rows.table.name()
     }

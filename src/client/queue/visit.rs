@@ -11,7 +11,7 @@ use super::handle::Queue;
 use super::head::{Floor, Head, Scanned};
 use super::job::{Job, State};
 use super::priority::Priorities;
-use super::rows::{self, Lane, Position, Schedule, Summary};
+use super::rows::{self, JobSummary, Lane, Schedule, SchedulePosition};
 use super::table::{CONFLICTS_MAX, contended};
 use super::take::{Portion, TAKE_MAX, Taking};
 use super::waiting::RECHECK_MS;
@@ -20,18 +20,18 @@ use super::waiting::RECHECK_MS;
 const VISITS_MAX: usize = 256;
 
 /// The rows that a worker reads before it scans a lane.
-pub(super) struct Start {
+pub(super) struct LaneStart {
     pub(super) head: Head,
     floor: Floor,
     pub(super) priorities: Priorities,
 }
 
 /// The beginning of a schedule.
-struct Front {
+struct ScheduleFront {
     /// The due jobs that fit into the portion.
-    due: Vec<Position>,
+    due: Vec<SchedulePosition>,
     /// The first position after them at which the schedule may have a job.
-    rest: Position,
+    rest: SchedulePosition,
     /// The time of the shard's newest write.
     shard_ms: u64,
 }
@@ -50,9 +50,9 @@ enum Visit {
 
 impl Queue {
     /// Reads where the schedules of a lane begin.
-    pub(super) async fn start(&self, lane: Lane) -> Result<Start> {
+    pub(super) async fn start(&self, lane: Lane) -> Result<LaneStart> {
         let found = self.rows.get_all(["head", "floor", "priorities"].map(|kind| lane.key(kind, "")).into()).await?;
-        Ok(Start {
+        Ok(LaneStart {
             head: Head::decode(lane, found[0].as_ref())?,
             floor: Floor::decode(lane, found[1].as_ref())?,
             priorities: Priorities::decode(lane, found[2].as_ref())?,
@@ -64,7 +64,7 @@ impl Queue {
         &self,
         taking: &mut Taking,
         schedule: Schedule,
-        mut start: Option<Start>,
+        mut start: Option<LaneStart>,
     ) -> Result<Option<u64>> {
         let mut conflicts = 0;
         let mut rows_max = taking.left.jobs;
@@ -103,16 +103,22 @@ impl Queue {
     }
 
     /// Examines up to `rows_max` due rows of a schedule, and leases those of their jobs that fit into the take.
-    async fn visit(&self, schedule: Schedule, start: Option<Start>, taking: &Taking, rows_max: usize) -> Result<Visit> {
+    async fn visit(
+        &self,
+        schedule: Schedule,
+        start: Option<LaneStart>,
+        taking: &Taking,
+        rows_max: usize,
+    ) -> Result<Visit> {
         let Schedule { lane, priority } = schedule;
         let portion = taking.left;
-        let Start { head, floor, .. } = match start {
+        let LaneStart { head, floor, .. } = match start {
             Some(start) => start,
             None => self.start(lane).await?,
         };
 
         let examined = Portion { jobs: rows_max, ..portion };
-        let Front { due, mut rest, shard_ms } = self.front(schedule, head.of(priority), examined).await?;
+        let ScheduleFront { due, mut rest, shard_ms } = self.front(schedule, head.start_of(priority), examined).await?;
         let found = self.rows.get_all(due.iter().map(|position| rows::job_key(&position.key)).collect()).await?;
 
         let now_ms = self.now_ms();
@@ -172,9 +178,9 @@ impl Queue {
     }
 
     /// Scans the due jobs of a schedule, and one more job to learn when the next one is due.
-    async fn front(&self, schedule: Schedule, from: Position, portion: Portion) -> Result<Front> {
+    async fn front(&self, schedule: Schedule, from: SchedulePosition, portion: Portion) -> Result<ScheduleFront> {
         let now_ms = self.now_ms();
-        let end = Position::at(now_ms + RECHECK_MS).max(from.clone());
+        let end = SchedulePosition::at(now_ms + RECHECK_MS).max(from.clone());
         let bounds = ScanBounds::Range(Some(schedule.key(&from)), Some(schedule.key(&end)));
         let mut request = ScanRequest { bounds, rows_max: portion.jobs + 1, ..ScanRequest::default() };
 
@@ -186,15 +192,15 @@ impl Queue {
             for row in &page.body.rows {
                 let position = schedule.position(&row.key).ok_or_else(|| rows::foreign(&row.key))?;
                 if position.due_ms > now_ms || due.len() == portion.jobs || bytes >= portion.bytes {
-                    return Ok(Front { due, rest: position, shard_ms });
+                    return Ok(ScheduleFront { due, rest: position, shard_ms });
                 }
-                bytes += Summary::of(row)?.bytes as usize;
+                bytes += JobSummary::from_index_row(row)?.bytes as usize;
                 due.push(position);
             }
 
             request.cursor = page.body.cursor;
             if request.cursor.is_none() {
-                return Ok(Front { due, rest: end, shard_ms });
+                return Ok(ScheduleFront { due, rest: end, shard_ms });
             }
         }
     }

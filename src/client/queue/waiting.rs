@@ -12,7 +12,7 @@ use tokio::sync::Notify;
 use trivet_base::runtime::{self, Instant, random_u64, sleep, timeout};
 use trivet_base::types::{ChangeKind, Result, ScanBounds};
 
-use super::rows::{DUE, LANES, Lane, Position};
+use super::rows::{DUE, LANES, Lane, SchedulePosition};
 use super::table::OwnTable;
 
 /// Longest time between two scans of a lane, in milliseconds.
@@ -26,12 +26,12 @@ const FOLLOW_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// The time at which each lane of a queue needs its next scan.
 pub(super) struct Timetable {
-    state: Mutex<Notes>,
+    state: Mutex<ScanTimes>,
     /// Fires when a lane is due earlier than noted.
     earlier: Notify,
 }
 
-struct Notes {
+struct ScanTimes {
     due_ms: [u64; LANES],
     /// The lane at which the next search begins, so that all lanes get their turn.
     turn: usize,
@@ -41,7 +41,7 @@ struct Notes {
 
 impl Timetable {
     pub(super) fn new() -> Timetable {
-        let notes = Notes { due_ms: [0; LANES], turn: random_u64() as usize % LANES, waited: None };
+        let notes = ScanTimes { due_ms: [0; LANES], turn: random_u64() as usize % LANES, waited: None };
         Timetable { state: Mutex::new(notes), earlier: Notify::new() }
     }
 
@@ -115,7 +115,7 @@ impl Timetable {
         let mut followed = changes.resume(start).follow();
         while self.is_needed(rows) {
             let changes = followed.next_page().await?.body.changes;
-            for (lane, position) in changes.iter().filter_map(|change| Position::parse(&change.key)) {
+            for (lane, position) in changes.iter().filter_map(|change| SchedulePosition::parse(&change.key)) {
                 self.note(lane, position.due_ms);
             }
         }

@@ -118,9 +118,9 @@ impl Queue {
             }
 
             let lane = work.stop.run_until_cancelled(self.timetable.next(&self.rows));
-            let Some(lane) = beside(&mut running, lane).await else { break };
+            let Some(lane) = while_running(&mut running, lane).await else { break };
             let portion = Portion::new((places - running.len()).min(TAKE_MAX), work.lease)?;
-            match beside(&mut running, self.take_from(lane, portion)).await {
+            match while_running(&mut running, self.take_from(lane, portion)).await {
                 Ok(jobs) => running.extend(jobs.into_iter().map(|job| self.handle(job, work, handler))),
                 // The timetable names this lane again after a pause.
                 Err(error) if is_temporary(&error) => {
@@ -232,7 +232,10 @@ async fn attempt<E: Display>(handler: impl Future<Output = Result<(), E>>, expir
 }
 
 /// Waits for `future` while the jobs in `running` make progress.
-async fn beside<T>(running: &mut FuturesUnordered<impl Future<Output = ()>>, future: impl Future<Output = T>) -> T {
+async fn while_running<T>(
+    running: &mut FuturesUnordered<impl Future<Output = ()>>,
+    future: impl Future<Output = T>,
+) -> T {
     let mut future = std::pin::pin!(future);
     loop {
         tokio::select! {

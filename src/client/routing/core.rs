@@ -14,16 +14,16 @@ use trivet_base::types::{
 };
 
 use crate::caching::flights::Flights;
-use crate::caching::hot::Hot;
-use crate::caching::near::Near;
-use crate::changes::Beginnings;
+use crate::caching::hot::HotKeys;
+use crate::caching::near::NearCache;
+use crate::changes::StartingConsumers;
 use crate::channel::CallOptions;
-use crate::origin::Origin;
-use crate::routing::known_rules::Manner;
+use crate::origin::CallOrigin;
+use crate::routing::known_rules::RuleEffects;
 use crate::routing::map::{Anchor, ShardState};
 use crate::routing::own_node::OwnNode;
 use crate::routing::replicas::{Requirements, choose};
-use crate::routing::retry::{Next, Trouble};
+use crate::routing::retry::{AfterFailure, RetryState};
 use crate::routing::topologies::Topologies;
 use crate::routing::window::UnaryWindow;
 use crate::{Caller, Connection, Options, ReadFrom, metrics};
@@ -44,10 +44,10 @@ pub(crate) struct Core {
     pub(crate) topologies: Arc<Topologies>,
     pub(crate) options: Options,
     pub(crate) clock: Clock,
-    pub(crate) beginnings: Arc<Beginnings>,
+    pub(crate) starting_consumers: Arc<StartingConsumers>,
     /// The near cache, if the client has one.
-    pub(crate) near: Option<Near>,
-    pub(crate) hot: Hot,
+    pub(crate) near: Option<NearCache>,
+    pub(crate) hot: HotKeys,
     pub(crate) flights: Flights,
     pub(crate) window: UnaryWindow,
     /// Set in the client of a node.
@@ -63,12 +63,12 @@ pub(crate) struct Core {
 }
 
 trivet_base::thread_safe!(
-    Core: topologies, options, clock, beginnings, near, hot, flights, window, client, sequence, drawn, budget, refused,
+    Core: topologies, options, clock, starting_consumers, near, hot, flights, window, client, sequence, drawn, budget, refused,
     own_node
 );
 
 /// The node and shard that an attempt is sent to.
-struct Target {
+struct AttemptTarget {
     node: NodeId,
     connection: Connection,
     state: Arc<ShardState>,
@@ -98,16 +98,16 @@ impl Core {
         let sequence = AtomicU64::new(1);
         let drawn = AtomicU64::new(0);
         let near =
-            Some(options.near_cache_bytes).filter(|bytes| *bytes > 0).map(|bytes| Near::new(bytes, clock.clone()));
-        let beginnings = Arc::default();
-        let hot = Hot::new();
+            Some(options.near_cache_bytes).filter(|bytes| *bytes > 0).map(|bytes| NearCache::new(bytes, clock.clone()));
+        let starting_consumers = Arc::default();
+        let hot = HotKeys::new();
         let flights = Flights::default();
         let window = UnaryWindow::new();
         Core {
             topologies,
             options,
             clock,
-            beginnings,
+            starting_consumers,
             near,
             hot,
             flights,
@@ -153,9 +153,9 @@ impl Core {
     }
 
     /// The effects of the rules on how a call is sent.
-    pub(crate) fn manner(&self, table: &str, request: &Request, origin: &Origin) -> Manner {
+    pub(crate) fn rule_effects(&self, table: &str, request: &Request, origin: &CallOrigin) -> RuleEffects {
         let user = origin.user.as_deref();
-        self.topologies.rules().manner(table, request, origin.class, user, || self.clock.wall_ms())
+        self.topologies.rules().rule_effects(table, request, origin.class, user, || self.clock.wall_ms())
     }
 
     /// The id of a table, according to the newest cluster map.
@@ -177,7 +177,7 @@ impl Core {
         request: &Request,
         anchor: Anchor<'_>,
         read_from: ReadFrom,
-        origin: &Origin,
+        origin: &CallOrigin,
         deadline: Instant,
     ) -> Result<Response> {
         let (level, repeatable) = match request {
@@ -193,10 +193,10 @@ impl Core {
         // Each call earns a fraction of a retry.
         let mut now = self.clock.now();
         self.budget.lock().earn(now);
-        let ruled = self.manner(table, request, origin).class;
+        let ruled = self.rule_effects(table, request, origin).class;
         let refused = &self.refused[origin.class_of(request, ruled) as usize];
         refused.lock().earn(now);
-        let mut trouble = Trouble::new(repeatable, now, deadline);
+        let mut retries = RetryState::new(repeatable, now, deadline);
 
         let mut is_first = true;
         // Unary calls cannot read beyond the cut.
@@ -210,16 +210,16 @@ impl Core {
             let mut place = None;
             if needs_place {
                 place =
-                    Some(Box::pin(self.window.enter(now, deadline)).await.map_err(|error| trouble.last_word(error))?);
+                    Some(Box::pin(self.window.enter(now, deadline)).await.map_err(|error| retries.last_word(error))?);
                 now = self.clock.now();
             }
 
             let requirements = Requirements { level, read_from: if is_read { read_from } else { ReadFrom::Leader } };
-            let mut target = match self.target(table, anchor, requirements, &trouble)? {
+            let mut target = match self.target(table, anchor, requirements, &retries)? {
                 Some(target) => target,
                 None => {
                     let target =
-                        Box::pin(self.target_of_new_table(table, anchor, requirements, &trouble, deadline)).await?;
+                        Box::pin(self.target_of_new_table(table, anchor, requirements, &retries, deadline)).await?;
                     now = self.clock.now();
                     target
                 }
@@ -233,7 +233,7 @@ impl Core {
                 last_node.store(target.node.0, Ordering::Relaxed);
             }
 
-            let until = trouble.attempt_until(now, deadline);
+            let until = retries.attempt_until(now, deadline);
             let result = if is_pipelined {
                 let table = TableRef { name: table, id: Some(target.table) };
                 let rank = |class| origin.rank(request, class, &self.drawn, || self.clock.wall_ms());
@@ -260,7 +260,7 @@ impl Core {
             drop(place);
 
             // A shard's verdict, such as "too little is left", shows free capacity as well as a success does.
-            if trouble.was_refused() && result.as_ref().err().is_none_or(|error| error.reason.is_verdict()) {
+            if retries.was_refused() && result.as_ref().err().is_none_or(|error| error.reason.is_verdict()) {
                 refused.lock().refund();
             }
 
@@ -277,8 +277,8 @@ impl Core {
                 }
                 // Only the caller can divide a feed among new shards.
                 Err(error) if error.reason == Reason::WrongEpoch && matches!(request, Request::Feed(_)) => {
-                    self.topologies.want();
-                    return Err(trouble.last_word(error));
+                    self.topologies.request_refresh();
+                    return Err(retries.last_word(error));
                 }
                 Err(error) => error,
             };
@@ -286,33 +286,33 @@ impl Core {
             now = self.clock.now();
             // A second timeout may have another cause. For example, a leader with a stalled disk still answers some
             // calls.
-            let slow = now >= until && !trouble.has_timed_out() && target.is_leader_alive();
+            let slow = now >= until && !retries.has_timed_out() && target.is_leader_alive();
             if !slow {
                 self.note(&error, &target);
             }
-            let next = trouble.judge(error, target.node, now);
+            let next = retries.record_failure(error, target.node, now);
             if slow {
                 // Another node would only forward the call to this one.
-                trouble.avoid = None;
+                retries.avoid = None;
             }
 
             match next {
-                Next::Fail(error) => return Err(error),
-                Next::Again => self.spend(&mut trouble, &target, deadline).await,
-                Next::Refresh => {
+                AfterFailure::Fail(error) => return Err(error),
+                AfterFailure::Again => self.spend(&mut retries, &target, deadline).await,
+                AfterFailure::Refresh => {
                     self.topologies.newer(target.seen, deadline).await;
-                    self.spend(&mut trouble, &target, deadline).await;
+                    self.spend(&mut retries, &target, deadline).await;
                 }
-                Next::Pause(pause) => {
+                AfterFailure::Pause(pause) => {
                     target.pause(pause).await;
-                    self.spend(&mut trouble, &target, deadline).await;
+                    self.spend(&mut retries, &target, deadline).await;
                 }
-                Next::BackOff(pause) => self.back_off(refused, pause, &mut trouble).await,
+                AfterFailure::BackOff(pause) => self.back_off(refused, pause, &mut retries).await,
             }
 
             now = self.clock.now();
-            if trouble.is_late(now) {
-                return Err(trouble.give_up());
+            if retries.is_late(now) {
+                return Err(retries.give_up());
             }
             ::metrics::counter!(metrics::RETRIES).increment(1);
         }
@@ -324,21 +324,21 @@ impl Core {
         table: &str,
         anchor: Anchor<'_>,
         requirements: Requirements,
-        trouble: &Trouble,
-    ) -> Result<Option<Target>> {
+        retries: &RetryState,
+    ) -> Result<Option<AttemptTarget>> {
         let seen = self.topologies.ended();
         let current = self.topologies.current();
         let map = current.as_ref().ok_or_else(|| Error::internal("the client has no topology of the cluster"))?;
         let Some(entry) = map.table(table) else { return Ok(None) };
-        let (shard, state) = entry.locate(anchor).map_err(|error| trouble.last_word(error))?;
+        let (shard, state) = entry.locate(anchor).map_err(|error| retries.last_word(error))?;
 
         let zone = self.options.zone.as_deref();
         let nobody = || Error::new(Reason::NotReady, "the cluster's topology names no node: try again later");
-        let (node, connection) = choose(map, shard, state, requirements, zone, self.topologies.rules(), trouble)
-            .ok_or_else(|| trouble.last_word(nobody()))?;
+        let (node, connection) = choose(map, shard, state, requirements, zone, self.topologies.rules(), retries)
+            .ok_or_else(|| retries.last_word(nobody()))?;
 
         let responses_seen = state.responses.load(Ordering::Relaxed);
-        Ok(Some(Target {
+        Ok(Some(AttemptTarget {
             node,
             connection,
             state: state.clone(),
@@ -350,7 +350,7 @@ impl Core {
     }
 
     /// Sends an attempt through this node, if it is known and healthy.
-    fn redirect(&self, target: &mut Target, node: NodeId) {
+    fn redirect(&self, target: &mut AttemptTarget, node: NodeId) {
         let map = self.topologies.current();
         let connection = map.as_ref().and_then(|map| map.nodes.get(&node));
         if let Some(connection) = connection.filter(|connection| connection.is_healthy()) {
@@ -365,16 +365,16 @@ impl Core {
         table: &str,
         anchor: Anchor<'_>,
         requirements: Requirements,
-        trouble: &Trouble,
+        retries: &RetryState,
         deadline: Instant,
-    ) -> Result<Target> {
+    ) -> Result<AttemptTarget> {
         /// Number of fetches before the table counts as missing. One is not enough, because the node that responds may
         /// lag behind.
         const NODES: usize = 2;
         for _ in 0..NODES {
             let seen = self.topologies.ended();
             self.topologies.newer(seen, deadline).await;
-            if let Some(target) = self.target(table, anchor, requirements, trouble)? {
+            if let Some(target) = self.target(table, anchor, requirements, retries)? {
                 return Ok(target);
             }
         }
@@ -385,27 +385,27 @@ impl Core {
             && let Err(error) = Box::pin(node.describe_table(table, deadline)).await
             && matches!(error.reason, Reason::PermissionDenied | Reason::Unauthenticated)
         {
-            return Err(trouble.last_word(error));
+            return Err(retries.last_word(error));
         }
-        Err(trouble.no_such_table(table))
+        Err(retries.no_such_table(table))
     }
 
     /// After a failed attempt, updates the routing state that all callers share.
-    fn note(&self, error: &Error, target: &Target) {
+    fn note(&self, error: &Error, target: &AttemptTarget) {
         match error.kind() {
             Kind::Redirect if error.reason == Reason::NotLeader => match error.leader {
                 Some(leader) if leader != target.node => {
                     target.state.set_leader(Some(leader));
                     let known = self.topologies.current().as_ref().is_some_and(|map| map.nodes.contains_key(&leader));
                     if !known {
-                        self.topologies.want();
+                        self.topologies.request_refresh();
                     }
                 }
-                _ => target.state.doubt(target.node),
+                _ => target.state.forget_leader(target.node),
             },
             Kind::Unavailable | Kind::Undetermined | Kind::Corrupt => {
-                target.state.doubt(target.node);
-                self.topologies.want();
+                target.state.forget_leader(target.node);
+                self.topologies.request_refresh();
             }
             _ => {}
         }
@@ -413,31 +413,31 @@ impl Core {
 
     /// Waits until the budget for calls that were refused because of overload allows a retry, or until it is too late
     /// for one. Answers to other callers do not shorten the wait, because they say nothing about the overload.
-    async fn back_off(&self, budget: &Mutex<RetryBudget>, first: Duration, trouble: &mut Trouble) {
+    async fn back_off(&self, budget: &Mutex<RetryBudget>, first: Duration, retries: &mut RetryState) {
         let mut pause = first;
         loop {
             runtime::sleep(pause).await;
             let now = self.clock.now();
-            if trouble.is_late(now) || budget.lock().try_spend(now) {
+            if retries.is_late(now) || budget.lock().try_spend(now) {
                 return;
             }
             ::metrics::counter!(metrics::THROTTLED).increment(1);
-            pause = trouble.refused_again(now);
+            pause = retries.refused_again(now);
         }
     }
 
     /// Takes a retry from the budget. If the budget is empty, pauses instead, so that callers retry slowly but do not
     /// fail.
-    async fn spend(&self, trouble: &mut Trouble, target: &Target, deadline: Instant) {
+    async fn spend(&self, retries: &mut RetryState, target: &AttemptTarget, deadline: Instant) {
         let now = self.clock.now();
         if !self.budget.lock().try_spend(now) {
             ::metrics::counter!(metrics::THROTTLED).increment(1);
-            target.pause(trouble.throttled().min(deadline.saturating_duration_since(now))).await;
+            target.pause(retries.throttled().min(deadline.saturating_duration_since(now))).await;
         }
     }
 }
 
-impl Target {
+impl AttemptTarget {
     /// If the shard's leader sent this response, stores it as the known leader and wakes the callers that pause.
     fn learn(&self, response: &Response) {
         let header: Option<&Header> = match response {

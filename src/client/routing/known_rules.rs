@@ -16,12 +16,12 @@ use trivet_base::types::{Class, Facts, NodeId, Request, Rule, RuleSet, Verb};
 /// The newest rules that any node has sent.
 #[derive(Default)]
 pub struct KnownRules {
-    newest: ArcSwap<Known>,
+    newest: ArcSwap<ClassifiedRules>,
     evacuated: ArcSwap<Vec<NodeId>>,
 }
 
 #[derive(Default)]
-struct Known {
+struct ClassifiedRules {
     all: RuleSet,
     /// The rules that the client applies to its own calls.
     applied: Vec<(String, Rule)>,
@@ -31,7 +31,7 @@ struct Known {
 
 /// How to send a call, according to the rules.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Manner {
+pub(crate) struct RuleEffects {
     /// The class of the call.
     pub(crate) class: Option<Class>,
     /// Whether a read should get an older state at once, if it accepts one.
@@ -50,7 +50,7 @@ impl KnownRules {
             all.rules.iter().filter(|(_, rule)| (rule.refuse || rule.limit.is_some()) && !rule.is_for_actions());
         let restricting = restricting.map(|(name, rule)| (name.clone(), rule.clone().for_any_address())).collect();
 
-        let new = Arc::new(Known { all, applied, restricting });
+        let new = Arc::new(ClassifiedRules { all, applied, restricting });
         self.newest.rcu(|known| {
             let is_older = known.all.revision > new.all.revision && !planted::is(Bug::OlderRules);
             if is_older { known.clone() } else { new.clone() }
@@ -90,27 +90,27 @@ impl KnownRules {
     }
 
     /// Applies the rules to a call, and returns how to send it.
-    pub(crate) fn manner(
+    pub(crate) fn rule_effects(
         &self,
         table: &str,
         request: &Request,
         class: Option<Class>,
         user: Option<&str>,
         now_ms: impl FnOnce() -> u64,
-    ) -> Manner {
+    ) -> RuleEffects {
         let known = self.newest.load();
-        let mut manner = Manner::default();
+        let mut rule_effects = RuleEffects::default();
         if known.applied.is_empty() {
-            return manner;
+            return rule_effects;
         }
 
         let call = facts(table, request, class, user);
         let now_ms = now_ms();
         for (_, rule) in known.applied.iter().filter(|(name, rule)| rule.concerns(name, &call, now_ms)) {
-            manner.class = manner.class.max(rule.class);
-            manner.fallback |= rule.fallback;
+            rule_effects.class = rule_effects.class.max(rule.class);
+            rule_effects.fallback |= rule.fallback;
         }
-        manner
+        rule_effects
     }
 }
 
@@ -143,8 +143,8 @@ mod tests {
     fn rules_decide_how_a_client_sends_calls() {
         let known = KnownRules::default();
         let read = Request::Scan(Default::default());
-        let manner = |user| known.manner("stock", &read, None, Some(user), || 0);
-        assert_eq!(manner("user-7"), Manner::default());
+        let rule_effects = |user| known.rule_effects("stock", &read, None, Some(user), || 0);
+        assert_eq!(rule_effects("user-7"), RuleEffects::default());
         known.learn(set(
             5,
             &[
@@ -154,7 +154,7 @@ mod tests {
                 ("z-off", r#"{"on": false, "class": "bulk"}"#),
             ],
         ));
-        assert_eq!(manner("user-7"), Manner { class: Some(Class::Critical), fallback: true });
-        assert_eq!(manner("user-8"), Manner { class: None, fallback: true });
+        assert_eq!(rule_effects("user-7"), RuleEffects { class: Some(Class::Critical), fallback: true });
+        assert_eq!(rule_effects("user-8"), RuleEffects { class: None, fallback: true });
     }
 }

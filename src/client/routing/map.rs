@@ -1,6 +1,6 @@
 //! The cluster map: the nodes, tables and shards that a client knows. The client uses it to route calls.
 //!
-//! A [`Map`] is immutable and is replaced by a newer one. The leader of a shard, and the number of callers that wait
+//! A [`ClusterMap`] is immutable and is replaced by a newer one. The leader of a shard, and the number of callers that wait
 //! for it, change more often. They are stored in a [`ShardState`], which the next map inherits.
 
 use std::collections::{BTreeMap, HashMap};
@@ -24,10 +24,10 @@ use crate::routing::known_rules::KnownRules;
 use crate::snapshot::SnapshotTable;
 
 /// Value of `leader` when no leader is known. Operators number nodes upwards from 1, so no node has this id.
-const NOBODY: u64 = u64::MAX;
+const NO_LEADER: u64 = u64::MAX;
 
 /// One version of what the client knows about the cluster.
-pub(crate) struct Map {
+pub(crate) struct ClusterMap {
     /// Sequence number of this map. The client's first map has number 1.
     pub(crate) fetch: u64,
     pub(crate) cluster: ClusterId,
@@ -36,11 +36,11 @@ pub(crate) struct Map {
     pub(crate) nodes: HashMap<NodeId, Connection>,
     /// The zone of each node that has one.
     pub(crate) zones: HashMap<NodeId, String>,
-    tables: BTreeMap<String, Arc<TableEntry>>,
+    tables: BTreeMap<String, Arc<MappedTable>>,
 }
 
 /// A table of the cluster map. All its shards are known.
-pub(crate) struct TableEntry {
+pub(crate) struct MappedTable {
     pub(crate) id: TableId,
     pub(crate) is_view: bool,
     pub(crate) layout: Layout,
@@ -65,7 +65,7 @@ pub(crate) struct ShardState {
 
 /// The client's connections by address. If a node has the address of an endpoint that the client was given, both share
 /// a connection. Connections are kept when the cluster map is replaced.
-pub(crate) struct Pool {
+pub(crate) struct ConnectionPool {
     clock: Clock,
     credentials: Credentials,
     /// The id of the client's cluster, taken from the first map. Connections send it with each call. So if a node of
@@ -89,9 +89,15 @@ pub(crate) enum Anchor<'a> {
     Changes(&'a ChangesRequest),
 }
 
-impl Pool {
-    pub(crate) fn new(clock: Clock, credentials: Credentials) -> Pool {
-        Pool { clock, credentials, meant: Meant::default(), rules: Arc::default(), connections: Mutex::default() }
+impl ConnectionPool {
+    pub(crate) fn new(clock: Clock, credentials: Credentials) -> ConnectionPool {
+        ConnectionPool {
+            clock,
+            credentials,
+            meant: Meant::default(),
+            rules: Arc::default(),
+            connections: Mutex::default(),
+        }
     }
 
     pub(crate) fn connection(&self, address: &str) -> Connection {
@@ -115,10 +121,16 @@ impl Pool {
     }
 }
 
-impl Map {
+impl ClusterMap {
     /// Builds the cluster map from a topology. Tables with missing shards are omitted. The shard states, and the
     /// connections of the nodes that are still in the cluster, are taken over from the previous map.
-    pub(crate) fn new(fetch: u64, topology: Topology, before: Option<&Map>, pool: &Pool, seeds: &[String]) -> Map {
+    pub(crate) fn new(
+        fetch: u64,
+        topology: Topology,
+        before: Option<&ClusterMap>,
+        pool: &ConnectionPool,
+        seeds: &[String],
+    ) -> ClusterMap {
         let nodes: HashMap<_, _> =
             topology.nodes.iter().map(|node| (node.id, pool.connection(&node.address))).collect();
         let zones = topology.nodes.iter().filter(|node| !node.zone.is_empty());
@@ -132,10 +144,10 @@ impl Map {
         };
         let tables = topology.tables.into_iter().filter_map(|table| {
             let name = table.table.name.clone();
-            TableEntry::new(table, known).map(|entry| (name, Arc::new(entry)))
+            MappedTable::new(table, known).map(|entry| (name, Arc::new(entry)))
         });
         let tables = tables.collect();
-        Map {
+        ClusterMap {
             fetch,
             cluster: topology.cluster,
             revision: topology.revision,
@@ -146,7 +158,7 @@ impl Map {
         }
     }
 
-    pub(crate) fn table(&self, name: &str) -> Option<&Arc<TableEntry>> {
+    pub(crate) fn table(&self, name: &str) -> Option<&Arc<MappedTable>> {
         self.tables.get(name)
     }
 
@@ -161,8 +173,8 @@ impl Map {
     }
 }
 
-impl TableEntry {
-    fn new(details: TableDetails, known: impl Fn(ShardId) -> Option<Arc<ShardState>>) -> Option<TableEntry> {
+impl MappedTable {
+    fn new(details: TableDetails, known: impl Fn(ShardId) -> Option<Arc<ShardState>>) -> Option<MappedTable> {
         let layout = Layout::of(&details.table);
         let states = details.shards.iter().map(|shard| {
             let state = known(shard.id).unwrap_or_else(|| Arc::new(ShardState::new()));
@@ -175,7 +187,7 @@ impl TableEntry {
         let states = states.collect();
 
         let shards = ShardMap::new(details.shards.iter().map(|shard| shard.descriptor()), &layout).ok()?;
-        Some(TableEntry { id: details.table.id, is_view: details.table.view.is_some(), layout, shards, states })
+        Some(MappedTable { id: details.table.id, is_view: details.table.view.is_some(), layout, shards, states })
     }
 
     /// The shard that a request is sent to.
@@ -217,19 +229,19 @@ impl TableEntry {
         let bounds = bounds.unfiltered();
         if let ScanBounds::Lookup(_) = bounds {
             // All rows of a partition lie in one shard.
-            let plan = self.layout.scan_range(&scanned_in_view(bounds))?;
-            return Ok(self.shards.locate(plan.ranges.first().map_or(&start, |range| &range.0)));
+            let scanned = self.layout.scan_range(&scanned_in_view(bounds))?;
+            return Ok(self.shards.locate(scanned.ranges.first().map_or(&start, |range| &range.0)));
         }
 
         let position = match cursor {
             Some(cursor) => Some(ScanCursor::decode(cursor, &self.layout, bounds, *reverse)?.next),
             None if *bounds == ScanBounds::All => None,
             None => {
-                let plan = self.layout.scan_range(bounds)?;
+                let scanned = self.layout.scan_range(bounds)?;
                 if *reverse {
-                    plan.ranges.last().map(|range| range.1.clone())
+                    scanned.ranges.last().map(|range| range.1.clone())
                 } else {
-                    plan.ranges.first().map(|range| range.0.clone())
+                    scanned.ranges.first().map(|range| range.0.clone())
                 }
             }
         };
@@ -247,7 +259,7 @@ impl TableEntry {
 impl ShardState {
     fn new() -> ShardState {
         ShardState {
-            leader: AtomicU64::new(NOBODY),
+            leader: AtomicU64::new(NO_LEADER),
             responses: AtomicU64::new(0),
             turn: AtomicUsize::new(0),
             pausing: AtomicUsize::new(0),
@@ -258,11 +270,11 @@ impl ShardState {
 
     /// The last known leader of the shard.
     pub(crate) fn leader(&self) -> Option<NodeId> {
-        Some(self.leader.load(Ordering::Relaxed)).filter(|&node| node != NOBODY).map(NodeId)
+        Some(self.leader.load(Ordering::Relaxed)).filter(|&node| node != NO_LEADER).map(NodeId)
     }
 
     pub(crate) fn set_leader(&self, leader: Option<NodeId>) {
-        let leader = leader.map_or(NOBODY, |node| node.0);
+        let leader = leader.map_or(NO_LEADER, |node| node.0);
         // Most calls confirm the known leader. Storing it again would invalidate the cache line on every core.
         if self.leader.load(Ordering::Relaxed) != leader {
             self.leader.store(leader, Ordering::Relaxed);
@@ -270,8 +282,8 @@ impl ShardState {
     }
 
     /// Forgets the known leader if that is `node`.
-    pub(crate) fn doubt(&self, node: NodeId) {
-        let _ = self.leader.compare_exchange(node.0, NOBODY, Ordering::Relaxed, Ordering::Relaxed);
+    pub(crate) fn forget_leader(&self, node: NodeId) {
+        let _ = self.leader.compare_exchange(node.0, NO_LEADER, Ordering::Relaxed, Ordering::Relaxed);
     }
 
     /// Stores the leader, which has just responded, and wakes the pausing callers.

@@ -7,7 +7,7 @@ use trivet_base::runtime::{Clock, Instant, timeout_at, yield_now};
 use trivet_base::types::{Error, NodeId, Reason, Request, Response, Result, TableRef};
 use trivet_wire::proto::v1;
 
-use crate::channel::{CallOptions, SWEEP, encode_call, weigh};
+use crate::channel::{CallOptions, SWEEP, encode_call, estimate_bytes};
 use crate::{Caller, Client};
 
 /// Executes a call as if it had arrived on a pipelined stream.
@@ -43,7 +43,7 @@ impl OwnNode {
         if timeout.is_zero() {
             return Err(late());
         }
-        weigh(request)?;
+        estimate_bytes(request)?;
 
         let serving = (self.serve)(Box::new(encode_call(table, request, timeout, caller, options)));
         // The node keeps to the deadline itself, and its error says more.

@@ -14,8 +14,8 @@ use std::sync::atomic::Ordering;
 use trivet_base::types::{NodeId, ReadLevel, ShardDescriptor};
 
 use crate::routing::known_rules::KnownRules;
-use crate::routing::map::{Map, ShardState};
-use crate::routing::retry::Trouble;
+use crate::routing::map::{ClusterMap, ShardState};
+use crate::routing::retry::RetryState;
 use crate::{Connection, ReadFrom};
 
 /// One of this many reads goes to the next replica in turn instead of the nearest one, to measure the latency of all
@@ -33,23 +33,23 @@ pub(crate) struct Requirements {
 
 /// Selects a node. None if the cluster map has no nodes.
 pub(crate) fn choose(
-    map: &Map,
+    map: &ClusterMap,
     shard: &ShardDescriptor,
     state: &ShardState,
     requirements: Requirements,
     zone: Option<&str>,
     rules: &KnownRules,
-    trouble: &Trouble,
+    retries: &RetryState,
 ) -> Option<(NodeId, Connection)> {
     let named = |node: NodeId| map.nodes.get(&node).map(|connection| (node, connection.clone()));
-    let wanted = |target: &(NodeId, Connection)| trouble.avoid != Some(target.0) && target.1.is_healthy();
+    let is_usable = |target: &(NodeId, Connection)| retries.avoid != Some(target.0) && target.1.is_healthy();
 
     // A read goes to the leader, unless its level or the client's choice of replica allows others.
     let any_will_do = matches!(requirements.level, ReadLevel::Any | ReadLevel::MaxAge(_))
         || requirements.read_from != ReadFrom::Leader;
-    let spread = any_will_do && !trouble.leader_only;
+    let spread = any_will_do && !retries.leader_only;
     let leader = state.leader().and_then(named);
-    if !spread && let Some(leader) = leader.clone().filter(wanted) {
+    if !spread && let Some(leader) = leader.clone().filter(is_usable) {
         return Some(leader);
     }
 
@@ -58,20 +58,20 @@ pub(crate) fn choose(
     let turn = if count == 0 { 0 } else { taken % count };
     let replicas = || shard.replicas.iter().cycle().skip(turn).take(count).filter_map(|replica| named(replica.node));
     let evacuated = rules.evacuated();
-    let serving = || replicas().filter(wanted).filter(|(node, _)| !evacuated.contains(node));
+    let serving = || replicas().filter(is_usable).filter(|(node, _)| !evacuated.contains(node));
 
     // Among equally good replicas, the first one is selected. `replicas` starts with a different one each time.
     let best = match requirements.read_from {
         ReadFrom::Nearest if spread => {
             let elsewhere = |node: &NodeId| zone.is_some() && map.zones.get(node).map(String::as_str) != zone;
             let explore = taken.is_multiple_of(EXPLORE_EVERY);
-            let quickness = |connection: &Connection| if explore { 0 } else { connection.latency_us() };
-            serving().min_by_key(|(node, connection)| (elsewhere(node), quickness(connection)))
+            let latency_us = |connection: &Connection| if explore { 0 } else { connection.latency_us() };
+            serving().min_by_key(|(node, connection)| (elsewhere(node), latency_us(connection)))
         }
-        ReadFrom::LeastLoaded if spread => serving().min_by_key(|(_, there)| there.under_way()),
+        ReadFrom::LeastLoaded if spread => serving().min_by_key(|(_, there)| there.calls_in_flight()),
         _ => serving().next(),
     };
-    let best = best.or_else(|| replicas().find(wanted));
+    let best = best.or_else(|| replicas().find(is_usable));
     if best.is_some() {
         return best;
     }
@@ -79,11 +79,11 @@ pub(crate) fn choose(
     // No replica is usable, so any other node must forward the request.
     let nodes = || map.nodes.iter().map(|(&node, connection)| (node, connection.clone()));
     nodes()
-        .find(wanted)
+        .find(is_usable)
         // No healthy node is left, except perhaps the one to avoid. Try that one if it is healthy, then the unhealthy
         // ones.
         .or_else(|| nodes().find(|target| target.1.is_healthy()))
-        .or_else(|| replicas().find(|target| trouble.avoid != Some(target.0)))
+        .or_else(|| replicas().find(|target| retries.avoid != Some(target.0)))
         .or(leader)
         .or_else(|| nodes().next())
 }

@@ -33,14 +33,14 @@ const ATTEMPT_MIN: Duration = Duration::from_millis(100);
 /// Pause before a retry when the retry budget is empty.
 const PAUSE_THROTTLED: Duration = Duration::from_millis(500);
 /// Longest pause that a server can request.
-const PAUSE_ASKED_MAX: Duration = Duration::from_secs(1);
+const RETRY_AFTER_MAX: Duration = Duration::from_secs(1);
 /// How often a call is retried if nodes do not know a table that the client's cluster map contains. This happens while
 /// the catalog cache of a node lags.
 const UNKNOWN_TABLE_MAX: u32 = 8;
 
 /// The next step after a failed attempt.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Next {
+pub(crate) enum AfterFailure {
     /// Report this error.
     Fail(Error),
     /// Retry at once.
@@ -55,7 +55,7 @@ pub(crate) enum Next {
 
 /// Record of the failed attempts of one call. It determines the next step.
 #[derive(Debug)]
-pub(crate) struct Trouble {
+pub(crate) struct RetryState {
     pauses: Backoff,
     /// Pauses after refusals because of overload.
     refusal_pauses: Backoff,
@@ -78,12 +78,12 @@ pub(crate) struct Trouble {
     last: Option<Error>,
 }
 
-impl Trouble {
+impl RetryState {
     /// Starts the record of a call. `repeatable` means that the request changes nothing or has a request id, so that a
     /// retry has no second effect.
-    pub(crate) fn new(repeatable: bool, now: Instant, deadline: Instant) -> Trouble {
+    pub(crate) fn new(repeatable: bool, now: Instant, deadline: Instant) -> RetryState {
         let timeout = deadline.saturating_duration_since(now);
-        Trouble {
+        RetryState {
             pauses: Backoff::new(PAUSE_FIRST, PAUSE_LONGEST),
             refusal_pauses: Backoff::new(REFUSED_FIRST, REFUSED_LONGEST),
             hops: 0,
@@ -108,21 +108,23 @@ impl Trouble {
     }
 
     /// Records the failure of an attempt at `node` and returns the next step.
-    pub(crate) fn judge(&mut self, error: Error, node: NodeId, now: Instant) -> Next {
+    pub(crate) fn record_failure(&mut self, error: Error, node: NodeId, now: Instant) -> AfterFailure {
         self.count += 1;
         self.outage.note(&error);
         self.avoid = None;
 
         let next = match error.kind() {
-            Kind::Invalid | Kind::Internal => Next::Fail(self.last_word(error.clone())),
+            Kind::Invalid | Kind::Internal => AfterFailure::Fail(self.last_word(error.clone())),
             // A read does not wait for a mirror, and all nodes would give the same answer.
-            Kind::Unavailable if error.reason == Reason::SourceBehind => Next::Fail(self.last_word(error.clone())),
+            Kind::Unavailable if error.reason == Reason::SourceBehind => {
+                AfterFailure::Fail(self.last_word(error.clone()))
+            }
             Kind::NotFound => {
                 self.unknown_table += 1;
                 if error.reason == Reason::UnknownTable && self.unknown_table <= UNKNOWN_TABLE_MAX {
-                    Next::Refresh
+                    AfterFailure::Refresh
                 } else {
-                    Next::Fail(self.last_word(error.clone()))
+                    AfterFailure::Fail(self.last_word(error.clone()))
                 }
             }
             Kind::Redirect => {
@@ -130,53 +132,55 @@ impl Trouble {
                 // Avoid this node, unless the error names a different node as the leader.
                 self.avoid = Some(node).filter(|node| error.leader.is_none() || error.leader == Some(*node));
                 if self.avoid.is_none() || error.reason == Reason::TooStale {
-                    self.hop(Next::Again, &error)
+                    self.hop(AfterFailure::Again, &error)
                 } else {
-                    Next::Pause(self.pause(&error))
+                    AfterFailure::Pause(self.pause(&error))
                 }
             }
-            Kind::Refresh => self.hop(Next::Refresh, &error),
+            Kind::Refresh => self.hop(AfterFailure::Refresh, &error),
             // The limit would refuse the call again before `retry_after`, so that pause is neither capped nor
             // shortened.
             Kind::BackOff if error.reason == Reason::RateLimited => {
                 self.refusals += 1;
-                let asked = error.retry_after.unwrap_or_default();
-                Next::BackOff(self.refusal_pauses.next().max(asked))
+                let retry_after = error.retry_after.unwrap_or_default();
+                AfterFailure::BackOff(self.refusal_pauses.next().max(retry_after))
             }
-            Kind::BackOff if error.reason != Reason::Overloaded => Next::Pause(self.pause(&error)),
+            Kind::BackOff if error.reason != Reason::Overloaded => AfterFailure::Pause(self.pause(&error)),
             Kind::BackOff => {
                 self.refusals += 1;
-                let asked = error.retry_after.unwrap_or_default().min(PAUSE_ASKED_MAX);
-                Next::BackOff(self.refusal_pauses.next().max(jitter(asked)))
+                let retry_after = error.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
+                AfterFailure::BackOff(self.refusal_pauses.next().max(jitter(retry_after)))
             }
             Kind::Unavailable | Kind::Corrupt | Kind::Undetermined => {
                 self.avoid = Some(node);
                 self.attempts.note(&error);
                 let open = self.attempts.may_have_taken_effect();
                 match error.reason {
-                    _ if open && !self.repeatable => Next::Fail(error.clone()),
+                    _ if open && !self.repeatable => AfterFailure::Fail(error.clone()),
                     // The cluster cannot serve the request now, whichever node is asked.
-                    Reason::NoQuorum | Reason::DiskFull => Next::Pause(self.pause(&error)),
+                    Reason::NoQuorum | Reason::DiskFull => AfterFailure::Pause(self.pause(&error)),
                     // The attempt timed out or the node is unavailable: try the next node without a pause.
                     reason => {
                         self.timeouts += u32::from(reason == Reason::DeadlineExceeded || open);
-                        self.hop(Next::Again, &error)
+                        self.hop(AfterFailure::Again, &error)
                     }
                 }
             }
         };
 
         assert!(
-            self.repeatable || !self.attempts.may_have_taken_effect() || matches!(next, Next::Fail(_)),
+            self.repeatable || !self.attempts.may_have_taken_effect() || matches!(next, AfterFailure::Fail(_)),
             "a write without a request id may have taken effect, but the next step is {next:?}"
         );
         self.last = Some(error);
 
         // A call that has no time left for its retry fails now, instead of after the pause.
         match next {
-            Next::Fail(error) => Next::Fail(error),
-            Next::Pause(pause) | Next::BackOff(pause) if now + pause >= self.last_call => Next::Fail(self.give_up()),
-            _ if self.is_late(now) => Next::Fail(self.give_up()),
+            AfterFailure::Fail(error) => AfterFailure::Fail(error),
+            AfterFailure::Pause(pause) | AfterFailure::BackOff(pause) if now + pause >= self.last_call => {
+                AfterFailure::Fail(self.give_up())
+            }
+            _ if self.is_late(now) => AfterFailure::Fail(self.give_up()),
             other => other,
         }
     }
@@ -228,7 +232,7 @@ impl Trouble {
     }
 
     /// Returns `then`, or a pause if the call has already made [`HOPS_MAX`] retries without one.
-    fn hop(&mut self, then: Next, error: &Error) -> Next {
+    fn hop(&mut self, then: AfterFailure, error: &Error) -> AfterFailure {
         self.hops += 1;
         if self.hops <= HOPS_MAX {
             return then;
@@ -236,12 +240,12 @@ impl Trouble {
 
         // Each pause allows one more retry without a pause.
         self.hops = HOPS_MAX - 1;
-        Next::Pause(self.pause(error))
+        AfterFailure::Pause(self.pause(error))
     }
 
     fn pause(&mut self, error: &Error) -> Duration {
-        let asked = error.retry_after.unwrap_or_default().min(PAUSE_ASKED_MAX);
-        self.pauses.next().max(jitter(asked))
+        let retry_after = error.retry_after.unwrap_or_default().min(RETRY_AFTER_MAX);
+        self.pauses.next().max(jitter(retry_after))
     }
 
     /// The final error of the call if its last attempt failed with `error`.
@@ -260,18 +264,18 @@ mod tests {
 
     /// A call whose attempts all fail at the same time, five seconds before the deadline.
     struct Case {
-        trouble: Trouble,
+        retries: RetryState,
         now: Instant,
     }
 
     impl Case {
         fn new(repeatable: bool) -> Case {
             let now = Clock::system().now();
-            Case { trouble: Trouble::new(repeatable, now, now + Duration::from_secs(5)), now }
+            Case { retries: RetryState::new(repeatable, now, now + Duration::from_secs(5)), now }
         }
 
-        fn judge(&mut self, error: Error) -> Next {
-            self.trouble.judge(error, ONE, self.now)
+        fn record_failure(&mut self, error: Error) -> AfterFailure {
+            self.retries.record_failure(error, ONE, self.now)
         }
     }
 
@@ -279,8 +283,8 @@ mod tests {
         Error::new(reason, "for a test")
     }
 
-    fn is_pause(next: &Next) -> bool {
-        matches!(next, Next::Pause(_))
+    fn is_pause(next: &AfterFailure) -> bool {
+        matches!(next, AfterFailure::Pause(_))
     }
 
     #[test]
@@ -288,41 +292,41 @@ mod tests {
         let mut case = Case::new(true);
         let hint = || error(Reason::NotLeader).with_leader(Some(NodeId(2)));
         for _ in 0..HOPS_MAX {
-            assert_eq!(case.judge(hint()), Next::Again);
-            assert_eq!(case.trouble.avoid, None);
+            assert_eq!(case.record_failure(hint()), AfterFailure::Again);
+            assert_eq!(case.retries.avoid, None);
         }
-        assert!(is_pause(&case.judge(hint())));
-        assert_eq!(case.judge(hint()), Next::Again, "one more after the pause");
-        assert!(is_pause(&case.judge(hint())));
+        assert!(is_pause(&case.record_failure(hint())));
+        assert_eq!(case.record_failure(hint()), AfterFailure::Again, "one more after the pause");
+        assert!(is_pause(&case.record_failure(hint())));
     }
 
     #[test]
     fn the_client_pauses_and_avoids_a_node_that_names_no_other_leader() {
         for error in [error(Reason::NotLeader), error(Reason::NotLeader).with_leader(Some(ONE))] {
             let mut case = Case::new(true);
-            assert!(is_pause(&case.judge(error)));
-            assert_eq!(case.trouble.avoid, Some(ONE));
+            assert!(is_pause(&case.record_failure(error)));
+            assert_eq!(case.retries.avoid, Some(ONE));
         }
     }
 
     #[test]
     fn a_read_refused_as_too_stale_is_retried_at_the_leader() {
         let mut case = Case::new(true);
-        assert_eq!(case.judge(error(Reason::TooStale)), Next::Again);
-        assert!(case.trouble.leader_only);
+        assert_eq!(case.record_failure(error(Reason::TooStale)), AfterFailure::Again);
+        assert!(case.retries.leader_only);
     }
 
     #[test]
     fn the_client_refreshes_the_topology_when_a_shard_range_has_changed() {
         for reason in [Reason::WrongEpoch, Reason::ShardNotHere] {
-            assert_eq!(Case::new(true).judge(error(reason)), Next::Refresh);
+            assert_eq!(Case::new(true).record_failure(error(reason)), AfterFailure::Refresh);
         }
     }
 
     #[test]
     fn invalid_requests_and_internal_errors_are_not_retried() {
         for reason in [Reason::KeyTooLarge, Reason::CrossShard, Reason::Internal, Reason::UnknownShard] {
-            assert_eq!(Case::new(true).judge(error(reason)), Next::Fail(error(reason)));
+            assert_eq!(Case::new(true).record_failure(error(reason)), AfterFailure::Fail(error(reason)));
         }
     }
 
@@ -330,41 +334,43 @@ mod tests {
     fn a_request_to_an_unknown_table_is_retried_a_limited_number_of_times() {
         let mut case = Case::new(true);
         for _ in 0..UNKNOWN_TABLE_MAX {
-            assert_eq!(case.judge(error(Reason::UnknownTable)), Next::Refresh);
+            assert_eq!(case.record_failure(error(Reason::UnknownTable)), AfterFailure::Refresh);
         }
-        assert!(matches!(case.judge(error(Reason::UnknownTable)), Next::Fail(_)));
+        assert!(matches!(case.record_failure(error(Reason::UnknownTable)), AfterFailure::Fail(_)));
     }
 
     #[test]
     fn an_undetermined_write_without_a_request_id_is_not_retried() {
         let mut case = Case::new(false);
-        assert_eq!(case.judge(error(Reason::NotReady)), Next::Again, "a definite failure");
+        assert_eq!(case.record_failure(error(Reason::NotReady)), AfterFailure::Again, "a definite failure");
         let undetermined = error(Reason::ResultUndetermined);
-        assert_eq!(case.judge(undetermined.clone()), Next::Fail(undetermined));
+        assert_eq!(case.record_failure(undetermined.clone()), AfterFailure::Fail(undetermined));
     }
 
     #[test]
     fn an_undetermined_write_stays_undetermined_unless_the_shard_refuses_the_retry() {
         let mut case = Case::new(true);
-        assert_eq!(case.judge(error(Reason::ResultUndetermined)), Next::Again);
-        assert!(is_pause(&case.judge(error(Reason::NoQuorum))));
-        assert_eq!(case.trouble.give_up().reason, Reason::ResultUndetermined);
+        assert_eq!(case.record_failure(error(Reason::ResultUndetermined)), AfterFailure::Again);
+        assert!(is_pause(&case.record_failure(error(Reason::NoQuorum))));
+        assert_eq!(case.retries.give_up().reason, Reason::ResultUndetermined);
         for reason in [Reason::RequestExpired, Reason::ValueTooLarge, Reason::Internal, Reason::UnknownShard] {
-            let Next::Fail(reported) = case.judge(error(reason)) else { panic!("{reason:?} is final") };
+            let AfterFailure::Fail(reported) = case.record_failure(error(reason)) else {
+                panic!("{reason:?} is final")
+            };
             assert_eq!(reported.reason, Reason::ResultUndetermined, "{reason:?}");
         }
         // NOT_AN_INTEGER is the shard's own refusal. If an earlier attempt had taken effect, the shard would have
         // returned that attempt's outcome.
-        let Next::Fail(reported) = case.judge(error(Reason::NotAnInteger)) else { panic!("final") };
+        let AfterFailure::Fail(reported) = case.record_failure(error(Reason::NotAnInteger)) else { panic!("final") };
         assert_eq!(reported.reason, Reason::NotAnInteger);
     }
 
     #[test]
     fn a_call_whose_attempts_all_had_no_effect_returns_a_definite_error() {
         let mut case = Case::new(true);
-        case.judge(error(Reason::NoQuorum));
-        case.judge(error(Reason::NotReady));
-        let reported = case.trouble.give_up();
+        case.record_failure(error(Reason::NoQuorum));
+        case.record_failure(error(Reason::NotReady));
+        let reported = case.retries.give_up();
         assert_eq!(reported.reason, Reason::NotReady);
         assert!(reported.message.contains("2 attempts"), "{reported}");
     }
@@ -373,64 +379,66 @@ mod tests {
     fn a_lost_majority_is_reported_even_if_the_last_attempt_went_to_a_node_that_is_down() {
         let outage = trivet_base::types::lost_majority("table t", 2, &[NodeId(2)]).expect("one of two");
         let mut case = Case::new(true);
-        case.judge(Error::new(Reason::NoQuorum, &outage));
-        case.judge(error(Reason::NotReady));
+        case.record_failure(Error::new(Reason::NoQuorum, &outage));
+        case.record_failure(error(Reason::NotReady));
         let expected = Error::new(Reason::NotReady, format!("{outage} (gave up after 2 attempts)"));
-        assert_eq!(case.trouble.give_up(), expected);
+        assert_eq!(case.retries.give_up(), expected);
     }
 
     #[test]
     fn no_attempt_starts_with_too_little_time_left() {
         let mut case = Case::new(true);
-        let judge = |case: &mut Case, reason, millis| {
-            case.trouble.judge(error(reason), ONE, case.now + Duration::from_millis(millis))
+        let record_failure = |case: &mut Case, reason, millis| {
+            case.retries.record_failure(error(reason), ONE, case.now + Duration::from_millis(millis))
         };
-        assert_eq!(judge(&mut case, Reason::NotReady, 4_800), Next::Again);
-        assert!(is_pause(&judge(&mut case, Reason::NoQuorum, 4_800)));
-        let late = judge(&mut case, Reason::NotReady, 4_900);
-        assert!(matches!(late, Next::Fail(reported) if reported.reason == Reason::NotReady));
-        let too_late_after_the_pause = judge(&mut case, Reason::NoQuorum, 4_895);
-        assert!(matches!(too_late_after_the_pause, Next::Fail(reported) if reported.reason == Reason::NoQuorum));
+        assert_eq!(record_failure(&mut case, Reason::NotReady, 4_800), AfterFailure::Again);
+        assert!(is_pause(&record_failure(&mut case, Reason::NoQuorum, 4_800)));
+        let late = record_failure(&mut case, Reason::NotReady, 4_900);
+        assert!(matches!(late, AfterFailure::Fail(reported) if reported.reason == Reason::NotReady));
+        let too_late_after_the_pause = record_failure(&mut case, Reason::NoQuorum, 4_895);
+        assert!(
+            matches!(too_late_after_the_pause, AfterFailure::Fail(reported) if reported.reason == Reason::NoQuorum)
+        );
         let now = case.now;
         let short = Duration::from_millis(50);
-        assert!(!Trouble::new(true, now, now + short).is_late(now + Duration::from_millis(44)));
-        assert!(Trouble::new(true, now, now + short).is_late(now + Duration::from_millis(46)));
+        assert!(!RetryState::new(true, now, now + short).is_late(now + Duration::from_millis(44)));
+        assert!(RetryState::new(true, now, now + short).is_late(now + Duration::from_millis(46)));
     }
 
     #[test]
     fn retry_pauses_are_bounded_and_respect_the_pause_that_a_server_requests() {
         let mut case = Case::new(true);
         for _ in 0..50 {
-            let Next::Pause(pause) = case.judge(error(Reason::NoQuorum)) else { panic!("a pause") };
+            let AfterFailure::Pause(pause) = case.record_failure(error(Reason::NoQuorum)) else { panic!("a pause") };
             assert!(pause >= PAUSE_FIRST / 2 && pause <= PAUSE_LONGEST, "{pause:?}");
         }
         let asked = error(Reason::Overloaded).with_retry_after(Duration::from_millis(400));
-        let Next::BackOff(pause) = case.judge(asked) else { panic!("a pause") };
+        let AfterFailure::BackOff(pause) = case.record_failure(asked) else { panic!("a pause") };
         assert!(pause >= Duration::from_millis(200) && pause <= Duration::from_millis(400));
         let asked = error(Reason::Overloaded).with_retry_after(Duration::from_secs(3_600));
-        let Next::BackOff(pause) = case.judge(asked) else { panic!("a pause") };
-        assert!(pause <= PAUSE_ASKED_MAX);
+        let AfterFailure::BackOff(pause) = case.record_failure(asked) else { panic!("a pause") };
+        assert!(pause <= RETRY_AFTER_MAX);
         let limited = error(Reason::RateLimited).with_retry_after(Duration::from_secs(2));
-        let Next::BackOff(pause) = case.judge(limited) else { panic!("a pause") };
+        let AfterFailure::BackOff(pause) = case.record_failure(limited) else { panic!("a pause") };
         assert_eq!(pause, Duration::from_secs(2));
         let limited = error(Reason::RateLimited).with_retry_after(Duration::from_secs(3_600));
-        assert!(matches!(case.judge(limited), Next::Fail(_)), "the deadline is earlier");
+        assert!(matches!(case.record_failure(limited), AfterFailure::Fail(_)), "the deadline is earlier");
     }
 
     #[test]
     fn attempt_timeouts_start_at_one_second_and_double_from_the_third_attempt_on() {
         let mut case = Case::new(true);
         let far = case.now + Duration::from_secs(60);
-        let wait = |case: &Case| case.trouble.attempt_until(case.now, far) - case.now;
+        let wait = |case: &Case| case.retries.attempt_until(case.now, far) - case.now;
         for seconds in [1, 1, 2, 4] {
             assert_eq!(wait(&case), Duration::from_secs(seconds));
-            case.judge(error(Reason::ResultUndetermined));
+            case.record_failure(error(Reason::ResultUndetermined));
         }
         let near = case.now + Duration::from_millis(300);
-        assert_eq!(case.trouble.attempt_until(case.now, near), near);
+        assert_eq!(case.retries.attempt_until(case.now, near), near);
         let mut elsewhere = Case::new(true);
-        elsewhere.judge(error(Reason::NotReady));
-        elsewhere.judge(error(Reason::NotReady));
+        elsewhere.record_failure(error(Reason::NotReady));
+        elsewhere.record_failure(error(Reason::NotReady));
         assert_eq!(wait(&elsewhere), Duration::from_secs(1), "a refusal takes no time");
     }
 }

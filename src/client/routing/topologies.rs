@@ -15,7 +15,7 @@ use trivet_wire::Credentials;
 use trivet_wire::admin::Topology;
 
 use crate::routing::known_rules::KnownRules;
-use crate::routing::map::{Map, Pool};
+use crate::routing::map::{ClusterMap, ConnectionPool};
 use crate::{Connection, metrics};
 
 /// Timeout for the response of one node.
@@ -23,7 +23,7 @@ const ATTEMPT_MAX: Duration = Duration::from_millis(500);
 /// If no node has responded after this time, the next one is queried too.
 const NEXT_AFTER: Duration = Duration::from_millis(100);
 /// Maximum number of failed nodes that an error lists.
-const TROUBLES_MAX: usize = 5;
+const FAILURES_SHOWN_MAX: usize = 5;
 /// Shortest time between two fetches. All callers that request a newer cluster map in the meantime share the next
 /// fetch.
 const INTERVAL_MIN: Duration = Duration::from_millis(50);
@@ -31,7 +31,7 @@ const INTERVAL_MIN: Duration = Duration::from_millis(50);
 const WAIT_MAX: Duration = Duration::from_secs(1);
 /// How often a client checks whether it is still connected to a node. A client that makes no calls would not notice
 /// otherwise, and miss changes of the rules.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const CHECK_EVERY: Duration = Duration::from_secs(2);
 /// First and longest pause between attempts to reach any node, while the client connects to the cluster.
 const PAUSE_FIRST: Duration = Duration::from_millis(20);
 const PAUSE_LONGEST: Duration = Duration::from_millis(500);
@@ -41,11 +41,11 @@ pub(crate) struct Topologies {
     seeds: Vec<String>,
     /// The clock of all connections. It knows the newest version that the client has seen.
     pub(crate) clock: Clock,
-    pool: Pool,
-    current: ArcSwapOption<Map>,
+    pool: ConnectionPool,
+    current: ArcSwapOption<ClusterMap>,
     /// Number of fetches that have ended, successful or not.
     ended: watch::Sender<u64>,
-    wanted: Notify,
+    refresh_requested: Notify,
     /// Round-robin counter over the nodes, so that a lagging node is not queried twice in a row.
     turn: AtomicUsize,
     pub(crate) closed: CancellationToken,
@@ -75,11 +75,11 @@ impl Topologies {
         let clock = clock.with_seen_versions();
         let topologies = Arc::new(Topologies {
             seeds: seeds.to_vec(),
-            pool: Pool::new(clock.clone(), credentials),
+            pool: ConnectionPool::new(clock.clone(), credentials),
             clock,
             current: ArcSwapOption::empty(),
             ended: watch::Sender::new(0),
-            wanted: Notify::new(),
+            refresh_requested: Notify::new(),
             turn: AtomicUsize::new(random_u64() as u16 as usize),
             closed: CancellationToken::new(),
         });
@@ -103,7 +103,7 @@ impl Topologies {
     }
 
     /// The newest cluster map. It is set once `connect` has succeeded.
-    pub(crate) fn current(&self) -> Guard<Option<Arc<Map>>> {
+    pub(crate) fn current(&self) -> Guard<Option<Arc<ClusterMap>>> {
         self.current.load()
     }
 
@@ -118,8 +118,8 @@ impl Topologies {
     }
 
     /// Requests a newer cluster map without waiting for it.
-    pub(crate) fn want(&self) {
-        self.wanted.notify_one();
+    pub(crate) fn request_refresh(&self) {
+        self.refresh_requested.notify_one();
     }
 
     /// Requests a newer cluster map and waits until more than `seen` fetches have ended, but at most until `deadline`
@@ -130,7 +130,7 @@ impl Topologies {
             return;
         }
 
-        self.want();
+        self.request_refresh();
         let until = deadline.min(self.clock.now() + WAIT_MAX);
         // An error means that the sender was dropped, which also ends the wait.
         let _ = runtime::timeout_at(until, ended.wait_for(|&ended| ended > seen)).await;
@@ -138,8 +138,8 @@ impl Topologies {
 
     async fn renew(&self) {
         loop {
-            let wanted = runtime::timeout(LOOK_EVERY, self.wanted.notified()).await.is_some();
-            if !wanted && self.connections().iter().any(Connection::is_open) {
+            let is_requested = runtime::timeout(CHECK_EVERY, self.refresh_requested.notified()).await.is_some();
+            if !is_requested && self.connections().iter().any(Connection::is_open) {
                 continue;
             }
 
@@ -188,7 +188,7 @@ impl Topologies {
 
         self.pool.meant.get_or_init(|| topology.cluster);
         let fetch = before.as_ref().map_or(1, |before| before.fetch + 1);
-        let map = Map::new(fetch, topology, before.as_deref(), &self.pool, &self.seeds);
+        let map = ClusterMap::new(fetch, topology, before.as_deref(), &self.pool, &self.seeds);
         self.current.store(Some(Arc::new(map)));
         Ok(())
     }
@@ -199,8 +199,8 @@ impl Topologies {
     async fn ask(&self, deadline: Instant) -> Result<Topology> {
         let connections = self.connections();
         let mut left = connections.iter();
-        let mut asked = FuturesUnordered::new();
-        let mut troubles: Vec<String> = Vec::new();
+        let mut pending = FuturesUnordered::new();
+        let mut failures: Vec<String> = Vec::new();
 
         loop {
             let now = self.clock.now();
@@ -209,13 +209,13 @@ impl Topologies {
             }
             if let Some(connection) = left.next() {
                 let until = deadline.min(now + ATTEMPT_MAX);
-                asked.push(async move { (connection, connection.topology(until).await) });
+                pending.push(async move { (connection, connection.topology(until).await) });
             }
 
             let turn = if left.as_slice().is_empty() { deadline } else { deadline.min(now + NEXT_AFTER) };
-            match runtime::timeout_at(turn, asked.next()).await {
+            match runtime::timeout_at(turn, pending.next()).await {
                 Some(Some((_, Ok(topology)))) => return Ok(topology),
-                Some(Some((connection, Err(error)))) => troubles.push(match connection.trouble() {
+                Some(Some((connection, Err(error)))) => failures.push(match connection.failure_text() {
                     Some(why) => format!("{} {why}", connection.address()),
                     None => format!("{}: {}", connection.address(), error.message),
                 }),
@@ -228,14 +228,14 @@ impl Topologies {
         if let Some(refusal) = Connection::refusal(&connections) {
             return Err(refusal);
         }
-        let silent = connections.len().saturating_sub(troubles.len());
-        troubles.truncate(TROUBLES_MAX);
+        let silent = connections.len().saturating_sub(failures.len());
+        failures.truncate(FAILURES_SHOWN_MAX);
         if silent > 0 {
-            troubles.push(format!("{silent} did not answer in time"));
+            failures.push(format!("{silent} did not answer in time"));
         }
         let text = format!(
             "no node of the cluster can be reached: {}; start a node, or use a running one as endpoint",
-            troubles.join("; ")
+            failures.join("; ")
         );
         Err(Error::new(Reason::NotReady, text))
     }

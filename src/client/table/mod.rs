@@ -20,10 +20,10 @@ use trivet_base::types::{
 
 use crate::fallback::Fallback;
 use crate::options::TIMEOUT_MAX;
-use crate::origin::Origin;
+use crate::origin::CallOrigin;
 use crate::routing::core::Core;
 use crate::routing::map::Anchor;
-use crate::session::Seen;
+use crate::session::SeenVersions;
 use crate::table::scan::Scan;
 use crate::{Changes, ReadFrom};
 
@@ -39,11 +39,11 @@ const HISTORY_BYTES_MAX: usize = 62 << 20;
 pub struct Table {
     pub(super) core: Arc<Core>,
     pub(super) name: Arc<str>,
-    session: Option<Arc<Seen>>,
+    session: Option<Arc<SeenVersions>>,
     pub(super) timeout: Duration,
     level: ReadLevel,
     pub(super) read_from: ReadFrom,
-    pub(super) origin: Origin,
+    pub(super) origin: CallOrigin,
     pub(super) fallback: Fallback,
     pub(super) max_source_age: Option<Duration>,
     /// Whether the near cache may answer with values that have a time to live, although they may have expired.
@@ -51,7 +51,12 @@ pub struct Table {
 }
 
 impl Table {
-    pub(super) fn new(core: Arc<Core>, name: Arc<str>, session: Option<Arc<Seen>>, origin: Origin) -> Table {
+    pub(super) fn new(
+        core: Arc<Core>,
+        name: Arc<str>,
+        session: Option<Arc<SeenVersions>>,
+        origin: CallOrigin,
+    ) -> Table {
         let timeout = origin.timeout.unwrap_or(core.options.deadline);
         let read_from = core.options.read_from;
         let level = ReadLevel::default();
@@ -104,19 +109,19 @@ impl Table {
     /// first. Without a class, counts and scans without a limit of at most 100 rows are [`Class::Bulk`], and all other
     /// calls [`Class::Normal`].
     pub fn class(&self, class: Class) -> Table {
-        Table { origin: Origin { class: Some(class), ..self.origin.clone() }, ..self.clone() }
+        Table { origin: CallOrigin { class: Some(class), ..self.origin.clone() }, ..self.clone() }
     }
 
     /// Returns a handle whose calls are made on behalf of this end user. An overloaded cluster serves some users
     /// completely and refuses others, so that those that it serves can finish what they have begun.
     pub fn on_behalf_of(&self, user: impl Into<Arc<str>>) -> Table {
-        Table { origin: Origin { user: Some(user.into()), ..self.origin.clone() }, ..self.clone() }
+        Table { origin: CallOrigin { user: Some(user.into()), ..self.origin.clone() }, ..self.clone() }
     }
 
     /// Returns a handle whose calls belong to this span of a distributed trace. If the span is sampled, nodes with a
     /// `trace.endpoint` export a child span for each call.
     pub fn traced(&self, parent: TraceParent) -> Table {
-        Table { origin: Origin { trace: Some(parent), ..self.origin.clone() }, ..self.clone() }
+        Table { origin: CallOrigin { trace: Some(parent), ..self.origin.clone() }, ..self.clone() }
     }
 
     pub(super) fn with_fallback(&self, fallback: Fallback) -> Table {
@@ -179,7 +184,7 @@ impl Table {
     pub(super) async fn get_omitting(&self, key: Bytes, known: Timestamp) -> Result<Answer<Option<Versioned>>> {
         let key = self.stored(key);
         let read = Read { keys: vec![key.clone()], level: self.level_for(&key), any_replica: self.any_replica() };
-        let table = Table { origin: Origin { unless_version: Some(known), ..self.origin.clone() }, ..self.clone() };
+        let table = Table { origin: CallOrigin { unless_version: Some(known), ..self.origin.clone() }, ..self.clone() };
 
         let response = table.read_alone(&Request::Read(read), &key, self.core.clock.now() + self.timeout).await?;
         let Response::Values(mut values) = response else { return Err(bad_response("not the value of the key")) };
@@ -345,7 +350,7 @@ impl Table {
         let request = Request::Write(write);
 
         // A consumer of changes that this client has just created must see this write.
-        self.core.beginnings.settled(&self.name).await;
+        self.core.starting_consumers.settled(&self.name).await;
         let result = self.execute(&request, Anchor::Key(&anchor)).await;
 
         // The attempts to buy a sold-out item change nothing, and must not keep its stock out of the cache. But a

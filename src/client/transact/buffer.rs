@@ -12,7 +12,7 @@ use crate::queue::{NewJob, Queue};
 
 /// The reads and writes of a run.
 #[derive(Default)]
-pub(super) struct Buffer {
+pub(super) struct TransactionBuffer {
     /// The state that each key had when it was first read, by table and key.
     read: BTreeMap<(String, Bytes), Option<Versioned>>,
     /// The version at which the latest read was answered.
@@ -22,7 +22,7 @@ pub(super) struct Buffer {
     pub(super) jobs: Vec<(Queue, NewJob)>,
 }
 
-impl Buffer {
+impl TransactionBuffer {
     /// Number of keys that were read.
     pub(super) fn reads(&self) -> usize {
         self.read.len()
@@ -119,7 +119,7 @@ mod tests {
 
     /// The value of a key that had `stored` after these actions, or the reason of the refusal.
     fn after(stored: Option<&'static str>, actions: Vec<Action>) -> std::result::Result<Option<Bytes>, Reason> {
-        let mut buffer = Buffer::default();
+        let mut buffer = TransactionBuffer::default();
         let found = stored.map(|value| Versioned { timestamp: Timestamp(5), value: value.into(), expires_ms: None });
         buffer.note("t", "k".into(), found, Timestamp(6));
         buffer.operations =
@@ -147,7 +147,7 @@ mod tests {
 
     #[test]
     fn only_a_key_whose_stored_value_matters_is_read_and_validated() {
-        let mut buffer = Buffer::default();
+        let mut buffer = TransactionBuffer::default();
         buffer.operations.push(("t".into(), Operation { key: "a".into(), action: Action::Delete }));
         buffer.operations.push(("t".into(), Operation { key: "b".into(), action: Action::Increment { delta: 1 } }));
         assert_eq!((buffer.state("t", &"a".into()), buffer.state("t", &"b".into())), (Some(Ok(None)), None));

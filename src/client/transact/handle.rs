@@ -11,7 +11,7 @@ use trivet_base::types::{
     Action, Condition, Error, FieldChange, Operation, Reason, Result, TRANSACTION_OPERATIONS_MAX, Test, Versioned,
 };
 
-use super::buffer::Buffer;
+use super::buffer::TransactionBuffer;
 use crate::Client;
 use crate::queue::{NewJob, Queue};
 use crate::table::edits::{Counter, millis};
@@ -27,20 +27,20 @@ pub struct Tx {
     client: Client,
     deadline: Instant,
     /// `None` after the run.
-    buffer: Arc<Mutex<Option<Buffer>>>,
+    buffer: Arc<Mutex<Option<TransactionBuffer>>>,
 }
 
 impl Tx {
     pub(super) fn new(client: Client, deadline: Instant) -> Tx {
-        Tx { client, deadline, buffer: Arc::new(Mutex::new(Some(Buffer::default()))) }
+        Tx { client, deadline, buffer: Arc::new(Mutex::new(Some(TransactionBuffer::default()))) }
     }
 
     /// Ends the run.
-    pub(super) fn end(self) -> Buffer {
+    pub(super) fn end(self) -> TransactionBuffer {
         self.buffer.lock().take().expect("a run ends once")
     }
 
-    fn with<T>(&self, work: impl FnOnce(&mut Buffer) -> T) -> T {
+    fn with<T>(&self, work: impl FnOnce(&mut TransactionBuffer) -> T) -> T {
         work(self.buffer.lock().as_mut().expect("a transaction is used after its closure has returned"))
     }
 

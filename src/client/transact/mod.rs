@@ -15,7 +15,7 @@ mod update;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, Failed, Outcome, Reason, Result, Timestamp, Transaction};
 
-use self::buffer::{Buffer, impossible};
+use self::buffer::{TransactionBuffer, impossible};
 use self::contention::Contention;
 pub use self::handle::Tx;
 use crate::Client;
@@ -77,7 +77,7 @@ impl Client {
     }
 
     /// Commits the writes of a run, and returns their version. `None` if a key that was read has changed.
-    async fn write_back(&self, buffer: &Buffer, deadline: Instant) -> Result<Option<Timestamp>> {
+    async fn write_back(&self, buffer: &TransactionBuffer, deadline: Instant) -> Result<Option<Timestamp>> {
         let mut transaction = Transaction { operations: buffer.operations.clone(), ..buffer.validation() };
         transaction.conditions.extend_from_slice(&buffer.required);
         let conditions = transaction.conditions.len();
@@ -116,7 +116,7 @@ impl Client {
     }
 
     /// Returns a version at which all reads of a run were current. `None` if a key has changed.
-    async fn validate(&self, buffer: &Buffer, deadline: Instant) -> Result<Option<Timestamp>> {
+    async fn validate(&self, buffer: &TransactionBuffer, deadline: Instant) -> Result<Option<Timestamp>> {
         if buffer.reads() <= 1 {
             return Ok(Some(buffer.read_at));
         }

@@ -14,7 +14,7 @@ use trivet_base::types::{
 };
 use trivet_wire::admin::{NodeDetails, ReplicaDetails, ShardDetails, TableDetails, Topology};
 
-use crate::fake::{Act, FakeNode, Seen, header};
+use crate::fake::{Act, FakeNode, ReceivedCall, header};
 use crate::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, ORDERS_BY_USER, PRODUCTS, TABLES, USER_STATS};
 use crate::orders::{Order, Orders, Status};
 use crate::{Client, Options};
@@ -239,7 +239,7 @@ impl State {
         Header { as_of: Timestamp(self.last), age: Some(Default::default()), ..header(1, 1) }
     }
 
-    fn answer(&mut self, seen: &Seen) -> Act {
+    fn answer(&mut self, seen: &ReceivedCall) -> Act {
         Act::Answer(match &seen.request {
             Request::Read(read) => {
                 let is_linearizable = read.level == ReadLevel::Linearizable;

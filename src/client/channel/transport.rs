@@ -19,7 +19,7 @@ use trivet_wire::proto::v1::kv_client::KvClient;
 use trivet_wire::{Channel, Credentials, RESPONSE_BYTES_MAX, error_of_status};
 
 use super::SWEEP;
-use super::flight::Flight;
+use super::flight::CallsInFlight;
 use crate::metrics;
 use crate::routing::known_rules::KnownRules;
 
@@ -42,37 +42,37 @@ const PAUSE_LONGEST: Duration = Duration::from_millis(1_000);
 const GOOD_STREAM: Duration = Duration::from_secs(1);
 
 /// The state that a connection shares with its tasks.
-pub(super) struct Link {
+pub(super) struct Transport {
     pub(super) address: Arc<str>,
     pub(super) clock: Clock,
-    pub(super) flight: Arc<Flight>,
+    pub(super) flight: Arc<CallsInFlight>,
     meant: Meant,
     credentials: Credentials,
     /// Receives the rules that the node sends.
     pub(super) rules: Arc<KnownRules>,
     /// The state of the connection. Unary calls use its channel.
-    state: watch::Sender<State>,
+    state: watch::Sender<TransportState>,
     closed: CancellationToken,
 }
 
 #[derive(Clone)]
-enum State {
+enum TransportState {
     Connecting,
     Up(Channel),
     /// The error for calls, and why the last attempt to connect failed.
-    Down(Error, Failed),
+    Down(Error, ConnectFailure),
 }
 
 /// A failed attempt to connect.
 #[derive(Clone)]
-pub(super) struct Failed {
+pub(super) struct ConnectFailure {
     /// Continues a sentence that begins with the node's address, such as "refuses connections …".
     pub(super) why: String,
-    pub(super) cause: Cause,
+    pub(super) cause: ConnectCause,
 }
 
 #[derive(Clone)]
-pub(super) enum Cause {
+pub(super) enum ConnectCause {
     /// The node cannot serve now.
     Unreachable,
     /// The node's certificate is invalid. Other nodes may have valid ones.
@@ -81,29 +81,29 @@ pub(super) enum Cause {
     Refused(Error),
 }
 
-impl Failed {
-    fn unreachable(why: String) -> Failed {
-        Failed { why, cause: Cause::Unreachable }
+impl ConnectFailure {
+    fn unreachable(why: String) -> ConnectFailure {
+        ConnectFailure { why, cause: ConnectCause::Unreachable }
     }
 
     /// The attempt has timed out.
-    fn silent(address: &str) -> Failed {
+    fn silent(address: &str) -> ConnectFailure {
         let slow_name = "has a name that cannot be resolved yet: the name server is slow or down";
-        Failed::unreachable(if awaits_name_server(address) { slow_name } else { "does not answer" }.to_owned())
+        ConnectFailure::unreachable(if awaits_name_server(address) { slow_name } else { "does not answer" }.to_owned())
     }
 }
 
-impl Link {
+impl Transport {
     pub(super) fn new(
         address: Arc<str>,
         clock: Clock,
         meant: Meant,
         credentials: Credentials,
         rules: Arc<KnownRules>,
-    ) -> Link {
-        let flight = Arc::new(Flight::new(address.clone(), &clock));
-        let (state, _) = watch::channel(State::Connecting);
-        Link { address, clock, flight, meant, credentials, rules, state, closed: CancellationToken::new() }
+    ) -> Transport {
+        let flight = Arc::new(CallsInFlight::new(address.clone(), &clock));
+        let (state, _) = watch::channel(TransportState::Connecting);
+        Transport { address, clock, flight, meant, credentials, rules, state, closed: CancellationToken::new() }
     }
 
     /// Stops the tasks.
@@ -115,12 +115,12 @@ impl Link {
     /// at once if the last attempt to connect failed.
     pub(super) async fn channel(&self, deadline: Instant) -> Result<Channel> {
         let mut state = self.state.subscribe();
-        let settled = state.wait_for(|state| !matches!(state, State::Connecting));
+        let settled = state.wait_for(|state| !matches!(state, TransportState::Connecting));
         match runtime::timeout_at(deadline, settled).await {
             Some(Ok(state)) => match &*state {
-                State::Up(channel) => Ok(channel.clone()),
-                State::Down(error, _) => Err(error.clone()),
-                State::Connecting => Err(Error::internal("a connection that was ready is being opened again")),
+                TransportState::Up(channel) => Ok(channel.clone()),
+                TransportState::Down(error, _) => Err(error.clone()),
+                TransportState::Connecting => Err(Error::internal("a connection that was ready is being opened again")),
             },
             Some(Err(_)) => Err(Error::internal("the connection was closed while a call waited for it")),
             None => Err(Error::new(
@@ -132,40 +132,41 @@ impl Link {
 
     /// Whether the node is connected now.
     pub(super) fn is_open(&self) -> bool {
-        matches!(&*self.state.borrow(), State::Up(_))
+        matches!(&*self.state.borrow(), TransportState::Up(_))
     }
 
     /// The last attempt to connect, if it failed.
-    pub(super) fn failure(&self) -> Option<Failed> {
+    pub(super) fn failure(&self) -> Option<ConnectFailure> {
         match &*self.state.borrow() {
-            State::Down(_, failed) => Some(failed.clone()),
-            State::Connecting | State::Up(_) => None,
+            TransportState::Down(_, failed) => Some(failed.clone()),
+            TransportState::Connecting | TransportState::Up(_) => None,
         }
     }
 
     /// Opens one connection and its stream.
-    async fn connect(&self) -> Result<(Channel, Streaming<v1::PipelineResponse>), Failed> {
+    async fn connect(&self) -> Result<(Channel, Streaming<v1::PipelineResponse>), ConnectFailure> {
         let opened = runtime::timeout(CONNECT_MAX, async {
             let channel = open(&self.address, &self.credentials).await?.meant_for(self.meant.clone());
             let calls = self.flight.open();
-            let mut kv = sized(KvClient::new(channel.clone()));
+            let mut kv = with_response_limit(KvClient::new(channel.clone()));
             match kv.pipeline(calls).await {
                 Ok(answers) => Ok((channel, answers.into_inner())),
                 Err(status) => Err(match error_of_status(&status, false) {
                     // If a node is refused, its own callers can still use another node.
-                    error if error.reason == Reason::Unauthenticated && !self.credentials.is_node() => {
-                        Failed { why: format!("refuses this client ({})", error.message), cause: Cause::Refused(error) }
-                    }
-                    _ => Failed::unreachable(format!("does not open a stream ({status})")),
+                    error if error.reason == Reason::Unauthenticated && !self.credentials.is_node() => ConnectFailure {
+                        why: format!("refuses this client ({})", error.message),
+                        cause: ConnectCause::Refused(error),
+                    },
+                    _ => ConnectFailure::unreachable(format!("does not open a stream ({status})")),
                 }),
             }
         });
 
-        opened.await.unwrap_or_else(|| Err(Failed::silent(&self.address)))
+        opened.await.unwrap_or_else(|| Err(ConnectFailure::silent(&self.address)))
     }
 
     /// Delivers answers until the stream ends, and returns why it ended.
-    async fn hand_out(&self, mut answers: Streaming<v1::PipelineResponse>) -> String {
+    async fn deliver_answers(&self, mut answers: Streaming<v1::PipelineResponse>) -> String {
         loop {
             match answers.message().await {
                 Ok(Some(mut message)) => {
@@ -191,13 +192,13 @@ impl Link {
 
                     let since = self.clock.now();
                     self.flight.accept();
-                    self.state.send_replace(State::Up(channel));
+                    self.state.send_replace(TransportState::Up(channel));
 
-                    let why = self.hand_out(answers).await;
+                    let why = self.deliver_answers(answers).await;
                     ::metrics::counter!(metrics::BROKEN).increment(1);
                     tracing::debug!(address = %self.address, why, "connection lost");
-                    self.state.send_replace(State::Connecting);
-                    self.flight.break_off(&why);
+                    self.state.send_replace(TransportState::Connecting);
+                    self.flight.fail_sent_calls(&why);
 
                     if self.clock.now().saturating_duration_since(since) >= GOOD_STREAM {
                         pauses.reset();
@@ -209,12 +210,12 @@ impl Link {
                     tracing::debug!(address = %self.address, why, "connecting failed");
 
                     let error = match &failed.cause {
-                        Cause::Refused(error) => error.clone(),
-                        Cause::Unreachable | Cause::Distrusted => self.flight.unavailable(&why),
+                        ConnectCause::Refused(error) => error.clone(),
+                        ConnectCause::Unreachable | ConnectCause::Distrusted => self.flight.unavailable(&why),
                     };
-                    self.state.send_replace(State::Down(error.clone(), failed));
+                    self.state.send_replace(TransportState::Down(error.clone(), failed));
                     // The stream may have taken calls before it failed to open.
-                    self.flight.break_off(&why);
+                    self.flight.fail_sent_calls(&why);
                     self.flight.refuse(error);
                 }
             }
@@ -237,9 +238,9 @@ impl Link {
 }
 
 /// The settings of a connection to this address.
-pub(super) fn endpoint(address: &str) -> Result<Endpoint, Failed> {
+pub(super) fn endpoint(address: &str) -> Result<Endpoint, ConnectFailure> {
     let endpoint = Endpoint::from_shared(format!("http://{address}"))
-        .map_err(|error| Failed::unreachable(format!("has an invalid address: {error}")))?
+        .map_err(|error| ConnectFailure::unreachable(format!("has an invalid address: {error}")))?
         .connect_timeout(CONNECT_MAX)
         .tcp_nodelay(true)
         .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
@@ -251,29 +252,29 @@ pub(super) fn endpoint(address: &str) -> Result<Endpoint, Failed> {
 }
 
 /// Opens a connection without a stream.
-pub(super) async fn open(address: &str, credentials: &Credentials) -> Result<Channel, Failed> {
+pub(super) async fn open(address: &str, credentials: &Credentials) -> Result<Channel, ConnectFailure> {
     let endpoint = endpoint(address)?;
     Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| match distrust(&*error) {
-        Some(_) => Failed { why: why_not(&*error), cause: Cause::Distrusted },
-        None if awaits_name_server(address) => Failed::silent(address),
-        None => Failed::unreachable(why_not(&*error)),
+        Some(_) => ConnectFailure { why: why_not(&*error), cause: ConnectCause::Distrusted },
+        None if awaits_name_server(address) => ConnectFailure::silent(address),
+        None => ConnectFailure::unreachable(why_not(&*error)),
     })
 }
 
 /// Starts the tasks of a connection. They stop when the connection is closed.
-pub(super) fn start(link: &Arc<Link>) {
-    let connecting = link.clone();
+pub(super) fn start(transport: &Arc<Transport>) {
+    let connecting = transport.clone();
     runtime::spawn(async move {
         connecting.closed.run_until_cancelled(connecting.keep_connected()).await;
     });
 
-    let sweeping = link.clone();
+    let sweeping = transport.clone();
     runtime::spawn(async move {
         sweeping.closed.run_until_cancelled(sweeping.sweep()).await;
     });
 }
 
 /// Allows the client to receive messages up to the size of the largest response.
-pub(super) fn sized(client: KvClient<Channel>) -> KvClient<Channel> {
+pub(super) fn with_response_limit(client: KvClient<Channel>) -> KvClient<Channel> {
     client.max_decoding_message_size(RESPONSE_BYTES_MAX)
 }
