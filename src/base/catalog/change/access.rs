@@ -46,11 +46,16 @@ pub fn enforce_from_the_start(first: &mut Write) {
 impl Directory {
     /// The name under which grants apply to a table. The replacement of a view has the grants of that view.
     pub fn granted_name<'a>(&self, table: &'a str) -> &'a str {
-        let view = |name| self.table_by_name(name).map(|entry| entry.descriptor.view.as_ref());
-        let Some(former) = table.strip_suffix(NEXT).filter(|former| view(former).flatten().is_some()) else {
+        let Some(former) = table.strip_suffix(NEXT) else { return table };
+        if self.table_by_name(former).is_none_or(|entry| entry.descriptor.view.is_none()) {
             return table;
+        }
+
+        // The replacement need not exist yet. But another table with its name has grants of its own.
+        let is_replacement = match self.table_by_name(table) {
+            Some(entry) => entry.descriptor.view.as_ref().is_some_and(|view| view.replaces.is_some()),
+            None => true,
         };
-        let is_replacement = view(table).is_none_or(|own| own.is_some_and(|own| own.replaces.is_some()));
         if is_replacement { former } else { table }
     }
 }

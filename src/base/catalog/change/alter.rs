@@ -128,7 +128,7 @@ pub fn rename_tables(directory: &Directory, renamings: &[Renaming]) -> Result<Op
     for renaming in renamings.iter().filter(|it| it.restart_history && it.name != it.new_name) {
         restart_history(&mut draft, renaming.id);
     }
-    if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
+    draft.finish_if_changed()
 }
 
 /// The descriptor of a table or view that may be changed.

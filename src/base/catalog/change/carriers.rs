@@ -6,7 +6,7 @@
 //!
 //! The row of a guest names its carrier and lists no replicas. The [`Directory`] shows those of the carrier.
 
-use super::{Draft, Write};
+use super::{Draft, Write, unknown_shard};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::keyspace::side;
@@ -27,7 +27,7 @@ pub fn create_carrier(directory: &Directory, like: ShardId, leader: NodeId) -> R
     if directory.level().level < Level::CARRIERS {
         return Err(Error::invalid(format!("carriers need {}: run `trivet cluster upgrade` first", Level::CARRIERS)));
     }
-    let like = directory.shard(like).ok_or_else(|| unknown(like))?;
+    let like = directory.shard(like).ok_or_else(|| unknown_shard(like))?;
 
     let mut draft = Draft::new(directory);
     let id = ShardId(draft.take(Counter::Shard));
@@ -63,15 +63,16 @@ pub fn begin_joining(directory: &Directory, carrier: ShardId, shards: &[ShardId]
 
     let mut draft = Draft::new(directory);
     for &shard in &joining {
-        put(
-            &mut draft,
-            ShardDescriptor { founded: true, merging_into: Some(carrier), ..ShardDescriptor::clone(shard) },
-        );
+        draft.put_shard(&ShardDescriptor {
+            founded: true,
+            merging_into: Some(carrier),
+            ..ShardDescriptor::clone(shard)
+        });
     }
 
     let joining = joining.iter().map(|shard| shard.id).collect();
     let intent = ExchangeIntent { sealed: next(newest.max(row.epoch)), joining, leaving: Vec::new() };
-    put(&mut draft, ShardDescriptor { founded: true, exchange: Some(intent), ..row.clone() });
+    draft.put_shard(&ShardDescriptor { founded: true, exchange: Some(intent), ..row.clone() });
     draft.finish().map(Some)
 }
 
@@ -89,7 +90,7 @@ pub fn begin_leaving(directory: &Directory, carrier: ShardId, shards: &[ShardId]
     }
 
     let intent = ExchangeIntent { sealed: next(row.epoch), joining: Vec::new(), leaving };
-    put(&mut draft, ShardDescriptor { exchange: Some(intent), ..row.clone() });
+    draft.put_shard(&ShardDescriptor { exchange: Some(intent), ..row.clone() });
     draft.finish().map(Some)
 }
 
@@ -108,7 +109,7 @@ pub fn finish_exchange(directory: &Directory, carrier: ShardId, epoch: Epoch, do
             shard.carrier = Some(carrier);
             shard.replicas = Vec::new();
         }
-        put(&mut draft, shard);
+        draft.put_shard(&shard);
     }
 
     for (shard, replicas) in intent.leaving.iter().filter(|_| done) {
@@ -116,14 +117,17 @@ pub fn finish_exchange(directory: &Directory, carrier: ShardId, epoch: Epoch, do
         let epoch = next(guest.epoch);
         let generation = guest.generation + 1;
         let replicas = replicas.clone();
-        put(
-            &mut draft,
-            ShardDescriptor { epoch, generation, replicas, carrier: None, ..ShardDescriptor::clone(guest) },
-        );
+        draft.put_shard(&ShardDescriptor {
+            epoch,
+            generation,
+            replicas,
+            carrier: None,
+            ..ShardDescriptor::clone(guest)
+        });
     }
 
     let epoch = if done { next(intent.sealed) } else { intent.sealed };
-    put(&mut draft, ShardDescriptor { epoch, exchange: None, ..ShardDescriptor::clone(row) });
+    draft.put_shard(&ShardDescriptor { epoch, exchange: None, ..ShardDescriptor::clone(row) });
     draft.finish().map(Some)
 }
 
@@ -142,7 +146,7 @@ pub fn remove_carrier(directory: &Directory, carrier: ShardId, epoch: Epoch) -> 
 
 /// The row of a carrier whose guests may change now.
 fn at_rest(directory: &Directory, carrier: ShardId) -> Result<&ShardDescriptor> {
-    let row = directory.shard(carrier).filter(|row| row.is_carrier()).ok_or_else(|| unknown(carrier))?;
+    let row = directory.shard(carrier).filter(|row| row.is_carrier()).ok_or_else(|| unknown_shard(carrier))?;
     if row.exchange.is_some() || directory.recovery().is_some_and(|recovery| recovery.concerns(carrier)) {
         return Err(Error::new(Reason::Conflict, format!("the carrier {carrier} is changing; try again in a moment")));
     }
@@ -154,14 +158,6 @@ fn beside(draft: &mut Draft<'_>, replicas: &[ReplicaDescriptor]) -> Vec<ReplicaD
     replicas.iter().map(|&one| ReplicaDescriptor { id: ReplicaId(draft.take(Counter::Replica)), ..one }).collect()
 }
 
-fn put(draft: &mut Draft<'_>, row: ShardDescriptor) {
-    draft.put(&RowKey::Shard(row.table, row.id), &row);
-}
-
 fn next(epoch: Epoch) -> Epoch {
     Epoch(epoch.0 + 1)
-}
-
-fn unknown(shard: ShardId) -> Error {
-    Error::new(Reason::UnknownShard, format!("there is no shard {shard}"))
 }

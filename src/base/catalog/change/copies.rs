@@ -8,7 +8,7 @@
 //! Older builds did not store the desired number in the rows. [`note_desired`] adds it.
 
 use super::replicas::known;
-use super::{Draft, Write, refuse_carrier, refuse_guest};
+use super::{Draft, Write, refuse_carrier, refuse_guest, unknown_shard};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeState, RowKey};
 use crate::types::{
@@ -47,7 +47,7 @@ pub fn add_replica(directory: &Directory, shard: ShardId, to: NodeId, role: Repl
     let id = ReplicaId(draft.take(Counter::Replica));
     wanted.replicas.push(ReplicaDescriptor { id, node: to, incarnation: row.incarnation, role });
     draft.rely_on(&RowKey::Node(to));
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+    draft.put_shard(&wanted);
     draft.finish().map(Some)
 }
 
@@ -69,7 +69,7 @@ pub fn remove_replica(directory: &Directory, shard: ShardId, replica: ReplicaId)
     }
 
     let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+    draft.put_shard(&wanted);
     draft.finish().map(Some)
 }
 
@@ -82,7 +82,7 @@ pub fn note_desired(directory: &Directory) -> Result<Option<Write>> {
         let desired_replication = Some(guess_desired(directory, table));
         draft.put(&RowKey::Table(table.id), &TableDescriptor { desired_replication, ..table.clone() });
     }
-    if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
+    draft.finish_if_changed()
 }
 
 /// Estimates the desired number of voters of a table whose row does not store it. If the cluster had more nodes than
@@ -110,9 +110,7 @@ fn guess_desired(directory: &Directory, table: &TableDescriptor) -> u32 {
 /// Returns the table of a shard, and a copy of the shard's row for the caller to change. The copy is marked as
 /// bootstrapped.
 fn changeable(directory: &Directory, shard: ShardId) -> Result<(&TableDescriptor, ShardDescriptor)> {
-    let Some(row) = directory.shard(shard) else {
-        return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
-    };
+    let row = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     refuse_carrier(row)?;
     refuse_guest(row)?;
     if shard == ShardId::SYSTEM {

@@ -112,7 +112,7 @@ pub fn forget_requests(directory: &Directory, time_ms: u64) -> Result<Option<Wri
 fn delete_rows(directory: &Directory, rows: impl Iterator<Item = RowKey>) -> Result<Option<Write>> {
     let mut draft = Draft::new(directory);
     rows.take(REMOVALS_MAX).for_each(|row| draft.delete(&row));
-    if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
+    draft.finish_if_changed()
 }
 
 fn interrupted() -> Error {

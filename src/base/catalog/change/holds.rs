@@ -34,7 +34,7 @@ pub fn hold_history(directory: &Directory, place: &str, hold: Option<&HoldRow>, 
         if directory.version(&key).is_some() {
             draft.delete(&key);
         }
-        return if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) };
+        return draft.finish_if_changed();
     };
 
     let level = directory.level().level;

@@ -233,7 +233,7 @@ pub fn advance_links(directory: &Directory, needed: &BTreeMap<LinkId, Timestamp>
             draft.put(&RowKey::Link(name.to_owned()), &LinkRow { keep_from, ..row.clone() });
         }
     }
-    if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
+    draft.finish_if_changed()
 }
 
 /// Refuses to drop, replace or rename a table that links need.

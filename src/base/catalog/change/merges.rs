@@ -11,7 +11,7 @@
 //! Between the two writes, neither shard is split, merged with another or moved independently. If a replica of the left
 //! shard has to move, the right shard's replica moves with it (`replicas::move_replica`).
 
-use super::{Draft, Write, refuse_carrier, refuse_guest};
+use super::{Draft, Write, refuse_carrier, refuse_guest, unknown_shard};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, RowKey};
 use crate::types::{
@@ -25,9 +25,7 @@ use crate::types::{
 /// Errors: `UNKNOWN_SHARD`; `UNKNOWN_TABLE` if the table is being dropped; `INVALID_REQUEST` if there is no shard to
 /// the right; `CONFLICT` if one of the two is being split, or merged with another.
 pub fn begin_merge(directory: &Directory, shard: ShardId) -> Result<(MergeIntent, Option<Write>)> {
-    let Some(left) = directory.shard(shard) else {
-        return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
-    };
+    let left = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     refuse_carrier(left)?;
     if left.table == TableId::SYSTEM {
         return Err(Error::invalid("the system table always has one shard"));
@@ -67,17 +65,15 @@ pub fn begin_merge(directory: &Directory, shard: ShardId) -> Result<(MergeIntent
     let right =
         ShardDescriptor { replicas, founded: true, merging_into: Some(left.id), ..ShardDescriptor::clone(right) };
     let left = ShardDescriptor { founded: true, merge: Some(intent), ..ShardDescriptor::clone(left) };
-    draft.put(&RowKey::Shard(left.table, left.id), &left);
-    draft.put(&RowKey::Shard(right.table, right.id), &right);
+    draft.put_shard(&left);
+    draft.put_shard(&right);
     Ok((intent, Some(draft.finish()?)))
 }
 
 /// Records that a shard has absorbed its right neighbour. `epoch` is the shard's epoch before the merge. `None` if the
 /// merge is recorded already.
 pub fn finish_merge(directory: &Directory, shard: ShardId, epoch: Epoch) -> Result<Option<Write>> {
-    let Some(left) = directory.shard(shard) else {
-        return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
-    };
+    let left = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     let Some(intent) = left.merge.filter(|_| left.epoch == epoch) else { return Ok(None) };
     let Some(right) = directory.shard(intent.right) else {
         return Err(Error::internal(format!(
@@ -94,7 +90,7 @@ pub fn finish_merge(directory: &Directory, shard: ShardId, epoch: Epoch) -> Resu
     };
 
     let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Shard(one.table, one.id), &one);
+    draft.put_shard(&one);
     draft.delete(&RowKey::Shard(right.table, right.id));
     draft.finish().map(Some)
 }
@@ -102,9 +98,7 @@ pub fn finish_merge(directory: &Directory, shard: ShardId, epoch: Epoch) -> Resu
 /// Records that the merge of a shard was aborted. `epoch` is the shard's epoch before the merge. `None` if the abort is
 /// recorded already.
 pub fn abandon_merge(directory: &Directory, shard: ShardId, epoch: Epoch) -> Result<Option<Write>> {
-    let Some(left) = directory.shard(shard) else {
-        return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
-    };
+    let left = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     let Some(intent) = left.merge.filter(|_| left.epoch == epoch) else { return Ok(None) };
     let Some(right) = directory.shard(intent.right) else {
         return Err(Error::internal(format!(
@@ -118,7 +112,7 @@ pub fn abandon_merge(directory: &Directory, shard: ShardId, epoch: Epoch) -> Res
     let right = ShardDescriptor { epoch, merging_into: None, ..ShardDescriptor::clone(right) };
 
     let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Shard(left.table, left.id), &left);
-    draft.put(&RowKey::Shard(right.table, right.id), &right);
+    draft.put_shard(&left);
+    draft.put_shard(&right);
     draft.finish().map(Some)
 }

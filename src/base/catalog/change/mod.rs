@@ -73,7 +73,7 @@ pub use zones::{check_drain, current_zones, plan_zones, set_zones};
 
 use super::directory::Directory;
 use super::rows::{Counter, RowKey, encode_row};
-use crate::types::{Action, Condition, Error, Operation, Reason, Result, ShardDescriptor, Test, Write};
+use crate::types::{Action, Condition, Error, Operation, Reason, Result, ShardDescriptor, ShardId, Test, Write};
 
 /// Maximum number of conditions and operations of one change, together. This is the default limit of any batch
 /// ([`Limits`](crate::types::Limits)). It holds for changes of the catalog even if another limit is configured for
@@ -117,6 +117,11 @@ impl<'a> Draft<'a> {
         self.put_fresh(key, row);
     }
 
+    /// Like [`Draft::put`], for the row of a shard or carrier.
+    fn put_shard(&mut self, row: &ShardDescriptor) {
+        self.put(&RowKey::Shard(row.table, row.id), row);
+    }
+
     /// Creates a row under an id that this draft allocated. The change needs no condition for this, because no other
     /// write can have created the row.
     fn put_fresh<T: serde::Serialize>(&mut self, key: &RowKey, row: &T) {
@@ -146,6 +151,11 @@ impl<'a> Draft<'a> {
         self.operations.is_empty() && self.counters.is_empty()
     }
 
+    /// Like [`Draft::finish`], but returns `None` if the draft changes nothing.
+    fn finish_if_changed(self) -> Result<Option<Write>> {
+        if self.is_empty() { Ok(None) } else { self.finish().map(Some) }
+    }
+
     /// Stores the counters from which ids were allocated, and returns the write.
     fn finish(mut self) -> Result<Write> {
         for (counter, next) in std::mem::take(&mut self.counters) {
@@ -170,6 +180,10 @@ pub fn rows_of(write: &Write) -> impl Iterator<Item = (Bytes, Bytes)> {
         Action::Put { value, .. } => Some((operation.key.clone(), value.clone())),
         _ => None,
     })
+}
+
+fn unknown_shard(shard: ShardId) -> Error {
+    Error::new(Reason::UnknownShard, format!("there is no shard {shard}"))
 }
 
 /// Refuses to split, merge or move a carrier.

@@ -87,7 +87,7 @@ pub fn bootstrap_cluster(cluster: ClusterId, created_ms: u64, founders: &[NodeRo
     };
     draft.put(&RowKey::Table(table.id), &table);
     draft.put(&RowKey::TableName(table.name.clone()), &table.id);
-    draft.put(&RowKey::Shard(shard.table, shard.id), &shard);
+    draft.put_shard(&shard);
 
     draft.counters.insert(Counter::Table, FIRST_TABLE);
     draft.counters.insert(Counter::Shard, FIRST_SHARD);
@@ -151,7 +151,7 @@ pub fn join_node(directory: &Directory, row: &NodeRow) -> Result<Option<Write>> 
         draft.put(&RowKey::Node(row.id), &row);
     }
     system_replica_into(&mut draft, &row)?;
-    if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
+    draft.finish_if_changed()
 }
 
 /// Lets a node return under its id after its data directory was wiped. The node's row gets the new incarnation, and new

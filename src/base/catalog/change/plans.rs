@@ -96,7 +96,10 @@ pub fn change_plans(directory: &Directory, change: &PlanChange, now_ms: u64) -> 
             check_two_can_approve(directory, now_ms)?;
             on = true;
         }
-        PlanChange::Require(false) => (on, plans) = (false, Vec::new()),
+        PlanChange::Require(false) => {
+            on = false;
+            plans.clear();
+        }
         PlanChange::Propose { .. } if !on => {
             return Err(Error::invalid("approvals are off: make the change without a proposal"));
         }
@@ -235,8 +238,8 @@ fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) ->
 
 /// Explains why a plan is stale. `None` if it is not.
 fn staleness(current: &CurrentPlan<'_>) -> Option<String> {
-    let object =
-        current.changed_object()?.trim_start_matches("access/").replace("table-id/", "table/").replacen('/', " ", 1);
+    let object = current.changed_object()?.trim_start_matches("access/");
+    let object = object.replace("table-id/", "table/").replacen('/', " ", 1);
     Some(format!("plan {} is stale, because {} has changed", current.id, object.escape_debug()))
 }
 

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use super::votes::SYSTEM_VOTERS_MAX;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
-use crate::catalog::rows::{Counter, RecoveredReplica, RecoveredShard, RecoveryRow, RowKey};
+use crate::catalog::rows::{Counter, NextIds, RecoveredReplica, RecoveredShard, RecoveryRow, RowKey};
 use crate::types::{Epoch, ReplicaDescriptor, ReplicaId, ReplicaRole, Result, ShardDescriptor, ShardId, TableId};
 
 /// Records a recovery. `None` if this one, or a later one, is recorded already.
@@ -28,7 +28,14 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
     let row = before.map_or_else(|| recovery.clone(), |before| recovery.after(before));
     let mut draft = Draft::new(directory);
 
-    let mut least = row.next_ids;
+    skip_lost_ids(&mut draft, row.next_ids);
+    release_partners(&mut draft, &row.gone);
+    draft.put(&RowKey::Recovery, &row);
+    draft.finish().map(Some)
+}
+
+/// Raises the counters above the ids that the lost part of the catalog may have allocated.
+fn skip_lost_ids(draft: &mut Draft<'_>, mut least: NextIds) {
     // Plans of 0.3.0 took the reserved table id of carriers for an allocated one.
     if least.table > u64::from(TableId::RESERVED) {
         least.table = 0;
@@ -36,36 +43,33 @@ pub fn note_recovery(directory: &Directory, recovery: &RecoveryRow) -> Result<Op
     for (counter, least) in
         [(Counter::Table, least.table), (Counter::Shard, least.shard), (Counter::Replica, least.replica)]
     {
-        if directory.next_id(counter) < least {
+        if draft.directory.next_id(counter) < least {
             draft.counters.insert(counter, least);
         }
     }
+}
 
-    // A shard or carrier without a surviving replica cannot end its merge or exchange. Release its partners.
-    let is_gone = |shard: &&Arc<ShardDescriptor>| row.gone.contains(&shard.id);
+/// Ends the merges and exchanges of the shards and carriers that are `gone`, because no replica is left to end them.
+fn release_partners(draft: &mut Draft<'_>, gone: &[ShardId]) {
+    let directory = draft.directory;
+    let is_gone = |shard: &&Arc<ShardDescriptor>| gone.contains(&shard.id);
     for left in directory.shards().filter(is_gone) {
         let Some(intent) = left.merge else { continue };
-        let alone = ShardDescriptor { merge: None, ..ShardDescriptor::clone(left) };
-        draft.put(&RowKey::Shard(alone.table, alone.id), &alone);
+        draft.put_shard(&ShardDescriptor { merge: None, ..ShardDescriptor::clone(left) });
         if let Some(right) = directory.shard(intent.right) {
-            let alone = ShardDescriptor { merging_into: None, ..ShardDescriptor::clone(right) };
-            draft.put(&RowKey::Shard(alone.table, alone.id), &alone);
+            draft.put_shard(&ShardDescriptor { merging_into: None, ..ShardDescriptor::clone(right) });
         }
     }
+
     for carrier in directory.carriers().filter(is_gone) {
         let joining = carrier.exchange.iter().flat_map(|intent| &intent.joining);
         for shard in joining.filter_map(|&shard| directory.shard(shard)) {
-            let alone = ShardDescriptor { merging_into: None, ..ShardDescriptor::clone(shard) };
-            draft.put(&RowKey::Shard(alone.table, alone.id), &alone);
+            draft.put_shard(&ShardDescriptor { merging_into: None, ..ShardDescriptor::clone(shard) });
         }
         if carrier.exchange.is_some() {
-            let still = ShardDescriptor { exchange: None, ..ShardDescriptor::clone(carrier) };
-            draft.put(&RowKey::Shard(still.table, still.id), &still);
+            draft.put_shard(&ShardDescriptor { exchange: None, ..ShardDescriptor::clone(carrier) });
         }
     }
-
-    draft.put(&RowKey::Recovery, &row);
-    draft.finish().map(Some)
 }
 
 /// Changes the row of a recovered shard so that it names the surviving replica. Call it once that replica leads and has
@@ -92,7 +96,7 @@ pub fn adopt_survivor(directory: &Directory, shard: ShardId, epoch: Epoch) -> Re
         } else {
             around_survivor(&mut draft, &mut wanted.replicas, recovered.heir);
         }
-        draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+        draft.put_shard(&wanted);
     } else if !directory.was_dropped(shard) {
         // The shard is the child of a split, and the split is not recorded yet.
         return Ok(None);

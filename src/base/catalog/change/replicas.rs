@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::votes::{give_votes, role_of_newcomer, spread_votes};
-use super::{Draft, Write, refuse_carrier, refuse_guest};
+use super::{Draft, Write, refuse_carrier, refuse_guest, unknown_shard};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeRow, RowKey};
 use crate::types::{
@@ -57,9 +57,7 @@ pub fn move_replica(
     to: NodeId,
 ) -> Result<(ReplicaId, Write)> {
     let node = known(directory, to)?;
-    let Some(known) = directory.shard(shard) else {
-        return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
-    };
+    let known = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     refuse_carrier(known)?;
     if shard == ShardId::SYSTEM {
         return Err(Error::invalid("the system table has a replica on every node, so none of them can move"));
@@ -102,11 +100,11 @@ pub fn move_replica(
             let id = ReplicaId(draft.take(Counter::Replica));
             *beside = ReplicaDescriptor { id, node: to, incarnation: node.incarnation, role: beside.role };
         }
-        draft.put(&RowKey::Shard(right.table, right.id), &right);
+        draft.put_shard(&right);
     }
 
     draft.rely_on(&RowKey::Node(to));
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+    draft.put_shard(&wanted);
     Ok((id, draft.finish()?))
 }
 
@@ -126,7 +124,7 @@ pub(super) fn replace_stale_into(draft: &mut Draft<'_>, row: &NodeRow) {
             let id = ReplicaId(draft.take(Counter::Replica));
             *replica = ReplicaDescriptor { id, incarnation: row.incarnation, ..*replica };
         }
-        draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+        draft.put_shard(&wanted);
     }
 }
 
@@ -144,7 +142,7 @@ pub(super) fn system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Resul
     let id = ReplicaId(draft.take(Counter::Replica));
     let mut wanted = ShardDescriptor::clone(system);
     wanted.replicas.push(ReplicaDescriptor { id, node: row.id, incarnation: row.incarnation, role });
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+    draft.put_shard(&wanted);
     Ok(())
 }
 
@@ -185,7 +183,7 @@ pub(super) fn relieve_system_into(
         )));
     }
 
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+    draft.put_shard(&wanted);
     Ok(())
 }
 

@@ -50,5 +50,5 @@ pub fn set_rules(directory: &Directory, rules: &BTreeMap<String, Option<Rule>>) 
         return Err(Error::invalid(format!("all rules together may have {RULES_BYTES_MAX} bytes: shorten the lists")));
     }
 
-    if draft.is_empty() { Ok(None) } else { draft.finish().map(Some) }
+    draft.finish_if_changed()
 }

@@ -7,9 +7,9 @@
 
 use bytes::Bytes;
 
-use super::{Draft, Write, refuse_carrier, refuse_guest};
+use super::{Draft, Write, refuse_carrier, refuse_guest, unknown_shard};
 use crate::catalog::directory::Directory;
-use crate::catalog::rows::{Counter, RowKey};
+use crate::catalog::rows::Counter;
 use crate::keyspace::Layout;
 use crate::types::{
     Epoch, Error, Reason, ReplicaDescriptor, ReplicaId, Result, ShardDescriptor, ShardId, SplitIntent, TableId,
@@ -46,16 +46,14 @@ pub fn begin_split(
     let intent = SplitIntent { at: at.to_vec(), child, replicas, unasked: automatic };
 
     let wanted = ShardDescriptor { split: Some(intent.clone()), ..ShardDescriptor::clone(parent) };
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+    draft.put_shard(&wanted);
     Ok((intent, Some(draft.finish()?)))
 }
 
 /// Records that a shard was split as requested. `epoch` is the shard's epoch before the split. `None` if the split is
 /// recorded already.
 pub fn finish_split(directory: &Directory, shard: ShardId, epoch: Epoch) -> Result<Option<Write>> {
-    let Some(parent) = directory.shard(shard) else {
-        return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
-    };
+    let parent = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     let Some(intent) = parent.split.as_ref().filter(|_| parent.epoch == epoch) else { return Ok(None) };
 
     let next = Epoch(epoch.0 + 1);
@@ -68,16 +66,14 @@ pub fn finish_split(directory: &Directory, shard: ShardId, epoch: Epoch) -> Resu
     let wanted = ShardDescriptor { end: intent.at.clone(), epoch: next, split: None, ..ShardDescriptor::clone(parent) };
 
     let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
-    draft.put(&RowKey::Shard(child.table, child.id), &child);
+    draft.put_shard(&wanted);
+    draft.put_shard(&child);
     draft.finish().map(Some)
 }
 
 /// The shard, if it can be split at this key.
 fn splittable<'a>(directory: &'a Directory, shard: ShardId, at: &Bytes) -> Result<&'a ShardDescriptor> {
-    let Some(parent) = directory.shard(shard) else {
-        return Err(Error::new(Reason::UnknownShard, format!("there is no shard {shard}")));
-    };
+    let parent = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     refuse_carrier(parent)?;
     if parent.table == TableId::SYSTEM {
         return Err(Error::invalid("the system table always has one shard"));

@@ -100,40 +100,18 @@ pub fn create_table(
     check_table_name(&request.name)?;
     let former = if request.empties { Some(droppable(directory, &request.name)?) } else { None };
     if former.is_none() && directory.name_is_taken(&request.name) {
-        if let Some(former) = request.view.as_ref().and_then(|view| directory.descriptor(view.replaces?)) {
-            let former = &former.name;
-            let name = &request.name;
-            let text =
-                format!("{former} is being replaced already: wait until {name} has taken its place, or drop {name}");
-            return Err(Error::new(Reason::TableExists, text));
-        }
-        return Err(Error::new(Reason::TableExists, format!("there is a table {} already", request.name)));
+        return Err(name_taken(directory, request));
     }
 
-    if request.replication == 0 || request.replication > REPLICATION_MAX {
-        return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {}", request.replication)));
-    }
-    if request.read_replicas > READ_REPLICAS_MAX {
-        return Err(Error::invalid(format!("a shard has at most {READ_REPLICAS_MAX} read replicas")));
-    }
-    if request.partitioning == (Partitioning::Range { group_delimiter: Some(String::new()) }) {
-        return Err(Error::invalid("the group delimiter is empty: leave it out for a table without groups"));
-    }
-    if request.shards as usize > SHARDS_MAX || request.split_points.len() >= SHARDS_MAX {
-        return Err(Error::invalid(format!("a table is created with at most {SHARDS_MAX} shards")));
-    }
+    check_settings(request)?;
 
     let mut draft = Draft::new(directory);
     if let Some(view) = &request.view {
         rely_on_sources(&mut draft, view)?;
     }
 
-    if directory.next_id(Counter::Table) > u64::from(TableId::RESERVED) {
-        draft.counters.insert(Counter::Table, REPAIRED_TABLE_ID);
-    }
-    let id = u32::try_from(draft.take(Counter::Table)).ok().filter(|&id| id < TableId::RESERVED);
     let table = TableDescriptor {
-        id: TableId(id.ok_or_else(|| Error::internal("all table ids are used up"))?),
+        id: allocate_table_id(&mut draft)?,
         name: request.name.clone(),
         partitioning: request.partitioning.clone(),
         replication: request.replication,
@@ -171,6 +149,42 @@ pub fn create_table(
     }
 
     Ok(Creation { table, shards, write: draft.finish()? })
+}
+
+/// The error for a new table or view whose name is in use.
+fn name_taken(directory: &Directory, request: &NewTable) -> Error {
+    if let Some(former) = request.view.as_ref().and_then(|view| directory.descriptor(view.replaces?)) {
+        let former = &former.name;
+        let name = &request.name;
+        let text = format!("{former} is being replaced already: wait until {name} has taken its place, or drop {name}");
+        return Error::new(Reason::TableExists, text);
+    }
+    Error::new(Reason::TableExists, format!("there is a table {} already", request.name))
+}
+
+/// Checks the parts of a request that do not depend on the catalog.
+fn check_settings(request: &NewTable) -> Result<()> {
+    if request.replication == 0 || request.replication > REPLICATION_MAX {
+        return Err(Error::invalid(format!("a shard has 1 to {REPLICATION_MAX} voters, not {}", request.replication)));
+    }
+    if request.read_replicas > READ_REPLICAS_MAX {
+        return Err(Error::invalid(format!("a shard has at most {READ_REPLICAS_MAX} read replicas")));
+    }
+    if request.partitioning == (Partitioning::Range { group_delimiter: Some(String::new()) }) {
+        return Err(Error::invalid("the group delimiter is empty: leave it out for a table without groups"));
+    }
+    if request.shards as usize > SHARDS_MAX || request.split_points.len() >= SHARDS_MAX {
+        return Err(Error::invalid(format!("a table is created with at most {SHARDS_MAX} shards")));
+    }
+    Ok(())
+}
+
+fn allocate_table_id(draft: &mut Draft<'_>) -> Result<TableId> {
+    if draft.directory.next_id(Counter::Table) > u64::from(TableId::RESERVED) {
+        draft.counters.insert(Counter::Table, REPAIRED_TABLE_ID);
+    }
+    let id = u32::try_from(draft.take(Counter::Table)).ok().filter(|&id| id < TableId::RESERVED);
+    id.map(TableId).ok_or_else(|| Error::internal("all table ids are used up"))
 }
 
 /// Refuses a default time to live while the cluster may contain nodes that would ignore it.
@@ -280,7 +294,10 @@ pub fn mark_ready(directory: &Directory, seen: &TableDescriptor) -> Result<Optio
     if now.view.as_ref().is_some_and(|view| view.replaces.is_some()) {
         return replace_former_view(directory, now.id).map(Some);
     }
-    let (table, write) = change_view(directory, &now.name, |view| (view.ready, view.rebuilding) = (true, false))?;
+    let (table, write) = change_view(directory, &now.name, |view| {
+        view.ready = true;
+        view.rebuilding = false;
+    })?;
     Ok(write.map(|write| (table.name, write)))
 }
 

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
-use crate::catalog::rows::{NodeRow, NodeState, RowKey};
+use crate::catalog::rows::{NodeRow, NodeState};
 use crate::catalog::zones::{are_enough_zones, critical_zone};
 use crate::types::{Level, NodeId, ReplicaRole, Result, ShardDescriptor, ShardId};
 
@@ -127,6 +127,6 @@ fn change_roles(directory: &Directory, edit: impl FnOnce(&mut ShardDescriptor)) 
     }
 
     let mut draft = Draft::new(directory);
-    draft.put(&RowKey::Shard(wanted.table, wanted.id), &wanted);
+    draft.put_shard(&wanted);
     draft.finish().map(Some)
 }
