@@ -195,8 +195,12 @@ impl Policy {
 
     /// Removes expired logins, and the user's oldest login if the user has the maximum number.
     fn prune_logins(&mut self, user: &str, now_ms: u64) {
-        let mut pruned = 0..PRUNED_MAX;
-        self.tokens.retain(|_, token| token.user.is_none() || !token.has_expired(now_ms) || pruned.next().is_none());
+        let mut pruned = 0;
+        self.tokens.retain(|_, token| {
+            let is_pruned = token.user.is_some() && token.has_expired(now_ms) && pruned < PRUNED_MAX;
+            pruned += usize::from(is_pruned);
+            !is_pruned
+        });
 
         let own = || self.tokens.iter().filter(|(_, token)| token.user.as_deref() == Some(user));
         if own().count() >= LOGINS_MAX

@@ -19,6 +19,13 @@ const FORMAT: u8 = 1;
 /// Longest cursor in bytes: enough for several thousand ranges, each with two or three long keys.
 pub const CHANGES_CURSOR_BYTES_MAX: usize = 4 << 20;
 
+/// The first byte of a part says what its position contains.
+const NO_POSITION: u8 = 0;
+const POSITION: u8 = 1;
+const POSITION_IN_SEARCH: u8 = 2;
+/// Added to that byte if the part begins where the previous one ends.
+const ADJACENT: u8 = 4;
+
 /// A range of encoded keys, and the consumer's position in its changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
@@ -106,11 +113,11 @@ impl ChangesCursor {
             // out.
             let beside = before == &part.start[..];
             let kind = match &part.position {
-                None => 0,
-                Some(Position { step: None, .. }) => 1,
-                Some(Position { step: Some(_), .. }) => 2,
+                None => NO_POSITION,
+                Some(Position { step: None, .. }) => POSITION,
+                Some(Position { step: Some(_), .. }) => POSITION_IN_SEARCH,
             };
-            out.put_u8(kind | if beside { 4 } else { 0 });
+            out.put_u8(kind | if beside { ADJACENT } else { 0 });
             if !beside {
                 put_bytes(&mut out, &part.start);
             }
@@ -196,28 +203,20 @@ fn read_parts(rest: &mut Bytes) -> Option<Vec<Part>> {
     let mut before = Bytes::new();
     for _ in 0..count {
         let kind = rest.try_get_u8().ok()?;
-        let start = if kind & 4 != 0 { before } else { take_bytes(rest)? };
+        let start = if kind & ADJACENT != 0 { before } else { take_bytes(rest)? };
         let end = take_bytes(rest)?;
 
-        let position = match kind & 3 {
-            0 => None,
-            kind @ (1 | 2) => {
+        let position = match kind & !ADJACENT {
+            NO_POSITION => None,
+            POSITION => Some(Position::after(Timestamp(rest.try_get_u64().ok()?))),
+            POSITION_IN_SEARCH => {
                 let after = Timestamp(rest.try_get_u64().ok()?);
-                let step = match kind {
-                    1 => None,
-                    _ => {
-                        let upto = Timestamp(rest.try_get_u64().ok()?);
-                        let before = take_bytes(rest)?;
-                        Some(Step { upto, before, whole: false })
-                    }
-                };
-                Some(Position { after, step })
+                let upto = Timestamp(rest.try_get_u64().ok()?);
+                let before = take_bytes(rest)?;
+                Some(Position { after, step: Some(Step { upto, before, whole: false }) })
             }
             _ => return None,
         };
-        if kind > 7 {
-            return None;
-        }
 
         before = end.clone();
         parts.push(Part { start, end, position });

@@ -58,7 +58,9 @@ impl Sliding {
         }
 
         if passed >= period {
-            (self.since, self.before, self.now) = (self.since + period, self.now, 0);
+            self.since += period;
+            self.before = self.now;
+            self.now = 0;
             passed -= period;
         }
         passed.as_secs_f64() / period.as_secs_f64()

@@ -84,7 +84,11 @@ impl Window {
 
     /// Forgets the measurements since the last change, because the stream was idle.
     pub fn begin(&mut self, now: impl Into<Instant>) {
-        (self.shortest, self.samples, self.answered, self.most, self.since) = (Duration::MAX, 0, 0, 0, now.into());
+        self.shortest = Duration::MAX;
+        self.samples = 0;
+        self.answered = 0;
+        self.most = 0;
+        self.since = now.into();
     }
 
     /// Notes how many calls are in progress.
@@ -112,7 +116,7 @@ impl Window {
         self.rate = if self.rate == 0.0 { rate } else { self.rate + NEWEST * (rate - self.rate) };
 
         let shortest = self.shortest;
-        self.size = if Window::is_busy(shortest) {
+        let size = if Window::is_busy(shortest) {
             // By Little's law, the node answers this many calls in progress in time.
             let in_time = self.rate * ANSWER_MAX.as_secs_f64();
             self.size * (in_time / self.size).clamp(CHANGE.0, CHANGE.1) + FAIRNESS
@@ -120,8 +124,8 @@ impl Window {
             self.size * GROWTH
         } else {
             self.size.min((self.size * UNUSED).max(Window::FIRST as f64))
-        }
-        .clamp(LEAST, GREATEST);
+        };
+        self.size = size.clamp(LEAST, GREATEST);
 
         self.begin(now);
         Some(shortest)

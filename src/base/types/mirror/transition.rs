@@ -203,7 +203,10 @@ impl MirrorChange {
             (Self::BeginRejoin, Fenced) if row.superseded => next.rejoining = true,
             (Self::FinishRejoin(cut), Fenced) if row.rejoining => next = begin(row, Mirror, row.term, cut.clone())?,
 
-            (Self::Discard, _) if !leads_term(row) => (next.role, next.discarding) = (Fenced, true),
+            (Self::Discard, _) if !leads_term(row) => {
+                next.role = Fenced;
+                next.discarding = true;
+            }
             _ => return Err(wrong_role(row)),
         }
         Ok(next)

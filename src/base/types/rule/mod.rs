@@ -259,7 +259,9 @@ impl Rule {
 
     /// Notes that an operator turns the rule on or off. That wins over plans and `auto_off`.
     pub fn overrule(&mut self, on: bool) {
-        (self.planned, self.tripped, self.overruled) = (None, None, on && self.auto_off.is_some());
+        self.planned = None;
+        self.tripped = None;
+        self.overruled = on && self.auto_off.is_some();
         if let Some(plan) = &mut self.plan {
             // A plan that is turned on again turns all its rules again.
             plan.since_ms = None;
@@ -332,16 +334,15 @@ impl Rule {
             return invalid("`wait` cannot spread a limit per day: add a rule with a limit per second".to_owned());
         }
 
-        if self
-            .afterwards
-            .as_ref()
-            .is_some_and(|next| !self.is_switch() || !(1..=1_000).contains(&next.share_per_mille))
-        {
+        let is_impossible = |next: &Afterwards| !self.is_switch() || !(1..=1_000).contains(&next.share_per_mille);
+        if self.afterwards.as_ref().is_some_and(is_impossible) {
             return invalid("the cluster writes `afterwards`: remove it, and use `trivet rule on --for`".to_owned());
         }
 
         self.check_quota().or_else(invalid)?;
-        self.check_actions().and_then(|()| self.check_plan()).and_then(|()| self.check_auto_off()).or_else(invalid)
+        self.check_actions().or_else(invalid)?;
+        self.check_plan().or_else(invalid)?;
+        self.check_auto_off().or_else(invalid)
     }
 
     fn check_actions(&self) -> Result<(), String> {

@@ -88,22 +88,7 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
         *rule = rule.at(now_ms).into_owned();
     }
 
-    // The plans that are on, and whether each begins with this change.
-    let mut in_force: BTreeMap<String, (Plan, bool)> = BTreeMap::new();
-    for (name, rule) in rules.iter_mut() {
-        let is_on = rule.is_on(now_ms);
-        let Some(plan) = &mut rule.plan else { continue };
-        if is_on {
-            let begins = plan.since_ms.is_none();
-            plan.since_ms.get_or_insert(now_ms);
-            in_force.insert(name.clone(), (plan.clone(), begins));
-        } else {
-            rule.on = false;
-            rule.until_ms = None;
-            plan.since_ms = None;
-        }
-    }
-
+    let in_force = begin_and_end_plans(rules, now_ms);
     for (name, rule) in rules.iter_mut().filter(|(_, rule)| rule.plan.is_none()) {
         let was_planned = rule.planned.is_some();
         let mut planned = rule.planned.take().unwrap_or_else(|| Planned::of(rule));
@@ -129,6 +114,25 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
         }
     }
     Ok(())
+}
+
+/// Records in each plan whether it is on. Returns the plans that are on, and whether each begins with this change.
+fn begin_and_end_plans(rules: &mut BTreeMap<String, Rule>, now_ms: u64) -> BTreeMap<String, (Plan, bool)> {
+    let mut in_force = BTreeMap::new();
+    for (name, rule) in rules.iter_mut() {
+        let is_on = rule.is_on(now_ms);
+        let Some(plan) = &mut rule.plan else { continue };
+        if is_on {
+            let begins = plan.since_ms.is_none();
+            plan.since_ms.get_or_insert(now_ms);
+            in_force.insert(name.clone(), (plan.clone(), begins));
+        } else {
+            rule.on = false;
+            rule.until_ms = None;
+            plan.since_ms = None;
+        }
+    }
+    in_force
 }
 
 /// Checks that the rule `name`, if it is a plan, can turn its members among `rules`.
