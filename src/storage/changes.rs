@@ -19,7 +19,7 @@ use trivet_base::keyspace::version;
 use trivet_base::types::Timestamp;
 
 use super::mvcc::{self, SCAN_STEPS_MAX, STEPS_BEFORE_SEEK, Version};
-use super::{Error, Family, Lookup, Reader, Result, Tier};
+use super::{Family, Lookup, Reader, Result, Tier};
 
 /// A page ends after it has visited this many bytes, so that it ends soon also among large values.
 pub(crate) const VISITED_BYTES_MAX: usize = 16 << 20;
@@ -94,8 +94,7 @@ pub fn page(
 
     cursor.seek_last();
     while let Some((data_key, stored)) = cursor.entry() {
-        let (encoded, timestamp) =
-            version::split(data_key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))?;
+        let (encoded, timestamp) = mvcc::split(data_key)?;
         steps += 1;
         visited_bytes += stored.len();
 
@@ -120,17 +119,8 @@ pub fn page(
                 cursor.previous();
             }
         } else {
-            let key = match page.changes.last() {
-                Some(last) if last.key == encoded => last.key.clone(),
-                _ => Bytes::copy_from_slice(encoded),
-            };
             let version = Version::decode(timestamp, Bytes::copy_from_slice(stored))?;
-            let replaced = match page.changes.last() {
-                _ if !with_replaced => None,
-                Some(last) if last.key == key => Some(last.version.clone()),
-                _ => replaced_by(reader, &key, timestamp)?,
-            };
-            let change = ChangedVersion { key, version, replaced };
+            let change = next_change(reader, &page, encoded, version, with_replaced)?;
             bytes += change.bytes();
             page.changes.push(change);
 
@@ -158,6 +148,25 @@ pub fn page(
     let changes_max = limits.changes_max.max(1);
     assert!(count <= changes_max, "a page has {count} changes, but its limit is {changes_max}");
     Ok(page)
+}
+
+/// The change that follows those of `page`.
+fn next_change(
+    reader: &dyn Reader,
+    page: &Page,
+    encoded: &[u8],
+    version: Version,
+    with_replaced: bool,
+) -> Result<ChangedVersion> {
+    // The versions of a key come oldest first, so only the first one in a page needs a read for the replaced version.
+    let previous = page.changes.last().filter(|last| last.key == encoded);
+    let key = previous.map_or_else(|| Bytes::copy_from_slice(encoded), |previous| previous.key.clone());
+    let replaced = match previous {
+        _ if !with_replaced => None,
+        Some(previous) => Some(previous.version.clone()),
+        None => replaced_by(reader, &key, version.timestamp)?,
+    };
+    Ok(ChangedVersion { key, version, replaced })
 }
 
 /// The version of `key` that the version at `timestamp` replaced. `None` if there was no such version, or if it was

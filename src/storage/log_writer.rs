@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::{Bytes, BytesMut};
-use parking_lot::{Condvar, Mutex};
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Clock, Instant, simulation, spawn};
@@ -341,26 +341,30 @@ impl Worker {
             }
         }
 
-        // Under load, wait a moment for the other busy groups, so that they share the sync.
-        let now = self.clock.now();
-        if let Some(due) = pace.due(&self.shared.crowd).filter(|&due| due > now)
-            && queue.ops.iter().map(|queued| queued.bytes).sum::<usize>() < BATCH_BYTES_MAX
-            && !queue.ops.iter().any(|queued| queued.op.change.is_urgent())
-        {
-            queue.awaited = pace.expected(queue.ops.iter().map(|queued| queued.op.group));
-            while !queue.awaited.is_empty() && !queue.stopping {
-                let left = due.saturating_duration_since(self.clock.now());
-                if left.is_zero() || self.shared.wake.wait_for(&mut queue, left).timed_out() {
-                    break;
-                }
-            }
-            queue.awaited.clear();
-        }
-
+        self.wait_for_busy_groups(&mut queue, pace);
         let (ops, hints) = queue.take_batch();
         drop(queue);
         pace.took(ops.iter().map(|queued| queued.op.group), self.clock.now(), &self.shared.crowd);
         Some((ops, hints))
+    }
+
+    /// Under load, delays the next batch for a moment, so that the other busy groups share its sync.
+    fn wait_for_busy_groups(&self, queue: &mut MutexGuard<'_, Queue>, pace: &Pace) {
+        let now = self.clock.now();
+        let Some(due) = pace.due(&self.shared.crowd).filter(|&due| due > now) else { return };
+        let is_full = queue.ops.iter().map(|queued| queued.bytes).sum::<usize>() >= BATCH_BYTES_MAX;
+        if is_full || queue.ops.iter().any(|queued| queued.op.change.is_urgent()) {
+            return;
+        }
+
+        queue.awaited = pace.expected(queue.ops.iter().map(|queued| queued.op.group));
+        while !queue.awaited.is_empty() && !queue.stopping {
+            let left = due.saturating_duration_since(self.clock.now());
+            if left.is_zero() || self.shared.wake.wait_for(queue, left).timed_out() {
+                break;
+            }
+        }
+        queue.awaited.clear();
     }
 
     fn process(&self, ops: Vec<Queued>, hints: HashMap<ShardId, Bytes>) -> Result<(), (Error, Vec<Queued>)> {

@@ -1,10 +1,9 @@
 //! Measures how many of the stored bytes of a range are no longer needed.
 
 use bytes::Bytes;
-use trivet_base::keyspace::version;
 use trivet_base::types::Timestamp;
 
-use super::{Error, Family, Reader, Result, mvcc};
+use super::{Family, Reader, Result, mvcc};
 
 /// Sizes found in a part of a range.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,8 +35,7 @@ impl Survey {
         let mut cursor = reader.bulk_cursor(Family::Data, start, end);
         cursor.seek_first();
         while let Some((key, stored)) = cursor.entry() {
-            let (encoded, timestamp) =
-                version::split(key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))?;
+            let (encoded, timestamp) = mvcc::split(key)?;
             if key_in_hand.as_deref() != Some(encoded) {
                 if seen >= versions_max {
                     survey.next = Some(Bytes::copy_from_slice(encoded));
@@ -68,6 +66,8 @@ impl Survey {
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
+
+    use trivet_base::keyspace::version;
 
     use super::super::mvcc::Version;
     use super::super::{Batch, Engine, Memory};

@@ -9,10 +9,9 @@
 //! engine never runs an install and a sweep at the same time.
 
 use bytes::Bytes;
-use trivet_base::keyspace::version;
 
 use super::horizons::Trimmable;
-use super::{Batch, Engine, Error, Family, Horizons, Result, mvcc};
+use super::{Batch, Engine, Family, Horizons, Result, mvcc};
 
 /// Changes per batch. A batch of this size occupies the write path for only a few hundred microseconds, so a sweep
 /// hardly delays writers.
@@ -45,8 +44,7 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
     let mut cursor = engine.bulk_cursor(Family::Data, start, end);
     cursor.seek_first();
     while let Some((key, stored)) = cursor.entry() {
-        let (encoded, timestamp) =
-            version::split(key).ok_or_else(|| Error::corruption("a key in family Data has no timestamp"))?;
+        let (encoded, timestamp) = mvcc::split(key)?;
         let is_older = key_in_hand.as_deref() == Some(encoded);
         if !is_older {
             // A batch may end only here, between two keys.

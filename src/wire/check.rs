@@ -40,23 +40,15 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
             scan.rows_max = clamp_rows(scan.rows_max, limits);
             if let Some(cursor) = &scan.cursor {
                 let bytes_max = limits.key_bytes_max * CURSOR_BYTES_MAX_PER_KEY_BYTE + CURSOR_BYTES_MAX_FIXED;
-                if cursor.len() > bytes_max {
-                    return Err(Error::new(
-                        Reason::InvalidCursor,
-                        "the cursor is too long to be valid: pass the cursor of the last page unchanged",
-                    ));
-                }
+                check_cursor(cursor, bytes_max)?;
             }
             check_bounds(&scan.bounds, limits)
         }
         Request::Changes(changes) => {
             changes.changes_max = clamp_rows(changes.changes_max, limits);
             changes.wait = changes.wait.min(WAIT_MAX);
-            if changes.cursor.as_ref().is_some_and(|cursor| cursor.len() > CHANGES_CURSOR_BYTES_MAX) {
-                return Err(Error::new(
-                    Reason::InvalidCursor,
-                    "the cursor is too long to be valid: pass the cursor of the last page unchanged",
-                ));
+            if let Some(cursor) = &changes.cursor {
+                check_cursor(cursor, CHANGES_CURSOR_BYTES_MAX)?;
             }
             if changes.cursor.is_some() && changes.after.is_some() {
                 return Err(Error::invalid("`cursor` and `after` exclude each other: leave one of them out"));
@@ -68,6 +60,14 @@ pub fn check(request: &mut Request, limits: &Limits) -> Result<()> {
             check_key(key, limits)
         }
     }
+}
+
+fn check_cursor(cursor: &Bytes, bytes_max: usize) -> Result<()> {
+    if cursor.len() > bytes_max {
+        let text = "the cursor is too long to be valid: pass the cursor of the last page unchanged";
+        return Err(Error::new(Reason::InvalidCursor, text));
+    }
+    Ok(())
 }
 
 fn check_bounds(bounds: &ScanBounds, limits: &Limits) -> Result<()> {

@@ -47,53 +47,9 @@ impl Directory {
         fs::create_dir_all(path).map_err(|error| Error::io("cannot create", path, error))?;
         let lock = lock(path)?;
 
-        let format = path.join("FORMAT");
-        let foreign = |why: String| Error::Foreign { directory: path.to_owned(), why };
-        let content = fs::read_to_string(&format);
-        let level = content.as_deref().ok().and_then(level_of);
-        let is_new = match content {
-            Ok(_) if level.is_some() => false,
-            Ok(text) => {
-                let found = text.lines().next().unwrap_or_default().chars().take(40).collect::<String>();
-                return Err(foreign(format!(
-                    "its format is {found:?}, this build knows {:?} and older ones; use the build that wrote it",
-                    format_of(Level::NEWEST).trim_end()
-                )));
-            }
-            Err(error) if error.kind() == io::ErrorKind::NotFound => true,
-            Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                return Err(foreign(
-                    "its FORMAT file is not text, so it is damaged or not from Trivet; use an empty directory"
-                        .to_owned(),
-                ));
-            }
-            Err(error) => return Err(Error::io("cannot read", &format, error)),
-        };
-
-        let database = path.join("db");
-        let mark = if is_new {
-            if Mark::exists(path) && Mark::open(path)?.sequence() > 0 {
-                return Err(Error::Corruption(format!(
-                    "{} was written to but has lost its FORMAT file",
-                    path.display()
-                )));
-            }
-            // `db` and `staging` may be overwritten and emptied only if a Trivet store created them.
-            if !Mark::exists(path) && (database.exists() || path.join("staging").exists()) {
-                return Err(foreign(
-                    "it holds files that are not part of a Trivet store; use an empty directory".to_owned(),
-                ));
-            }
-            Mark::create(path)?
-        } else {
-            if !Mark::exists(path) {
-                return Err(Error::Corruption(format!("{} has lost its SYNCED file", path.display())));
-            }
-            if !database.join("CURRENT").exists() {
-                return Err(Error::Corruption(format!("{} has lost its database", path.display())));
-            }
-            Mark::open(path)?
-        };
+        let level = read_format(path)?;
+        let is_new = level.is_none();
+        let mark = if is_new { create_mark(path)? } else { open_mark(path)? };
 
         let level = level.unwrap_or(Level::FIRST);
         let directory = Directory { path: path.to_owned(), _lock: lock, is_new, level, mark };
@@ -148,6 +104,56 @@ impl Directory {
         };
         empty().map_err(|error| Error::io("cannot empty", &path, error))
     }
+}
+
+/// Reads the feature level of the store in a directory. `None` if no store was completely created there.
+fn read_format(path: &Path) -> Result<Option<Level>> {
+    let format = path.join("FORMAT");
+    let text = match fs::read_to_string(&format) {
+        Ok(text) => text,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+        Err(error) if error.kind() == io::ErrorKind::InvalidData => {
+            let why = "its FORMAT file is not text, so it is damaged or not from Trivet; use an empty directory";
+            return Err(foreign(path, why));
+        }
+        Err(error) => return Err(Error::io("cannot read", &format, error)),
+    };
+
+    level_of(&text).map(Some).ok_or_else(|| {
+        let found = text.lines().next().unwrap_or_default().chars().take(40).collect::<String>();
+        let why = format!(
+            "its format is {found:?}, this build knows {:?} and older ones; use the build that wrote it",
+            format_of(Level::NEWEST).trim_end()
+        );
+        foreign(path, &why)
+    })
+}
+
+/// Creates the mark of a new store, unless the directory holds data that the store would overwrite.
+fn create_mark(path: &Path) -> Result<Mark> {
+    if Mark::exists(path) && Mark::open(path)?.sequence() > 0 {
+        return Err(Error::Corruption(format!("{} was written to but has lost its FORMAT file", path.display())));
+    }
+    // `db` and `staging` may be overwritten and emptied only if a Trivet store created them.
+    if !Mark::exists(path) && (path.join("db").exists() || path.join("staging").exists()) {
+        return Err(foreign(path, "it holds files that are not part of a Trivet store; use an empty directory"));
+    }
+    Mark::create(path)
+}
+
+/// Opens the mark of an existing store, unless the store has lost files.
+fn open_mark(path: &Path) -> Result<Mark> {
+    if !Mark::exists(path) {
+        return Err(Error::Corruption(format!("{} has lost its SYNCED file", path.display())));
+    }
+    if !path.join("db").join("CURRENT").exists() {
+        return Err(Error::Corruption(format!("{} has lost its database", path.display())));
+    }
+    Mark::open(path)
+}
+
+fn foreign(path: &Path, why: &str) -> Error {
+    Error::Foreign { directory: path.to_owned(), why: why.to_owned() }
 }
 
 /// Makes the file names in a directory durable.

@@ -8,6 +8,7 @@ use rocksdb::{
     BlockBasedIndexType, BlockBasedOptions, Cache, ColumnFamilyDescriptor, DBCompactionStyle, DBCompressionType,
     DBRecoveryMode, LogLevel, SliceTransform,
 };
+use trivet_base::keyspace::version::TIMESTAMP_BYTES;
 use trivet_base::types::Level;
 
 use super::super::filter::Factory;
@@ -233,9 +234,6 @@ fn tables(cache: &Cache, compression: DBCompressionType, filter: KeyFilter) -> r
     options.set_max_write_buffer_number(MEMTABLES as i32);
     options
 }
-
-/// Bytes of the timestamp at the end of a data key.
-const TIMESTAMP_BYTES: usize = 8;
 
 fn without_timestamp(key: &[u8]) -> &[u8] {
     &key[..key.len() - TIMESTAMP_BYTES]

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use bytes::{BufMut, Bytes, BytesMut};
 use rocksdb::{ColumnFamily, DB, DBRawIterator, ErrorKind, ReadOptions, ReadTier, Snapshot};
+use trivet_base::keyspace::version::TIMESTAMP_BYTES;
 
 use super::super::horizons::Pin;
 use super::super::{Cursor, Family, Lookup, Reader, Result, Tier};
@@ -41,9 +42,6 @@ impl PointReads {
         }
     }
 }
-
-/// Bytes of the timestamp at the end of a data key.
-pub(super) const TIMESTAMP_BYTES: usize = 8;
 
 pub(super) fn first_version(
     db: &DB,

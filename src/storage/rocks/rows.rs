@@ -19,12 +19,11 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use parking_lot::{Mutex, MutexGuard};
 use quick_cache::DefaultHashBuilder;
-use trivet_base::keyspace::version;
+use trivet_base::keyspace::version::{self, TIMESTAMP_BYTES};
 use trivet_base::runtime::spawn_blocking;
 use trivet_base::types::Timestamp;
 
 use super::super::{Batch, Family, Lookup, Mutation, Result, Tier};
-use super::reader::TIMESTAMP_BYTES;
 use super::segment::{COUNTERS, Segment};
 
 /// Smallest size of a segment, unless the whole cache is smaller.
