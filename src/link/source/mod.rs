@@ -3,6 +3,7 @@
 //! | file | job |
 //! |---|---|
 //! | `interface` | what the runner needs from a source |
+//! | `event` | the events of a log, and their rows |
 //! | `scope` | the tables that one source serves, and their definitions |
 //! | `listed` | a table as a database lists it |
 //! | `cursor` | the part of a log that has been read, in one form for all kinds of logs |
@@ -10,6 +11,7 @@
 //! | `exclusions` | keeps an excluded column out after a rename |
 
 mod cursor;
+mod event;
 mod exclusions;
 mod interface;
 mod listed;
@@ -17,6 +19,7 @@ mod scope;
 mod shape;
 
 pub use self::cursor::{COMMIT_STREAM, Cursor, Point, Span, has_transactions};
+pub use self::event::*;
 pub use self::exclusions::Exclusions;
 pub use self::interface::*;
 pub use self::listed::{LISTED_TABLES_MAX, ListedTable};
