@@ -8,7 +8,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::Attempts;
 
 use super::errors::{Error, UNDEFINED, gap};
 use super::pgoutput::Message;
@@ -144,9 +144,8 @@ async fn wait_for_other_primary(shared: &Shared) -> Result<(), Error> {
     let text = format!("the link waits up to {minutes} minutes for another primary; {}", lost(shared).text);
     context.error.note(Failure::restart(text).at(&shared.scope.connection));
 
-    let deadline = context.clock.now() + FAILOVER_MAX;
-    while context.clock.now() < deadline {
-        sleep(FAILOVER_PAUSE).await;
+    let mut attempts = Attempts::within(&context.clock, FAILOVER_MAX, FAILOVER_PAUSE);
+    while attempts.wait_for_next().await {
         shared.open(false).await?.close().await;
     }
     Ok(())

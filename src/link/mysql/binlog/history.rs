@@ -14,7 +14,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::Attempts;
 
 use super::crashes::may_have_lost_commits;
 use super::fault::Fault;
@@ -24,7 +24,7 @@ use crate::mysql::catalog::Catalog;
 use crate::mysql::gtid::{Flavor, mariadb_position, only, origin};
 use crate::mysql::server::Server;
 use crate::progress::to_json;
-use crate::source::{Cursor, Event, EventKind, Point, Scope, Span};
+use crate::source::{Cursor, Event, EventKind, Point, Scope, Span, has_transactions};
 
 /// The stream whose end counts the doubts about the history.
 const DOUBTS: &str = "@doubts";
@@ -73,7 +73,7 @@ pub async fn resume(server: &Server, catalog: &Catalog, from: &Cursor, applied: 
         _ => false,
     };
     let history = wait_for(server, scope, applied, has_lost).await?;
-    let lacking = only(applied, |stream| !stream.starts_with('@')).difference(&history);
+    let lacking = only(applied, has_transactions).difference(&history);
 
     let has_filters = !catalog.filters.lock().are_empty();
     let mut is_doubted = has_lost || (has_moved && (has_filters || lacking != Cursor::default()));
@@ -150,7 +150,7 @@ async fn has_lost_transactions(server: &Server, last_file: u64, applied: &Cursor
 /// lost transactions uses their GTIDs again.
 async fn wait_for(server: &Server, scope: &Scope, applied: &Cursor, has_lost: bool) -> Result<Cursor, Failure> {
     let context = &scope.context;
-    let deadline = context.clock.now() + LAG_WAIT;
+    let mut attempts = Attempts::within(&context.clock, LAG_WAIT, LAG_PAUSE);
     loop {
         let history = server.history().await?;
         if server.flavor.has(&history, applied) {
@@ -159,7 +159,7 @@ async fn wait_for(server: &Server, scope: &Scope, applied: &Cursor, has_lost: bo
 
         // Without the proof of a loss, nothing would reveal later that the server's own GTIDs have another meaning.
         let was_reset = !has_lost && !history.includes(&only(applied, |stream| server.is_own(stream)));
-        if was_reset || context.clock.now() >= deadline {
+        if was_reset || attempts.time_left().is_zero() {
             return Err(Fault::Diverged.failure(scope));
         }
 
@@ -170,7 +170,10 @@ async fn wait_for(server: &Server, scope: &Scope, applied: &Cursor, has_lost: bo
             context.name
         );
         context.error.note(Failure::restart(text).at(&scope.connection));
-        sleep(LAG_PAUSE).await;
+        if !attempts.wait_for_next().await {
+            return Err(Fault::Diverged.failure(scope));
+        }
+
         // The address may lead to another server by now.
         server.session().await?;
     }
