@@ -66,7 +66,7 @@ impl Decoder {
     fn key_fields(&self, key: &RecordKey<'_>) -> Option<FieldTexts> {
         match (key, self.history.key_columns.as_deref()) {
             (RecordKey::Fields(fields), _) => {
-                let names = fields.0.0.iter().map(|(name, _)| name);
+                let names = fields.object.fields().map(|(name, _)| name);
                 names.map(|name| Some((name.clone(), self.mapping.key_field(*fields, name).ok()?.into()))).collect()
             }
             (RecordKey::Plain(value), Some([name])) => {
@@ -109,13 +109,13 @@ impl Decoder {
         }
         if self.is_check
             && let RecordKey::Fields(fields) = key
-            && let Some(field) = self.mapping.fields_outside(fields.0).next()
+            && let Some(field) = self.mapping.fields_outside(fields.object).next()
         {
             self.warnings.add(Warning::FieldOutsideKey(field));
         }
 
         let before = event.get("before").and_then(Object::parse);
-        let before = before.as_ref().map(|before| Fields(before, schema.encoding.field("before")));
+        let before = before.as_ref().map(|before| Fields { object: before, encoding: schema.encoding.field("before") });
         if operation == "d" {
             return Ok(self.deleted(message, key, before, event, schema));
         }
@@ -123,7 +123,7 @@ impl Decoder {
         let Some((json, after)) = event.get("after").and_then(|json| Some((json, Object::parse(json)?))) else {
             return Ok(self.bad(message, key, "the field `after` is not an object"));
         };
-        let after = Fields(&after, schema.encoding.field("after"));
+        let after = Fields { object: &after, encoding: schema.encoding.field("after") };
         let mut new = self.row(message, key, json, after);
         self.history.note_key_columns(key, after, &self.mapping);
         if operation != "u" {
@@ -154,8 +154,8 @@ impl Decoder {
             Encoding::Plain => self.mapping.encoding(row, name).may_lack_placeholder(),
             _ => schema.columns.get(name).is_some_and(|column| column.may_lack_placeholder),
         };
-        if row.0.0.iter().any(|(name, json)| *json == "null" && !self.mapping.link.excludes(name) && is_doubtful(name))
-        {
+        let mut nulls = row.object.fields().filter(|(_, json)| *json == "null");
+        if nulls.any(|(name, _)| !self.mapping.link.excludes(name) && is_doubtful(name)) {
             self.warnings.keep(Lasting::DoubtfulNull);
         }
     }
@@ -197,7 +197,7 @@ impl Decoder {
     fn may_have_filler(&self, key: &RecordKey<'_>, row: Fields<'_>, event: &Object<'_>, schema: &Schema) -> bool {
         let no_fields = Object::default();
         let in_key = match key {
-            RecordKey::Fields(fields) => fields.0,
+            RecordKey::Fields(fields) => fields.object,
             RecordKey::Plain(_) => &no_fields,
             // PostgreSQL publishes the deletions of a table without a key only with the whole row.
             RecordKey::Absent => return false,
@@ -210,7 +210,7 @@ impl Decoder {
         }
 
         self.mapping.fields_outside(in_key).any(|name| {
-            let value = row.0.get(name).and_then(|json| serde_json::from_str::<Value>(json).ok());
+            let value = row.object.get(name).and_then(|json| serde_json::from_str::<Value>(json).ok());
             value.as_ref() == schema.columns.get(name).and_then(|column| column.default.as_ref())
                 || self.mapping.key_field(row, name).is_ok_and(|it| is_zero(&it))
         })
@@ -243,7 +243,7 @@ fn is_whole(row: Fields<'_>, event: &Object<'_>, schema: &Schema) -> bool {
         let column = schema.columns.get(name).filter(|column| column.is_nullable && *json != "null");
         column.is_some_and(|column| column.default.is_none() || column.default != serde_json::from_str(json).ok())
     };
-    row.0.0.iter().any(is_real) || matches!(source_field(event, "connector").as_deref(), Some("mysql" | "mariadb"))
+    row.object.fields().any(is_real) || matches!(source_field(event, "connector").as_deref(), Some("mysql" | "mariadb"))
 }
 
 fn log_position(event: &Object<'_>) -> Option<u64> {

@@ -96,7 +96,8 @@ impl Decoder {
         if is_debezium {
             return self.event(message, &key, object, value.schema.as_deref().unwrap_or(&Schema::default()));
         }
-        Ok(changed(None, Some(self.plain_row(message, &key, value.json, Fields(object, value.encoding())))))
+        let fields = Fields { object, encoding: value.encoding() };
+        Ok(changed(None, Some(self.plain_row(message, &key, value.json, fields))))
     }
 
     /// Reads the last record that an earlier start has applied, because the next one may depend on it.
@@ -109,14 +110,14 @@ impl Decoder {
 
     /// The row of a record in the format `json`.
     fn plain_row(&mut self, message: &Message<'_>, key: &RecordKey<'_>, json: &str, row: Fields<'_>) -> SourceRow {
-        let Some(envelope) = Envelope::of(row.0) else { return self.row(message, key, json, row) };
+        let Some(envelope) = Envelope::of(row.object) else { return self.row(message, key, json, row) };
         if self.is_check || self.mapping.link.from.format.is_none() {
             self.warnings.add(Warning::Envelope(envelope));
         }
 
         let Some(json) = without_excluded(json, &self.mapping.link) else { return self.row(message, key, json, row) };
         match Object::parse(&json) {
-            Some(object) => self.row(message, key, &json, Fields(&object, row.1)),
+            Some(object) => self.row(message, key, &json, Fields { object: &object, encoding: row.encoding }),
             None => {
                 letter(message, self.key_alone(key).ok(), "the event is invalid without its excluded fields".into())
             }
@@ -164,7 +165,7 @@ fn record_key<'a>(message: &Message<'_>, key: &'a Part<'a>, may_be_json: bool) -
     let raw = || message.key.map(Bytes::copy_from_slice);
     let plain = match (&key.object, &key.schema) {
         (_, None) if !may_be_json => raw(),
-        (Some(object), _) => return RecordKey::Fields(Fields(object, key.encoding())),
+        (Some(object), _) => return RecordKey::Fields(Fields { object, encoding: key.encoding() }),
         (None, Some(schema)) => key_text(key.json, &schema.encoding).map(Bytes::from),
         (None, None) => text(key.json).map(Bytes::from).or_else(raw),
     };

@@ -37,7 +37,8 @@ impl History {
     /// Notes which columns of a row have the value of its plain key.
     pub fn note_key_columns(&mut self, key: &RecordKey<'_>, row: Fields<'_>, mapping: &Mapping) {
         let RecordKey::Plain(key) = key else { return };
-        let columns = self.key_columns.get_or_insert_with(|| row.0.0.iter().map(|(name, _)| name.clone()).collect());
+        let columns =
+            self.key_columns.get_or_insert_with(|| row.object.fields().map(|(name, _)| name.clone()).collect());
         columns.retain(|name| mapping.key_field(row, name).is_ok_and(|text| text.as_bytes() == &key[..]));
     }
 }
@@ -48,7 +49,7 @@ fn hash(key: &RecordKey<'_>) -> u64 {
     match key {
         RecordKey::Absent => {}
         RecordKey::Plain(bytes) => bytes.hash(&mut hasher),
-        RecordKey::Fields(fields) => fields.0.0.iter().for_each(|(_, json)| json.hash(&mut hasher)),
+        RecordKey::Fields(fields) => fields.object.fields().for_each(|(_, json)| json.hash(&mut hasher)),
     }
     hasher.finish()
 }

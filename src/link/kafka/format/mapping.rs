@@ -12,7 +12,12 @@ use super::values::{convert, is_unavailable, write_object};
 
 /// An object of a record, with the encodings of its fields.
 #[derive(Clone, Copy)]
-pub struct Fields<'a>(pub &'a Object<'a>, pub &'a Encoding);
+pub struct Fields<'a> {
+    /// The fields with their JSON.
+    pub object: &'a Object<'a>,
+    /// The encoding of the whole object, by its schema.
+    pub encoding: &'a Encoding,
+}
 
 /// The key of a record.
 pub enum RecordKey<'a> {
@@ -57,7 +62,7 @@ impl Mapping {
             (RecordKey::Plain(bytes), _) => Ok(bytes.clone()),
             (RecordKey::Fields(fields), Some(template)) => template.key(|name| self.key_field(*fields, name)),
             (RecordKey::Fields(fields), None) => {
-                let texts = fields.0.0.iter().map(|(name, json)| key_text(json, self.encoding(*fields, name)));
+                let texts = fields.object.fields().map(|(name, json)| key_text(json, self.encoding(*fields, name)));
                 let mut texts = texts.collect::<Option<Vec<_>>>().ok_or("a field of the record's key is unusable")?;
                 if texts.len() > 1 {
                     texts.iter_mut().for_each(|text| *text = text.replace('%', "%25").replace('/', "%2F"));
@@ -73,7 +78,7 @@ impl Mapping {
     pub fn key_of_row(&self, key: &RecordKey<'_>, row: Fields<'_>) -> Result<Bytes, String> {
         let Some(template) = &self.template else { return self.key_of_record(key) };
         template.key(|name| match key {
-            RecordKey::Fields(fields) if fields.0.get(name).is_some() => self.key_field(*fields, name),
+            RecordKey::Fields(fields) if fields.object.get(name).is_some() => self.key_field(*fields, name),
             _ => self.key_field(row, name),
         })
     }
@@ -91,24 +96,21 @@ impl Mapping {
 
     /// The text of a field in a key.
     pub fn key_field(&self, fields: Fields<'_>, name: &str) -> Result<Cow<'static, str>, String> {
-        let json = fields.0.get(name).ok_or_else(|| format!("the record lacks the field '{name}' of `to.key`"))?;
+        let json = fields.object.get(name).ok_or_else(|| format!("the record lacks the field '{name}' of `to.key`"))?;
         let text = key_text(json, self.encoding(fields, name));
         text.map(Cow::Owned).ok_or_else(|| format!("the field '{name}' of `to.key` is neither a text nor a number"))
     }
 
     /// The declared encoding of a field, or else that of its schema.
     pub fn encoding<'a>(&'a self, fields: Fields<'a>, name: &str) -> &'a Encoding {
-        self.declared.get(name).unwrap_or_else(|| fields.1.field(name))
+        self.declared.get(name).unwrap_or_else(|| fields.encoding.field(name))
     }
 
     /// The fields that have Debezium's placeholder instead of a value.
     pub fn kept(&self, row: Fields<'_>) -> Vec<String> {
-        let kept = row
-            .0
-            .0
-            .iter()
-            .filter(|(name, json)| is_unavailable(json, self.encoding(row, name)) && !self.link.excludes(name));
-        kept.map(|(name, _)| name.clone()).collect()
+        let is_kept =
+            |name: &str, json: &str| is_unavailable(json, self.encoding(row, name)) && !self.link.excludes(name);
+        row.object.fields().filter(|(name, json)| is_kept(name, json)).map(|(name, _)| name.clone()).collect()
     }
 
     /// The document of a row with this JSON, and the fields that do not fit their types. The document has the same bytes,
@@ -120,11 +122,11 @@ impl Mapping {
         has_kept: bool,
     ) -> Result<(Bytes, Vec<&'a str>), String> {
         let stays = |name: &str| !self.link.excludes(name) && *self.encoding(row, name) == Encoding::Plain;
-        if !has_kept && row.0.0.iter().all(|(name, _)| stays(name)) {
+        if !has_kept && row.object.fields().all(|(name, _)| stays(name)) {
             return Ok((Bytes::copy_from_slice(json.as_bytes()), Vec::new()));
         }
 
-        let fields = row.0.0.iter().filter(|(name, _)| !self.link.excludes(name)).map(|(name, json)| {
+        let fields = row.object.fields().filter(|(name, _)| !self.link.excludes(name)).map(|(name, json)| {
             let encoding = self.encoding(row, name);
             (name.as_str(), if has_kept && is_unavailable(json, encoding) { "null" } else { *json }, encoding)
         });

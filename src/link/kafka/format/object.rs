@@ -16,6 +16,11 @@ impl<'a> Object<'a> {
         parser.deserialize_map(Object::default()).ok().filter(|_| parser.end().is_ok())
     }
 
+    /// Each field's name and JSON, in the order of the text.
+    pub fn fields(&self) -> impl Iterator<Item = &(String, &'a str)> {
+        self.0.iter()
+    }
+
     /// The JSON of a field.
     pub fn get(&self, name: &str) -> Option<&'a str> {
         self.0.iter().rfind(|(field, _)| field == name).map(|(_, json)| *json)

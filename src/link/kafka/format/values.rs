@@ -109,7 +109,7 @@ pub fn convert(json: &str, encoding: &Encoding, out: &mut Vec<u8>) -> Option<()>
         }
         Encoding::Struct(_) => {
             let object = Object::parse(json)?;
-            let fields = object.0.iter().map(|(name, json)| (&**name, *json, encoding.field(name)));
+            let fields = object.fields().map(|(name, json)| (&**name, *json, encoding.field(name)));
             write_object(fields, out)?.is_empty().then_some(())?;
         }
         Encoding::Invalid => return None,
