@@ -66,8 +66,16 @@ pub struct Reader {
 impl Reader {
     /// A reader that continues at this position.
     pub fn new(client: &Client, context: &Context, position: Position) -> Reader {
-        let (client, context, table) = (client.clone(), context.clone(), client.table(&*context.link.from.table));
-        Reader { client, table, context, position, rows_max: None, changes: None, complete_at: None, advance_at: None }
+        Reader {
+            client: client.clone(),
+            table: client.table(&*context.link.from.table),
+            context: context.clone(),
+            position,
+            rows_max: None,
+            changes: None,
+            complete_at: None,
+            advance_at: None,
+        }
     }
 
     /// Limits the rows of each chunk.

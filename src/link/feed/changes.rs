@@ -61,8 +61,12 @@ impl Writer<'_> {
         }
 
         let EventKind::Changed { old, new, .. } = &mut event.kind else { return };
-        old.as_mut().map(|key| self.screen_key(key));
-        new.iter_mut().for_each(|row| self.screen(row));
+        if let Some(key) = old {
+            self.screen_key(key);
+        }
+        if let Some(row) = new {
+            self.screen(row);
+        }
         old.take_if(|old| new.as_ref().is_some_and(|row| row.key == *old));
 
         let needs_stored = |row: &SourceRow| !row.kept.is_empty();
@@ -161,7 +165,10 @@ impl Writer<'_> {
 
     /// Fills the fields that the log lacks from the stored document. Returns false if the row must be looked up instead.
     fn fill(&mut self, table: usize, old: Option<&SourceKey>, row: &mut SourceRow, stored: &Stored) -> bool {
-        let (Some(key), Ok(document), false) = (row.key.valid(), &row.value, row.kept.is_empty()) else { return true };
+        let (Some(key), Ok(document)) = (row.key.valid(), &row.value) else { return true };
+        if row.kept.is_empty() {
+            return true;
+        }
         if !self.sources.servers.have_tables() {
             row.value = with_kept(document, &row.kept, self.value(stored, key).map_or(&[], |value| value));
             self.screen(row);
@@ -197,7 +204,10 @@ fn only_fields(document: &[u8], names: &[String]) -> Option<Bytes> {
 /// Replaces the values of some fields by those of the stored document. All other bytes stay.
 fn with_kept(document: &[u8], kept: &[String], stored: &[u8]) -> Result<Bytes, String> {
     let fields = |json| serde_json::from_slice::<BTreeMap<String, &RawValue>>(json).unwrap_or_default();
-    let (new, old, mut replacements) = (fields(document), fields(stored), BTreeMap::new());
+    let new = fields(document);
+    let old = fields(stored);
+
+    let mut replacements = BTreeMap::new();
     for name in kept {
         let (Some(placeholder), Some(value)) = (new.get(name), old.get(name)) else {
             return Err(format!("the change omits the field '{name}', and the table has no earlier value of it"));

@@ -114,9 +114,8 @@ impl<'a, 'link> TableSurvey<'a, 'link> {
 
             survey.tables.push((feeder, writer.ranges.batches));
             survey.cursors.push(position.cursors.clone());
-            survey
-                .cursors
-                .push(position.cursors.iter().zip(&writer.ahead).map(|(all, some)| all.union(some)).collect());
+            let in_some_range = position.cursors.iter().zip(&writer.ahead).map(|(all, some)| all.union(some));
+            survey.cursors.push(in_some_range.collect());
             survey.has_changed |= cut.batches != Some(writer.ranges.batches);
             survey.has_doubts |= position.plan.is_complete() && !position.plan.doubted.is_empty();
         }

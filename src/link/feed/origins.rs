@@ -48,7 +48,8 @@ pub fn has_origin(value: &[u8]) -> bool {
 }
 
 fn split(document: &[u8]) -> Option<(&[u8], Tail)> {
-    let (columns, tail) = document.split_at(document.windows(TAIL_START.len()).rposition(|it| it == TAIL_START)?);
+    let tail_start = document.windows(TAIL_START.len()).rposition(|window| window == TAIL_START)?;
+    let (columns, tail) = document.split_at(tail_start);
     Some((columns, serde_json::from_slice(&[b"{", tail].concat()).ok()?))
 }
 

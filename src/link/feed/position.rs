@@ -257,7 +257,9 @@ impl TableSet {
     /// Adds or removes a table.
     pub fn set(&mut self, table: usize, is_member: bool) {
         self.0.resize(self.0.len().max(table / 8 + 1), 0);
-        self.0[table / 8] = self.0[table / 8] & !(1 << (table % 8)) | u8::from(is_member) << (table % 8);
+        let byte = &mut self.0[table / 8];
+        let bit = 1 << (table % 8);
+        *byte = if is_member { *byte | bit } else { *byte & !bit };
     }
 }
 

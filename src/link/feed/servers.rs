@@ -196,8 +196,8 @@ impl PartSources {
     /// The tables whose rows can change at any time without an event.
     pub fn unlogged_tables(&self) -> Vec<usize> {
         let is_unlogged = |&table: &usize| {
-            let index = self.part().tables.start + table % self.names;
-            self.servers.tables(self.server_of(table)).has_unlogged_changes(index)
+            let (server, name) = self.locate(table);
+            self.servers.tables(server).has_unlogged_changes(name)
         };
         (0..self.count()).filter(is_unlogged).collect()
     }

@@ -183,9 +183,8 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
     let _turn = take_turn(link).await;
     let turn_ends = link.context.clock.now() + TURN_MAX;
     let mut plan = feeder.writer.lock().await.position.plan.clone();
-    let Some(Sweep { tables, step, mut tally, .. }) =
-        kind.slot(&mut plan).take().filter(|it| it.retries >= kind.retries())
-    else {
+    let running = kind.slot(&mut plan).take().filter(|sweep| sweep.retries >= kind.retries());
+    let Some(Sweep { tables, step, mut tally, .. }) = running else {
         return begin(link, feeder, kind).await;
     };
 

@@ -211,8 +211,12 @@ impl<'a> Writer<'a> {
             self.batch.bytes += document.len();
             self.batch.orphans.entry(table).or_default().insert(key.clone(), document);
         }
-        self.written.iter_mut().for_each(|written| written.add(&key));
-        self.finder.iter_mut().zip(&edit.value).for_each(|(finder, document)| finder.note(&key, document));
+        if let Some(written) = &mut self.written {
+            written.add(&key);
+        }
+        if let (Some(finder), Some(document)) = (&mut self.finder, &edit.value) {
+            finder.note(&key, document);
+        }
 
         self.batch.bytes += key.len() + length;
         self.batch.rows.insert(key, edit.value);

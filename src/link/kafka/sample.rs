@@ -39,7 +39,9 @@ pub async fn show(topic: &Topic, ends: &[u64], mut decoder: Decoder, context: &C
             Ok(sample)
         };
         sample = topic.run(read).await?;
-        sample.failure.take().map_or(Ok(()), Err)?;
+        if let Some(failure) = sample.failure.take() {
+            return Err(failure);
+        }
     }
 
     context.notes.set("sample", sample.into_notes());

@@ -139,7 +139,9 @@ impl Log for TopicLog {
             let mut events = Vec::new();
             let mut check_at = self.now() + SILENCE_MAX;
             while events.is_empty() {
-                self.failure.clone().map_or(Ok(()), Err)?;
+                if let Some(failure) = &self.failure {
+                    return Err(failure.clone());
+                }
                 if self.partitions < self.inspector.partitions.load(Relaxed) || check_at <= self.now() {
                     self.add_partitions().await?;
                     check_at = self.now() + SILENCE_MAX;

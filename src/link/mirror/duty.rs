@@ -61,8 +61,16 @@ impl Duty<'_> {
         let store = Store::claim(local, row, lease).await?;
         let Some(report) = local.admin().mirror().await?.filter(|it| it.row.link == row.link) else { return Ok(()) };
         let reporter = &Reporter::new(&report, self.runner, store, clock);
-        let (ours, theirs) = Default::default();
-        let follower = Follower { local, clock, reporter, lease, row: row.clone(), ours, theirs, session: None };
+        let follower = Follower {
+            local,
+            clock,
+            reporter,
+            lease,
+            row: row.clone(),
+            ours: Schema::default(),
+            theirs: Schema::default(),
+            session: None,
+        };
         let own_tables = &Mutex::new(OwnTables::new(local, row.link, lease));
 
         tokio::select! {

@@ -94,7 +94,9 @@ impl Follower<'_> {
     pub async fn refresh(&mut self) -> Result<bool, MirrorFailure> {
         self.ours.refresh(self.local).await?;
         let row = self.ours.row.as_ref().filter(|row| (row.link, row.term) == (self.row.link, self.row.term));
-        Ok(row.map(|row| self.row.clone_from(row)).is_some())
+        let Some(row) = row else { return Ok(false) };
+        self.row.clone_from(row);
+        Ok(true)
     }
 
     /// Stores a cut that has all writes which the primary has acknowledged before the call.
@@ -153,8 +155,9 @@ impl Follower<'_> {
         self.assert_complete(&cut, &session.progress);
 
         // The cut covers all tables, so the next runner has nothing to resume.
-        let (copies, dropped) = Default::default();
-        session.progress = Progress { copies, dropped, is_sweeping: false, ..session.progress };
+        session.progress.copies.clear();
+        session.progress.dropped.clear();
+        session.progress.is_sweeping = false;
 
         // This write commits the round: readers now see the new cut.
         session.store.save(&session.progress, Some(&cut)).await.map_err(obstacle)?;
@@ -284,7 +287,9 @@ impl Follower<'_> {
         let raise = |known: &mut u64, now: u64| std::mem::replace(known, now.max(*known)) < now;
         let has_lost = raise(&mut progress.source_recovered_ms, self.theirs.recovered_ms);
         let is_recovered = raise(&mut progress.local_recovered_ms, self.ours.recovered_ms);
-        if raise(&mut progress.sweeps, self.row.sweeps) || has_lost || is_recovered {
+        let is_requested = raise(&mut progress.sweeps, self.row.sweeps);
+
+        if is_requested || has_lost || is_recovered {
             progress.copies.clear();
             progress.is_sweeping = true;
         }

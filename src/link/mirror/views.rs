@@ -121,10 +121,8 @@ fn final_name(table: &TableDescriptor) -> &str {
 
 /// Whether a view has this definition, and this edition if one is given.
 fn has(table: &TableDescriptor, definition: &str, edition: Option<Edition>) -> bool {
-    table
-        .view
-        .as_ref()
-        .is_some_and(|view| is_defined_as(view, definition) && edition.is_none_or(|it| it == view.edition))
+    let Some(view) = &table.view else { return false };
+    is_defined_as(view, definition) && edition.is_none_or(|edition| edition == view.edition)
 }
 
 /// Whether a view has this definition, apart from its name.

@@ -106,7 +106,9 @@ impl Copier {
         mut conditions: impl FnMut(&Table) -> Vec<Condition>,
         mut take: impl FnMut(&Table, &Shape, &[Value]),
     ) -> Result<(), Failure> {
-        let (scope, mut conn, mut may_repeat) = (&self.catalog.scope, self.conn.lock().await, true);
+        let scope = &self.catalog.scope;
+        let mut conn = self.conn.lock().await;
+        let mut may_repeat = true;
         loop {
             let missing = || Failure::restart(format!("the table {} is missing: restore it", scope.tables[index]));
             let table = self.catalog.table(index).ok_or_else(missing)?;

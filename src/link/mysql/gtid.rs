@@ -65,18 +65,14 @@ impl Flavor {
     pub fn has(self, server: &Cursor, applied: &Cursor) -> bool {
         let has = |(stream, start, end): Interval<'_>| server.contains(&Span { stream: stream.into(), start, end });
         match self {
-            Flavor::Mysql => transactions(applied).all(has),
+            Flavor::Mysql => applied.transactions().all(has),
             // A replica that began with a backup does not know the former primaries of a domain.
-            Flavor::Mariadb => newest(transactions(applied)).is_some_and(|newest| newest.into_iter().all(has)),
+            Flavor::Mariadb => newest(applied.transactions()).is_some_and(|newest| newest.into_iter().all(has)),
         }
     }
 }
 
 type Interval<'a> = (&'a str, Point, Point);
-
-fn transactions(cursor: &Cursor) -> impl Iterator<Item = Interval<'_>> {
-    cursor.intervals().filter(|(stream, ..)| !stream.starts_with('@'))
-}
 
 /// The part of a cursor in the streams that pass a test.
 pub fn only(cursor: &Cursor, is_kept: impl Fn(&str) -> bool) -> Cursor {
@@ -102,15 +98,18 @@ fn newest<'a>(intervals: impl Iterator<Item = Interval<'a>>) -> Option<Vec<Inter
 
 /// The last complete transaction of each domain. The text has only digits, hyphens and commas.
 pub fn mariadb_position(cursor: &Cursor) -> Option<String> {
-    let complete = transactions(cursor).filter(|it| it.1 == Point::default() && it.2.0 > 0);
-    let gtid = |it: Interval<'_>| origin(it.0).map(|(domain, server)| format!("{domain}-{server}-{}", it.2.0 - 1));
+    let complete = cursor.transactions().filter(|(_, start, end)| *start == Point::default() && end.0 > 0);
+    let gtid = |(stream, _, end): Interval<'_>| {
+        let (domain, server) = origin(stream)?;
+        Some(format!("{domain}-{server}-{}", end.0 - 1))
+    };
     Some(newest(complete)?.into_iter().map(gtid).collect::<Option<Vec<_>>>()?.join(","))
 }
 
 /// The complete transactions in MySQL's binary form. Only servers that have tags know the form with tags.
 pub fn mysql_set(cursor: &Cursor) -> Option<Vec<u8>> {
     let mut streams = BTreeMap::<_, Vec<_>>::new();
-    for (stream, start, end) in transactions(cursor).filter(|it| it.1.0 < it.2.0) {
+    for (stream, start, end) in cursor.transactions().filter(|(_, start, end)| start.0 < end.0) {
         streams.entry(stream.split_once(':').unwrap_or((stream, ""))).or_default().push([start.0, end.0]);
     }
 

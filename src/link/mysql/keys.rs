@@ -7,6 +7,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use mysql_async::Value;
+use trivet_base::types::hex_bytes;
 
 use super::charset::Spellings;
 use super::connect::quoted;
@@ -43,7 +44,7 @@ pub fn position(table: &Table, row: &[Value]) -> Option<String> {
     let mut numbers = row.get(table.columns.len()..)?.iter();
     let operand = |&(index, _): &(usize, bool)| match (table.columns[index].kind, &row[index]) {
         (Kind::Enum(..) | Kind::Set(_), _) => text_of(Kind::Integer, numbers.next()?),
-        (Kind::Text(_) | Kind::JsonText(_) | Kind::Bytes, Value::Bytes(bytes)) => Some(hex(bytes)),
+        (Kind::Text(_) | Kind::JsonText(_) | Kind::Bytes, Value::Bytes(bytes)) => Some(hex_bytes::encode(bytes)),
         (kind, value) => text_of(kind, value),
     };
     let operands = table.primary.iter().map(operand).collect::<Option<Vec<_>>>()?;
@@ -60,7 +61,8 @@ pub fn after(table: &Table, position: &str) -> Option<Condition> {
     // `(a, b) > (?, ?)` would read the index from its start.
     let mut cases = Vec::new();
     let mut parameters = Vec::new();
-    let mut equal = Condition::default();
+    let mut equalities = String::new();
+    let mut equal_values: Vec<Value> = Vec::new();
     for (&(index, descends), operand) in table.primary.iter().zip(&operands) {
         let column = &table.columns[index];
         let name = quoted(&column.name);
@@ -70,21 +72,21 @@ pub fn after(table: &Table, position: &str) -> Option<Condition> {
         let value = parameter(kind, operand)?;
         let name = if matches!(column.kind, Kind::Set(_)) { format!("CAST({name} AS UNSIGNED)") } else { name };
 
-        parameters.extend(equal.1.iter().cloned());
+        parameters.extend(equal_values.iter().cloned());
         if let Kind::Enum(_, labels) = column.kind {
             // The index serves only equalities of an ENUM.
             let number: usize = operand.parse().ok()?;
             let later = (0..=labels).filter(|other| if descends { *other < number } else { *other > number });
             let later = later.map(|number| format!("{name} = {number} OR ")).collect::<Vec<_>>().concat();
-            cases.push(format!("({}({later}FALSE))", equal.0));
+            cases.push(format!("({equalities}({later}FALSE))"));
         } else {
-            cases.push(format!("({}{name} {sign} {place})", equal.0));
+            cases.push(format!("({equalities}{name} {sign} {place})"));
             parameters.push(value.clone());
         }
 
         // Each later case requires that this column equals the position.
-        equal.0 += &format!("{name} = {place} AND ");
-        equal.1.push(value);
+        equalities += &format!("{name} = {place} AND ");
+        equal_values.push(value);
     }
     Some((cases.join(" OR "), parameters))
 }
@@ -102,9 +104,9 @@ pub fn spellings(table: &Table, key: &[String]) -> Spellings<Value> {
             (_, Some(charset)) => {
                 let Spellings { list, is_complete } = charset.spellings(text);
                 has_all_texts &= is_complete;
-                list.iter().map(|bytes| hex(bytes).into()).collect()
+                list.iter().map(|bytes| hex_bytes::encode(bytes).into()).collect()
             }
-            (Kind::Bytes, _) => STANDARD.decode(text).iter().map(|bytes| hex(bytes).into()).collect(),
+            (Kind::Bytes, _) => STANDARD.decode(text).iter().map(|bytes| hex_bytes::encode(bytes).into()).collect(),
             (kind, _) => parameter(kind, text).into_iter().collect(),
         };
         parts.push(values.into_iter().map(|value| vec![value]).collect());
@@ -141,15 +143,6 @@ fn text_of(kind: Kind, value: &Value) -> Option<String> {
     let mut json = Vec::new();
     kind.write(value, &mut json).ok()?;
     str::from_utf8(&json).ok().map(unquoted)
-}
-
-/// Bytes in hexadecimal, in lower case.
-pub fn hex(bytes: &[u8]) -> String {
-    bytes
-        .iter()
-        .flat_map(|byte| [byte >> 4, byte & 15])
-        .filter_map(|digit| char::from_digit(digit.into(), 16))
-        .collect()
 }
 
 fn placeholder(kind: Kind, collation: &str) -> String {

@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 
 use mysql_async::Conn;
 use mysql_async::prelude::Queryable;
+use trivet_base::types::hex_bytes;
 
-use super::keys::hex;
 use super::session::{answer, unexpected};
 use crate::context::Failure;
 
@@ -56,7 +56,7 @@ pub async fn prepared_ids(conn: &mut Conn) -> Result<Vec<String>, Failure> {
     let id = |row| {
         let (format, length, _, bytes) = mysql_async::from_row_opt::<(i64, usize, usize, Vec<u8>)>(row).ok()?;
         let (global, branch) = bytes.split_at_checked(length)?;
-        Some(format!("x'{}',x'{}',{format}", hex(global), hex(branch)))
+        Some(format!("x'{}',x'{}',{format}", hex_bytes::encode(global), hex_bytes::encode(branch)))
     };
     answer(conn.query("XA RECOVER")).await?.into_iter().map(id).collect::<Option<_>>().ok_or_else(unexpected)
 }

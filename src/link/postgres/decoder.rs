@@ -54,8 +54,16 @@ pub struct Decoder {
 impl Decoder {
     /// A decoder that omits the events before `from`.
     pub fn new(scope: Scope, timelines: Timelines, visibility: Arc<Visibility>, from: Point) -> Decoder {
-        let (mappings, doubts) = Default::default();
-        Decoder { scope, timelines, visibility, mappings, doubts, announced: None, transaction: None, passed: from }
+        Decoder {
+            scope,
+            timelines,
+            visibility,
+            mappings: HashMap::new(),
+            doubts: HashMap::new(),
+            announced: None,
+            transaction: None,
+            passed: from,
+        }
     }
 
     /// Prepares for a new session, and returns the position at which it must begin.

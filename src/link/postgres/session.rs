@@ -129,7 +129,8 @@ impl Session {
             SELECT set_config(name, '0', false) FROM unnest('{idle_session_timeout,transaction_timeout}'::text[]) name
             WHERE current_setting(name, true) IS NOT NULL";
         let [started, scale] = self.command(sql).await?;
-        (self.started, self.money_scale) = (started, scale.parse().map_err(|_| Error::malformed())?);
+        self.money_scale = scale.parse().map_err(|_| Error::malformed())?;
+        self.started = started;
         Ok(())
     }
 

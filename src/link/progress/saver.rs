@@ -47,7 +47,9 @@ impl Saver {
         let saved = save.await;
 
         *slot = saved.clone().and(claim);
-        saved.inspect(|_| self.progress.lock().letters.note_saved()).map(|version| (version, status))
+        let version = saved?;
+        self.progress.lock().letters.note_saved();
+        Ok((version, status))
     }
 
     /// Stores the progress before the link takes a step that it will not repeat.

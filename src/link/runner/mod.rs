@@ -65,7 +65,9 @@ pub struct Runner {
 /// Sources that replace those of the connections.
 type Replaced = Option<Arc<dyn Sources>>;
 /// A worker has one definition, so the key includes the number of alterations.
-type Workers = BTreeMap<(LinkId, u64), (watch::Sender<Desired>, Task<()>)>;
+type Workers = BTreeMap<(LinkId, u64), WorkerHandle>;
+/// Dropping the sender ends the worker's task.
+type WorkerHandle = (watch::Sender<Desired>, Task<()>);
 
 impl Runner {
     /// Runs until `end` completes. `connections` is the present content of the file.
@@ -84,10 +86,13 @@ impl Runner {
         let connections = watch::Sender::new(connections);
         let mut workers = Workers::new();
         let peers = watch::Sender::new(Peers::new());
-        let client = self.client.clone();
-        let runner = self.name.clone();
-        let clock = self.clock.clone();
-        let pair = spawn(PairWorker { client, runner, clock, peers: peers.subscribe() }.run());
+        let pair = PairWorker {
+            client: self.client.clone(),
+            runner: self.name.clone(),
+            clock: self.clock.clone(),
+            peers: peers.subscribe(),
+        };
+        let pair = spawn(pair.run());
 
         let result = tokio::select! {
             never = peers::keep_probing(connections.subscribe(), &peers, &self.clock) => match never {},
@@ -150,10 +155,13 @@ impl Runner {
         let mut offers = Vec::new();
         let mut warnings = Warnings::default();
         loop {
-            let error = self.client.admin().within(POLL_MAX).links().await.map(|listed| links = listed).err();
-            match error {
-                Some(error) if matches!(error.reason, Reason::Unauthenticated | Reason::WrongCluster) => return error,
-                error => warnings.note(error.map(|error| format!("the runner cannot list links: {}", error.message))),
+            match self.client.admin().within(POLL_MAX).links().await {
+                Ok(listed) => {
+                    links = listed;
+                    warnings.note(None);
+                }
+                Err(error) if matches!(error.reason, Reason::Unauthenticated | Reason::WrongCluster) => return error,
+                Err(error) => warnings.note(Some(format!("the runner cannot list links: {}", error.message))),
             }
 
             // The runner of an evacuated node leaves each link to a successor that can run it.
@@ -168,32 +176,37 @@ impl Runner {
     /// senders are dropped.
     fn reconcile(&self, links: &[LinkReport], connections: &Connections, sources: &Replaced, workers: &mut Workers) {
         let mut former = std::mem::take(workers);
-        for LinkReport { name, row, .. } in links {
+        for report @ LinkReport { name, row, .. } in links {
             let Ok(systems) = Systems::of(connections, name, &row.link) else { continue };
             let desired = Desired { paused: row.paused, requests: row.requests, systems };
             let key = (row.id, row.requests.alterations);
-            let (sender, task) = former.remove(&key).unwrap_or_else(|| {
-                let (sender, desired) = watch::channel(desired.clone());
-                let name = name.clone();
-                let link = row.link.clone();
-                let clock = self.clock.clone();
-                let context = Context {
-                    name,
-                    id: row.id,
-                    link,
-                    token: 0,
-                    clock,
-                    error: LastError::default(),
-                    notes: Notes::default(),
-                };
-                let client = self.client.clone();
-                let runner = self.name.clone();
-                let sources = sources.clone();
-                (sender, spawn(Worker { client, runner, context, desired, sources }.run()))
-            });
+
+            let (sender, task) = former.remove(&key).unwrap_or_else(|| self.start_worker(report, &desired, sources));
             update(&sender, desired);
             workers.insert(key, (sender, task));
         }
+    }
+
+    fn start_worker(&self, report: &LinkReport, desired: &Desired, sources: &Replaced) -> WorkerHandle {
+        let context = Context {
+            name: report.name.clone(),
+            id: report.row.id,
+            link: report.row.link.clone(),
+            token: 0,
+            clock: self.clock.clone(),
+            error: LastError::default(),
+            notes: Notes::default(),
+        };
+
+        let (sender, desired) = watch::channel(desired.clone());
+        let worker = Worker {
+            client: self.client.clone(),
+            runner: self.name.clone(),
+            context,
+            desired,
+            sources: sources.clone(),
+        };
+        (sender, spawn(worker.run()))
     }
 }
 

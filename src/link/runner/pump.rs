@@ -82,7 +82,8 @@ impl Pump<'_> {
             };
 
             // A failure of the reader does not interrupt the sink.
-            let ((), next) = try_join(work, reader.next().inspect(|_| has_next.store(true, Relaxed)).map(Ok)).await?;
+            let read_ahead = reader.next().inspect(|_| has_next.store(true, Relaxed)).map(Ok);
+            let ((), next) = try_join(work, read_ahead).await?;
             chunk = next?;
         }
     }
@@ -116,7 +117,8 @@ impl Pump<'_> {
     /// Removes the rows that the table did not have at this version. Returns whether any became a dead letter.
     async fn remove_extras(&mut self, version: Timestamp) -> Result<bool, Failure> {
         let rows_max = self.transaction_rows_max().unwrap_or(usize::MAX);
-        let (Some(target), link) = (self.sink.as_table(), &self.context.link) else { return Ok(false) };
+        let Some(target) = self.sink.as_table() else { return Ok(false) };
+        let link = &self.context.link;
         let table = self.client.table(&*link.from.table).at(ReadLevel::AsOf(version));
         let mut extras = Extras::new(table, self.context);
         let mut has_kept_rows = false;

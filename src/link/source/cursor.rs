@@ -65,7 +65,8 @@ impl Cursor {
             return;
         };
 
-        let touched = intervals.partition_point(|it| it.1 < start)..intervals.partition_point(|it| it.0 <= end);
+        let first = intervals.partition_point(|it| it.1 < start);
+        let touched = first..intervals.partition_point(|it| it.0 <= end);
         let joined = intervals[touched.clone()].iter().fold((start, end), |all, it| (all.0.min(it.0), all.1.max(it.1)));
         intervals.splice(touched, [joined]);
     }

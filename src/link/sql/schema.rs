@@ -127,8 +127,16 @@ pub struct Schema {
 
 /// Reads the columns, the primary key and the triggers of a table, and lists its problems.
 pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Schema, Fault> {
-    let dialect = session.dialect();
     let mut schema = Schema::default();
+    add_columns(session, table, &mut schema).await?;
+    add_facts(session, table, &mut schema).await?;
+    schema.problems.dedup();
+    Ok(schema)
+}
+
+/// Adds the columns, and the problems of the key columns among them.
+async fn add_columns(session: &mut Session, table: &SourceTable, schema: &mut Schema) -> Result<(), Fault> {
+    let dialect = session.dialect();
     for [name, mut of_type, detail, flags, declared] in ask(session, table, MYSQL_COLUMNS, POSTGRES_COLUMNS).await? {
         let rounding = rounding(dialect, &of_type, &detail);
         if dialect == Dialect::Mysql && of_type == "longtext" && has_json_check(session, table, &name).await? {
@@ -159,7 +167,12 @@ pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Sche
         });
     }
 
-    let alter = format!("\nALTER TABLE {}", dialect.table(table));
+    Ok(())
+}
+
+/// Adds the primary key and the triggers, and the problems of indexes, rules and storage.
+async fn add_facts(session: &mut Session, table: &SourceTable, schema: &mut Schema) -> Result<(), Fault> {
+    let alter = format!("\nALTER TABLE {}", session.dialect().table(table));
     for (mysql, postgres) in MYSQL_FACTS.into_iter().zip(POSTGRES_FACTS) {
         for [fact, name] in ask(session, table, mysql, postgres).await? {
             schema.key.extend(matches!(&*fact, "key" | "prefix").then(|| name.clone()));
@@ -182,8 +195,7 @@ pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Sche
             }
         }
     }
-    schema.problems.dedup();
-    Ok(schema)
+    Ok(())
 }
 
 /// MariaDB's JSON is a text with this constraint.

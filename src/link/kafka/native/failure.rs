@@ -38,7 +38,8 @@ impl Client {
 
     /// The cause of an error, and the next step.
     pub fn explain(&self, code: Code) -> String {
-        let (notes, topic) = (self.handles().shared.notes.lock(), self.handles().name.to_string_lossy());
+        let notes = self.handles().shared.notes.lock();
+        let topic = self.handles().name.to_string_lossy();
         let is_silent = matches!(code, Code::AllBrokersDown | Code::OperationTimedOut | Code::MessageTimedOut);
         match notes.cause.filter(|_| is_silent).unwrap_or(code) {
             _ if !notes.unlisted.is_empty() => {

@@ -72,7 +72,9 @@ impl Client {
         let handles = self.handles();
         let operation = rd_kafka_admin_op_t::RD_KAFKA_ADMIN_OP_DESCRIBETOPICS;
         self.serve(0)?;
-        let (client, outages) = (handles.client.0, handles.shared.notes.lock().outages);
+        let client = handles.client.0;
+        let outages = handles.shared.notes.lock().outages;
+
         // SAFETY: the request copies its arguments, and keeps its own reference to the queue.
         unsafe {
             let queue = Owned(rd_kafka_queue_new(client), rd_kafka_queue_destroy);

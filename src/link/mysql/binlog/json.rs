@@ -60,13 +60,16 @@ impl Printer {
                 self.out.push(b',');
             }
             if is_object {
-                string(Input(at(keys.little(width)?)?).take(keys.little(2)?)?, &mut self.out)?;
+                let mut key = Input(at(keys.little(width)?)?);
+                let key_bytes = keys.little(2)?;
+                string(key.take(key_bytes)?, &mut self.out)?;
                 self.out.push(b':');
             }
 
             let kind = entries.byte()?;
             let is_inline = matches!((kind, width), (4..=6, _) | (7 | 8, 4));
-            self.value(kind, if is_inline { entries.take(width)? } else { at(entries.little(width)?)? }, depth + 1)?;
+            let value = if is_inline { entries.take(width)? } else { at(entries.little(width)?)? };
+            self.value(kind, value, depth + 1)?;
         }
         self.out.push(if is_object { b'}' } else { b']' });
         Some(())

@@ -81,11 +81,19 @@ pub async fn follow(
     };
     answer(wire.command(&request)).await?;
 
-    let (frames, is_accepted, idle, failure) = Default::default();
-    let read = from.clone();
-    let silence_max = SEARCH_MAX;
-    let mut log =
-        Binlog { server, catalog, watch, wire, frames, decoder, read, is_accepted, silence_max, idle, failure };
+    let mut log = Binlog {
+        server,
+        catalog,
+        watch,
+        wire,
+        frames: Frames::default(),
+        decoder,
+        read: from.clone(),
+        is_accepted: false,
+        silence_max: SEARCH_MAX,
+        idle: None,
+        failure: None,
+    };
 
     // Wait for a first event, so that a refused position already fails the start.
     log.wait().await?;
@@ -128,7 +136,13 @@ impl Binlog {
                 self.decoder.add_finding(finding);
             }
 
-            let needs_bytes = self.decode_received().map_err(|failure| self.failure = Some(failure)) == Ok(true);
+            let needs_bytes = match self.decode_received() {
+                Ok(needs_bytes) => needs_bytes,
+                Err(failure) => {
+                    self.failure = Some(failure);
+                    false
+                }
+            };
             // The runner must not resolve the doubts of a statement before the link knows the new foreign keys.
             if let Err(failure) = self.refresh().await {
                 self.failure.get_or_insert(failure);

@@ -74,8 +74,15 @@ impl Transactions {
         if self.is_open() {
             return Err(Fault::Damaged);
         }
-        let (held, savepoints) = Default::default();
-        self.open = Some(Open { span, is_single: true, xa: None, held, rows: 0, released: 0, savepoints });
+        self.open = Some(Open {
+            span,
+            is_single: true,
+            xa: None,
+            held: Held::default(),
+            rows: 0,
+            released: 0,
+            savepoints: HashMap::new(),
+        });
         Ok(())
     }
 
@@ -157,7 +164,11 @@ impl Transactions {
             Statement::XaCommit(id) => self.commit_prepared(&id)?,
         }
 
-        let Some(Open { span, held, rows, .. }) = self.open.take_if(|_| ends) else { return Ok(None) };
+        Ok(self.open.take_if(|_| ends).map(|ended| self.release(ended)))
+    }
+
+    /// Makes the events of an ended transaction ready, and returns its span.
+    fn release(&mut self, Open { span, held, rows, .. }: Open) -> Span {
         self.ready.extend(held.rows);
 
         let cascades = held.cascades.into_events(&held.altered);
@@ -172,7 +183,7 @@ impl Transactions {
         let kind =
             if held.altered.is_empty() { EventKind::Passed } else { EventKind::Altered(Vec::from_iter(held.altered)) };
         self.ready.push_back(Event { span: span.clone(), kind });
-        Ok(Some(span))
+        span
     }
 
     fn take_prepared(&mut self, id: &str) -> Option<Held> {

@@ -142,7 +142,8 @@ impl Wire {
         self.sequence = sequence.wrapping_add(1);
         let packet = self.received.split_to(length as usize);
 
-        match (std::mem::replace(&mut self.continues, packet.len() == PACKET_BYTES_MAX), &packet[..]) {
+        let is_continuation = std::mem::replace(&mut self.continues, packet.len() == PACKET_BYTES_MAX);
+        match (is_continuation, &packet[..]) {
             (false, [0xff, low, high, message @ ..]) => {
                 let code = u16::from_le_bytes([*low, *high]);
                 let message = String::from_utf8_lossy(message).into_owned();
