@@ -23,7 +23,7 @@ pub struct Checkpoint {
 }
 
 #[derive(serde::Serialize, serde::Deserialize)]
-struct Stored<P> {
+struct StoredCheckpoint<P> {
     fingerprint: String,
     position: P,
 }
@@ -43,7 +43,7 @@ impl Checkpoint {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(format!("cannot read the checkpoint {}: {error}", self.path.display())),
         };
-        let stored: Stored<P> = serde_json::from_slice(&text)
+        let stored: StoredCheckpoint<P> = serde_json::from_slice(&text)
             .map_err(|_| format!("the checkpoint {} is damaged; {}", self.path.display(), advice()))?;
 
         // Some released builds store a longer fingerprint for an import: the same text as this build, then a space and
@@ -73,7 +73,7 @@ impl Checkpoint {
             )
         };
 
-        let text = serde_json::to_vec(&Stored { fingerprint: self.fingerprint.clone(), position })
+        let text = serde_json::to_vec(&StoredCheckpoint { fingerprint: self.fingerprint.clone(), position })
             .map_err(|error| fail(error.into()))?;
         replace_file(&self.path, &text, Survives::ProcessCrash).map_err(fail)
     }

@@ -15,7 +15,7 @@ use crate::common::global::Global;
 use crate::common::time;
 
 /// Poll interval of `cluster status --wait` and `cluster balance --wait`.
-const WAIT_STEP: Duration = Duration::from_millis(200);
+const POLL_EVERY: Duration = Duration::from_millis(200);
 
 /// Shows health and capacity, changes settings, pauses balancing, and finishes an upgrade.
 #[derive(Clone, Debug, Subcommand)]
@@ -143,7 +143,7 @@ async fn balance(args: &Balance, global: &Global) -> Ended {
         if args.wait.is_none() || seen.as_ref().is_ok_and(|report| report.settled) || clock.now() >= until {
             break seen?;
         }
-        sleep(WAIT_STEP).await;
+        sleep(POLL_EVERY).await;
     };
 
     if global.json() {
@@ -174,7 +174,7 @@ async fn status(args: &Status, global: &Global) -> Ended {
     let clock = Clock::system();
     let until = clock.now() + args.wait.unwrap_or_default();
     let seen = loop {
-        let seen = look(global).await;
+        let seen = read_status(global).await;
         let is_complete = seen.as_ref().is_ok_and(ClusterStatus::is_complete);
         // With --wait, keep polling while no node answers, but stop at errors that waiting cannot fix, such as a wrong
         // command line.
@@ -182,7 +182,7 @@ async fn status(args: &Status, global: &Global) -> Ended {
         if is_complete || hopeless || clock.now() >= until {
             break seen?;
         }
-        sleep(WAIT_STEP).await;
+        sleep(POLL_EVERY).await;
     };
 
     if global.json() {
@@ -198,7 +198,7 @@ async fn status(args: &Status, global: &Global) -> Ended {
     Ok(if seen.healthy && !has_waited_in_vain { Exit::Ok } else { Exit::Unhealthy })
 }
 
-async fn look(global: &Global) -> Ended<ClusterStatus> {
+async fn read_status(global: &Global) -> Ended<ClusterStatus> {
     let status = global.connect().await?.admin().within(global.deadline).status().await?;
     if status.nodes.is_empty() {
         return Err(Error::new(

@@ -54,7 +54,7 @@ impl PageAges {
 
 /// How fresh an answer must be, and which replica should give it.
 #[derive(Clone, Debug, clap::Args)]
-pub struct Reading {
+pub struct ReadArgs {
     /// Read the state at this version or time; it must be within the table's history
     #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time, conflicts_with = "level")]
     as_of: Option<Timestamp>,
@@ -74,9 +74,9 @@ pub struct Reading {
     max_source_age: Option<Duration>,
 }
 
-impl Reading {
+impl ReadArgs {
     /// Returns a handle of the table whose reads use these options.
-    pub fn of(&self, table: &Table) -> Table {
+    pub fn apply_to(&self, table: &Table) -> Table {
         let table = table.at(self.level()).read_from(self.read_from);
         let table = self.max_source_age.map_or_else(|| table.clone(), |age| table.max_source_age(age));
         self.or_older.map_or_else(|| table.clone(), |age| table.or_older(age))
@@ -103,7 +103,7 @@ pub struct Get {
     #[arg(allow_negative_numbers = true)]
     key: String,
     #[command(flatten)]
-    reading: Reading,
+    reading: ReadArgs,
     /// Transfer and print no value if the key still has this version
     #[arg(long, value_name = "VERSION", value_parser = time::parse_version, conflicts_with = "or_older")]
     unless_version: Option<Timestamp>,
@@ -120,8 +120,8 @@ pub async fn get(args: Get, global: &Global) -> Ended {
     let key = text::argument(&args.key, args.hex).map_err(Stop::usage)?;
     let table = global.connect().await?.table(&*args.table);
     let answer = match args.unless_version {
-        None => args.reading.of(&table).get(key.clone()).await?,
-        Some(known) => match args.reading.of(&table).get_unless(key.clone(), known).await? {
+        None => args.reading.apply_to(&table).get(key.clone()).await?,
+        Some(known) => match args.reading.apply_to(&table).get_unless(key.clone(), known).await? {
             Answer { header, body: Refreshed::Changed(found) } => Answer { header, body: Some(found) },
             Answer { header, body: Refreshed::Absent } => Answer { header, body: None },
             Answer { header, body: Refreshed::Unchanged } => return unchanged(&key, known, header, global),
@@ -390,20 +390,20 @@ pub async fn incr(args: Incr, global: &Global) -> Ended {
 }
 
 /// Sends one operation and prints its outcome.
-async fn write(table: &str, operation: Operation, said: &str, global: &Global) -> Ended {
+async fn write(table: &str, operation: Operation, label: &str, global: &Global) -> Ended {
     let write = Batch { request: None, conditions: Vec::new(), operations: vec![operation] };
-    show(&global.connect().await?.table(table).batch(write).await?, said, global)
+    show(&global.connect().await?.table(table).batch(write).await?, label, global)
 }
 
-/// Prints the outcome of a write: after an increment the sum, otherwise the text `said` and the version.
-pub fn show(answer: &Answer<Outcome>, said: &str, global: &Global) -> Ended {
+/// Prints the outcome of a write: after an increment the sum, otherwise the text `label` and the version.
+pub fn show(answer: &Answer<Outcome>, label: &str, global: &Global) -> Ended {
     let outcome = &answer.body;
     if global.json() {
         say!("{}", render::outcome_json(answer));
     } else if let Some(Some(integer)) = outcome.integers.first() {
         say!("{integer}");
     } else {
-        say!("{said} {}", outcome.timestamp);
+        say!("{label} {}", outcome.timestamp);
     }
     Ok(if outcome.applied { Exit::Ok } else { Exit::NotFound })
 }

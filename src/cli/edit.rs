@@ -205,11 +205,11 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
         return Ok(Exit::NotFound);
     }
 
-    let said = match args.ttl.0 {
+    let label = match args.ttl.0 {
         Some(ttl) => format!("expires in {}, version", time::show_duration_ms(ttl.as_millis() as u64)),
         None => "never expires, version".to_owned(),
     };
-    show(&answer, &said, global)
+    show(&answer, &label, global)
 }
 
 #[cfg(test)]

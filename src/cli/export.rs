@@ -42,7 +42,7 @@ const PAGES_PER_CHECKPOINT: u32 = 16;
 
 /// Output formats of an export.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-enum Format {
+enum ExportFormat {
     /// One JSON object per line with key, version and value
     Jsonl,
     /// Key and value, or key and the --fields of JSON documents
@@ -64,7 +64,7 @@ pub struct Args {
     file: Option<PathBuf>,
     /// Output format [default: from the file name, otherwise jsonl]
     #[arg(long, value_enum)]
-    format: Option<Format>,
+    format: Option<ExportFormat>,
     /// CSV: export these fields of JSON documents instead of the whole value
     #[arg(long, value_name = "FIELD", value_delimiter = ',')]
     fields: Vec<String>,
@@ -84,7 +84,7 @@ pub struct Args {
 
 /// The progress of an export, as its checkpoint stores it.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-struct Position {
+struct ExportPosition {
     file_bytes: u64,
     rows: u64,
     /// The scan cursor, in hex.
@@ -100,9 +100,9 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         let name = path.to_string_lossy().to_ascii_lowercase();
         name.strip_suffix(".gz").unwrap_or(&name).ends_with(".csv")
     };
-    let by_name = if args.file.as_ref().is_some_and(csv_name) { Format::Csv } else { Format::Jsonl };
+    let by_name = if args.file.as_ref().is_some_and(csv_name) { ExportFormat::Csv } else { ExportFormat::Jsonl };
     let layout = Layout { format: args.format.unwrap_or(by_name), fields: args.fields.clone(), hex: args.hex };
-    if layout.format == Format::Jsonl && (args.hex || !args.fields.is_empty()) {
+    if layout.format == ExportFormat::Jsonl && (args.hex || !args.fields.is_empty()) {
         return Err(Stop::usage("--fields and --hex only work with --format csv"));
     }
 
@@ -117,17 +117,17 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     bar.enable_steady_tick(Duration::from_millis(200));
 
     let reader = PageReader::new(client.table(&*args.table).at(level)).within(bounds).rows_max(PAGE_ROWS);
-    let mut sink = Sink::open(&args, &layout)?;
-    let unsaid = loop {
+    let mut sink = ExportSink::open(&args, &layout)?;
+    let omitted_ttls = loop {
         match write_rows(&reader, &layout, &mut sink, &bar).await? {
-            Some(unsaid) => break unsaid,
+            Some(omitted_ttls) => break omitted_ttls,
             None => sink = sink.restart_with_expires(&args, &layout)?,
         }
     };
     bar.finish_and_clear();
 
-    if unsaid > 0 {
-        let rows = text::count(unsaid, "row");
+    if omitted_ttls > 0 {
+        let rows = text::count(omitted_ttls, "row");
         eprintln!("note: the time to live of {rows} is not in the output; export with --format jsonl to include it");
     }
 
@@ -145,29 +145,34 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
 /// Writes all remaining rows. Returns the number of rows whose time to live is missing in the output. Returns `None` if
 /// the file must be written again from the beginning, because it needs the column `expires`.
-async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut Sink, bar: &ProgressBar) -> Ended<Option<u64>> {
-    let mut headless = sink.cursor.is_none();
+async fn write_rows(
+    reader: &PageReader,
+    layout: &Layout,
+    sink: &mut ExportSink,
+    bar: &ProgressBar,
+) -> Ended<Option<u64>> {
+    let mut lacks_header = sink.cursor.is_none();
     let mut pages = 0;
-    let mut unsaid = 0;
+    let mut omitted_ttls = 0;
     loop {
         let (rows, next) = reader.page(sink.cursor.take()).await?;
 
         // Rows with a time to live need the column `expires`. After the header, only a file can start again to get it.
-        let ending = rows.iter().filter(|row| row.expires_ms.is_some()).count() as u64;
-        if ending > 0 && !sink.expires && layout.format == Format::Csv {
-            if layout.fields.is_empty() && headless {
+        let expiring = rows.iter().filter(|row| row.expires_ms.is_some()).count() as u64;
+        if expiring > 0 && !sink.expires && layout.format == ExportFormat::Csv {
+            if layout.fields.is_empty() && lacks_header {
                 sink.expires = true;
             } else if layout.fields.is_empty() && sink.checkpoint.is_some() {
                 return Ok(None);
             } else {
-                unsaid += ending;
+                omitted_ttls += expiring;
             }
         }
 
         let mut text = Vec::new();
-        if headless && !rows.is_empty() {
+        if lacks_header && !rows.is_empty() {
             text = layout.header(sink.expires)?;
-            headless = false;
+            lacks_header = false;
         }
         for row in &rows {
             layout.row(row, sink.expires, &mut text)?;
@@ -178,22 +183,22 @@ async fn write_rows(reader: &PageReader, layout: &Layout, sink: &mut Sink, bar: 
 
         let Some(cursor) = next else { break };
         pages += 1;
-        if !headless && pages % PAGES_PER_CHECKPOINT == 0 {
+        if !lacks_header && pages % PAGES_PER_CHECKPOINT == 0 {
             sink.save(&cursor)?;
         }
         sink.cursor = Some(cursor);
     }
 
-    if headless {
+    if lacks_header {
         sink.write(&layout.header(sink.expires)?)?;
     }
-    Ok(Some(unsaid))
+    Ok(Some(omitted_ttls))
 }
 
-/// The format of the output.
+/// The format of the output. Checkpoints store its `Debug` text, so its names must not change.
 #[derive(Clone, Debug)]
 struct Layout {
-    format: Format,
+    format: ExportFormat,
     fields: Vec<String>,
     hex: bool,
 }
@@ -201,7 +206,7 @@ struct Layout {
 impl Layout {
     fn header(&self, expires: bool) -> Ended<Vec<u8>> {
         let mut header = Vec::new();
-        if self.format == Format::Csv {
+        if self.format == ExportFormat::Csv {
             let mut names = vec!["key"];
             names.extend(self.fields.iter().map(String::as_str));
             if self.fields.is_empty() {
@@ -214,7 +219,7 @@ impl Layout {
     }
 
     fn row(&self, row: &Row, expires: bool, into: &mut Vec<u8>) -> Ended<()> {
-        if self.format == Format::Jsonl {
+        if self.format == ExportFormat::Jsonl {
             into.extend_from_slice(render::row_json(row).to_string().as_bytes());
             into.push(b'\n');
             return Ok(());
@@ -282,8 +287,8 @@ fn csv_line<'a>(cells: impl Iterator<Item = &'a str>, into: &mut Vec<u8>) -> End
 }
 
 /// The output, and the progress of the export.
-struct Sink {
-    out: Out,
+struct ExportSink {
+    out: ExportOutput,
     checkpoint: Option<Checkpoint>,
     rows: u64,
     cursor: Option<Bytes>,
@@ -291,16 +296,22 @@ struct Sink {
     expires: bool,
 }
 
-enum Out {
+enum ExportOutput {
     Standard,
     Plain(BufWriter<File>),
     Gzip(GzEncoder<BufWriter<File>>),
 }
 
-impl Sink {
-    fn open(args: &Args, layout: &Layout) -> Ended<Sink> {
+impl ExportSink {
+    fn open(args: &Args, layout: &Layout) -> Ended<ExportSink> {
         let Some(path) = &args.file else {
-            return Ok(Sink { out: Out::Standard, checkpoint: None, rows: 0, cursor: None, expires: false });
+            return Ok(ExportSink {
+                out: ExportOutput::Standard,
+                checkpoint: None,
+                rows: 0,
+                cursor: None,
+                expires: false,
+            });
         };
 
         let mut name = path.file_name().unwrap_or_default().to_owned();
@@ -311,7 +322,7 @@ impl Sink {
             checkpoint.remove().map_err(Stop::error)?;
         }
 
-        let resumed = checkpoint.load::<Position>().map_err(Stop::error)?;
+        let resumed = checkpoint.load::<ExportPosition>().map_err(Stop::error)?;
         let expires = resumed.as_ref().is_some_and(|position| position.expires);
         let (file, rows, cursor) = match resumed {
             Some(position) => {
@@ -325,22 +336,26 @@ impl Sink {
 
         let file = BufWriter::new(file);
         let gzipped = path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("gz"));
-        let out = if gzipped { Out::Gzip(GzEncoder::new(file, Compression::default())) } else { Out::Plain(file) };
-        Ok(Sink { out, checkpoint: Some(checkpoint), rows, cursor, expires })
+        let out = if gzipped {
+            ExportOutput::Gzip(GzEncoder::new(file, Compression::default()))
+        } else {
+            ExportOutput::Plain(file)
+        };
+        Ok(ExportSink { out, checkpoint: Some(checkpoint), rows, cursor, expires })
     }
 
     /// Starts the file again from the beginning, with the column `expires`.
-    fn restart_with_expires(self, args: &Args, layout: &Layout) -> Ended<Sink> {
+    fn restart_with_expires(self, args: &Args, layout: &Layout) -> Ended<ExportSink> {
         // Drop the old writer before the file is truncated, because it writes its buffered bytes when it is dropped.
         drop(self);
-        Ok(Sink { expires: true, ..Sink::open(&Args { force: true, ..args.clone() }, layout)? })
+        Ok(ExportSink { expires: true, ..ExportSink::open(&Args { force: true, ..args.clone() }, layout)? })
     }
 
     fn write(&mut self, text: &[u8]) -> Ended<()> {
         match &mut self.out {
-            Out::Standard => output::stream_stored(&String::from_utf8_lossy(text))?,
-            Out::Plain(out) => out.write_all(text)?,
-            Out::Gzip(out) => out.write_all(text)?,
+            ExportOutput::Standard => output::stream_stored(&String::from_utf8_lossy(text))?,
+            ExportOutput::Plain(out) => out.write_all(text)?,
+            ExportOutput::Gzip(out) => out.write_all(text)?,
         }
         Ok(())
     }
@@ -348,12 +363,12 @@ impl Sink {
     /// Flushes the written rows to disk and saves the position.
     fn save(&mut self, cursor: &[u8]) -> Ended<()> {
         let file = match &mut self.out {
-            Out::Standard => return Ok(()),
-            Out::Plain(out) => {
+            ExportOutput::Standard => return Ok(()),
+            ExportOutput::Plain(out) => {
                 out.flush()?;
                 out.get_mut()
             }
-            Out::Gzip(out) => {
+            ExportOutput::Gzip(out) => {
                 // End the gzip member here, so that a resumed export can continue the file with a new member.
                 out.try_finish()?;
                 out.get_mut().flush()?;
@@ -365,7 +380,7 @@ impl Sink {
 
         // The rows must be on disk before a checkpoint counts them.
         file.sync_data()?;
-        let position = Position {
+        let position = ExportPosition {
             file_bytes: file.metadata()?.len(),
             rows: self.rows,
             cursor: text::hex(cursor),
@@ -379,12 +394,12 @@ impl Sink {
 
     fn finish(self) -> Ended<()> {
         match self.out {
-            Out::Standard => {}
-            Out::Plain(mut out) => {
+            ExportOutput::Standard => {}
+            ExportOutput::Plain(mut out) => {
                 out.flush()?;
                 out.get_ref().sync_data()?;
             }
-            Out::Gzip(out) => {
+            ExportOutput::Gzip(out) => {
                 let mut file = out.finish()?;
                 file.flush()?;
                 file.get_ref().sync_data()?;
@@ -469,22 +484,25 @@ mod tests {
             hex,
         };
         let document = row("o1", br#"{"user":"a,b","n":1.50,"gone":null}"#);
-        let csv = layout(Format::Csv, &["n", "user", "gone", "other"], false);
+        let csv = layout(ExportFormat::Csv, &["n", "user", "gone", "other"], false);
         assert_eq!(line(&csv, &document).as_deref(), Ok("o1,1.50,\"a,b\",,\n"));
         assert_eq!(csv.header(false).map(String::from_utf8).ok(), Some(Ok("key,n,user,gone,other\n".to_owned())));
         let long = row("o1", br#"{"n": 12345678901234567890123, "user": "=1+1", "gone": [1, 2.0]}"#);
         assert_eq!(line(&csv, &long).as_deref(), Ok("o1,12345678901234567890123,''=1+1,\"[1,2.0]\",\n"));
         let nested = row("o1", br#"{"a.b":1,"a":{"b":2,"c":3}}"#);
-        assert_eq!(line(&layout(Format::Csv, &["a.b", "a.c", "a.c.d"], false), &nested).as_deref(), Ok("o1,1,3,\n"));
-        let whole = layout(Format::Csv, &[], false);
-        let ending = Row { expires_ms: Some(1_500), ..row("-1+2", b"v") };
-        assert_eq!(line(&whole, &ending).as_deref(), Ok("''-1+2,v,1970-01-01T00:00:01.500Z\n"));
+        assert_eq!(
+            line(&layout(ExportFormat::Csv, &["a.b", "a.c", "a.c.d"], false), &nested).as_deref(),
+            Ok("o1,1,3,\n")
+        );
+        let whole = layout(ExportFormat::Csv, &[], false);
+        let expiring = Row { expires_ms: Some(1_500), ..row("-1+2", b"v") };
+        assert_eq!(line(&whole, &expiring).as_deref(), Ok("''-1+2,v,1970-01-01T00:00:01.500Z\n"));
         assert_eq!(whole.header(true).map(String::from_utf8).ok(), Some(Ok("key,value,expires\n".to_owned())));
         let binary = row("o1", &[0xff]);
-        assert_eq!(line(&layout(Format::Csv, &[], true), &binary).as_deref(), Ok("6f31,ff\n"));
-        assert!(line(&layout(Format::Csv, &[], false), &binary).is_err_and(|error| error.contains("--hex")));
+        assert_eq!(line(&layout(ExportFormat::Csv, &[], true), &binary).as_deref(), Ok("6f31,ff\n"));
+        assert!(line(&layout(ExportFormat::Csv, &[], false), &binary).is_err_and(|error| error.contains("--hex")));
         assert!(line(&csv, &binary).is_err_and(|error| error.contains("--fields")));
-        let json = line(&layout(Format::Jsonl, &[], false), &binary).expect("any bytes go into JSON lines");
+        let json = line(&layout(ExportFormat::Jsonl, &[], false), &binary).expect("any bytes go into JSON lines");
         assert_eq!(
             json,
             "{\"key\":\"o1\",\"version\":\"7\",\"time\":\"1970-01-01T00:00:00.000Z\",\"value_hex\":\"ff\"}\n"
@@ -496,8 +514,8 @@ mod tests {
         for name in ["out.csv", "out.csv.gz"] {
             let directory = tempfile::tempdir().expect("a directory");
             let args = args(directory.path().join(name));
-            let layout = Layout { format: Format::Csv, fields: vec![], hex: false };
-            let mut sink = Sink::open(&args, &layout).expect("opened");
+            let layout = Layout { format: ExportFormat::Csv, fields: vec![], hex: false };
+            let mut sink = ExportSink::open(&args, &layout).expect("opened");
             sink.write(b"key,value\n").expect("written");
             sink.save(b"cursor").expect("saved");
             sink.write(b"buffered,1\n").expect("written");
@@ -520,8 +538,8 @@ mod tests {
         for name in ["out.jsonl", "out.jsonl.gz"] {
             let directory = tempfile::tempdir().expect("a directory");
             let path = directory.path().join(name);
-            let layout = Layout { format: Format::Jsonl, fields: vec![], hex: false };
-            let open = |force| Sink::open(&Args { force, ..args(path.clone()) }, &layout);
+            let layout = Layout { format: ExportFormat::Jsonl, fields: vec![], hex: false };
+            let open = |force| ExportSink::open(&Args { force, ..args(path.clone()) }, &layout);
             let mut sink = open(false).expect("a new file");
             sink.write(b"one\n").expect("written");
             sink.rows = 1;

@@ -8,11 +8,11 @@ use clap::Subcommand;
 use trivet_base::runtime::{Clock, Instant, sleep};
 use trivet_client::queue::{Acquired, Expiry, LEASE_MAX, Lease};
 
-use crate::common::child::{Event, Supervised};
+use crate::common::child::{CommandEvent, Supervised};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::signals::Signals;
-use crate::common::supervisor::End;
+use crate::common::supervisor::CommandEnd;
 use crate::common::{text, time};
 
 /// Pause before `--wait` tries again during an outage.
@@ -92,10 +92,10 @@ async fn hold(args: Run, global: &Global) -> Ended {
     };
 
     match end {
-        End::Exited(0) => Ok(Exit::Ok),
-        End::Exited(code) => std::process::exit(code),
-        End::NotStarted(why) => Err(Stop::error(why)),
-        End::Expired | End::Killed => {
+        CommandEnd::Exited(0) => Ok(Exit::Ok),
+        CommandEnd::Exited(code) => std::process::exit(code),
+        CommandEnd::NotStarted(why) => Err(Stop::error(why)),
+        CommandEnd::Expired | CommandEnd::Killed => {
             let message = "the command was killed, because its lease was not renewed in time".to_owned();
             Err(Stop { exit: Exit::NotFound, message })
         }
@@ -104,7 +104,7 @@ async fn hold(args: Run, global: &Global) -> Ended {
 
 /// Acquires the lease and runs the command. An error with [`Exit::Unavailable`] means that the command has not run:
 /// while it runs, an outage can only end the lease.
-async fn try_to_hold(args: &Run, until: Instant, global: &Global) -> Ended<End> {
+async fn try_to_hold(args: &Run, until: Instant, global: &Global) -> Ended<CommandEnd> {
     let leases = global.connect().await?.leases();
     let holder = args.holder.clone().unwrap_or_else(default_holder);
     let wait = until.saturating_duration_since(Clock::system().now());
@@ -125,7 +125,7 @@ pub fn default_holder() -> String {
 }
 
 /// Runs a command until all its processes have ended, and passes signals on to it.
-async fn execute(line: &[String], token: u64, expiry: Expiry) -> Ended<End> {
+async fn execute(line: &[String], token: u64, expiry: Expiry) -> Ended<CommandEnd> {
     let mut signals = Signals::catch_also(&Signals::OTHERS)?;
     // A terminal stops a process of another group that reads from it.
     let input = if std::io::stdin().is_terminal() { Stdio::null() } else { Stdio::inherit() };
@@ -136,11 +136,11 @@ async fn execute(line: &[String], token: u64, expiry: Expiry) -> Ended<End> {
     loop {
         let event = tokio::select! {
             event = command.next() => event,
-            signal = signals.next() => Event::Signal(signal),
+            signal = signals.next() => CommandEvent::Signal(signal),
         };
         match event {
-            Event::Signal(signal) => command.signal(signal).await,
-            Event::Ended(end) => return Ok(end),
+            CommandEvent::Signal(signal) => command.signal(signal).await,
+            CommandEvent::Ended(end) => return Ok(end),
         }
     }
 }

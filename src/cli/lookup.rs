@@ -6,9 +6,9 @@ use bytes::Bytes;
 use trivet_base::types::{Comparison, FieldTest, Lookup, ScanBounds, ScanRequest, ViewRow};
 use trivet_client::Table;
 
-use super::data::{PageAges, Reading};
+use super::data::{PageAges, ReadArgs};
 use super::render;
-use super::scan::{Filtering, NO_ROW_PASSES};
+use super::scan::{FilterArgs, NO_ROW_PASSES};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{output, text};
@@ -37,7 +37,7 @@ pub struct Args {
     #[arg(long = "where", value_name = "CONDITION", value_parser = parse_condition)]
     conditions: Vec<FieldTest>,
     #[command(flatten)]
-    filtering: Filtering,
+    filtering: FilterArgs,
     /// Maximum number of rows
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     limit: Option<u64>,
@@ -51,7 +51,7 @@ pub struct Args {
     #[arg(long, conflicts_with = "limit")]
     count: bool,
     #[command(flatten)]
-    reading: Reading,
+    reading: ReadArgs,
     /// Do not shorten values on a terminal
     #[arg(long)]
     full: bool,
@@ -68,11 +68,11 @@ fn parse_condition(condition: &str) -> Result<FieldTest, String> {
 /// Runs `lookup`.
 pub async fn lookup(args: Args, global: &Global) -> Ended {
     let cursor = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
-    let view = args.reading.of(&global.connect().await?.table(&*args.view));
+    let view = args.reading.apply_to(&global.connect().await?.table(&*args.view));
     let has_text = args.conditions.iter().any(|condition| condition.operand.starts_with(b"\""));
-    let asked = Lookup { partition: args.partition, conditions: args.conditions };
+    let request = Lookup { partition: args.partition, conditions: args.conditions };
     let mut scan = view.scan_with(ScanRequest {
-        bounds: ScanBounds::from(asked.clone()).filter(args.filtering.tests.clone()),
+        bounds: ScanBounds::from(request.clone()).filter(args.filtering.tests.clone()),
         reverse: args.reverse,
         rows_max: if args.count { 0 } else { PAGE_ROWS },
         cursor,
@@ -117,7 +117,7 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
                 eprintln!("{NO_ROW_PASSES}");
             }
         } else if !global.json()
-            && let Some(meant) = other_spelling(&view, &asked).await
+            && let Some(meant) = other_spelling(&view, &request).await
         {
             eprintln!("no rows; numbers count as they are written: did you mean {meant}?");
         } else if has_text {
@@ -131,15 +131,15 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
 }
 
 /// Another spelling of a whole number in the partition for which the lookup finds rows, such as `42.0` for `42`.
-async fn other_spelling(view: &Table, asked: &Lookup) -> Option<String> {
-    for (place, value) in asked.partition.iter().enumerate() {
+async fn other_spelling(view: &Table, request: &Lookup) -> Option<String> {
+    for (place, value) in request.partition.iter().enumerate() {
         let whole = value.strip_suffix(".0");
         if whole.unwrap_or(value).parse::<i64>().is_err() {
             continue;
         }
 
         let spelling = whole.map_or_else(|| format!("{value}.0"), str::to_owned);
-        let mut other = asked.clone();
+        let mut other = request.clone();
         other.partition[place].clone_from(&spelling);
         if !view.lookup(other).limit(1).collect_view_rows().await.ok()?.is_empty() {
             return Some(spelling);

@@ -7,7 +7,7 @@ use trivet_base::types::{Reason, ShardId};
 use trivet_client::Client;
 
 use super::render;
-use super::shard::{WAIT_STEP, table_of};
+use super::shard::{POLL_EVERY, table_of};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::{rights, time};
@@ -65,7 +65,7 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
             if done || clock.now() >= until {
                 break;
             }
-            sleep(WAIT_STEP).await;
+            sleep(POLL_EVERY).await;
         }
     }
 

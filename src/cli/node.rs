@@ -13,7 +13,7 @@ use crate::common::global::Global;
 use crate::common::{rights, time};
 
 /// Poll interval of the subcommands that wait.
-const WAIT_STEP: Duration = Duration::from_millis(200);
+const POLL_EVERY: Duration = Duration::from_millis(200);
 
 /// Lists, drains and decommissions nodes, keeps them as spares, and returns them to service.
 #[derive(Clone, Debug, Subcommand)]
@@ -104,14 +104,14 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
         Verb::Drain(args) => {
             let Some(timeout) = args.wait else {
-                return want(&client, args.id, "draining", args.dry_run, global).await;
+                return request_state(&client, args.id, "draining", args.dry_run, global).await;
             };
 
             rights::require_monitor(&client).await?;
             if global.json() {
                 client.admin().set_node_state(NodeId(args.id), "draining", false).await?;
             } else {
-                want(&client, args.id, "draining", false, global).await?;
+                request_state(&client, args.id, "draining", false, global).await?;
             }
 
             let empty = until_empty(&client, args.id, timeout, global).await;
@@ -131,14 +131,14 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             }
             Ok(if empty { Exit::Ok } else { Exit::Unavailable })
         }
-        Verb::Serve(args) => want(&client, args.id, "serving", args.dry_run, global).await,
-        Verb::Spare(args) => want(&client, args.id, "spare", args.dry_run, global).await,
+        Verb::Serve(args) => request_state(&client, args.id, "serving", args.dry_run, global).await,
+        Verb::Spare(args) => request_state(&client, args.id, "spare", args.dry_run, global).await,
         Verb::Decommission(args) => decommission(&client, &args, global).await,
     }
 }
 
 /// Requests a state for a node, such as `draining`, and prints what the cluster will do next.
-async fn want(client: &Client, id: u64, state: &str, dry_run: bool, global: &Global) -> Ended {
+async fn request_state(client: &Client, id: u64, state: &str, dry_run: bool, global: &Global) -> Ended {
     let report = client.admin().set_node_state(NodeId(id), state, dry_run).await?;
     if global.json() {
         let report = render::balance_json(&report);
@@ -165,16 +165,16 @@ async fn until_empty(client: &Client, id: u64, timeout: Duration, global: &Globa
     loop {
         let admin = client.admin().within(global.deadline);
         if let (Ok(balance), Ok(status)) = (admin.balance().await, admin.status().await) {
-            let wanted = balance.nodes.iter().find(|share| share.node.0 == id).map_or(0, |share| share.replicas);
+            let desired = balance.nodes.iter().find(|share| share.node.0 == id).map_or(0, |share| share.replicas);
             let held = status.nodes.iter().find(|node| node.id.0 == id).and_then(|node| node.replicas);
-            if wanted == 0 && held.is_none_or(|held| held <= 1) {
+            if desired == 0 && held.is_none_or(|held| held <= 1) {
                 return true;
             }
         }
         if clock.now() >= until {
             return false;
         }
-        sleep(WAIT_STEP).await;
+        sleep(POLL_EVERY).await;
     }
 }
 

@@ -155,7 +155,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             }
             return Ok(Exit::Ok);
         }
-        Verb::Check(asked) => return check(asked, global).await,
+        Verb::Check(args) => return check(args, global).await,
         Verb::Apply(Apply { file, dry_run }) => {
             RulesChange { definitions: files::read_text(&file, FILE_BYTES_MAX)?, dry_run, ..RulesChange::default() }
         }
@@ -208,8 +208,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     Ok(Exit::Ok)
 }
 
-async fn check(asked: Check, global: &Global) -> Ended {
-    let Check { action, key, address, cost, dry_run } = asked;
+async fn check(args: Check, global: &Global) -> Ended {
+    let Check { action, key, address, cost, dry_run } = args;
     let client = global.connect().await?;
     let check = types::Check { action: action.clone(), address, key: key.unwrap_or_default(), cost, dry_run };
     let answer = client.check(check).await?;

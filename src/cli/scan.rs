@@ -6,7 +6,7 @@ use bytes::Bytes;
 use trivet_base::types::{FieldTest, Row, ScanBounds, ScanRequest, Timestamp};
 use trivet_base::{document, keyspace};
 
-use super::data::{PageAges, Reading};
+use super::data::{PageAges, ReadArgs};
 use super::edit::parse_path;
 use super::render;
 use crate::common::exit::{Ended, Exit, Stop};
@@ -23,7 +23,7 @@ pub const NO_ROW_PASSES: &str = "no rows pass the filter; a number never matches
 
 /// The filter of a scan or a lookup.
 #[derive(Clone, Debug, clap::Args)]
-pub struct Filtering {
+pub struct FilterArgs {
     /// Only documents that pass a test such as 'total > 100', 'status != paid', 'coupon present' or 'coupon absent'; may
     /// be repeated. The nodes still read the other rows
     #[arg(long = "filter", value_name = "CONDITION", value_parser = parse_filter)]
@@ -39,7 +39,7 @@ fn parse_filter(text: &str) -> Result<FieldTest, String> {
 
 /// The range of keys to read.
 #[derive(Clone, Debug, clap::Args)]
-pub struct Bounds {
+pub struct BoundsArgs {
     /// Only keys with this tag (range tables: in this group; views: with this partition_by value)
     #[arg(long, value_name = "TAG", conflicts_with_all = ["prefix", "from", "to"])]
     tag: Option<String>,
@@ -69,9 +69,9 @@ pub struct Scan {
     /// Name of the table
     table: String,
     #[command(flatten)]
-    bounds: Bounds,
+    bounds: BoundsArgs,
     #[command(flatten)]
-    filtering: Filtering,
+    filtering: FilterArgs,
     /// Continue a scan with --filter and --limit that printed this token
     #[arg(long, value_name = "TOKEN", requires = "tests")]
     page: Option<String>,
@@ -85,13 +85,13 @@ pub struct Scan {
     #[arg(long)]
     count: bool,
     #[command(flatten)]
-    reading: Reading,
+    reading: ReadArgs,
     /// Do not shorten values on a terminal
     #[arg(long)]
     full: bool,
 }
 
-impl Bounds {
+impl BoundsArgs {
     /// Converts the arguments to scan bounds.
     pub fn decode(&self) -> Result<ScanBounds, String> {
         let bytes = |text: &Option<String>| -> Result<Option<Bytes>, String> {
@@ -146,7 +146,7 @@ pub async fn scan(args: Scan, global: &Global) -> Ended {
     let cursor = args.page.as_deref().map(text::unhex).transpose().map_err(Stop::usage)?;
 
     let level = args.reading.level();
-    let table = args.reading.of(&global.connect().await?.table(&*args.table));
+    let table = args.reading.apply_to(&global.connect().await?.table(&*args.table));
     let mut printer = Printer::new(global, args.full, render::scan_table);
     // For `--count` without a limit, the nodes count the rows and choose the page size. With a limit, this command
     // fetches the rows and counts them.

@@ -15,7 +15,7 @@ use crate::common::global::Global;
 use crate::common::{rights, text, time};
 
 /// Poll interval of the subcommands that wait.
-pub const WAIT_STEP: Duration = Duration::from_millis(100);
+pub const POLL_EVERY: Duration = Duration::from_millis(100);
 
 /// Lists, describes, checks, splits, merges and moves shards, and changes their leaders.
 #[derive(Clone, Debug, Subcommand)]
@@ -181,8 +181,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                 say!("{}", serde_json::json!({"shard": args.id, "from": from, "to": args.to, "dry_run": args.dry_run}));
             } else {
                 let from = before.leader.map_or_else(|| "no node".to_owned(), |node| node.to_string());
-                let said = if args.dry_run { "would move" } else { "moved" };
-                say!("the leadership of shard {} {said} from {from} to {to}", args.id);
+                let label = if args.dry_run { "would move" } else { "moved" };
+                say!("the leadership of shard {} {label} from {from} to {to}", args.id);
             }
         }
     }
@@ -204,9 +204,9 @@ async fn split(args: &Split, client: &Client, global: &Global) -> Ended {
     } else {
         let owned = |shard| table.as_ref().map_or_else(String::new, |table| render::owned(table, shard));
         let child = if args.dry_run { "a new shard".to_owned() } else { format!("shard {}", right.id.0) };
-        let said = if args.dry_run { "would keep" } else { "keeps" };
+        let label = if args.dry_run { "would keep" } else { "keeps" };
         let gets = if args.dry_run { "would get" } else { "gets" };
-        say!("shard {} {said} {}; {child} {gets} {}", left.id.0, owned(&left), owned(&right));
+        say!("shard {} {label} {}; {child} {gets} {}", left.id.0, owned(&left), owned(&right));
     }
     Ok(Exit::Ok)
 }
@@ -236,7 +236,7 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
             if settled || clock.now() >= until {
                 break;
             }
-            sleep(WAIT_STEP).await;
+            sleep(POLL_EVERY).await;
         }
     }
 

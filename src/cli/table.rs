@@ -212,8 +212,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             if global.json() {
                 say!("{}", render::table_json(&details));
             } else {
-                let said = if args.dry_run { "would create (--dry-run; nothing done)" } else { "created" };
-                say_text!("{said} {}", render::table(&details));
+                let label = if args.dry_run { "would create (--dry-run; nothing done)" } else { "created" };
+                say_text!("{label} {}", render::table(&details));
             }
         }
         Verb::List(List { sort: Some(sort) }) => return loads::list(sort, global).await,
@@ -352,8 +352,8 @@ async fn alter(client: &Client, change: TableChange, ttl: Option<Ttl>, global: &
     if global.json() {
         say!("{}", render::table_json(&details));
     } else {
-        let said = if dry_run { "would alter (--dry-run; nothing done)" } else { "altered" };
-        say_text!("{said} {}", render::table(&details));
+        let label = if dry_run { "would alter (--dry-run; nothing done)" } else { "altered" };
+        say_text!("{label} {}", render::table(&details));
     }
     Ok(())
 }

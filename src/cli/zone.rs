@@ -18,7 +18,7 @@ use crate::common::time;
 use crate::render::Table;
 
 /// Poll interval while leaderships move.
-const WAIT_STEP: Duration = Duration::from_millis(200);
+const POLL_EVERY: Duration = Duration::from_millis(200);
 /// Maximum number of shards that a warning names. The JSON output has all.
 const NAMED_MAX: usize = 20;
 
@@ -157,7 +157,7 @@ async fn until_moved(admin: &Admin, change: &ZoneChange, mut report: ZoneReport,
     let clock = Clock::system();
     let began = clock.now();
     while report.moving() > 0 && clock.now() - began < timeout {
-        sleep(WAIT_STEP).await;
+        sleep(POLL_EVERY).await;
         report = admin.zones().await.ok().filter(|next| is_informed(next, &report, change)).unwrap_or(report);
     }
     report

@@ -30,30 +30,30 @@ pub type Name = Spanned<String>;
 
 /// The checked content of a file.
 #[derive(Default)]
-pub struct Declared {
+pub struct ApplyFile {
     text: String,
     /// The values as text, by dotted key.
     pub settings: BTreeMap<Name, String>,
-    pub tables: BTreeMap<Name, Table>,
-    pub views: BTreeMap<Name, View>,
+    pub tables: BTreeMap<Name, DeclaredTable>,
+    pub views: BTreeMap<Name, DeclaredView>,
     pub roles: BTreeMap<Name, Vec<Grant>>,
     pub links: BTreeMap<Name, Link>,
-    pub rules: BTreeMap<Name, WrittenRule>,
-    pub rows: Vec<Row>,
+    pub rules: BTreeMap<Name, DeclaredRule>,
+    pub rows: Vec<DeclaredRow>,
 }
 
-pub struct Table {
+pub struct DeclaredTable {
     pub new: NewTable,
     pub ttl_ms: Option<u64>,
 }
 
-pub struct View {
+pub struct DeclaredView {
     pub definition: Definition,
     pub replication: u32,
     pub history_ms: u64,
 }
 
-pub struct WrittenRule {
+pub struct DeclaredRule {
     pub rule: Rule,
     /// Whether the file states the share.
     pub has_share: bool,
@@ -62,7 +62,7 @@ pub struct WrittenRule {
 }
 
 #[derive(Clone)]
-pub struct Row {
+pub struct DeclaredRow {
     pub table: Name,
     pub key: String,
     value: ExactJson,
@@ -134,7 +134,7 @@ impl RoleFields {
     }
 }
 
-impl Row {
+impl DeclaredRow {
     /// The value to store: a string as it is, and anything else as JSON.
     pub fn text(&self) -> String {
         self.value.as_str().map_or_else(|| self.value.to_json(), str::to_owned)
@@ -147,14 +147,14 @@ impl Row {
     }
 }
 
-impl Declared {
+impl ApplyFile {
     /// Reads a file. `now_ms` is the time at which `until = "2h"` begins.
-    pub fn parse(text: &str, now_ms: u64) -> Result<Declared, String> {
+    pub fn parse(text: &str, now_ms: u64) -> Result<ApplyFile, String> {
         // A string of several lines must not depend on the system that saved the file.
         let text = text.replace("\r\n", "\n");
         let read: Sections = toml::from_str(&text).map_err(|error| explain_toml(&text, &error))?;
 
-        let mut file = Declared { text, ..Declared::default() };
+        let mut file = ApplyFile { text, ..ApplyFile::default() };
         file.tables = file.each(read.tables, named("table", table))?;
         file.views = file.each(read.views, named("view", view))?;
         file.roles = file.each(read.roles, named("role", role))?;
@@ -177,7 +177,7 @@ impl Declared {
 
     /// Whether the file declares nothing.
     pub fn is_empty(&self) -> bool {
-        let Declared { settings, tables, views, roles, links, rules, rows, .. } = self;
+        let ApplyFile { settings, tables, views, roles, links, rules, rows, .. } = self;
         settings.len() + tables.len() + views.len() + roles.len() + links.len() + rules.len() + rows.len() == 0
     }
 
@@ -208,7 +208,7 @@ impl Declared {
         })
     }
 
-    fn read_rows(&self, written: Vec<RowFields>) -> Result<Vec<Row>, String> {
+    fn read_rows(&self, written: Vec<RowFields>) -> Result<Vec<DeclaredRow>, String> {
         let tree = DeTable::parse(&self.text).map_err(|error| explain_toml(&self.text, &error))?;
         let tree = DeValue::Table(tree.into_inner());
         let value_of = |index: usize| {
@@ -217,14 +217,14 @@ impl Declared {
             ExactJson::from_toml(row.get("value").or(row.get(2))?.get_ref())
         };
 
-        let mut rows: Vec<Row> = Vec::new();
+        let mut rows: Vec<DeclaredRow> = Vec::new();
         for (index, RowFields { table, key, .. }) in written.into_iter().enumerate() {
             let why = if index >= ROWS_MAX {
                 format!("a file has at most {ROWS_MAX} rows: use `trivet import` for more")
             } else if rows.iter().any(|row| row.table == table && row.key == key) {
                 format!("the row {key} of {table} occurs twice: remove one")
             } else if let Some(value) = value_of(index) {
-                rows.push(Row { table, key, value });
+                rows.push(DeclaredRow { table, key, value });
                 continue;
             } else {
                 "JSON has no `nan` or `inf`: write a number".to_owned()
@@ -252,7 +252,7 @@ fn check_name(table: &str) -> Result<()> {
     check_table_name(table)
 }
 
-fn table(name: &str, fields: TableFields) -> Result<Table> {
+fn table(name: &str, fields: TableFields) -> Result<DeclaredTable> {
     check_name(name)?;
     if fields.shards == Some(0) {
         return Err(Error::invalid("`shards` is at least 1: omit it to let the cluster decide"));
@@ -276,10 +276,13 @@ fn table(name: &str, fields: TableFields) -> Result<Table> {
     };
 
     let ttl = parse_ttl(fields.ttl.as_deref().unwrap_or("never")).map_err(Error::invalid)?;
-    Ok(Table { new: NewTable::decode(request, &Limits::default())?, ttl_ms: ttl.0.map(|ttl| ttl.as_millis() as u64) })
+    Ok(DeclaredTable {
+        new: NewTable::decode(request, &Limits::default())?,
+        ttl_ms: ttl.0.map(|ttl| ttl.as_millis() as u64),
+    })
 }
 
-fn view(name: &str, mut fields: toml::Table) -> Result<View> {
+fn view(name: &str, mut fields: toml::Table) -> Result<DeclaredView> {
     check_name(name)?;
     let replication = voters(fields.remove("replication").map(|number| number.as_integer().unwrap_or(0)))?;
     let history_ms = history_ms(fields.remove("history").as_ref().map(text_of).as_deref())?;
@@ -289,7 +292,7 @@ fn view(name: &str, mut fields: toml::Table) -> Result<View> {
     }
 
     let read = Definition::deserialize(json_of(&fields.into())).map_err(|error| Error::invalid(error.to_string()))?;
-    Ok(View { definition: Definition::parse_without_expressions(&read.to_json())?, replication, history_ms })
+    Ok(DeclaredView { definition: Definition::parse_without_expressions(&read.to_json())?, replication, history_ms })
 }
 
 fn role(name: &str, fields: RoleFields) -> Result<Vec<Grant>> {
@@ -297,7 +300,7 @@ fn role(name: &str, fields: RoleFields) -> Result<Vec<Grant>> {
     Ok(policy.roles.into_values().flat_map(|role| role.grants).collect())
 }
 
-fn rule(name: &str, mut fields: toml::Table, now_ms: u64) -> Result<WrittenRule> {
+fn rule(name: &str, mut fields: toml::Table, now_ms: u64) -> Result<DeclaredRule> {
     let later_state = fields.remove("afterwards");
     let has_share = fields.contains_key("share") || fields.contains_key("share_per_mille");
     let lasts = fields.get("until").map(text_of).filter(|text| parse_duration(text).is_ok());
@@ -324,7 +327,7 @@ fn rule(name: &str, mut fields: toml::Table, now_ms: u64) -> Result<WrittenRule>
         let state = serde_json::json!({"on": on, "share_per_mille": share_per_mille, "off_until_ms": off_until_ms});
         rule.afterwards = serde_json::from_value(state).map_err(|_| wrong())?;
     }
-    Ok(WrittenRule { rule: rule.at(now_ms).into_owned(), has_share, lasts })
+    Ok(DeclaredRule { rule: rule.at(now_ms).into_owned(), has_share, lasts })
 }
 
 fn voters(written: Option<i64>) -> Result<u32> {

@@ -12,11 +12,11 @@ use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ChangeLinkRequest, CreateLinkRequest, LinkAction, ObjectKind};
 
 use super::file::Name;
-use super::plan::Plan;
+use super::plan::ApplyPlan;
 use crate::common::exit::{Ended, Stop};
 
 /// Drops links. This comes early, because an old link can prevent a new link or the time to live of its table.
-pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
+pub fn drops(plan: &mut ApplyPlan<'_>) -> Ended<()> {
     let mut dropped = plan.pruned(ObjectKind::Link, &plan.file.links);
     let stored = stored(plan)?;
     for (place, link) in &plan.file.links {
@@ -46,7 +46,7 @@ pub fn drops(plan: &mut Plan<'_>) -> Ended<()> {
 ///
 /// A link that gives up a table is dropped if an earlier step needs that table: to give it a time to live, or to let a
 /// link with a smaller name feed it.
-fn changes_in_place(plan: &Plan<'_>, name: &str, old: &Link, new: &Link) -> bool {
+fn changes_in_place(plan: &ApplyPlan<'_>, name: &str, old: &Link, new: &Link) -> bool {
     let mut freed = old.table_names().filter(|table| old.is_source() && new.table_names().all(|kept| kept != *table));
     let is_needed = |table: &str| {
         let is_fed = |link: &Link| link.is_source() && link.table_names().any(|fed| fed == table);
@@ -57,7 +57,7 @@ fn changes_in_place(plan: &Plan<'_>, name: &str, old: &Link, new: &Link) -> bool
 }
 
 /// Refuses a new link that takes the folder of a link that the plan drops. It would stop at that link's manifests.
-pub async fn refuse_used_folders(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+pub async fn refuse_used_folders(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
     let is_new = |(place, _): &(&Name, &Link)| plan.object(ObjectKind::Link, place.get_ref()).is_none();
     let new: Vec<(&Name, &Link)> = plan.file.links.iter().filter(is_new).collect();
     if new.is_empty() || !plan.steps.iter().any(|step| matches!(step.request(), Some(Request::ChangeLink(_)))) {
@@ -80,7 +80,7 @@ pub async fn refuse_used_folders(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()
 }
 
 /// Warns of the stopped links of the file that the plan keeps.
-pub async fn warn_of_stops(plan: &mut Plan<'_>, admin: &Admin) {
+pub async fn warn_of_stops(plan: &mut ApplyPlan<'_>, admin: &Admin) {
     let is_kept = |place: &&Name| plan.object(ObjectKind::Link, place.get_ref()).is_some();
     let kept: Vec<&Name> = plan.file.links.keys().filter(is_kept).collect();
     if kept.is_empty() {
@@ -100,7 +100,7 @@ pub async fn warn_of_stops(plan: &mut Plan<'_>, admin: &Admin) {
 }
 
 /// Creates and alters links.
-pub fn creations(plan: &mut Plan<'_>) -> Ended<()> {
+pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
     let stored = stored(plan)?;
     for (place, link) in &plan.file.links {
         let name = place.get_ref();
@@ -158,7 +158,7 @@ fn copied(name: &str, old: Option<&Link>, link: &Link) -> Option<String> {
 }
 
 /// The links after the steps so far, and whether each is paused.
-pub fn stored(plan: &Plan<'_>) -> Ended<BTreeMap<String, (Link, bool)>> {
+pub fn stored(plan: &ApplyPlan<'_>) -> Ended<BTreeMap<String, (Link, bool)>> {
     let read = |name: &String| {
         let mut fields: Map<String, Value> = plan.read(ObjectKind::Link, name)?.unwrap_or_default();
         let paused = fields.remove("paused").is_some();

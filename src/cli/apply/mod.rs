@@ -29,8 +29,8 @@ use trivet_base::runtime::Clock;
 use trivet_client::{CallerRights, Client};
 use trivet_wire::proto::v1::{ListObjectsResponse, ObjectKind};
 
-use self::file::Declared;
-use self::plan::{Options, Plan};
+use self::file::ApplyFile;
+use self::plan::{ApplyOptions, ApplyPlan};
 use self::row_rules::RowRules;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::{Global, Output};
@@ -95,11 +95,11 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     let Some(path) = &args.file else { return print_export(global).await };
 
     let now_ms = Clock::system().wall_ms();
-    let file = Declared::parse(&files::read_text(path, FILE_BYTES_MAX)?, now_ms);
+    let file = ApplyFile::parse(&files::read_text(path, FILE_BYTES_MAX)?, now_ms);
     let file = file.map_err(|why| Stop::error(why).about(path.display()))?;
 
     let client = global.connect().await?;
-    let options = Options { prune: args.prune, switches: args.switches, level: client.level(), now_ms };
+    let options = ApplyOptions { prune: args.prune, switches: args.switches, level: client.level(), now_ms };
     let list = client.admin().objects().await?;
     let has_tls = list.tls;
     let caller = client.admin().rights().await?;
@@ -170,17 +170,17 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
 /// Plans all steps. Rules and roles come late, because they could refuse the other steps.
 async fn make_plan<'a>(
-    file: &'a Declared,
+    file: &'a ApplyFile,
     list: ListObjectsResponse,
-    options: Options,
+    options: ApplyOptions,
     caller: &CallerRights,
     client: &Client,
     global: &Global,
-) -> Ended<Plan<'a>> {
+) -> Ended<ApplyPlan<'a>> {
     let admin = client.admin();
     check_access(file, &list)?;
     let hidden = hidden(&list).filter(|_| options.prune);
-    let mut plan = Plan::new(file, list.objects, options);
+    let mut plan = ApplyPlan::new(file, list.objects, options);
     plan.warnings.extend(hidden);
     if file.is_empty() {
         plan.warnings.push("the file declares nothing".to_owned());
@@ -212,7 +212,7 @@ async fn make_plan<'a>(
 }
 
 /// Refuses roles and settings that the caller cannot compare.
-fn check_access(file: &Declared, list: &ListObjectsResponse) -> Ended<()> {
+fn check_access(file: &ApplyFile, list: &ListObjectsResponse) -> Ended<()> {
     let role = file.roles.keys().next();
     let setting = file.settings.keys().next();
     if let Some(role) = role.filter(|_| !list.tls) {
@@ -251,7 +251,7 @@ async fn print_export(global: &Global) -> Ended {
 }
 
 /// Prints a plan that does not run.
-fn preview(plan: &Plan<'_>, summary: &str, exit: Exit, global: &Global) -> Ended {
+fn preview(plan: &ApplyPlan<'_>, summary: &str, exit: Exit, global: &Global) -> Ended {
     if !global.json() {
         say_text!("{}", plan.steps.iter().map(show::text).collect::<String>());
     }
@@ -259,7 +259,7 @@ fn preview(plan: &Plan<'_>, summary: &str, exit: Exit, global: &Global) -> Ended
 }
 
 /// Prints the last line, or the whole result as JSON.
-fn summarize(plan: &Plan<'_>, done: usize, summary: &str, global: &Global) -> Ended<()> {
+fn summarize(plan: &ApplyPlan<'_>, done: usize, summary: &str, global: &Global) -> Ended<()> {
     if global.json() {
         let steps = plan.steps.iter().map(show::report).collect();
         let report =

@@ -12,17 +12,17 @@ use trivet_client::Admin;
 use trivet_wire::admin::{ViewDetails, ViewState};
 use trivet_wire::proto::v1::{CatalogObject, ObjectKind};
 
-use super::plan::Plan;
+use super::plan::ApplyPlan;
 
 /// How long a run waits for views that are being built. So a check right after a small change passes.
 const BUILD_WAIT_MAX: Duration = Duration::from_secs(10);
 /// The poll interval of that wait.
-const WAIT_STEP: Duration = Duration::from_millis(250);
+const POLL_EVERY: Duration = Duration::from_millis(250);
 /// Number of views that are described at the same time.
 const VIEWS_AT_ONCE: usize = 16;
 
 /// Notes the views of the file that do not serve by its definition, and warns of those that have stopped.
-pub async fn find(plan: &mut Plan<'_>, admin: &Admin) {
+pub async fn find(plan: &mut ApplyPlan<'_>, admin: &Admin) {
     let clock = Clock::system();
     let deadline = clock.now() + BUILD_WAIT_MAX;
     let is_late = || clock.now() >= deadline;
@@ -30,8 +30,8 @@ pub async fn find(plan: &mut Plan<'_>, admin: &Admin) {
     let places = plan.file.views.keys();
     let views: Vec<_> =
         places.filter_map(|it| Some((it, plan.object(ObjectKind::View, it.get_ref())?.clone()))).collect();
-    let looks = stream::iter(&views).map(|(_, object)| wait_for_build(admin, object, &is_late));
-    let seen: Vec<_> = looks.buffered(VIEWS_AT_ONCE).collect().await;
+    let descriptions = stream::iter(&views).map(|(_, object)| wait_for_build(admin, object, &is_late));
+    let seen: Vec<_> = descriptions.buffered(VIEWS_AT_ONCE).collect().await;
 
     for ((place, object), seen) in views.iter().zip(seen) {
         let (serves, trouble) = match seen {
@@ -74,7 +74,7 @@ async fn wait_for_build(admin: &Admin, object: &CatalogObject, is_late: &dyn Fn(
             // The replacement has taken the name of the view, or was dropped.
             Err(error) if error.reason == Reason::UnknownTable && name != object.name => name.clone_from(&object.name),
             Ok(view) if view.state == ViewState::Building && stop_cause(&view).is_none() && !is_late() => {
-                sleep(WAIT_STEP).await;
+                sleep(POLL_EVERY).await;
             }
             seen => return seen,
         }

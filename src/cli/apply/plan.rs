@@ -14,28 +14,28 @@ use trivet_base::types::{Level, Versioned};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
 
-use super::file::{Declared, Name, Row, is_internal};
+use super::file::{ApplyFile, DeclaredRow, Name, is_internal};
 use crate::common::exit::{Ended, Stop};
 
 /// What a step sends to the cluster.
-pub enum Action {
+pub enum StepAction {
     /// A change of the catalog.
     Catalog(Box<v1::Step>),
     /// A put, if the row still has the version of `old`.
     Row { table: String, key: String, old: Option<Versioned>, value: Bytes },
     /// A read of a row that the plan could not read, and a put if it differs.
-    UnreadRow(Row),
+    UnreadRow(DeclaredRow),
 }
 
-pub struct Step {
-    pub action: Action,
+pub struct ApplyStep {
+    pub action: StepAction,
     /// The work or the loss that the step causes.
     pub costs: Vec<String>,
     /// Whether the step removes something, and so needs `--yes`.
     pub destroys: bool,
 }
 
-impl Step {
+impl ApplyStep {
     /// Notes work that the step causes.
     pub fn causes(&mut self, cost: impl Into<String>) {
         self.costs.push(cost.into());
@@ -48,16 +48,16 @@ impl Step {
     }
 
     /// The change of the catalog, unless the step writes a row.
-    pub fn of_catalog(&self) -> Option<&v1::Step> {
+    pub fn catalog_change(&self) -> Option<&v1::Step> {
         match &self.action {
-            Action::Catalog(step) => Some(step),
-            Action::Row { .. } | Action::UnreadRow(_) => None,
+            StepAction::Catalog(step) => Some(step),
+            StepAction::Row { .. } | StepAction::UnreadRow(_) => None,
         }
     }
 
     /// The request of a change of the catalog.
     pub fn request(&self) -> Option<&Request> {
-        self.of_catalog()?.request.as_ref()
+        self.catalog_change()?.request.as_ref()
     }
 
     /// Whether the step changes rules or roles, and so can end a refusal.
@@ -68,17 +68,17 @@ impl Step {
 
 /// The inputs of a plan besides the file and the objects.
 #[derive(Clone, Copy)]
-pub struct Options {
+pub struct ApplyOptions {
     pub prune: bool,
     pub switches: bool,
     pub level: Level,
     pub now_ms: u64,
 }
 
-pub struct Plan<'a> {
-    pub file: &'a Declared,
-    pub options: Options,
-    pub steps: Vec<Step>,
+pub struct ApplyPlan<'a> {
+    pub file: &'a ApplyFile,
+    pub options: ApplyOptions,
+    pub steps: Vec<ApplyStep>,
     pub warnings: Vec<String>,
     /// The differences that no step can remove. A plan with any of them does not run.
     pub obstacles: Vec<String>,
@@ -87,11 +87,11 @@ pub struct Plan<'a> {
     objects: BTreeMap<(ObjectKind, String), CatalogObject>,
 }
 
-impl<'a> Plan<'a> {
+impl<'a> ApplyPlan<'a> {
     /// A plan without steps.
-    pub fn new(file: &'a Declared, objects: Vec<CatalogObject>, options: Options) -> Plan<'a> {
+    pub fn new(file: &'a ApplyFile, objects: Vec<CatalogObject>, options: ApplyOptions) -> ApplyPlan<'a> {
         let objects = objects.into_iter().map(|object| ((object.kind(), object.name.clone()), object)).collect();
-        Plan {
+        ApplyPlan {
             file,
             options,
             steps: Vec::new(),
@@ -144,7 +144,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Adds a step that changes the catalog.
-    pub fn add(&mut self, expected: Vec<ExpectedObject>, request: Request) -> &mut Step {
+    pub fn add(&mut self, expected: Vec<ExpectedObject>, request: Request) -> &mut ApplyStep {
         for change in &expected {
             let key = (change.kind(), change.name.clone());
             if change.after.is_empty() {
@@ -160,13 +160,13 @@ impl<'a> Plan<'a> {
             }
         }
 
-        self.push(Action::Catalog(Box::new(v1::Step { expected, request: Some(request) })))
+        self.push(StepAction::Catalog(Box::new(v1::Step { expected, request: Some(request) })))
     }
 
     /// Adds a step without recording its effect on the objects.
-    pub fn push(&mut self, action: Action) -> &mut Step {
+    pub fn push(&mut self, action: StepAction) -> &mut ApplyStep {
         let index = self.steps.len();
-        self.steps.push(Step { action, costs: Vec::new(), destroys: false });
+        self.steps.push(ApplyStep { action, costs: Vec::new(), destroys: false });
         &mut self.steps[index]
     }
 

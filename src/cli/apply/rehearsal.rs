@@ -10,15 +10,15 @@ use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, EarlierChanges, EarlierLink, ObjectKind, ProposedStep};
 
 use super::export::fields;
-use super::plan::{Action, Plan, Step};
+use super::plan::{ApplyPlan, ApplyStep, StepAction};
 use super::show;
 use crate::common::exit::{Ended, Stop};
 use crate::common::pair;
 
 /// Notes the steps that only the primary of a pair can take. The dry run decides about other settings of a table.
-pub async fn refuse_mirrored(plan: &mut Plan<'_>, client: &Client) {
-    let is_mirrored = |step: &&Step| {
-        matches!(step.action, Action::Row { .. })
+pub async fn refuse_mirrored(plan: &mut ApplyPlan<'_>, client: &Client) {
+    let is_mirrored = |step: &&ApplyStep| {
+        matches!(step.action, StepAction::Row { .. })
             || matches!(step.request(), Some(Request::CreateTable(_) | Request::CreateView(_) | Request::DropTable(_)))
     };
     let titles: Vec<String> = plan.steps.iter().filter(is_mirrored).map(show::title).collect();
@@ -33,7 +33,7 @@ pub async fn refuse_mirrored(plan: &mut Plan<'_>, client: &Client) {
 }
 
 /// Sends the changes of tables and the new links as dry runs.
-pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
+pub async fn rehearse(steps: &[ApplyStep], client: &Client) -> Ended<()> {
     let mut earlier = EarlierChanges::default();
     // The tables that earlier steps free from the link that feeds them, and those that they prepare for a link.
     let mut freed = Vec::new();
@@ -41,7 +41,7 @@ pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
 
     // A dry run does not see the effects of earlier steps, so its request must account for them.
     for step in steps {
-        let Some(v1::Step { expected, mut request }) = step.of_catalog().cloned() else { continue };
+        let Some(v1::Step { expected, mut request }) = step.catalog_change().cloned() else { continue };
         match &mut request {
             Some(Request::ChangeLink(request)) => {
                 earlier.dropped.push(request.name.clone());
@@ -83,13 +83,13 @@ pub async fn rehearse(steps: &[Step], client: &Client) -> Ended<()> {
 }
 
 /// The calls that can need approval.
-pub fn calls(steps: &[Step]) -> Vec<ProposedStep> {
-    let calls = steps.iter().filter_map(|step| step.of_catalog()?.call());
+pub fn calls(steps: &[ApplyStep]) -> Vec<ProposedStep> {
+    let calls = steps.iter().filter_map(|step| step.catalog_change()?.call());
     calls.map(|(method, request)| ProposedStep { method: method.into(), request }).collect()
 }
 
 /// Fails if a step lacks an approval that it needs.
-pub async fn check_approvals(steps: &[Step], client: &Client) -> Ended<()> {
+pub async fn check_approvals(steps: &[ApplyStep], client: &Client) -> Ended<()> {
     let calls = calls(steps);
     if calls.is_empty() {
         return Ok(());

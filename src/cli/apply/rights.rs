@@ -10,7 +10,7 @@ use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, ObjectKind};
 
 use super::file::RoleFields;
-use super::plan::{Action, Step};
+use super::plan::{ApplyStep, StepAction};
 use super::row_rules::RowRules;
 use super::rows::REFUSAL_ADVICE;
 use super::show;
@@ -26,14 +26,14 @@ pub struct Refusals {
 }
 
 /// Finds the steps that the cluster would refuse for a missing right or by a rule.
-pub fn check(steps: &[Step], mut rights: CallerRights, mut rules: RowRules<'_>) -> Refusals {
-    let refusal = |step: &Step, error: Error| Stop::from(error).about(format!("cannot {}", show::title(step)));
+pub fn check(steps: &[ApplyStep], mut rights: CallerRights, mut rules: RowRules<'_>) -> Refusals {
+    let refusal = |step: &ApplyStep, error: Error| Stop::from(error).about(format!("cannot {}", show::title(step)));
 
     let mut by_rights = None;
     let mut refused_rows = Vec::new();
     for step in steps {
         let allowed = require(&rights, &step.action).and_then(|()| rules.admit(&step.action));
-        let Some(change) = step.of_catalog() else {
+        let Some(change) = step.catalog_change() else {
             refused_rows.extend(allowed.is_err().then_some(step));
             continue;
         };
@@ -59,11 +59,11 @@ pub fn check(steps: &[Step], mut rights: CallerRights, mut rules: RowRules<'_>) 
     Refusals { by_rights, by_rules }
 }
 
-fn require(rights: &CallerRights, action: &Action) -> Result<()> {
+fn require(rights: &CallerRights, action: &StepAction) -> Result<()> {
     let (table, key) = match action {
-        Action::Catalog(step) => return require_for_catalog(rights, step),
-        Action::Row { table, key, .. } => (table, key),
-        Action::UnreadRow(row) => (row.table.get_ref(), &row.key),
+        StepAction::Catalog(step) => return require_for_catalog(rights, step),
+        StepAction::Row { table, key, .. } => (table, key),
+        StepAction::UnreadRow(row) => (row.table.get_ref(), &row.key),
     };
 
     // The put has a condition, which needs the right to read.

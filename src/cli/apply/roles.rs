@@ -9,11 +9,11 @@ use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, ObjectKind};
 
 use super::file::RoleFields;
-use super::plan::{Plan, Step};
+use super::plan::{ApplyPlan, ApplyStep};
 use crate::common::exit::Ended;
 
 /// Creates roles, and grants rights.
-pub fn grants(plan: &mut Plan<'_>) -> Ended<()> {
+pub fn grants(plan: &mut ApplyPlan<'_>) -> Ended<()> {
     for (place, desired) in &plan.file.roles {
         let name = place.get_ref();
         let info = |grants: &[Grant]| RoleInfo { name: name.clone(), grants: grants.iter().map(Into::into).collect() };
@@ -35,7 +35,7 @@ pub fn grants(plan: &mut Plan<'_>) -> Ended<()> {
 
 /// Revokes rights. The roles that lose `users` come last, and those of the caller at the very end, because each step
 /// needs that right.
-pub fn revokes(plan: &mut Plan<'_>, caller: &CallerRights) -> Ended<()> {
+pub fn revokes(plan: &mut ApplyPlan<'_>, caller: &CallerRights) -> Ended<()> {
     let mut all = Vec::new();
     for (place, desired) in &plan.file.roles {
         let old = plan.read(ObjectKind::Role, place.get_ref())?.map(RoleFields::grants).unwrap_or_default();
@@ -56,7 +56,7 @@ pub fn revokes(plan: &mut Plan<'_>, caller: &CallerRights) -> Ended<()> {
 }
 
 /// Drops the roles that the file omits.
-pub async fn prune_roles(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+pub async fn prune_roles(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
     let names = plan.pruned(ObjectKind::Role, &plan.file.roles);
     if names.is_empty() {
         return Ok(());
@@ -76,7 +76,12 @@ pub async fn prune_roles(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
     Ok(())
 }
 
-fn add<'a>(plan: &'a mut Plan<'_>, name: &str, after: Option<&[Grant]>, change: AccessChange) -> &'a mut Step {
+fn add<'a>(
+    plan: &'a mut ApplyPlan<'_>,
+    name: &str,
+    after: Option<&[Grant]>,
+    change: AccessChange,
+) -> &'a mut ApplyStep {
     let expected = vec![plan.change(ObjectKind::Role, name, after.map(role_definition).as_ref())];
     plan.add(expected, Request::ChangeAccess(v1::AccessChange { change: Some(change) }))
 }

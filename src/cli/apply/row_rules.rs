@@ -10,7 +10,7 @@ use trivet_base::types::{Class, Error, Facts, Reason, Result, Rule, Sharing, Ver
 use trivet_client::Client;
 use trivet_wire::proto::v1::{self, ObjectKind};
 
-use super::plan::{Action, Plan};
+use super::plan::{ApplyPlan, StepAction};
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 
@@ -27,10 +27,10 @@ pub struct RowRules<'a> {
 
 impl<'a> RowRules<'a> {
     /// The rules before the first step. A plan without rows needs no request.
-    pub async fn load(plan: &Plan<'_>, client: &Client, global: &'a Global) -> Ended<RowRules<'a>> {
+    pub async fn load(plan: &ApplyPlan<'_>, client: &Client, global: &'a Global) -> Ended<RowRules<'a>> {
         let now_ms = plan.options.now_ms;
         let none = RowRules { rules: BTreeMap::new(), counts: BTreeMap::new(), address: None, global, now_ms };
-        if plan.steps.iter().all(|step| step.of_catalog().is_some()) {
+        if plan.steps.iter().all(|step| step.catalog_change().is_some()) {
             return Ok(none);
         }
 
@@ -79,11 +79,11 @@ impl<'a> RowRules<'a> {
     }
 
     /// Counts the calls of the step for a row. Fails if a rule would refuse one of them.
-    pub fn admit(&mut self, action: &Action) -> Result<()> {
+    pub fn admit(&mut self, action: &StepAction) -> Result<()> {
         match action {
-            Action::Catalog(_) => Ok(()),
-            Action::Row { table, .. } => self.admit_call(table, Verb::Write),
-            Action::UnreadRow(row) => {
+            StepAction::Catalog(_) => Ok(()),
+            StepAction::Row { table, .. } => self.admit_call(table, Verb::Write),
+            StepAction::UnreadRow(row) => {
                 self.admit_call(row.table.get_ref(), Verb::Read)?;
                 self.admit_call(row.table.get_ref(), Verb::Write)
             }

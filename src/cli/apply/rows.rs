@@ -9,9 +9,9 @@ use trivet_base::types::{self, Error, Operation, Reason, Write};
 use trivet_client::Client;
 use trivet_wire::proto::v1::ObjectKind;
 
-use super::file::Row;
+use super::file::DeclaredRow;
 use super::links;
-use super::plan::{Action, Plan, Step};
+use super::plan::{ApplyPlan, ApplyStep, StepAction};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::limits::DryRun;
@@ -20,8 +20,8 @@ use crate::common::limits::DryRun;
 pub const REFUSAL_ADVICE: &str = "correct the rule or the role, or remove the row from the file";
 
 /// Puts the rows whose values differ. Returns the rows whose read was refused.
-pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ended<Vec<(Row, Error)>> {
-    let mut by_table = BTreeMap::<&str, Vec<&Row>>::new();
+pub async fn rows(plan: &mut ApplyPlan<'_>, client: &Client, global: &Global) -> Ended<Vec<(DeclaredRow, Error)>> {
+    let mut by_table = BTreeMap::<&str, Vec<&DeclaredRow>>::new();
     let mut limits = DryRun::new(global);
     for row in &plan.file.rows {
         let action = types::Action::Put { value: row.text().into(), ttl_ms: None };
@@ -56,7 +56,12 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
 
         for (row, old) in rows.into_iter().zip(stored) {
             if old.as_ref().is_none_or(|old| !row.equals(&old.value)) {
-                plan.push(Action::Row { table: table.to_owned(), key: row.key.clone(), old, value: row.text().into() });
+                plan.push(StepAction::Row {
+                    table: table.to_owned(),
+                    key: row.key.clone(),
+                    old,
+                    value: row.text().into(),
+                });
             }
         }
     }
@@ -64,16 +69,16 @@ pub async fn rows(plan: &mut Plan<'_>, client: &Client, global: &Global) -> Ende
 }
 
 /// Adds the steps for rows whose read was refused. Fails unless an earlier step can end the refusal.
-pub fn unread_rows(plan: &mut Plan<'_>, unread: Vec<(Row, Error)>) -> Ended<()> {
+pub fn unread_rows(plan: &mut ApplyPlan<'_>, unread: Vec<(DeclaredRow, Error)>) -> Ended<()> {
     for (row, error) in unread {
         let subject = format!("cannot read row {} {}", row.table, row.key);
-        if !plan.steps.iter().any(Step::changes_access) {
+        if !plan.steps.iter().any(ApplyStep::changes_access) {
             let stop = Stop::from(error).about(plan.file.at(&row.table, subject));
             return Err(Stop { message: format!("{}\n{REFUSAL_ADVICE}", stop.message), ..stop });
         }
 
         plan.warn(&row.table, format!("{subject} ({error}); a run compares it after it has changed rules and roles"));
-        plan.push(Action::UnreadRow(row));
+        plan.push(StepAction::UnreadRow(row));
     }
     Ok(())
 }

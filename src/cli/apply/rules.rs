@@ -14,14 +14,14 @@ use trivet_wire::admin::rule_definition;
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{ApplyRulesRequest, ObjectKind};
 
-use super::file::{Name, WrittenRule, is_internal};
-use super::plan::Plan;
+use super::file::{DeclaredRule, Name, is_internal};
+use super::plan::ApplyPlan;
 use crate::common::exit::Ended;
 use crate::common::time::show_time_ms;
 use crate::render::ending_switch;
 
 /// Creates, changes and drops rules.
-pub async fn rules(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+pub async fn rules(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
     let mut all: BTreeMap<String, Rule> = BTreeMap::new();
     for name in plan.names(ObjectKind::Rule) {
         all.extend(plan.read(ObjectKind::Rule, name)?.map(|rule| (name.clone(), rule)));
@@ -127,7 +127,7 @@ async fn switching_drops(omitted: &[String], admin: &Admin, now_ms: u64) -> Ende
 }
 
 /// The rule of the file, with the state that it keeps from the stored one.
-fn with_switches(plan: &mut Plan<'_>, place: &Name, written: &WrittenRule, old: &Rule) -> Rule {
+fn with_switches(plan: &mut ApplyPlan<'_>, place: &Name, written: &DeclaredRule, old: &Rule) -> Rule {
     let mut stated = written.rule.clone();
     let now_ms = plan.options.now_ms;
     if written.lasts.is_some() {
@@ -162,7 +162,7 @@ fn with_switches(plan: &mut Plan<'_>, place: &Name, written: &WrittenRule, old: 
 }
 
 /// Warns of a rule that probably does not do what its author expects.
-fn warn_if_idle(plan: &mut Plan<'_>, place: &Name, rule: &Rule) {
+fn warn_if_idle(plan: &mut ApplyPlan<'_>, place: &Name, rule: &Rule) {
     if let Some(until_ms) = rule.until_ms.filter(|_| rule.has_ended(plan.options.now_ms)) {
         plan.warn(place, format!("the rule {place} ended at {}, so it has no effect", show_time_ms(until_ms)));
     }
@@ -177,7 +177,7 @@ fn warn_if_idle(plan: &mut Plan<'_>, place: &Name, rule: &Rule) {
 }
 
 /// Checks the rules as they would be after the step.
-fn check_together(plan: &mut Plan<'_>, all: &BTreeMap<String, Rule>) {
+fn check_together(plan: &mut ApplyPlan<'_>, all: &BTreeMap<String, Rule>) {
     if all.len() > RULES_MAX {
         plan.obstacles
             .push(format!("there would be {} rules, but at most {RULES_MAX} are allowed: remove some", all.len()));

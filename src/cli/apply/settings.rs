@@ -7,11 +7,11 @@ use trivet_wire::admin::SettingsChange;
 use trivet_wire::proto::v1::ObjectKind;
 use trivet_wire::proto::v1::step::Request;
 
-use super::plan::Plan;
+use super::plan::ApplyPlan;
 use crate::common::exit::{Ended, Stop};
 
 /// Sets and resets settings, in one step.
-pub async fn settings(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+pub async fn settings(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
     let file = plan.file;
     let expect = |key: &str, value: &str| plan.change(ObjectKind::Setting, key, Some(&json!({"value": value})));
     let differs = |(key, value): &(String, String)| expect(key, value) != plan.keep(ObjectKind::Setting, key);
@@ -44,7 +44,7 @@ pub async fn settings(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
 }
 
 /// Adds the line of the setting that the nodes refuse. A dry run of each single setting finds it.
-async fn locate(error: Error, plan: &Plan<'_>, admin: &Admin) -> Stop {
+async fn locate(error: Error, plan: &ApplyPlan<'_>, admin: &Admin) -> Stop {
     if error.reason != Reason::InvalidRequest || plan.options.level < Level::SETTINGS {
         return error.into();
     }

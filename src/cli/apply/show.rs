@@ -5,12 +5,12 @@ use serde_json::Value;
 
 use super::exact::{ExactJson, toml_key};
 use super::export::fields;
-use super::plan::{Action, Step};
+use super::plan::{ApplyStep, StepAction};
 use crate::common::text::show;
 
 /// What a step does to one object or row.
 #[derive(Serialize)]
-struct Change {
+struct ObjectChange {
     action: &'static str,
     kind: &'static str,
     name: String,
@@ -21,7 +21,7 @@ struct Change {
 /// A step in the JSON output.
 #[derive(Serialize)]
 pub struct StepReport<'a> {
-    changes: Vec<Change>,
+    changes: Vec<ObjectChange>,
     costs: &'a [String],
     needs_yes: bool,
 }
@@ -29,7 +29,7 @@ pub struct StepReport<'a> {
 /// The fields of a row that does not exist.
 const ABSENT: ExactJson = ExactJson::Object(Vec::new());
 
-fn changes(step: &Step) -> Vec<Change> {
+fn changes(step: &ApplyStep) -> Vec<ObjectChange> {
     let field = |value: &[u8]| {
         let document = ExactJson::parse(value).filter(|it| it.as_str().is_none());
         let shown = document.unwrap_or_else(|| ExactJson::Plain(show(value).into()));
@@ -37,17 +37,17 @@ fn changes(step: &Step) -> Vec<Change> {
     };
 
     match &step.action {
-        Action::UnreadRow(row) => {
+        StepAction::UnreadRow(row) => {
             let name = format!("{} {}", row.table, row.key);
             let after = field(row.text().as_bytes());
-            vec![Change { action: "set", kind: "row", name, before: ABSENT, after }]
+            vec![ObjectChange { action: "set", kind: "row", name, before: ABSENT, after }]
         }
-        Action::Row { table, key, old, value } => {
+        StepAction::Row { table, key, old, value } => {
             let before = old.as_ref().map_or(ABSENT, |old| field(&old.value));
             let action = if old.is_some() { "change" } else { "create" };
-            vec![Change { action, kind: "row", name: format!("{table} {key}"), before, after: field(value) }]
+            vec![ObjectChange { action, kind: "row", name: format!("{table} {key}"), before, after: field(value) }]
         }
-        Action::Catalog(step) => {
+        StepAction::Catalog(step) => {
             // The first object is the subject of the step. Other unchanged ones are the tables that it needs.
             let changed = step.expected.iter().enumerate().filter(|(index, it)| *index == 0 || it.before != it.after);
             let changes = changed.map(|(_, object)| {
@@ -58,7 +58,7 @@ fn changes(step: &Step) -> Vec<Change> {
                 };
                 let [before, after] =
                     [&object.before, &object.after].map(|it| Value::from(fields(object.kind(), it)).into());
-                Change { action, kind: object.kind().noun(), name: object.name.clone(), before, after }
+                ObjectChange { action, kind: object.kind().noun(), name: object.name.clone(), before, after }
             });
             changes.collect()
         }
@@ -66,17 +66,17 @@ fn changes(step: &Step) -> Vec<Change> {
 }
 
 /// A few words that name a step in an error.
-pub fn title(step: &Step) -> String {
+pub fn title(step: &ApplyStep) -> String {
     match &changes(step)[..] {
-        [Change { action, kind, name, .. }] => format!("{action} {kind} {name}"),
+        [ObjectChange { action, kind, name, .. }] => format!("{action} {kind} {name}"),
         several => format!("change {} {}s", several.len(), several.first().map_or("object", |first| first.kind)),
     }
 }
 
 /// The lines of a step: each object, its old and new fields, and the costs.
-pub fn text(step: &Step) -> String {
+pub fn text(step: &ApplyStep) -> String {
     let mut text = String::new();
-    for Change { action, kind, name, before, after } in changes(step) {
+    for ObjectChange { action, kind, name, before, after } in changes(step) {
         text += &format!("{action} {kind} {name}\n");
         let before = shown_fields(&before);
         let after = shown_fields(&after);
@@ -107,6 +107,6 @@ fn shown_fields(object: &ExactJson) -> Vec<(String, &ExactJson)> {
 }
 
 /// Describes a step for the JSON output.
-pub fn report(step: &Step) -> StepReport<'_> {
+pub fn report(step: &ApplyStep) -> StepReport<'_> {
     StepReport { changes: changes(step), costs: &step.costs, needs_yes: step.destroys }
 }

@@ -12,7 +12,7 @@ use trivet_base::types::{Error, Reason, Result, Test, Versioned};
 use trivet_client::Client;
 use trivet_wire::proto::v1::step::Request;
 
-use super::plan::{Action, Step};
+use super::plan::{ApplyStep, StepAction};
 use super::rows::{REFUSAL_ADVICE, is_refusal};
 use super::show;
 use crate::common::exit::{Ended, Stop};
@@ -25,10 +25,10 @@ const RETRIES_MAX: usize = 10;
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// Runs the steps, until one fails. Counts the finished ones in `done`.
-pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Global) -> Ended<()> {
-    let mut left: VecDeque<&Step> = steps.iter().collect();
+pub async fn run(steps: &[ApplyStep], done: &mut usize, client: &Client, global: &Global) -> Ended<()> {
+    let mut left: VecDeque<&ApplyStep> = steps.iter().collect();
     let mut client = client.clone();
-    let mut retries = if steps.iter().any(Step::changes_access) { RETRIES_MAX } else { 0 };
+    let mut retries = if steps.iter().any(ApplyStep::changes_access) { RETRIES_MAX } else { 0 };
 
     while let Some(step) = left.pop_front() {
         let Err(error) = send(&step.action, &client).await else {
@@ -39,7 +39,7 @@ pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Glo
             continue;
         };
 
-        let is_refused_row = step.of_catalog().is_none() && is_refusal(&error);
+        let is_refused_row = step.catalog_change().is_none() && is_refusal(&error);
         if is_refused_row && left.iter().any(|later| later.changes_access()) {
             left.push_back(step);
         } else if is_refused_row && retries > 0 {
@@ -64,11 +64,11 @@ pub async fn run(steps: &[Step], done: &mut usize, client: &Client, global: &Glo
     Ok(())
 }
 
-async fn send(action: &Action, client: &Client) -> Result<()> {
+async fn send(action: &StepAction, client: &Client) -> Result<()> {
     match action {
-        Action::Catalog(step) => client.admin().run_step(step).await,
-        Action::Row { table, key, old, value } => put(client, table, key, old.as_ref(), value).await,
-        Action::UnreadRow(row) => {
+        StepAction::Catalog(step) => client.admin().run_step(step).await,
+        StepAction::Row { table, key, old, value } => put(client, table, key, old.as_ref(), value).await,
+        StepAction::UnreadRow(row) => {
             let table = row.table.get_ref().as_str();
             match client.table(table).get(row.key.clone()).await?.body {
                 Some(old) if row.equals(&old.value) => Ok(()),

@@ -11,16 +11,16 @@ use trivet_wire::admin::{table_definition, view_definition};
 use trivet_wire::proto::v1::step::Request;
 use trivet_wire::proto::v1::{self, CatalogObject, ExpectedObject, ObjectKind};
 
-use super::file::{Name, Table, View, history_ms};
-use super::plan::Plan;
+use super::file::{DeclaredTable, DeclaredView, Name, history_ms};
+use super::plan::ApplyPlan;
 use crate::common::exit::Ended;
 use crate::common::{text, time};
 use crate::view::replacement::assess_replacement;
 use crate::view::serving::{ServingView, read_definition, ttl_warnings};
 
 /// Creates and alters tables.
-pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
-    for (place, Table { new, ttl_ms }) in &plan.file.tables {
+pub fn tables(plan: &mut ApplyPlan<'_>) -> Ended<()> {
+    for (place, DeclaredTable { new, ttl_ms }) in &plan.file.tables {
         let name = &new.name;
         let desired = table_definition(new, *ttl_ms);
         let voters = new.replication.unwrap_or(REPLICATION_DEFAULT);
@@ -64,7 +64,7 @@ pub fn tables(plan: &mut Plan<'_>) -> Ended<()> {
 }
 
 /// Warns of zones without a node. The cluster accepts them, and places the read replicas elsewhere.
-pub async fn warn_of_zones(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
+pub async fn warn_of_zones(plan: &mut ApplyPlan<'_>, admin: &Admin) -> Ended<()> {
     let tables = plan.file.tables.iter();
     let zones: Vec<_> = tables.filter_map(|(place, it)| Some((place, it.new.read_replica_zone.as_ref()?))).collect();
     if zones.is_empty() {
@@ -81,7 +81,7 @@ pub async fn warn_of_zones(plan: &mut Plan<'_>, admin: &Admin) -> Ended<()> {
 }
 
 /// Creates, alters and replaces views.
-pub async fn views(plan: &mut Plan<'_>, client: &Client) -> Ended<()> {
+pub async fn views(plan: &mut ApplyPlan<'_>, client: &Client) -> Ended<()> {
     for (place, view) in &plan.file.views {
         let name = place.get_ref();
         let desired = view_definition(&view.definition.to_json(), view.replication, view.history_ms);
@@ -132,7 +132,7 @@ pub async fn views(plan: &mut Plan<'_>, client: &Client) -> Ended<()> {
 }
 
 /// Drops the views that the file omits.
-pub fn prune_views(plan: &mut Plan<'_>) {
+pub fn prune_views(plan: &mut ApplyPlan<'_>) {
     for name in plan.pruned(ObjectKind::View, &plan.file.views) {
         abort_replacement(plan, &name);
         let expected = vec![plan.change(ObjectKind::View, &name, None)];
@@ -149,7 +149,7 @@ fn initial(voters: u32) -> u32 {
 /// Adds the step that alters the settings of a table or view, if they differ. The caller has filled `request` with the
 /// settings that views lack.
 fn alter(
-    plan: &mut Plan<'_>,
+    plan: &mut ApplyPlan<'_>,
     kind: ObjectKind,
     old: &Value,
     new: &Value,
@@ -190,7 +190,7 @@ fn derives_alike(stored: &Value, definition: &Definition) -> bool {
         .is_some_and(|stored| stored.difference(definition).is_none())
 }
 
-fn create_view(plan: &mut Plan<'_>, place: &Name, view: &View, desired: &Value, replace: bool) {
+fn create_view(plan: &mut ApplyPlan<'_>, place: &Name, view: &DeclaredView, desired: &Value, replace: bool) {
     let name = place.get_ref();
     let definition = &view.definition;
     if plan.object(ObjectKind::Table, name).is_some() {
@@ -242,7 +242,7 @@ fn read_tables(definition: &Definition, edition: Edition) -> Vec<&str> {
 }
 
 /// Notes what the last step, which replaces the view `old`, would do to its rows.
-async fn note_risks(plan: &mut Plan<'_>, place: &Name, old: &CatalogObject, new: &Definition, client: &Client) {
+async fn note_risks(plan: &mut ApplyPlan<'_>, place: &Name, old: &CatalogObject, new: &Definition, client: &Client) {
     // An invalid definition, or one with a table that does not exist yet, cannot be tried.
     let step = plan.steps.last_mut().filter(|step| plan.obstacles.is_empty() && !step.destroys);
     let Some((step, old)) = step.zip(ServingView::from_object(old)) else { return };
@@ -253,7 +253,7 @@ async fn note_risks(plan: &mut Plan<'_>, place: &Name, old: &CatalogObject, new:
 }
 
 /// Drops the unfinished replacement of a view, if it has one.
-fn abort_replacement(plan: &mut Plan<'_>, name: &str) {
+fn abort_replacement(plan: &mut ApplyPlan<'_>, name: &str) {
     let Some(view) = plan.object(ObjectKind::View, name).filter(|view| !view.replaced.is_empty()) else { return };
     let expected = vec![ExpectedObject { after: view.replaced.clone(), ..plan.keep(ObjectKind::View, name) }];
     let request = v1::DropTableRequest { name: name_of_next(name), ..Default::default() };

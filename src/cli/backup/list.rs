@@ -3,7 +3,7 @@
 use indicatif::HumanBytes;
 use trivet_backup::{Backup, Backups};
 
-use super::At;
+use super::PlaceArgs;
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::render;
@@ -13,7 +13,7 @@ use crate::render;
 #[command(after_help = "Example:\n  trivet backup list /backups/shop")]
 pub struct Args {
     #[command(flatten)]
-    at: At,
+    at: PlaceArgs,
 }
 
 /// Runs `backup list`.

@@ -47,7 +47,7 @@ enum Verb {
 
 /// Where the backups are.
 #[derive(Clone, Debug, clap::Args)]
-struct At {
+struct PlaceArgs {
     /// Directory, or s3://BUCKET/PREFIX
     // `None` only in `backup list` and `backup verify`, where the arguments of the subcommand contain the place.
     #[arg(value_name = "PLACE", required = true)]
@@ -69,19 +69,19 @@ enum CredentialsOption {
 
 /// The keys for encrypted backups.
 #[derive(Clone, Debug, clap::Args)]
-struct Keys {
+struct KeyArgs {
     /// File with an age private key, for encrypted backups; may be repeated
     #[arg(long = "key", value_name = "FILE")]
     files: Vec<PathBuf>,
 }
 
-impl Keys {
+impl KeyArgs {
     fn read(&self) -> Ended<PrivateKeys> {
         Ok(PrivateKeys::read(&self.files)?)
     }
 }
 
-impl At {
+impl PlaceArgs {
     fn name(&self) -> Ended<&str> {
         self.place.as_deref().ok_or_else(|| Stop::usage("the place of the backups is missing"))
     }

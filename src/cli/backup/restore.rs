@@ -5,7 +5,7 @@ use trivet_backup::{BackupReader, Backups, Names, Restore, RestorePlan, RestoreR
 use trivet_base::runtime::Clock;
 use trivet_base::types::{SHARDS_MAX, check_table_name};
 
-use super::{At, Keys, spinner};
+use super::{KeyArgs, PlaceArgs, spinner};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{text, time};
@@ -22,9 +22,9 @@ use crate::common::{text, time};
 )]
 pub struct Args {
     #[command(flatten)]
-    at: At,
+    at: PlaceArgs,
     #[command(flatten)]
-    keys: Keys,
+    keys: KeyArgs,
     /// Restore only this table or view, under another name if given; may be repeated
     #[arg(long = "table", value_name = "NAME[=NEW_NAME]", value_parser = parse_name)]
     tables: Vec<(String, String)>,

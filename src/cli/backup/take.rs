@@ -7,7 +7,7 @@ use indicatif::HumanBytes;
 use trivet_backup::{BackupError, BackupOptions, Cause, Manifest, Place, parse_public_keys, take_until};
 use trivet_base::runtime::Clock;
 
-use super::{At, spinner};
+use super::{PlaceArgs, spinner};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::signals::Signals;
@@ -19,7 +19,7 @@ use crate::common::{text, time};
 #[group(skip)]
 pub struct Args {
     #[command(flatten)]
-    at: At,
+    at: PlaceArgs,
     /// Back up only this table or view; may be repeated
     #[arg(long = "table", value_name = "NAME")]
     tables: Vec<String>,

@@ -5,7 +5,7 @@ use trivet_backup::{BackupReader, Backups, Meter, Restore, Restored, Verificatio
 use trivet_base::types::Limits;
 use trivet_client::{Client, Options};
 
-use super::{At, Keys, restore, spinner};
+use super::{KeyArgs, PlaceArgs, restore, spinner};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::text;
@@ -21,9 +21,9 @@ use crate::common::text;
 )]
 pub struct Args {
     #[command(flatten)]
-    at: At,
+    at: PlaceArgs,
     #[command(flatten)]
-    keys: Keys,
+    keys: KeyArgs,
     /// Restore the newest backup into a temporary cluster, and compare the rows
     #[arg(long)]
     restore: bool,

@@ -5,7 +5,7 @@ use std::path::Path;
 use trivet_base::types::{Action, Answer, Error, Failed, Observed, Outcome, Reason, Transaction, Write};
 use trivet_client::queue::NewJob;
 
-use super::line::{Line, Part};
+use super::line::{Line, LineContent};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{files, text};
@@ -21,7 +21,7 @@ const SUSPECTS_MAX: usize = 8;
 
 /// The command that reads a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Form {
+pub enum FileForm {
     /// No line names a table or a queue.
     Batch,
     /// Every line names a table or a queue.
@@ -29,8 +29,8 @@ pub enum Form {
 }
 
 /// The content of a file.
-pub struct File {
-    form: Form,
+pub struct BatchFile {
+    form: FileForm,
     /// In a batch, the names of the tables are empty.
     pub transaction: Transaction,
     /// The jobs, each with the name of its queue.
@@ -39,15 +39,15 @@ pub struct File {
     lines: Vec<usize>,
 }
 
-impl File {
+impl BatchFile {
     /// Reads a file, or the standard input for `-`.
-    pub fn read(path: &Path, form: Form, as_hex: bool) -> Ended<File> {
+    pub fn read(path: &Path, form: FileForm, as_hex: bool) -> Ended<BatchFile> {
         let input = files::read_text(path, FILE_BYTES_MAX)?;
-        File::parse(&input, form, as_hex).map_err(|error| Stop::error(format!("{}: {error}", path.display())))
+        BatchFile::parse(&input, form, as_hex).map_err(|error| Stop::error(format!("{}: {error}", path.display())))
     }
 
-    fn parse(input: &str, form: Form, as_hex: bool) -> Result<File, String> {
-        let mut file = File { form, transaction: Transaction::default(), jobs: Vec::new(), lines: Vec::new() };
+    fn parse(input: &str, form: FileForm, as_hex: bool) -> Result<BatchFile, String> {
+        let mut file = BatchFile { form, transaction: Transaction::default(), jobs: Vec::new(), lines: Vec::new() };
         let mut lines: [Vec<usize>; 3] = Default::default();
         let mut splitter = JsonSplitter::in_memory(input);
         while let Some(SplitDocument { line, json, .. }) = splitter.next_document()? {
@@ -59,7 +59,8 @@ impl File {
         }
 
         file.lines = lines.concat();
-        let is_empty = if form == Form::Batch { file.transaction.operations.is_empty() } else { file.lines.is_empty() };
+        let is_empty =
+            if form == FileForm::Batch { file.transaction.operations.is_empty() } else { file.lines.is_empty() };
         if is_empty { Err("the file has no operation".to_owned()) } else { Ok(file) }
     }
 
@@ -70,23 +71,23 @@ impl File {
         let (name, part) = line.parse(as_hex)?;
 
         let name = match (self.form, name, &part) {
-            (Form::Batch, None, Part::Condition(_) | Part::Operation(_)) => String::new(),
-            (Form::Batch, ..) => return Err("a batch has one table and no jobs: use `trivet transact`".to_owned()),
-            (Form::Transaction, Some(name), _) => name,
-            (Form::Transaction, None, Part::Job(_)) => return Err("a job needs \"queue\"".to_owned()),
-            (Form::Transaction, None, _) => return Err("the line needs \"table\"".to_owned()),
+            (FileForm::Batch, None, LineContent::Condition(_) | LineContent::Operation(_)) => String::new(),
+            (FileForm::Batch, ..) => return Err("a batch has one table and no jobs: use `trivet transact`".to_owned()),
+            (FileForm::Transaction, Some(name), _) => name,
+            (FileForm::Transaction, None, LineContent::Job(_)) => return Err("a job needs \"queue\"".to_owned()),
+            (FileForm::Transaction, None, _) => return Err("the line needs \"table\"".to_owned()),
         };
 
         Ok(match part {
-            Part::Condition(condition) => {
+            LineContent::Condition(condition) => {
                 self.transaction.conditions.push((name, condition));
                 0
             }
-            Part::Operation(operation) => {
+            LineContent::Operation(operation) => {
                 self.transaction.operations.push((name, operation));
                 1
             }
-            Part::Job(job) => {
+            LineContent::Job(job) => {
                 self.jobs.push((name, job));
                 2
             }
@@ -144,7 +145,7 @@ impl File {
         } else if outcome.applied {
             say!("applied {}, version {}", text::count(self.lines.len() - conditions, "operation"), outcome.timestamp);
         } else if let Some((line, cause)) = cause
-            && (self.form == Form::Transaction || matches!(failed, Some(Failed::Operation(_))))
+            && (self.form == FileForm::Transaction || matches!(failed, Some(Failed::Operation(_))))
         {
             say!("not applied: line {line}: {cause}");
         } else {
@@ -194,7 +195,7 @@ mod tests {
     use super::*;
 
     fn parse(input: &str, as_hex: bool) -> Result<Write, String> {
-        File::parse(input, Form::Batch, as_hex).map(|file| file.write())
+        BatchFile::parse(input, FileForm::Batch, as_hex).map(|file| file.write())
     }
 
     #[test]
@@ -207,7 +208,7 @@ mod tests {
 {"table":"products","patch":"p","set":{"z":1.0,"a":"x"},"remove":["b"],"add":{"sold":2}}
 {"table":"carts","expire":"c","ttl":"never"}
 "#;
-        let file = File::parse(input, Form::Transaction, false).expect("a transaction");
+        let file = BatchFile::parse(input, FileForm::Transaction, false).expect("a transaction");
         let test = |path: &str, comparison, operand: &'static str| {
             Test::Field(Box::new(FieldTest { path: path.into(), comparison, operand: operand.into() }))
         };
@@ -236,7 +237,7 @@ mod tests {
             (1, "the sum would be beyond its bounds; p in stock has version 7 and value 1".to_owned())
         );
         assert_eq!(cause(5), (2, "the queue mails already knows this job".to_owned()));
-        let error = File::parse(r#"{"delete":"k"}"#, Form::Transaction, false).err().expect("no table");
+        let error = BatchFile::parse(r#"{"delete":"k"}"#, FileForm::Transaction, false).err().expect("no table");
         assert!(error.contains("needs \"table\""), "{error}");
     }
 
@@ -247,7 +248,7 @@ mod tests {
 {"table":"z","increment":"s","by":-2,"min":0}
 {"table":"z","if":"s","present":true}
 "#;
-        let file = File::parse(input, Form::Transaction, false).expect("a transaction");
+        let file = BatchFile::parse(input, FileForm::Transaction, false).expect("a transaction");
         let current = Some(Versioned { timestamp: Timestamp(7), value: "1".into(), expires_ms: None });
         let cause = |condition| file.cause(&Observed { condition, current: current.clone() }).expect("a part").1;
         assert!(cause(0).ends_with("s in z has version 7 and value 1"));
@@ -298,7 +299,7 @@ mod tests {
             (format!("[{put},{delete}]"), [1, 1]),
             (format!("[\r\n{},\r\n{delete}\r\n]", put.replace(',', ",\r\n  ")), [2, 5]),
         ] {
-            let file = File::parse(&input, Form::Batch, false).expect(&input);
+            let file = BatchFile::parse(&input, FileForm::Batch, false).expect(&input);
             assert_eq!(file.write(), expected, "{input}");
             assert_eq!(file.lines, lines, "{input}");
         }

@@ -17,7 +17,7 @@ use crate::common::{text, time};
 type Json = Box<RawValue>;
 
 /// The parsed content of a line.
-pub enum Part {
+pub enum LineContent {
     /// A line with `if`.
     Condition(Condition),
     /// A change of a key.
@@ -59,9 +59,9 @@ pub struct Line {
     rollback: Option<String>,
     to: Option<Version>,
     patch: Option<String>,
-    set: Option<Fields>,
+    set: Option<OrderedFields>,
     remove: Option<Vec<String>>,
-    add: Option<Fields>,
+    add: Option<OrderedFields>,
     expire: Option<String>,
     queue: Option<String>,
     job: Option<String>,
@@ -94,22 +94,22 @@ impl Version {
 
 /// The members of a JSON object, in their order.
 #[derive(Default)]
-struct Fields(Vec<(String, Json)>);
+struct OrderedFields(Vec<(String, Json)>);
 
-impl<'de> Deserialize<'de> for Fields {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Fields, D::Error> {
-        deserializer.deserialize_map(Fields::default())
+impl<'de> Deserialize<'de> for OrderedFields {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<OrderedFields, D::Error> {
+        deserializer.deserialize_map(OrderedFields::default())
     }
 }
 
-impl<'de> Visitor<'de> for Fields {
-    type Value = Fields;
+impl<'de> Visitor<'de> for OrderedFields {
+    type Value = OrderedFields;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("an object with a value for each field")
     }
 
-    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<Fields, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(mut self, mut map: A) -> Result<OrderedFields, A::Error> {
         while let Some(member) = map.next_entry()? {
             self.0.push(member);
         }
@@ -119,7 +119,7 @@ impl<'de> Visitor<'de> for Fields {
 
 impl Line {
     /// Returns the table or queue that the line names, and what the line says.
-    pub fn parse(mut self, as_hex: bool) -> Result<(Option<String>, Part), String> {
+    pub fn parse(mut self, as_hex: bool) -> Result<(Option<String>, LineContent), String> {
         let verbs = [
             &self.r#if,
             &self.put,
@@ -137,13 +137,13 @@ impl Line {
 
         let key = key.clone();
         let (name, part) = if self.job.is_some() {
-            (self.queue.take(), Part::Job(self.new_job(key, as_hex)?))
+            (self.queue.take(), LineContent::Job(self.new_job(key, as_hex)?))
         } else if self.r#if.is_some() {
             let condition = Condition { key: text::argument(&key, as_hex)?, test: self.test(as_hex)? };
-            (self.table.take(), Part::Condition(condition))
+            (self.table.take(), LineContent::Condition(condition))
         } else {
             let operation = Operation { key: text::argument(&key, as_hex)?, action: self.action(as_hex)? };
-            (self.table.take(), Part::Operation(operation))
+            (self.table.take(), LineContent::Operation(operation))
         };
 
         if self.has_unused_field() {

@@ -10,7 +10,7 @@ pub mod transact;
 
 use std::path::PathBuf;
 
-use self::file::{File, Form};
+use self::file::{BatchFile, FileForm};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::limits::DryRun;
@@ -51,7 +51,7 @@ pub struct Args {
 
 /// Runs `batch`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    let file = File::read(&args.file, Form::Batch, args.hex)?;
+    let file = BatchFile::read(&args.file, FileForm::Batch, args.hex)?;
     let write = file.write();
 
     if args.dry_run {

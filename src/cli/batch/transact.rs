@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use trivet_base::runtime::{Clock, random_u64};
 use trivet_base::types::{RequestId, Transaction};
 
-use super::file::{File, Form};
+use super::file::{BatchFile, FileForm};
 use crate::common::exit::Ended;
 use crate::common::global::Global;
 
@@ -33,17 +33,17 @@ pub struct Args {
     hex: bool,
     /// A repeat of the same file with this id has no second effect, for 15 minutes: the time in ms since 1970, '-', and any name
     #[arg(long, visible_alias = "request", value_name = "ID", value_parser = parse_id)]
-    request_id: Option<Id>,
+    request_id: Option<WrittenRequestId>,
 }
 
 /// A request id as the user writes it.
 #[derive(Clone, Debug)]
-struct Id {
+struct WrittenRequestId {
     issued_ms: u64,
     name: String,
 }
 
-impl Id {
+impl WrittenRequestId {
     /// The name becomes a number by FNV-1a, which is the same in every build.
     fn request(&self) -> RequestId {
         let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
@@ -52,10 +52,12 @@ impl Id {
     }
 }
 
-fn parse_id(text: &str) -> Result<Id, String> {
+fn parse_id(text: &str) -> Result<WrittenRequestId, String> {
     let parts = text.split_once('-').and_then(|(time, name)| Some((time.parse::<u64>().ok()?, name)));
     match parts {
-        Some((issued_ms, name)) if issued_ms > 0 && !name.is_empty() => Ok(Id { issued_ms, name: name.to_owned() }),
+        Some((issued_ms, name)) if issued_ms > 0 && !name.is_empty() => {
+            Ok(WrittenRequestId { issued_ms, name: name.to_owned() })
+        }
         _ => {
             Err("write the time in milliseconds since 1970, '-' and a name, such as $(date +%s000)-cart-17".to_owned())
         }
@@ -64,7 +66,7 @@ fn parse_id(text: &str) -> Result<Id, String> {
 
 /// Runs `transact`.
 pub async fn run(args: Args, global: &Global) -> Ended {
-    let file = File::read(&args.file, Form::Transaction, args.hex)?;
+    let file = BatchFile::read(&args.file, FileForm::Transaction, args.hex)?;
     let client = global.connect().await?;
     let mut jobs = Vec::new();
     for (queue, job) in &file.jobs {
@@ -72,7 +74,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     }
 
     // The command chooses the id itself, so that it can print the id if the outcome is unknown.
-    let fresh = || Id { issued_ms: Clock::system().wall_ms(), name: format!("{:016x}", random_u64()) };
+    let fresh = || WrittenRequestId { issued_ms: Clock::system().wall_ms(), name: format!("{:016x}", random_u64()) };
     let id = args.request_id.unwrap_or_else(fresh);
     let transaction = Transaction { request: Some(id.request()), ..file.transaction.clone() };
 

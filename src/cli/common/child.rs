@@ -12,24 +12,24 @@ use trivet_base::runtime::Clock;
 use trivet_client::queue::Expiry;
 
 pub use super::signals::Signals;
-use super::supervisor::{self, End, Link, Order, Report};
+use super::supervisor::{self, CommandEnd, SupervisorReport, SupervisorRequest, SupervisorSocket};
 
 /// A command with all the processes that it starts. They are killed when the lease expires, when this value is
 /// dropped, and when this process ends in any way.
 pub struct Supervised {
     supervisor: Child,
-    link: Link,
+    socket: SupervisorSocket,
     expiry: Expiry,
     /// The process group of the command, once it runs.
     group: Option<Pid>,
 }
 
 /// An event of a supervised command.
-pub enum Event {
+pub enum CommandEvent {
     /// The command's parent process has received this signal.
     Signal(Signal),
     /// The command and all its processes have ended.
-    Ended(End),
+    Ended(CommandEnd),
 }
 
 impl Supervised {
@@ -52,11 +52,11 @@ impl Supervised {
             // SAFETY: the closure makes one system call, and neither allocates nor locks.
             unsafe { command.pre_exec(move || Ok(fcntl_setfd(&theirs, FdFlags::empty())?)) };
             // In its own process group, the supervisor is not stopped by Ctrl-Z.
-            Ok::<_, std::io::Error>((Link::new(ours)?, prepare(&mut command).process_group(0).spawn()?))
+            Ok::<_, std::io::Error>((SupervisorSocket::new(ours)?, prepare(&mut command).process_group(0).spawn()?))
         };
-        let (link, supervisor) = spawn().map_err(|error| format!("cannot start a process: {error}"))?;
+        let (socket, supervisor) = spawn().map_err(|error| format!("cannot start a process: {error}"))?;
 
-        let mut supervised = Supervised { supervisor, link, expiry, group: None };
+        let mut supervised = Supervised { supervisor, socket, expiry, group: None };
         supervised.send_expiry().await;
         Ok(supervised)
     }
@@ -68,49 +68,51 @@ impl Supervised {
 
     /// Sends a signal to the command's processes.
     pub async fn signal(&mut self, signal: Signal) {
-        self.link.send(&Order::Signal(signal.as_raw())).await;
+        self.socket.send(&SupervisorRequest::Signal(signal.as_raw())).await;
     }
 
     /// Kills all processes of the command. [`Supervised::next`] reports when they have ended.
     pub async fn kill(&mut self) {
-        self.link.send(&Order::Kill).await;
+        self.socket.send(&SupervisorRequest::Kill).await;
     }
 
     /// Waits for the next event, and meanwhile passes the renewals of the lease on to the supervisor.
-    pub async fn next(&mut self) -> Event {
+    pub async fn next(&mut self) -> CommandEvent {
         loop {
             tokio::select! {
                 () = self.expiry.renewed() => self.send_expiry().await,
-                report = self.link.receive::<Report>() => match report {
-                    Some(Report::Started(pid)) => self.group = Pid::from_raw(pid),
-                    Some(Report::Signal(number)) => {
-                        return Event::Signal(Signal::from_named_raw(number).unwrap_or(Signal::TERM));
+                report = self.socket.receive::<SupervisorReport>() => match report {
+                    Some(SupervisorReport::Started(pid)) => self.group = Pid::from_raw(pid),
+                    Some(SupervisorReport::Signal(number)) => {
+                        return CommandEvent::Signal(Signal::from_named_raw(number).unwrap_or(Signal::TERM));
                     }
-                    Some(Report::Daemons) => {
+                    Some(SupervisorReport::Daemons) => {
                         eprintln!("trivet: stopping the daemons that the command has left, because its lease ends");
                     }
-                    Some(Report::Ended(end)) => return Event::Ended(end),
-                    None => return Event::Ended(self.without_supervisor()),
+                    Some(SupervisorReport::Ended(end)) => return CommandEvent::Ended(end),
+                    None => return CommandEvent::Ended(self.without_supervisor()),
                 },
             }
         }
     }
 
     /// Ends a command whose supervisor was killed.
-    fn without_supervisor(&mut self) -> End {
+    fn without_supervisor(&mut self) -> CommandEnd {
         let Some(group) = self.group.take() else {
-            return End::NotStarted("the supervisor of the command has ended before it could start it".to_owned());
+            return CommandEnd::NotStarted(
+                "the supervisor of the command has ended before it could start it".to_owned(),
+            );
         };
         // An error means that the group is empty.
         let _ = kill_process_group(group, Signal::KILL);
-        End::Exited(128 + Signal::KILL.as_raw())
+        CommandEnd::Exited(128 + Signal::KILL.as_raw())
     }
 
     async fn send_expiry(&mut self) {
         // In this order, a suspension between the two readings can only make the limit earlier.
         let uptime = supervisor::uptime();
         let left: Duration = self.expiry.at().saturating_duration_since(Clock::system().now());
-        self.link.send(&Order::Until(uptime + left)).await;
+        self.socket.send(&SupervisorRequest::Until(uptime + left)).await;
     }
 }
 

@@ -46,8 +46,8 @@ const LATE_SIGNALS_MAX: usize = 16;
 
 /// A message from `trivet` to the supervisor.
 #[derive(Serialize, Deserialize)]
-pub(super) enum Order {
-    /// Kill the command at this [`uptime`]. This is the first order.
+pub(super) enum SupervisorRequest {
+    /// Kill the command at this [`uptime`]. This is the first request.
     Until(Duration),
     /// Send this signal to the command.
     Signal(i32),
@@ -57,7 +57,7 @@ pub(super) enum Order {
 
 /// A message from the supervisor to `trivet`.
 #[derive(Serialize, Deserialize)]
-pub(super) enum Report {
+pub(super) enum SupervisorReport {
     /// The command runs, with this process id.
     Started(i32),
     /// The supervisor has received this signal, for example by `kill $PPID` in the command.
@@ -65,12 +65,12 @@ pub(super) enum Report {
     /// Only daemons are left, and the supervisor stops them.
     Daemons,
     /// No process is left. This is the last report.
-    Ended(End),
+    Ended(CommandEnd),
 }
 
 /// How a supervised command has ended.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub enum End {
+pub enum CommandEnd {
     /// Its first process has exited with this code, as a shell would report it.
     Exited(i32),
     /// It could not be started, for this reason.
@@ -82,19 +82,19 @@ pub enum End {
 }
 
 /// One end of the connection between `trivet` and a supervisor. Each message is a line of JSON.
-pub(super) struct Link {
+pub(super) struct SupervisorSocket {
     lines: Lines<BufReader<OwnedReadHalf>>,
     writer: OwnedWriteHalf,
 }
 
-impl Link {
-    pub(super) fn new(socket: std::os::unix::net::UnixStream) -> io::Result<Link> {
-        socket.set_nonblocking(true)?;
-        let (reader, writer) = UnixStream::from_std(socket)?.into_split();
-        Ok(Link { lines: BufReader::new(reader).lines(), writer })
+impl SupervisorSocket {
+    pub(super) fn new(stream: std::os::unix::net::UnixStream) -> io::Result<SupervisorSocket> {
+        stream.set_nonblocking(true)?;
+        let (reader, writer) = UnixStream::from_std(stream)?.into_split();
+        Ok(SupervisorSocket { lines: BufReader::new(reader).lines(), writer })
     }
 
-    /// Sends a message. A failure means that the other process has ended, which [`Link::receive`] reports.
+    /// Sends a message. A failure means that the other process has ended, which [`SupervisorSocket::receive`] reports.
     pub(super) async fn send(&mut self, message: &impl Serialize) {
         let line = serde_json::to_string(message).expect("numbers and strings can be written as JSON") + "\n";
         let _ = self.writer.write_all(line.as_bytes()).await;
@@ -119,15 +119,15 @@ pub fn run_if_requested() -> Option<ExitCode> {
     let descriptor = arguments.next()?.to_str()?.parse::<RawFd>().ok().filter(|descriptor| *descriptor >= 0)?;
     std::fs::read_link(format!("/proc/self/fd/{descriptor}")).ok()?;
     // SAFETY: the descriptor is open, and this process has inherited it for no other use.
-    let socket = unsafe { std::os::unix::net::UnixStream::from_raw_fd(descriptor) };
+    let stream = unsafe { std::os::unix::net::UnixStream::from_raw_fd(descriptor) };
     let line: Vec<OsString> = arguments.collect();
 
     let run = || -> io::Result<()> {
-        fcntl_setfd(&socket, FdFlags::CLOEXEC)?;
+        fcntl_setfd(&stream, FdFlags::CLOEXEC)?;
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
-            let mut link = Link::new(socket)?;
-            let end = supervise(&line, &mut link).await.unwrap_or_else(|stop| End::NotStarted(stop.message));
-            link.send(&Report::Ended(end)).await;
+            let mut socket = SupervisorSocket::new(stream)?;
+            let end = supervise(&line, &mut socket).await.unwrap_or_else(|stop| CommandEnd::NotStarted(stop.message));
+            socket.send(&SupervisorReport::Ended(end)).await;
             Ok(())
         })
     };
@@ -135,21 +135,23 @@ pub fn run_if_requested() -> Option<ExitCode> {
 }
 
 /// Runs the command until none of its processes is left. Fails only if it cannot start the command.
-async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
+async fn supervise(line: &[OsString], socket: &mut SupervisorSocket) -> Ended<CommandEnd> {
     let mut signals = Signals::catch_also(&Signals::OTHERS)?;
     let mut child_ended = signal(SignalKind::child())?;
-    let Some(Order::Until(mut until)) = link.receive::<Order>().await else { return Ok(End::Killed) };
+    let Some(SupervisorRequest::Until(mut until)) = socket.receive::<SupervisorRequest>().await else {
+        return Ok(CommandEnd::Killed);
+    };
     if uptime() >= until {
-        return Ok(End::Expired);
+        return Ok(CommandEnd::Expired);
     }
 
-    let mut tree = Tree::start(line)?;
-    link.send(&Report::Started(tree.first.as_raw_pid())).await;
+    let mut tree = ProcessTree::start(line)?;
+    socket.send(&SupervisorReport::Started(tree.first.as_raw_pid())).await;
 
-    let mut killed: Option<End> = None;
+    let mut killed: Option<CommandEnd> = None;
     while tree.reap() {
         if uptime() >= until {
-            killed.get_or_insert(End::Expired);
+            killed.get_or_insert(CommandEnd::Expired);
         }
 
         let mut pause = until.saturating_sub(uptime()).min(SLEEP_MAX);
@@ -159,22 +161,22 @@ async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
         } else if tree.code.is_some() {
             if tree.end_orphans() {
                 // These reports must not wait for a suspended `trivet`.
-                link.send(&Report::Daemons).now_or_never();
+                socket.send(&SupervisorReport::Daemons).now_or_never();
             }
             pause = pause.min(SEARCH_EVERY);
         }
 
-        // Orders come first, so that a waiting renewal counts before the next check of the limit.
+        // Requests come first, so that a waiting renewal counts before the next check of the limit.
         tokio::select! {
             biased;
-            order = link.receive::<Order>(), if killed.is_none() => match order {
-                Some(Order::Until(later)) => until = later,
-                Some(Order::Signal(number)) => tree.signal(Signal::from_named_raw(number).unwrap_or(Signal::TERM)),
-                Some(Order::Kill) | None => killed = Some(End::Killed),
+            request = socket.receive::<SupervisorRequest>(), if killed.is_none() => match request {
+                Some(SupervisorRequest::Until(later)) => until = later,
+                Some(SupervisorRequest::Signal(number)) => tree.signal(Signal::from_named_raw(number).unwrap_or(Signal::TERM)),
+                Some(SupervisorRequest::Kill) | None => killed = Some(CommandEnd::Killed),
             },
             _ = child_ended.recv() => {}
             signal = signals.next() => {
-                link.send(&Report::Signal(signal.as_raw())).now_or_never();
+                socket.send(&SupervisorReport::Signal(signal.as_raw())).now_or_never();
             }
             () = sleep(pause) => {}
         }
@@ -183,13 +185,13 @@ async fn supervise(line: &[OsString], link: &mut Link) -> Ended<End> {
     // The command may have sent a signal just before it ended.
     for _ in 0..LATE_SIGNALS_MAX {
         let Some(signal) = timeout(DELIVERY_TIMEOUT, signals.next()).await else { break };
-        link.send(&Report::Signal(signal.as_raw())).await;
+        socket.send(&SupervisorReport::Signal(signal.as_raw())).await;
     }
-    Ok(killed.or(tree.code.map(End::Exited)).unwrap_or(End::Killed))
+    Ok(killed.or(tree.code.map(CommandEnd::Exited)).unwrap_or(CommandEnd::Killed))
 }
 
 /// The processes of a command.
-struct Tree {
+struct ProcessTree {
     /// The first process. Its id is also that of the command's process group.
     first: Pid,
     /// The exit code of the first process, once it has ended.
@@ -202,8 +204,8 @@ struct Tree {
     daemons_until: Option<Duration>,
 }
 
-impl Tree {
-    fn start(line: &[OsString]) -> Ended<Tree> {
+impl ProcessTree {
+    fn start(line: &[OsString]) -> Ended<ProcessTree> {
         let (program, arguments) = line.split_first().ok_or_else(|| Stop::usage("a command is missing"))?;
         process::set_child_subreaper(Some(process::getpid())).map_err(io::Error::from)?;
 
@@ -215,7 +217,7 @@ impl Tree {
 
         let first = command.spawn().map(|child| Pid::from_child(&child));
         let first = first.map_err(|error| Stop::error(format!("cannot run {}: {error}", program.display())))?;
-        Ok(Tree { first, code: None, ending: None, signalled: HashSet::new(), daemons_until: None })
+        Ok(ProcessTree { first, code: None, ending: None, signalled: HashSet::new(), daemons_until: None })
     }
 
     /// Collects the processes that have ended. Returns whether any process is left.

@@ -21,8 +21,8 @@ use clap::Subcommand;
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{NodeId, Site};
 
-use self::phases::{Drill, Plan};
-use self::tally::Limits;
+use self::phases::{Drill, DrillPlan};
+use self::tally::DrillLimits;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::signals::Signals;
@@ -45,7 +45,7 @@ pub enum Verb {
         /// Id of the node, as shown by `node list`
         id: u64,
         #[command(flatten)]
-        options: Options,
+        options: DrillArgs,
     },
     /// Takes all nodes of a zone out of service, brings them back, and reports what clients noticed.
     ///
@@ -56,12 +56,12 @@ pub enum Verb {
         /// Name of the zone, as shown by `zone list`
         name: String,
         #[command(flatten)]
-        options: Options,
+        options: DrillArgs,
     },
 }
 
 #[derive(Clone, Debug, clap::Args)]
-pub struct Options {
+pub struct DrillArgs {
     /// How long the target stays out of service after it has transferred its leaderships
     #[arg(long = "for", value_name = "DURATION", default_value = "1m", value_parser = parse_duration)]
     duration: Duration,
@@ -103,12 +103,12 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Node { id, options } => (Site::Node(NodeId(id)), options),
         Verb::Zone { name, options } => (Site::Zone(name), options),
     };
-    let Options { duration, observe, max_errors, max_latency, expiry, dry_run, yes } = options;
+    let DrillArgs { duration, observe, max_errors, max_latency, expiry, dry_run, yes } = options;
     if expiry < EXPIRY_MIN {
         return Err(Stop::usage("the command cannot renew such a short --expiry in time: give at least 2s"));
     }
-    let limits = Limits { errors_percent: max_errors, latency: max_latency };
-    let plan = Plan { id: random_u64(), site, duration, observe, expiry, limits };
+    let limits = DrillLimits { errors_percent: max_errors, latency: max_latency };
+    let plan = DrillPlan { id: random_u64(), site, duration, observe, expiry, limits };
 
     let client = global.connect().await?;
     let admin = client.admin();

@@ -13,7 +13,7 @@ use trivet_base::runtime::{Clock, Instant, sleep};
 use trivet_base::types::{NodeId, ProblemCode, Severity, ShardId, Site, ZoneChange, ZoneReport};
 use trivet_client::Admin;
 
-use super::tally::{Limits, Meter, Tally};
+use super::tally::{CallTally, DrillLimits, DrillMeter};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::signals::Signals;
 
@@ -29,17 +29,17 @@ const RENEWALS: u32 = 4;
 const TRANSIENT: [ProblemCode; 3] = [ProblemCode::NoLeader, ProblemCode::ReplicaJoining, ProblemCode::ReplicaLags];
 
 /// The target, the durations and the limits of a drill.
-pub struct Plan {
+pub struct DrillPlan {
     /// Marks the evacuation as this drill's.
     pub id: u64,
     pub site: Site,
     pub duration: Duration,
     pub observe: Duration,
     pub expiry: Duration,
-    pub limits: Limits,
+    pub limits: DrillLimits,
 }
 
-impl Plan {
+impl DrillPlan {
     /// The change that begins or renews the evacuation.
     pub fn evacuation(&self) -> ZoneChange {
         let for_ms = Some(self.expiry.as_millis() as u64);
@@ -48,9 +48,9 @@ impl Plan {
 }
 
 /// The result of a drill.
-pub struct Outcome {
+pub struct DrillOutcome {
     /// The phases that have begun, by name.
-    pub phases: Vec<(&'static str, Tally)>,
+    pub phases: Vec<(&'static str, CallTally)>,
     /// Time until the target was seen to lead nothing.
     pub handover: Option<Duration>,
     /// Why the drill has stopped early.
@@ -65,7 +65,7 @@ pub fn unhealthy(message: String) -> Stop {
 /// A drill in progress.
 pub struct Drill<'a> {
     admin: &'a Admin,
-    plan: &'a Plan,
+    plan: &'a DrillPlan,
     target: Vec<NodeId>,
     clock: Clock,
     /// When the current phase may end. `None` while the evacuation begins or ends.
@@ -77,16 +77,16 @@ pub struct Drill<'a> {
 }
 
 impl<'a> Drill<'a> {
-    pub fn new(admin: &'a Admin, plan: &'a Plan, target: Vec<NodeId>) -> Drill<'a> {
+    pub fn new(admin: &'a Admin, plan: &'a DrillPlan, target: Vec<NodeId>) -> Drill<'a> {
         let (until, handover, interrupted, renewing) = Default::default();
         Drill { admin, plan, target, clock: Clock::system(), until, handover, interrupted, renewing }
     }
 
     /// Runs the drill, and calls `show` at the end of each phase.
-    pub async fn run(&self, signals: &mut Signals, show: impl Fn(&str, &Tally)) -> Outcome {
-        let mut meter = Meter::new(self.target.clone());
+    pub async fn run(&self, signals: &mut Signals, show: impl Fn(&str, &CallTally)) -> DrillOutcome {
+        let mut meter = DrillMeter::new(self.target.clone());
         let mut phases = Vec::new();
-        let mut finish = |phase: &'static str, meter: &mut Meter| {
+        let mut finish = |phase: &'static str, meter: &mut DrillMeter| {
             let tally = meter.finish();
             show(phase, &tally);
             phases.push((phase, tally));
@@ -98,7 +98,7 @@ impl<'a> Drill<'a> {
         finish("before", &mut meter);
         if let Err(mut stop) = before {
             stop.message += &format!("; {site} was not taken out of service");
-            return Outcome { phases, handover: None, stopped: Some(stop) };
+            return DrillOutcome { phases, handover: None, stopped: Some(stop) };
         }
 
         // The phase ends only between two renewals, because its end cancels `hold`.
@@ -136,7 +136,7 @@ impl<'a> Drill<'a> {
         if let Some(stop) = &mut stopped {
             stop.message += &format!("; {site} {state}");
         }
-        Outcome { phases, handover: self.handover.get(), stopped }
+        DrillOutcome { phases, handover: self.handover.get(), stopped }
     }
 
     fn end_phase_in(&self, duration: Duration) {
@@ -144,7 +144,7 @@ impl<'a> Drill<'a> {
     }
 
     /// Probes until the phase is over, a limit is exceeded or a signal arrives.
-    async fn measure(&self, meter: &mut Meter, signals: &mut Signals) -> Ended<()> {
+    async fn measure(&self, meter: &mut DrillMeter, signals: &mut Signals) -> Ended<()> {
         tokio::select! {
             result = self.probe(meter) => result,
             _ = signals.next() => {
@@ -154,7 +154,7 @@ impl<'a> Drill<'a> {
         }
     }
 
-    async fn probe(&self, meter: &mut Meter) -> Ended<()> {
+    async fn probe(&self, meter: &mut DrillMeter) -> Ended<()> {
         let began = self.clock.now();
         let mut first = ShardId::SYSTEM;
         let mut has_covered_all = false;

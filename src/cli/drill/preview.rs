@@ -8,25 +8,25 @@ use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::{ProblemCode, ShardId, Site, ZoneNode};
 use trivet_client::Admin;
 
-use super::phases::{Plan, unhealthy};
+use super::phases::{DrillPlan, unhealthy};
 use crate::common::exit::Ended;
 use crate::common::text::count;
 
 /// Pause between two requests for the status.
-const WAIT_STEP: Duration = Duration::from_millis(200);
+const POLL_EVERY: Duration = Duration::from_millis(200);
 /// A majority survives the loss of a node or a zone only among this many.
 const COPIES_MIN: usize = 3;
 
 /// Returns the nodes of the target, or the refusal. Waits up to `timeout` for a healthy cluster, because an election or
 /// a split makes it unhealthy for a moment.
-pub async fn check(admin: &Admin, plan: &Plan, timeout: Duration) -> Ended<Vec<ZoneNode>> {
+pub async fn check(admin: &Admin, plan: &DrillPlan, timeout: Duration) -> Ended<Vec<ZoneNode>> {
     let clock = Clock::system();
     let began = clock.now();
     while let Some(problem) = admin.status().await?.problems.first() {
         if clock.now() - began >= timeout {
             return Err(unhealthy(format!("a drill needs a healthy cluster: {problem}; see `trivet cluster status`")));
         }
-        sleep(WAIT_STEP).await;
+        sleep(POLL_EVERY).await;
     }
 
     let zones = admin.zones().await?;

@@ -6,8 +6,8 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use trivet_base::types::ZoneNode;
 
-use super::phases::{Outcome, Plan};
-use super::tally::{Tally, mean_us, show_us};
+use super::phases::{DrillOutcome, DrillPlan};
+use super::tally::{CallTally, mean_us, show_us};
 use crate::common::text::count;
 use crate::common::time::show_duration_ms;
 
@@ -16,7 +16,7 @@ fn millis(duration: Duration) -> u64 {
 }
 
 /// What the drill will do.
-pub fn preview(plan: &Plan, target: &[ZoneNode]) -> String {
+pub fn preview(plan: &DrillPlan, target: &[ZoneNode]) -> String {
     let mut text = format!("drill: {} is out of service for {}\n", plan.site, show_duration_ms(millis(plan.duration)));
     for ZoneNode { id, leaders, replicas, .. } in target {
         text += &format!("  node {} leads {leaders} of its {}\n", id.0, count(*replicas, "shard"));
@@ -37,7 +37,7 @@ pub fn header() -> String {
 }
 
 /// The measurements of one phase.
-pub fn line(phase: &str, tally: &Tally) -> String {
+pub fn line(phase: &str, tally: &CallTally) -> String {
     let mean = |counts| mean_us(counts).map_or_else(|| "-".to_owned(), show_us);
     let cells = [
         tally.calls.calls.to_string(),
@@ -53,13 +53,13 @@ pub fn line(phase: &str, tally: &Tally) -> String {
 }
 
 /// The last line of a drill that stayed within its limits.
-pub fn success(plan: &Plan, outcome: &Outcome) -> String {
+pub fn success(plan: &DrillPlan, outcome: &DrillOutcome) -> String {
     let seconds = outcome.handover.unwrap_or_default().as_secs_f64();
     format!("the drill passed: {} led no shard after {seconds:.1} s, and is back in service", plan.site)
 }
 
 /// The preview, and the outcome unless this is a dry run.
-pub fn json(plan: &Plan, target: &[ZoneNode], outcome: Option<&Outcome>) -> Value {
+pub fn json(plan: &DrillPlan, target: &[ZoneNode], outcome: Option<&DrillOutcome>) -> Value {
     let node = |node: &ZoneNode| json!({"id": node.id.0, "replicas": node.replicas, "leaders": node.leaders});
     let mut document = json!({
         "target": plan.site.to_string(), "nodes": Value::from_iter(target.iter().map(node)),
@@ -67,11 +67,11 @@ pub fn json(plan: &Plan, target: &[ZoneNode], outcome: Option<&Outcome>) -> Valu
         "max_latency_ms": millis(plan.limits.latency), "dry_run": outcome.is_none(),
     });
 
-    let Some(Outcome { phases, handover, stopped }) = outcome else { return document };
+    let Some(DrillOutcome { phases, handover, stopped }) = outcome else { return document };
     document["passed"] = json!(stopped.is_none());
     document["stopped"] = json!(stopped.as_ref().map(|stop| &stop.message));
     document["handover_ms"] = json!(handover.map(millis));
-    for &(phase, Tally { calls, calls_to_target, probes, slowest_probe_us }) in phases {
+    for &(phase, CallTally { calls, calls_to_target, probes, slowest_probe_us }) in phases {
         document[phase] = json!({
             "calls": calls.calls, "failed_calls": calls.faults, "mean_call_us": mean_us(calls),
             "calls_to_target": calls_to_target, "probes": probes.calls, "failed_probes": probes.faults,

@@ -15,7 +15,7 @@ const WINDOW: Duration = Duration::from_secs(5);
 
 /// The measurements of one report, one window or one phase.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct CallTally {
     /// The calls of clients to all nodes.
     pub calls: Health,
     /// How many of them went to the nodes of the target.
@@ -25,8 +25,8 @@ pub struct Tally {
     pub slowest_probe_us: u64,
 }
 
-impl Tally {
-    fn plus(mut self, other: &Tally) -> Tally {
+impl CallTally {
+    fn plus(mut self, other: &CallTally) -> CallTally {
         self.calls.add(other.calls);
         self.calls_to_target += other.calls_to_target;
         self.probes.add(other.probes);
@@ -46,14 +46,14 @@ pub fn show_us(us: u64) -> String {
 }
 
 /// A drill stops beyond these limits.
-pub struct Limits {
+pub struct DrillLimits {
     pub errors_percent: f64,
     pub latency: Duration,
 }
 
-impl Limits {
+impl DrillLimits {
     /// Describes the first limit that the measurements exceed.
-    pub fn exceeded_by(&self, tally: &Tally) -> Option<String> {
+    pub fn exceeded_by(&self, tally: &CallTally) -> Option<String> {
         for (what, Health { calls, faults, .. }) in [("client calls", tally.calls), ("probes", tally.probes)] {
             // A node counts a call and then its failure, so the two can arrive in different reports.
             let calls = calls.max(faults);
@@ -70,23 +70,23 @@ impl Limits {
 
 /// Turns the reports of the nodes into tallies.
 #[derive(Default)]
-pub struct Meter {
+pub struct DrillMeter {
     target: Vec<NodeId>,
     /// The last counts of each node.
     counts: BTreeMap<NodeId, Health>,
-    phase: Tally,
+    phase: CallTally,
     /// The reports within [`WINDOW`], with their times.
-    recent: VecDeque<(Duration, Tally)>,
+    recent: VecDeque<(Duration, CallTally)>,
 }
 
-impl Meter {
-    pub fn new(target: Vec<NodeId>) -> Meter {
-        Meter { target, ..Meter::default() }
+impl DrillMeter {
+    pub fn new(target: Vec<NodeId>) -> DrillMeter {
+        DrillMeter { target, ..DrillMeter::default() }
     }
 
     /// Adds a report that arrived `at` this time of the phase. Returns the tally of the last [`WINDOW`].
-    pub fn add(&mut self, at: Duration, nodes: &[NodeProbes]) -> Tally {
-        let mut new = Tally::default();
+    pub fn add(&mut self, at: Duration, nodes: &[NodeProbes]) -> CallTally {
+        let mut new = CallTally::default();
         for &NodeProbes { node, ref probes, calls } in nodes {
             let last = self.counts.insert(node, calls).unwrap_or(calls);
             // A node that has restarted counts from zero.
@@ -103,11 +103,11 @@ impl Meter {
         self.phase = self.phase.plus(&new);
         self.recent.retain(|(arrived, _)| *arrived + WINDOW > at);
         self.recent.push_back((at, new));
-        self.recent.iter().fold(Tally::default(), |sum, (_, tally)| sum.plus(tally))
+        self.recent.iter().fold(CallTally::default(), |sum, (_, tally)| sum.plus(tally))
     }
 
     /// Ends a phase, and returns its tally.
-    pub fn finish(&mut self) -> Tally {
+    pub fn finish(&mut self) -> CallTally {
         self.recent.clear();
         std::mem::take(&mut self.phase)
     }
@@ -138,14 +138,14 @@ mod tests {
         took_us: u64,
     }
 
-    fn naive(events: &[Event], from_ms: u64) -> Tally {
+    fn naive(events: &[Event], from_ms: u64) -> CallTally {
         let of = |is_probe| events.iter().filter(move |event| event.is_probe == is_probe && event.at_ms >= from_ms);
         let sum = |is_probe| Health {
             calls: of(is_probe).count() as u64,
             faults: of(is_probe).filter(|event| event.failed).count() as u64,
             micros: of(is_probe).map(|event| event.took_us).sum(),
         };
-        Tally {
+        CallTally {
             calls: sum(false),
             calls_to_target: of(false).filter(|event| event.node == 2).count() as u64,
             probes: sum(true),
@@ -163,10 +163,10 @@ mod tests {
             };
             let calls = Health { calls: 900, faults: 70, micros: 5_000 };
             let mut nodes = [1, 2, 3].map(|id| NodeProbes { node: NodeId(id), probes: Vec::new(), calls });
-            let mut meter = Meter::new(vec![NodeId(2)]);
+            let mut meter = DrillMeter::new(vec![NodeId(2)]);
             let mut events = Vec::new();
             let mut at_ms = 0;
-            assert_eq!(meter.add(Duration::ZERO, &nodes), Tally::default(), "earlier calls do not count");
+            assert_eq!(meter.add(Duration::ZERO, &nodes), CallTally::default(), "earlier calls do not count");
             for _ in 0..100 {
                 at_ms += 250 * draw(8);
                 for part in &mut nodes {
@@ -200,15 +200,15 @@ mod tests {
 
     #[test]
     fn each_limit_stops_a_drill_only_beyond_its_value() {
-        let limits = Limits { errors_percent: 1.0, latency: Duration::from_millis(2) };
+        let limits = DrillLimits { errors_percent: 1.0, latency: Duration::from_millis(2) };
         let counts = Health { calls: 100, faults: 1, micros: 200_000 };
-        let at_limit = Tally { calls: counts, calls_to_target: 0, probes: counts, slowest_probe_us: 2_000 };
-        assert_eq!((limits.exceeded_by(&at_limit), limits.exceeded_by(&Tally::default())), (None, None));
+        let at_limit = CallTally { calls: counts, calls_to_target: 0, probes: counts, slowest_probe_us: 2_000 };
+        assert_eq!((limits.exceeded_by(&at_limit), limits.exceeded_by(&CallTally::default())), (None, None));
         for (beyond, expected) in [
-            (Tally { calls: Health { faults: 2, ..counts }, ..at_limit }, "2 of 100 client calls failed"),
-            (Tally { probes: Health { faults: 2, ..counts }, ..at_limit }, "2 of 100 probes failed"),
-            (Tally { slowest_probe_us: 2_100, ..at_limit }, "a probe took 2.1 ms"),
-            (Tally { calls: Health { micros: 210_000, ..counts }, ..at_limit }, "the mean client call took 2.1 ms"),
+            (CallTally { calls: Health { faults: 2, ..counts }, ..at_limit }, "2 of 100 client calls failed"),
+            (CallTally { probes: Health { faults: 2, ..counts }, ..at_limit }, "2 of 100 probes failed"),
+            (CallTally { slowest_probe_us: 2_100, ..at_limit }, "a probe took 2.1 ms"),
+            (CallTally { calls: Health { micros: 210_000, ..counts }, ..at_limit }, "the mean client call took 2.1 ms"),
         ] {
             assert!(limits.exceeded_by(&beyond).is_some_and(|text| text.starts_with(expected)), "{expected}");
         }

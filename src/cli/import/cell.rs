@@ -4,7 +4,7 @@
 //! 64 bits, any other number into a double. So a longer id stays text. `007` and `1E5` stay text too, because they may
 //! be codes.
 //!
-//! Some values have two possible meanings: `1,234` can be 1234 or 1.234. The decimal mark of the file ([`Decimal`])
+//! Some values have two possible meanings: `1,234` can be 1234 or 1.234. The decimal mark of the file ([`DecimalMark`])
 //! decides. If that mark is unknown, the value is [`Unclear`].
 
 use std::borrow::Cow;
@@ -23,7 +23,7 @@ pub enum Mark {
 
 /// The decimal mark of a file, as far as it is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decimal {
+pub enum DecimalMark {
     /// Fields are separated by commas: the decimal mark is the point, and `1,234` stays text, because it may be a list.
     Separated,
     /// The decimal mark was given by the user or detected from other values.
@@ -51,7 +51,7 @@ pub enum Cell<'a> {
 
 impl<'a> Cell<'a> {
     /// Determines the meaning of a cell.
-    pub fn read(text: &'a str, decimal: Decimal) -> Result<Cell<'a>, Unclear> {
+    pub fn read(text: &'a str, decimal: DecimalMark) -> Result<Cell<'a>, Unclear> {
         let value = text.trim();
         Ok(match value.as_bytes().first() {
             None if text.is_empty() => Cell::Null,
@@ -66,7 +66,7 @@ impl<'a> Cell<'a> {
 /// The decimal mark that a number shows, such as the comma in `12,50`. `None` for `1,234`, which has two meanings.
 pub fn shown_mark(text: &str) -> Option<Mark> {
     let text = text.trim();
-    number(text, Decimal::Unknown).ok().flatten()?;
+    number(text, DecimalMark::Unknown).ok().flatten()?;
     match text.rfind(['.', ',']).map(|at| text.as_bytes()[at])? {
         b'.' => Some(Mark::Point),
         _ => Some(Mark::Comma),
@@ -74,17 +74,17 @@ pub fn shown_mark(text: &str) -> Option<Mark> {
 }
 
 /// Parses a number and returns it in JSON syntax; `None` if the value is text.
-fn number(text: &str, decimal: Decimal) -> Result<Option<Cow<'_, str>>, Unclear> {
+fn number(text: &str, decimal: DecimalMark) -> Result<Option<Cow<'_, str>>, Unclear> {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return Ok(is_whole(text).then_some(Cow::Borrowed(text)));
     }
 
-    let read = |mark| Reading::of(text, mark);
+    let read = |mark| ParsedNumber::parse(text, mark);
     let found = match decimal {
-        Decimal::Known(Mark::Point) => read('.'),
-        Decimal::Known(Mark::Comma) => read(','),
-        Decimal::Separated => read('.').filter(|reading| !reading.only_grouped),
-        Decimal::Unknown => match (read('.'), read(',')) {
+        DecimalMark::Known(Mark::Point) => read('.'),
+        DecimalMark::Known(Mark::Comma) => read(','),
+        DecimalMark::Separated => read('.').filter(|reading| !reading.only_grouped),
+        DecimalMark::Unknown => match (read('.'), read(',')) {
             (Some(point), Some(comma)) if point.number != comma.number => return Err(Unclear),
             (Some(one), _) | (_, Some(one)) if one.only_grouped => return Err(Unclear),
             (point, comma) => point.or(comma),
@@ -94,15 +94,15 @@ fn number(text: &str, decimal: Decimal) -> Result<Option<Cow<'_, str>>, Unclear>
 }
 
 /// A number, parsed with a given decimal mark.
-struct Reading<'a> {
+struct ParsedNumber<'a> {
     number: Cow<'a, str>,
     /// Whether the number has thousands separators but no fraction, such as `1,234`. With the other decimal mark, such
     /// a text is a different number.
     only_grouped: bool,
 }
 
-impl<'a> Reading<'a> {
-    fn of(text: &'a str, mark: char) -> Option<Reading<'a>> {
+impl<'a> ParsedNumber<'a> {
+    fn parse(text: &'a str, mark: char) -> Option<ParsedNumber<'a>> {
         let (sign, digits) = text.strip_prefix('-').map_or(("", text), |digits| ("-", digits));
         let (mantissa, exponent) = split_exponent(digits);
         let (whole, fraction) = match mantissa.split_once(mark) {
@@ -129,8 +129,8 @@ impl<'a> Reading<'a> {
             Some(fraction) => format!("{sign}{plain}.{fraction}{exponent}").into(),
         };
 
-        ((fraction.is_none() && exponent.is_empty()) || comes_back(&number))
-            .then_some(Reading { number, only_grouped: grouped && fraction.is_none() })
+        ((fraction.is_none() && exponent.is_empty()) || fits_double(&number))
+            .then_some(ParsedNumber { number, only_grouped: grouped && fraction.is_none() })
     }
 }
 
@@ -170,7 +170,7 @@ fn is_whole(text: &str) -> bool {
 }
 
 /// Whether a double preserves all digits of a decimal number.
-fn comes_back(number: &str) -> bool {
+fn fits_double(number: &str) -> bool {
     let significant = |text: &str| -> String {
         let digits = text.bytes().take_while(|byte| !matches!(byte, b'e' | b'E')).filter(u8::is_ascii_digit);
         let digits: String = digits.map(char::from).collect();
@@ -187,11 +187,11 @@ fn comes_back(number: &str) -> bool {
 mod tests {
     use super::*;
 
-    const COMMA: Decimal = Decimal::Known(Mark::Comma);
-    const POINT: Decimal = Decimal::Known(Mark::Point);
+    const COMMA: DecimalMark = DecimalMark::Known(Mark::Comma);
+    const POINT: DecimalMark = DecimalMark::Known(Mark::Point);
 
     /// The meaning of a cell, as JSON.
-    fn read(text: &str, decimal: Decimal) -> String {
+    fn read(text: &str, decimal: DecimalMark) -> String {
         match Cell::read(text, decimal) {
             Ok(Cell::Null) => "null".to_owned(),
             Ok(Cell::Bool(truth)) => truth.to_string(),
@@ -209,12 +209,12 @@ mod tests {
         for text in
             ["0", "7", "-9223372036854775808", "479386071891505153", "1.10", "2.50", "0.5", "-0.25", "1.250E+01"]
         {
-            assert_eq!(read(text, Decimal::Separated), text);
+            assert_eq!(read(text, DecimalMark::Separated), text);
         }
         // A double preserves the digits of these numbers, although they have more than 15.
-        assert_eq!(read("0.30000000000000004", Decimal::Separated), "0.30000000000000004");
-        assert_eq!(read("3.3333333333333337e-06", Decimal::Separated), "3.3333333333333337e-06");
-        assert_eq!(read(" 12.50 ", Decimal::Separated), "12.50");
+        assert_eq!(read("0.30000000000000004", DecimalMark::Separated), "0.30000000000000004");
+        assert_eq!(read("3.3333333333333337e-06", DecimalMark::Separated), "3.3333333333333337e-06");
+        assert_eq!(read(" 12.50 ", DecimalMark::Separated), "12.50");
     }
 
     #[test]
@@ -250,7 +250,7 @@ mod tests {
             "1-2",
             "e+05",
         ] {
-            assert_eq!(read(text, Decimal::Separated), format!("'{text}'"));
+            assert_eq!(read(text, DecimalMark::Separated), format!("'{text}'"));
             assert_eq!(read(text, POINT), format!("'{text}'"));
         }
     }
@@ -286,10 +286,10 @@ mod tests {
             ("1,25E+03", "'1,25E+03'", "'1,25E+03'", "1.25E+03", "1.25E+03"),
         ];
         for (text, separated, point, comma, unknown) in table {
-            assert_eq!(read(text, Decimal::Separated), separated, "{text} in a comma-separated file");
+            assert_eq!(read(text, DecimalMark::Separated), separated, "{text} in a comma-separated file");
             assert_eq!(read(text, POINT), point, "{text} with a decimal point");
             assert_eq!(read(text, COMMA), comma, "{text} with a decimal comma");
-            assert_eq!(read(text, Decimal::Unknown), unknown, "{text} with nothing known");
+            assert_eq!(read(text, DecimalMark::Unknown), unknown, "{text} with nothing known");
         }
         let marks = ["12,50", "12.50", "1.234", "1.234,5", "7", "13.03.2024", "1,234,567"].map(shown_mark);
         let point = Some(Mark::Point);

@@ -16,7 +16,7 @@ use oem_cp::code_table_type::TableType;
 const BUFFER_BYTES: usize = 256 << 10;
 /// Bytes of text decoded at a time.
 const PIECE_BYTES: usize = 64 << 10;
-/// Maximum bytes of text that [`Text::head`] returns: a few hundred rows.
+/// Maximum bytes of text that [`DecodedText::head`] returns: a few hundred rows.
 pub const HEAD_BYTES: usize = 64 << 10;
 /// Number of leading bytes that identify the file type.
 const MAGIC_BYTES: usize = 4;
@@ -75,11 +75,11 @@ enum Decode {
 }
 
 /// Text that is decoded to UTF-8 while it is read.
-pub struct Text {
+pub struct DecodedText {
     source: Box<dyn BufRead + Send>,
     decode: Decode,
     /// Error text for invalid bytes; `None` if it depends on the text decoded before them.
-    misfit: Option<&'static str>,
+    invalid_bytes_error: Option<&'static str>,
     /// Decoded text; the part before `at` has been consumed.
     buffer: Vec<u8>,
     at: usize,
@@ -89,9 +89,9 @@ pub struct Text {
     trouble: Option<String>,
 }
 
-impl Text {
+impl DecodedText {
     /// Opens a source, which may be gzipped.
-    pub fn open(source: impl Read + Send + 'static, encoding: Option<Encoding>) -> Result<Text, String> {
+    pub fn open(source: impl Read + Send + 'static, encoding: Option<Encoding>) -> Result<DecodedText, String> {
         let (head, rest) = begin(source).map_err(|error| format!("cannot read: {error}"))?;
         let gzipped = head.starts_with(GZIP);
         let raw = BufReader::with_capacity(BUFFER_BYTES, Cursor::new(head).chain(rest));
@@ -116,26 +116,31 @@ impl Text {
             _ => UTF_8,
         };
 
-        let (decode, misfit) = match (marked, encoding) {
+        let (decode, invalid_bytes_error) = match (marked, encoding) {
             (Some(marked), _) => (Decode::Standard(marked.new_decoder_with_bom_removal()), Some(DAMAGED)),
             (None, Some(Encoding::Standard(named))) => {
                 (Decode::Standard(named.new_decoder_without_bom_handling()), Some(OTHER_ENCODING))
             }
             (None, Some(Encoding::Oem(table))) => (Decode::Oem(table), Some(OTHER_ENCODING)),
             (None, None) => {
-                let misfit = (unmarked != UTF_8).then_some(DAMAGED);
-                (Decode::Standard(unmarked.new_decoder_without_bom_handling()), misfit)
+                let invalid_bytes_error = (unmarked != UTF_8).then_some(DAMAGED);
+                (Decode::Standard(unmarked.new_decoder_without_bom_handling()), invalid_bytes_error)
             }
         };
-        Ok(Text { source: Box::new(Cursor::new(head).chain(rest)), decode, misfit, ..Text::of(Vec::new()) })
+        Ok(DecodedText {
+            source: Box::new(Cursor::new(head).chain(rest)),
+            decode,
+            invalid_bytes_error,
+            ..DecodedText::in_memory(Vec::new())
+        })
     }
 
     /// Text that is already in memory.
-    pub fn of(buffer: Vec<u8>) -> Text {
-        Text {
+    pub fn in_memory(buffer: Vec<u8>) -> DecodedText {
+        DecodedText {
             source: Box::new(io::empty()),
             decode: Decode::Standard(UTF_8.new_decoder_without_bom_handling()),
-            misfit: None,
+            invalid_bytes_error: None,
             buffer,
             at: 0,
             beyond_ascii: false,
@@ -175,7 +180,7 @@ impl Text {
         }
     }
 
-    /// Consumes bytes that [`Text::fill`] or [`Text::head`] returned.
+    /// Consumes bytes that [`DecodedText::fill`] or [`DecodedText::head`] returned.
     pub fn consume(&mut self, bytes: usize) {
         self.at = self.buffer.len().min(self.at + bytes);
     }
@@ -216,8 +221,9 @@ impl Text {
         self.beyond_ascii |= !self.buffer[begin..].is_ascii();
         if !fits {
             self.ended = true;
-            let misfit = self.misfit.unwrap_or(if self.beyond_ascii { DAMAGED } else { NOT_UTF_8 });
-            self.trouble = Some(misfit.to_owned());
+            let invalid_bytes_error =
+                self.invalid_bytes_error.unwrap_or(if self.beyond_ascii { DAMAGED } else { NOT_UTF_8 });
+            self.trouble = Some(invalid_bytes_error.to_owned());
         }
     }
 }

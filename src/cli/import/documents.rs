@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use serde_json::value::RawValue;
 
-use super::decode::Text;
-use super::records::{Lines, RECORD_BYTES_MAX};
+use super::decode::DecodedText;
+use super::records::{LineCounter, RECORD_BYTES_MAX};
 use super::rows::{LINE_FIELD, Row, Shape};
 use super::splitter::JsonSplitter;
 use crate::common::{text, time};
@@ -29,7 +29,7 @@ type Fields<'a> = BTreeMap<String, &'a RawValue>;
 
 impl Documents {
     /// Reads the documents of a text. `lines` contains the line number of the text's next byte.
-    pub fn new(text: Text, lines: Lines, wrapper: Option<&str>) -> Documents {
+    pub fn new(text: DecodedText, lines: LineCounter, wrapper: Option<&str>) -> Documents {
         Documents { splitter: JsonSplitter::new(text, lines, RECORD_BYTES_MAX).unwrapping(wrapper), tables: Vec::new() }
     }
 

@@ -15,7 +15,7 @@ const WRITES_MAX: usize = 2_048;
 const WAIT: Duration = Duration::from_millis(200);
 
 /// The limit on the writes in flight.
-pub struct Flight {
+pub struct InFlightLimit {
     /// The limit that the user has chosen.
     fixed: Option<usize>,
     automatic: usize,
@@ -24,10 +24,10 @@ pub struct Flight {
     since: Instant,
 }
 
-impl Flight {
+impl InFlightLimit {
     /// Starts with the smallest limit, unless the limit is `fixed`.
-    pub fn new(fixed: Option<usize>, now: Instant) -> Flight {
-        Flight { fixed, automatic: WRITES_MIN, acknowledged: 0, since: now }
+    pub fn new(fixed: Option<usize>, now: Instant) -> InFlightLimit {
+        InFlightLimit { fixed, automatic: WRITES_MIN, acknowledged: 0, since: now }
     }
 
     /// Maximum number of writes in flight.
@@ -57,7 +57,7 @@ mod tests {
     /// The limit after each second, in which the cluster acknowledges this many writes.
     fn limits(fixed: Option<usize>, rates: [u32; 4]) -> [usize; 4] {
         let mut now = Clock::system().now();
-        let mut flight = Flight::new(fixed, now);
+        let mut flight = InFlightLimit::new(fixed, now);
         rates.map(|rate| {
             for _ in 0..rate {
                 now += Duration::from_secs(1) / rate;

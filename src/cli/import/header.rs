@@ -4,9 +4,9 @@
 //! header with all required columns. If a column differs from the command line only in letter case, it gets the name
 //! from the command line. If the layout is ambiguous, the error names the option that resolves it.
 
-use super::cell::{Decimal, Mark, shown_mark};
-use super::decode::{HEAD_BYTES, Text};
-use super::records::{Lines, Records};
+use super::cell::{DecimalMark, Mark, shown_mark};
+use super::decode::{DecodedText, HEAD_BYTES};
+use super::records::{LineCounter, Records};
 use super::rows::{LINE_FIELD, Shape};
 use crate::common::text;
 
@@ -20,7 +20,7 @@ const NAMES_WIDTH: usize = 200;
 
 /// A column of the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Column {
+pub enum CsvColumn {
     /// A column that becomes a field of the documents.
     Named(String),
     /// A column without a name in the header. It must be empty.
@@ -31,15 +31,15 @@ pub enum Column {
 
 /// The layout of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Header {
+pub struct CsvLayout {
     /// Separator between two fields.
     pub separator: u8,
     /// Whether every separator is followed by a space.
     pub spaced: bool,
     /// One entry for each field of a record.
-    pub columns: Vec<Column>,
+    pub columns: Vec<CsvColumn>,
     /// If the first rows leave it unknown, a later row can still set it.
-    pub decimal: Decimal,
+    pub decimal: DecimalMark,
     /// Whether the first record is the header.
     pub in_file: bool,
     /// A note for the user about the column names.
@@ -47,23 +47,28 @@ pub struct Header {
 }
 
 /// The fields of a record and the line on which it starts.
-struct Record {
+struct CsvRecord {
     line: u64,
     fields: Vec<String>,
 }
 
-impl Header {
+impl CsvLayout {
     /// Detects the layout from the next part of the text, without consuming it.
-    pub fn read(text: &mut Text, shape: &Shape, separator: Option<char>, lines: Lines) -> Result<Header, String> {
+    pub fn read(
+        text: &mut DecodedText,
+        shape: &Shape,
+        separator: Option<char>,
+        lines: LineCounter,
+    ) -> Result<CsvLayout, String> {
         // For most files the first line is enough. Only whole lines are split into records, because a record that is
         // cut off within quotes can look complete.
         let head = text.head(has_line);
         let end = head.iter().rposition(|byte| matches!(byte, b'\n' | b'\r')).map_or(0, |last| last + 1);
-        let first = Header::of(&head[..end], shape, separator, lines);
+        let first = CsvLayout::detect(&head[..end], shape, separator, lines);
         if let Ok(header) = first
             && header.note.is_none()
             && header.separator == separator.unwrap_or(SEPARATORS[0]) as u8
-            && (header.decimal == Decimal::Separated || shape.decimal.is_some())
+            && (header.decimal == DecimalMark::Separated || shape.decimal.is_some())
         {
             return Ok(header);
         }
@@ -79,11 +84,11 @@ impl Header {
                 lines.line
             ));
         }
-        Header::of(&head, shape, separator, lines)
+        CsvLayout::detect(&head, shape, separator, lines)
     }
 
     /// Detects the layout from the first part of a text.
-    fn of(head: &[u8], shape: &Shape, separator: Option<char>, lines: Lines) -> Result<Header, String> {
+    fn detect(head: &[u8], shape: &Shape, separator: Option<char>, lines: LineCounter) -> Result<CsvLayout, String> {
         let candidates = separator.map_or(SEPARATORS.to_vec(), |separator| vec![separator]);
         let mut layouts = Vec::new();
         let mut failure = None;
@@ -97,25 +102,25 @@ impl Header {
             return Err(error.clone());
         }
 
-        let wanted = wanted(shape);
-        if wanted.is_empty() {
+        let required = required(shape);
+        if required.is_empty() {
             // Every separator fits, so the one that gives the most columns comes first.
             layouts.sort_by_key(|(_, records)| std::cmp::Reverse(records.first().map(|record| record.fields.len())));
         }
         let found = match &shape.columns {
-            Some(names) => with_names(&layouts, names, &wanted),
-            None => with_header(&layouts, &wanted, shape),
+            Some(names) => with_names(&layouts, names, &required),
+            None => with_header(&layouts, &required, shape),
         };
         // If no separator gives the required columns, report the first parse error, if there was one: a wrong quote is
         // the likely cause.
         let found = found.map_err(|error| failure.unwrap_or(error))?;
 
-        let Found { at, columns, note } = found;
+        let DetectedColumns { at, columns, note } = found;
         let (separator, records) = &layouts[at];
         let in_file = shape.columns.is_none();
         let decimal = match shape.decimal {
-            Some(mark) => Decimal::Known(mark),
-            None if *separator == ',' || shape.key.is_none() => Decimal::Separated,
+            Some(mark) => DecimalMark::Known(mark),
+            None if *separator == ',' || shape.key.is_none() => DecimalMark::Separated,
             None => decimal_of(&records[usize::from(in_file)..], &columns, shape)?,
         };
 
@@ -123,7 +128,7 @@ impl Header {
         let first = first.trim_start().lines().next().unwrap_or_default();
         let spaced = first.contains(*separator)
             && first.matches(*separator).count() == first.matches(&format!("{separator} ")).count();
-        Ok(Header { separator: *separator as u8, spaced, columns, decimal, in_file, note })
+        Ok(CsvLayout { separator: *separator as u8, spaced, columns, decimal, in_file, note })
     }
 }
 
@@ -133,16 +138,16 @@ pub fn has_line(head: &[u8]) -> bool {
 }
 
 /// The columns, and the index of the separator with which they were found.
-struct Found {
+struct DetectedColumns {
     at: usize,
-    columns: Vec<Column>,
+    columns: Vec<CsvColumn>,
     note: Option<String>,
 }
 
 /// Splits the first part of a text into records. Errors after the first record are ignored here; the reader of the
 /// whole text reports them.
-fn records(head: &[u8], separator: char, lines: Lines) -> Result<Vec<Record>, String> {
-    let mut reader = reader(Records::new(Text::of(head.to_vec()), separator as u8, false, lines));
+fn records(head: &[u8], separator: char, lines: LineCounter) -> Result<Vec<CsvRecord>, String> {
+    let mut reader = reader(Records::new(DecodedText::in_memory(head.to_vec()), separator as u8, false, lines));
     let mut record = csv::StringRecord::new();
     let mut found = Vec::new();
     let cut_off = head.len() >= HEAD_BYTES;
@@ -150,9 +155,8 @@ fn records(head: &[u8], separator: char, lines: Lines) -> Result<Vec<Record>, St
     loop {
         match reader.read_record(&mut record) {
             Ok(true) if record.iter().all(|field| field.trim().is_empty()) => {}
-            Ok(true) => {
-                found.push(Record { line: reader.get_ref().line(), fields: record.iter().map(str::to_owned).collect() })
-            }
+            Ok(true) => found
+                .push(CsvRecord { line: reader.get_ref().line(), fields: record.iter().map(str::to_owned).collect() }),
             Err(error) if found.is_empty() => return Err(error.to_string()),
             Ok(false) | Err(_) => {
                 found.truncate(if cut_off { found.len().max(2) - 1 } else { found.len() });
@@ -169,20 +173,20 @@ pub fn reader(records: Records) -> csv::Reader<Records> {
 }
 
 /// The required columns, each with the names that it may have.
-fn wanted(shape: &Shape) -> Vec<Vec<String>> {
+fn required(shape: &Shape) -> Vec<Vec<String>> {
     let one = |name: &str| vec![name.to_owned()];
-    let mut wanted: Vec<_> = match &shape.key {
+    let mut required: Vec<_> = match &shape.key {
         Some(template) => template.fields().filter(|name| *name != LINE_FIELD).map(one).collect(),
         None => ["key", "value"].map(|name| vec![name.to_owned(), format!("{name}_hex")]).into(),
     };
-    wanted.extend(shape.text.iter().chain(&shape.mapped).map(|name| one(name)));
-    wanted
+    required.extend(shape.text.iter().chain(&shape.mapped).map(|name| one(name)));
+    required
 }
 
 /// Returns the first required column that `names` does not contain.
-fn missing<'a>(names: &[String], wanted: &'a [Vec<String>], same: fn(&str, &str) -> bool) -> Option<&'a str> {
+fn missing<'a>(names: &[String], required: &'a [Vec<String>], same: fn(&str, &str) -> bool) -> Option<&'a str> {
     let there = |any_of: &&Vec<String>| any_of.iter().any(|name| names.iter().any(|known| same(known.trim(), name)));
-    wanted.iter().find(|any_of| !there(any_of)).map(|any_of| &*any_of[0])
+    required.iter().find(|any_of| !there(any_of)).map(|any_of| &*any_of[0])
 }
 
 fn same(one: &str, other: &str) -> bool {
@@ -194,35 +198,41 @@ fn same_letters(one: &str, other: &str) -> bool {
 }
 
 /// Finds a separator with which the first record contains all required columns, and takes the columns from that record.
-fn with_header(layouts: &[(char, Vec<Record>)], wanted: &[Vec<String>], shape: &Shape) -> Result<Found, String> {
+fn with_header(
+    layouts: &[(char, Vec<CsvRecord>)],
+    required: &[Vec<String>],
+    shape: &Shape,
+) -> Result<DetectedColumns, String> {
     for (other_case, alike) in [(false, same as fn(&str, &str) -> bool), (true, same_letters)] {
         for (at, (_, records)) in layouts.iter().enumerate() {
             let Some(header) = records.first() else { return Err("the file is empty".to_owned()) };
-            if missing(&header.fields, wanted, alike).is_none() {
+            if missing(&header.fields, required, alike).is_none() {
                 let mut names: Vec<String> = header.fields.iter().map(|name| name.trim().to_owned()).collect();
-                let note = other_case.then(|| follow_letter_case(&mut names, wanted));
-                let columns = columns(&names, Column::Nameless).map_err(|error| {
+                let note = other_case.then(|| follow_letter_case(&mut names, required));
+                let columns = columns(&names, CsvColumn::Nameless).map_err(|error| {
                     format!(
                         "line {line}: the header {error}; name the columns with --skip-lines {line} --columns NAME,… (an \
                          empty name leaves a column out)",
                         line = header.line
                     )
                 })?;
-                return Ok(Found { at, columns, note });
+                return Ok(DetectedColumns { at, columns, note });
             }
         }
     }
 
     // No separator gives the required columns. The message shows the header as split by the separator that gives the
     // most fields.
-    let fields = |records: &[Record]| records[0].fields.len();
+    let fields = |records: &[CsvRecord]| records[0].fields.len();
     let (_, records) = layouts.iter().rev().max_by_key(|(_, records)| fields(records)).ok_or("no separator")?;
     let header = &records[0];
     let names: Vec<&str> = header.fields.iter().map(|name| name.trim()).filter(|name| !name.is_empty()).collect();
 
     let below = layouts.iter().flat_map(|(_, records)| records.iter().take(SEARCHED_RECORDS));
-    let below =
-        below.filter(|record| missing(&record.fields, wanted, same_letters).is_none()).map(|record| record.line).min();
+    let below = below
+        .filter(|record| missing(&record.fields, required, same_letters).is_none())
+        .map(|record| record.line)
+        .min();
     let advice = match below {
         _ if shape.key.is_none() => "if the file is not a complete export, define the keys with --key".to_owned(),
         Some(line) => format!("line {line} has it: skip the lines above it with --skip-lines {}", line - 1),
@@ -239,23 +249,27 @@ fn with_header(layouts: &[(char, Vec<Record>)], wanted: &[Vec<String>], shape: &
     Err(format!(
         "line {}: the header has no column '{}'; it has {}; {advice}",
         header.line,
-        missing(&header.fields, wanted, same_letters).unwrap_or_default(),
+        missing(&header.fields, required, same_letters).unwrap_or_default(),
         text::show_within(names.join(", ").as_bytes(), Some(NAMES_WIDTH)),
     ))
 }
 
 /// Takes the column names from the command line, and finds a separator that splits the first record into the same
 /// number of fields.
-fn with_names(layouts: &[(char, Vec<Record>)], names: &[String], wanted: &[Vec<String>]) -> Result<Found, String> {
-    if let Some(name) = missing(names, wanted, same) {
+fn with_names(
+    layouts: &[(char, Vec<CsvRecord>)],
+    names: &[String],
+    required: &[Vec<String>],
+) -> Result<DetectedColumns, String> {
+    if let Some(name) = missing(names, required, same) {
         return Err(format!("--columns does not contain the required column '{name}'"));
     }
-    let columns = columns(names, Column::Skipped).map_err(|error| format!("--columns {error}"))?;
+    let columns = columns(names, CsvColumn::Skipped).map_err(|error| format!("--columns {error}"))?;
 
     let fits =
-        |(_, records): &(char, Vec<Record>)| records.first().is_none_or(|record| record.fields.len() == names.len());
+        |(_, records): &(char, Vec<CsvRecord>)| records.first().is_none_or(|record| record.fields.len() == names.len());
     match layouts.iter().position(fits) {
-        Some(at) => Ok(Found { at, columns, note: None }),
+        Some(at) => Ok(DetectedColumns { at, columns, note: None }),
         None => {
             let most =
                 layouts.iter().filter_map(|(_, records)| records.first()).max_by_key(|record| record.fields.len());
@@ -266,24 +280,24 @@ fn with_names(layouts: &[(char, Vec<Record>)], names: &[String], wanted: &[Vec<S
 }
 
 /// Makes columns from names. A duplicate name is an error.
-fn columns(names: &[String], nameless: Column) -> Result<Vec<Column>, String> {
+fn columns(names: &[String], nameless: CsvColumn) -> Result<Vec<CsvColumn>, String> {
     for (at, name) in names.iter().enumerate() {
         if let Some(before) = names[..at].iter().position(|known| known == name && !name.is_empty()) {
             return Err(format!("has two columns named '{name}', {} and {}", before + 1, at + 1));
         }
     }
 
-    let column = |name: &String| if name.is_empty() { nameless.clone() } else { Column::Named(name.clone()) };
+    let column = |name: &String| if name.is_empty() { nameless.clone() } else { CsvColumn::Named(name.clone()) };
     Ok(names.iter().map(column).collect())
 }
 
 /// Renames the columns to the letter case used on the command line, and returns a note about it.
-fn follow_letter_case(names: &mut [String], wanted: &[Vec<String>]) -> String {
-    let wanted: Vec<&str> = wanted.iter().flatten().map(|name| &**name).collect();
-    let all_lower = wanted.iter().all(|name| *name == name.to_lowercase());
+fn follow_letter_case(names: &mut [String], required: &[Vec<String>]) -> String {
+    let required: Vec<&str> = required.iter().flatten().map(|name| &**name).collect();
+    let all_lower = required.iter().all(|name| *name == name.to_lowercase());
     for name in names.iter_mut() {
-        match wanted.iter().find(|wanted| same_letters(wanted, name)) {
-            Some(asked) => *name = (*asked).to_owned(),
+        match required.iter().find(|required| same_letters(required, name)) {
+            Some(given) => *name = (*given).to_owned(),
             None if all_lower => *name = name.to_lowercase(),
             None => {}
         }
@@ -294,11 +308,11 @@ fn follow_letter_case(names: &mut [String], wanted: &[Vec<String>]) -> String {
 }
 
 /// Detects the decimal mark from the first rows.
-fn decimal_of(rows: &[Record], columns: &[Column], shape: &Shape) -> Result<Decimal, String> {
+fn decimal_of(rows: &[CsvRecord], columns: &[CsvColumn], shape: &Shape) -> Result<DecimalMark, String> {
     let mut seen: [Option<(Mark, u64, &str)>; 2] = [None, None];
     for row in rows {
         for (field, column) in row.fields.iter().zip(columns) {
-            let Column::Named(name) = column else { continue };
+            let CsvColumn::Named(name) = column else { continue };
             if shape.is_text(name) {
                 continue;
             }
@@ -312,7 +326,7 @@ fn decimal_of(rows: &[Record], columns: &[Column], shape: &Shape) -> Result<Deci
         [Some((_, point_line, point)), Some((_, comma_line, comma))] => Err(format!(
             "line {comma_line}: column '{comma}' has a decimal comma, but column '{point}' has a decimal point on line {point_line}; choose --decimal comma or --decimal point: values with the other mark stay text"
         )),
-        [Some((mark, ..)), None] | [None, Some((mark, ..))] => Ok(Decimal::Known(mark)),
-        [None, None] => Ok(Decimal::Unknown),
+        [Some((mark, ..)), None] | [None, Some((mark, ..))] => Ok(DecimalMark::Known(mark)),
+        [None, None] => Ok(DecimalMark::Unknown),
     }
 }

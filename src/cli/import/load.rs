@@ -20,8 +20,8 @@ use trivet_base::types::TableId;
 use trivet_client::Admin;
 use trivet_client::bulk::RowWriter;
 
-use super::Source;
-use super::flight::Flight;
+use super::ReadAhead;
+use super::flight::InFlightLimit;
 use super::rows::Row;
 use crate::checkpoint::Checkpoint;
 use crate::common::exit::{Ended, Stop};
@@ -32,7 +32,7 @@ const CHECKPOINT_EVERY: Duration = Duration::from_secs(1);
 
 /// The progress of an import, as its checkpoint stores it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Position {
+pub struct ImportPosition {
     /// The table contains all rows of the file up to this number, counted from 1.
     pub rows: u64,
     /// Checksum of the rows up to `rows`.
@@ -43,7 +43,7 @@ pub struct Position {
 
 /// The acknowledged rows of an import.
 #[derive(Debug, Default)]
-struct Done {
+struct AcknowledgedRows {
     /// All rows up to this number are acknowledged.
     upto: u64,
     /// Checksum of the rows up to `upto`.
@@ -53,7 +53,7 @@ struct Done {
     beyond: BTreeMap<u64, u32>,
 }
 
-impl Done {
+impl AcknowledgedRows {
     /// Records that row `number` (counted from 1) is acknowledged.
     fn add(&mut self, number: u64, digest: u32) {
         self.beyond.insert(number, digest);
@@ -66,7 +66,7 @@ impl Done {
 
 /// Result of an import.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Loaded {
+pub enum LoadOutcome {
     /// All rows are in the table, except the expired ones.
     All {
         /// Rows in the file.
@@ -80,7 +80,7 @@ pub enum Loaded {
 }
 
 /// Writes the rows of an import to the table.
-pub struct Load<'a> {
+pub struct RowLoader<'a> {
     /// Writes to the target table.
     pub writer: RowWriter,
     /// The id of the table that had this name when the import began.
@@ -95,17 +95,17 @@ pub struct Load<'a> {
     pub clock: Clock,
 }
 
-impl Load<'_> {
+impl RowLoader<'_> {
     /// Writes all rows after the position `from`.
-    pub async fn run(&self, source: &mut Source, from: &Position) -> Ended<Loaded> {
+    pub async fn run(&self, source: &mut ReadAhead, from: &ImportPosition) -> Ended<LoadOutcome> {
         let mut in_flight = FuturesUnordered::new();
         let mut keys: HashSet<Bytes> = HashSet::new();
-        let mut done = Done { upto: from.rows, digest: from.digest, beyond: BTreeMap::new() };
+        let mut done = AcknowledgedRows { upto: from.rows, digest: from.digest, beyond: BTreeMap::new() };
         let mut number = 0;
         let mut expired = 0;
         let mut digest = crc32fast::Hasher::new();
         let mut saved: Instant = self.clock.now();
-        let mut flight = Flight::new(self.in_flight_max, saved);
+        let mut flight = InFlightLimit::new(self.in_flight_max, saved);
         let mut failure: Option<Stop> = None;
         let mut waiting: Option<Row> = None;
         let mut at_end = false;
@@ -121,14 +121,14 @@ impl Load<'_> {
                             number += 1;
                             add_row(&mut digest, &row);
                             if number == from.rows && digest.clone().finalize() != from.digest {
-                                return Ok(Loaded::Changed);
+                                return Ok(LoadOutcome::Changed);
                             }
                             if number <= from.rows {
                                 continue;
                             }
                             row
                         }
-                        Ok(None) if number < from.rows => return Ok(Loaded::Changed),
+                        Ok(None) if number < from.rows => return Ok(LoadOutcome::Changed),
                         Ok(None) => {
                             at_end = true;
                             break;
@@ -182,7 +182,7 @@ impl Load<'_> {
 
         let Some(mut stop) = failure else {
             self.check_table().await?;
-            return Ok(Loaded::All { rows: number, expired });
+            return Ok(LoadOutcome::All { rows: number, expired });
         };
 
         if done.upto > 0 {
@@ -205,8 +205,8 @@ impl Load<'_> {
         )))
     }
 
-    fn save(&self, done: &Done, from: &Position) -> Ended<()> {
-        let position = Position { rows: done.upto, digest: done.digest, table: from.table.clone() };
+    fn save(&self, done: &AcknowledgedRows, from: &ImportPosition) -> Ended<()> {
+        let position = ImportPosition { rows: done.upto, digest: done.digest, table: from.table.clone() };
         self.checkpoint.map_or(Ok(()), |checkpoint| checkpoint.save(&position)).map_err(Stop::error)
     }
 }
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn import_progress_stops_before_the_first_row_that_is_not_yet_written() {
-        let mut done = Done { upto: 5, ..Done::default() };
+        let mut done = AcknowledgedRows { upto: 5, ..AcknowledgedRows::default() };
         for number in [7, 9, 6] {
             done.add(number, number as u32 * 10);
         }

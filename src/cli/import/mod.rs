@@ -41,7 +41,7 @@ use trivet_base::runtime::{Clock, Task, spawn_blocking};
 use trivet_base::types::{Action, Operation, Template, Write};
 use trivet_client::bulk::RowWriter;
 
-use self::load::{Load, Loaded, Position};
+use self::load::{ImportPosition, LoadOutcome, RowLoader};
 use self::options::FileOptions;
 use self::repeats::{Repeats, SeenKeys};
 use self::rows::{Format, LINE_FIELD, Row, Rows, Shape};
@@ -103,22 +103,24 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     if args.file == Path::new("-") {
         args.file = STANDARD_INPUT.into();
     }
-    let shape = Shape { key: args.key.clone(), hex: args.hex, ..args.reading.shape(Format::of(&args.file)) };
+    let shape =
+        Shape { key: args.key.clone(), hex: args.hex, ..args.reading.shape(Format::from_file_name(&args.file)) };
     if args.dry_run {
         return dry_run(&args.file, shape, global).await;
     }
 
-    let again = can_be_read_again(&args.file)?;
-    let checkpoint = checkpoint_of(&args, again);
-    let stored = checkpoint.as_ref().map(Checkpoint::load::<Stored>).transpose().map_err(Stop::error)?.flatten();
+    let is_rereadable = can_be_read_again(&args.file)?;
+    let checkpoint = checkpoint_of(&args, is_rereadable);
+    let stored =
+        checkpoint.as_ref().map(Checkpoint::load::<StoredPosition>).transpose().map_err(Stop::error)?.flatten();
 
     let client = global.connect_for_bulk().await?;
     let descriptor = client.admin().table(&args.table).await?.table;
     let id = descriptor.id;
     let table = format!("{}/{}", client.cluster(), id.0);
-    let beginning = Position { table, ..Position::default() };
+    let beginning = ImportPosition { table, ..ImportPosition::default() };
     let mut from = match stored {
-        Some(Stored::Position(position)) if position.table == beginning.table => position,
+        Some(StoredPosition::Position(position)) if position.table == beginning.table => position,
         Some(_) => {
             note(
                 "the checkpoint belongs to another table or to an older version of trivet; importing from the beginning",
@@ -133,7 +135,7 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     // An export states the expiry of each row.
     let skips_default_ttl = args.key.is_none() && descriptor.default_ttl_ms.is_some();
     let writer = RowWriter::new(&client, client.table(&*args.table), clock.clone());
-    let load = Load {
+    let load = RowLoader {
         writer: writer.skipping_default_ttl(skips_default_ttl),
         id,
         admin: client.admin(),
@@ -144,19 +146,19 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
 
     // The second round, if there is one, starts at the beginning and cannot find changed rows.
     let (rows, expired, findings) = loop {
-        let mut source = Source::open(&args.file, shape.clone(), progress(&args.file, again)?)?;
+        let mut source = ReadAhead::open(&args.file, shape.clone(), progress(&args.file, is_rereadable)?)?;
         let loaded = load.run(&mut source, &from).await;
         source.bar.finish_and_clear();
         match loaded? {
-            Loaded::All { rows, expired } => break (rows, expired, source.findings().await),
-            Loaded::Changed if again => {
+            LoadOutcome::All { rows, expired } => break (rows, expired, source.findings().await),
+            LoadOutcome::Changed if is_rereadable => {
                 note(&format!(
                     "the {} already imported have changed in the file; importing from the beginning",
                     text::count(from.rows, "row")
                 ));
                 from = beginning.clone();
             }
-            Loaded::Changed => {
+            LoadOutcome::Changed => {
                 let path = args.checkpoint.unwrap_or_default();
                 return Err(Stop::error(format!(
                     "the rows already imported have changed, and {} can be read only once; remove the checkpoint {} and run the same \
@@ -200,8 +202,8 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
 /// The position stored in a checkpoint.
 #[derive(serde::Deserialize)]
 #[serde(untagged)]
-enum Stored {
-    Position(Position),
+enum StoredPosition {
+    Position(ImportPosition),
     /// A row count without a checksum, as some released builds write it.
     #[allow(dead_code, reason = "only its form matters")]
     Unverified(u64),
@@ -309,7 +311,7 @@ fn progress(file: &Path, sized: bool) -> Ended<ProgressBar> {
 }
 
 /// The reading side of an import: a thread that parses rows ahead, and the rows received from it.
-struct Source {
+struct ReadAhead {
     chunks: mpsc::Receiver<Vec<Result<Row, String>>>,
     chunk: std::vec::IntoIter<Result<Row, String>>,
     thread: Task<Findings>,
@@ -319,8 +321,8 @@ struct Source {
     name: String,
 }
 
-impl Source {
-    fn open(file: &Path, shape: Shape, bar: ProgressBar) -> Ended<Source> {
+impl ReadAhead {
+    fn open(file: &Path, shape: Shape, bar: ProgressBar) -> Ended<ReadAhead> {
         let name = file.display().to_string();
         let read_bytes = Arc::new(AtomicU64::new(0));
         let mut rows =
@@ -355,7 +357,7 @@ impl Source {
                 }
             }
         });
-        Ok(Source { chunks, chunk: Vec::new().into_iter(), thread, read_bytes, bar, name })
+        Ok(ReadAhead { chunks, chunk: Vec::new().into_iter(), thread, read_bytes, bar, name })
     }
 
     async fn next(&mut self) -> Ended<Option<Row>> {

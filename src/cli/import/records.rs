@@ -10,7 +10,7 @@
 
 use std::io::{self, Read};
 
-use super::decode::Text;
+use super::decode::DecodedText;
 
 /// Maximum length of a record, in bytes. It is far above the size limit of a value, and keeps a file without line ends
 /// from filling the memory.
@@ -18,16 +18,16 @@ pub const RECORD_BYTES_MAX: usize = 16 << 20;
 
 /// Counts lines that end in `\n`, `\r\n` or `\r`.
 #[derive(Clone, Copy, Debug)]
-pub struct Lines {
+pub struct LineCounter {
     /// The line of the next byte, counted from 1.
     pub line: u64,
     after_return: bool,
 }
 
-impl Lines {
+impl LineCounter {
     /// Starts counting at the first byte of line `line`.
-    pub fn at(line: u64) -> Lines {
-        Lines { line, after_return: false }
+    pub fn at(line: u64) -> LineCounter {
+        LineCounter { line, after_return: false }
     }
 
     /// Moves past a byte, and increases the line number if the byte starts a new line.
@@ -53,11 +53,11 @@ enum FieldState {
 
 /// The records of a text, each followed by `\n`. A single read returns bytes of one record only.
 pub struct Records {
-    text: Text,
+    text: DecodedText,
     separator: u8,
     /// Whether spaces after a separator are part of the separator.
     spaced: bool,
-    lines: Lines,
+    lines: LineCounter,
     record: Vec<u8>,
     taken: usize,
     record_line: u64,
@@ -65,7 +65,7 @@ pub struct Records {
 
 impl Records {
     /// Reads the records of a text. `lines` contains the line number of the text's next byte.
-    pub fn new(text: Text, separator: u8, spaced: bool, lines: Lines) -> Records {
+    pub fn new(text: DecodedText, separator: u8, spaced: bool, lines: LineCounter) -> Records {
         let record_line = lines.line;
         Records { text, separator, spaced, lines, record: Vec::new(), taken: 0, record_line }
     }
@@ -203,7 +203,7 @@ impl Read for Records {
 }
 
 /// Skips one line of a text; returns false at the end of the text.
-pub fn pass_line(text: &mut Text, lines: &mut Lines) -> Result<bool, String> {
+pub fn skip_line(text: &mut DecodedText, lines: &mut LineCounter) -> Result<bool, String> {
     let mut any = false;
     loop {
         let bytes = text.fill().map_err(|error| format!("line {}: {error}", lines.line))?;

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use super::sorter::{Entry, SORT_BYTES_MAX, Sorter, describe_failure};
+use super::sorter::{SORT_BYTES_MAX, SortEntry, Sorter, describe_failure};
 use crate::common::text;
 
 /// Maximum length of a key in a message, in characters.
@@ -30,7 +30,7 @@ impl SeenKeys {
     /// Records the key of a row.
     pub fn add(&mut self, key: &[u8], line: u64) {
         if let Ok(sorter) = &mut self.0
-            && let Err(error) = sorter.add(Entry { key: key.into(), line, value: Box::default() })
+            && let Err(error) = sorter.add(SortEntry { key: key.into(), line, value: Box::default() })
         {
             self.0 = Err(error);
         }
@@ -46,7 +46,7 @@ impl SeenKeys {
 fn count(keys: Sorter) -> io::Result<Repeats> {
     let mut repeats = Repeats::default();
     let mut example_line = u64::MAX;
-    let mut previous: Option<Entry> = None;
+    let mut previous: Option<SortEntry> = None;
     for entry in keys.sorted()? {
         let entry = entry?;
         if let Some(previous) = previous.filter(|previous| previous.key == entry.key) {

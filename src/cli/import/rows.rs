@@ -10,10 +10,10 @@ use bytes::Bytes;
 use trivet_base::types::Template;
 
 use super::cell::Mark;
-use super::decode::{Encoding, Text};
+use super::decode::{DecodedText, Encoding};
 use super::documents::Documents;
-use super::records::{Lines, pass_line};
-use super::table::Table;
+use super::records::{LineCounter, skip_line};
+use super::table::CsvRows;
 
 /// In a key template, this name means the line number, unless the row has such a field.
 pub const LINE_FIELD: &str = "#line";
@@ -29,7 +29,7 @@ pub enum Format {
 
 impl Format {
     /// The format that the file name suggests.
-    pub fn of(path: &Path) -> Option<Format> {
+    pub fn from_file_name(path: &Path) -> Option<Format> {
         let name = path.file_name()?.to_str()?.to_ascii_lowercase();
         let name = name.strip_suffix(".gz").unwrap_or(&name);
         match name.rsplit_once('.')?.1 {
@@ -94,12 +94,12 @@ pub struct Row {
 /// Reads the rows of a file one by one.
 pub struct Rows {
     shape: Shape,
-    source: Source,
+    source: RowParser,
     ended: bool,
 }
 
-enum Source {
-    Table(Box<Table>),
+enum RowParser {
+    Table(Box<CsvRows>),
     Documents(Box<Documents>),
 }
 
@@ -112,10 +112,10 @@ impl Rows {
 
     /// Reads rows from any source.
     pub fn new(source: impl Read + Send + 'static, shape: Shape) -> Result<Rows, String> {
-        let mut text = Text::open(source, shape.encoding)?;
-        let mut lines = Lines::at(1);
+        let mut text = DecodedText::open(source, shape.encoding)?;
+        let mut lines = LineCounter::at(1);
         for _ in 0..shape.skip_lines {
-            if !pass_line(&mut text, &mut lines)? {
+            if !skip_line(&mut text, &mut lines)? {
                 return Err(format!("--skip-lines {} skips the whole file", shape.skip_lines));
             }
         }
@@ -130,8 +130,8 @@ impl Rows {
         });
 
         let source = match format {
-            Format::Csv => Source::Table(Box::new(Table::open(text, &shape, lines)?)),
-            Format::Jsonl => Source::Documents(Box::new(Documents::new(text, lines, shape.wrapper))),
+            Format::Csv => RowParser::Table(Box::new(CsvRows::open(text, &shape, lines)?)),
+            Format::Jsonl => RowParser::Documents(Box::new(Documents::new(text, lines, shape.wrapper))),
         };
         Ok(Rows { shape, source, ended: false })
     }
@@ -144,8 +144,8 @@ impl Rows {
         }
 
         let next = match &mut self.source {
-            Source::Table(table) => table.next(&self.shape),
-            Source::Documents(documents) => documents.next(&self.shape),
+            RowParser::Table(table) => table.next(&self.shape),
+            RowParser::Documents(documents) => documents.next(&self.shape),
         };
         self.ended = next.as_ref().is_none_or(|(_, more)| !more);
         next.map(|(row, _)| row)
@@ -154,16 +154,16 @@ impl Rows {
     /// The format of the file.
     pub fn format(&self) -> Format {
         match self.source {
-            Source::Table(_) => Format::Csv,
-            Source::Documents(_) => Format::Jsonl,
+            RowParser::Table(_) => Format::Csv,
+            RowParser::Documents(_) => Format::Jsonl,
         }
     }
 
     /// Notes for the user about how the values read so far were interpreted.
     pub fn notes(&self) -> Vec<String> {
         match &self.source {
-            Source::Table(table) => table.notes(),
-            Source::Documents(documents) => documents.notes(),
+            RowParser::Table(table) => table.notes(),
+            RowParser::Documents(documents) => documents.notes(),
         }
     }
 }
@@ -539,7 +539,7 @@ mod tests {
             ("a.jsonl.gz", Some(Format::Jsonl)),
             ("a.txt", None),
         ] {
-            assert_eq!(Format::of(Path::new(name)), format, "{name}");
+            assert_eq!(Format::from_file_name(Path::new(name)), format, "{name}");
         }
     }
 }

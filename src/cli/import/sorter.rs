@@ -15,7 +15,7 @@ const RUNS_OF_LEVEL_MAX: usize = 32;
 
 /// A row. Entries with the same key are sorted by their lines.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Entry {
+pub struct SortEntry {
     /// Compared byte by byte.
     pub key: Box<[u8]>,
     /// The line on which the row starts, counted from 1.
@@ -24,11 +24,11 @@ pub struct Entry {
     pub value: Box<[u8]>,
 }
 
-type Run = Box<dyn Iterator<Item = io::Result<Entry>> + Send>;
+type Run = Box<dyn Iterator<Item = io::Result<SortEntry>> + Send>;
 
 /// Collects entries, and returns them in order.
 pub struct Sorter {
-    entries: Vec<Entry>,
+    entries: Vec<SortEntry>,
     bytes: usize,
     bytes_max: usize,
     /// The runs on disk, by the number of merges behind them.
@@ -42,8 +42,8 @@ impl Sorter {
     }
 
     /// Adds an entry. Writes a run if the entries in memory exceed their limit.
-    pub fn add(&mut self, entry: Entry) -> io::Result<()> {
-        self.bytes += size_of::<Entry>() + entry.key.len() + entry.value.len();
+    pub fn add(&mut self, entry: SortEntry) -> io::Result<()> {
+        self.bytes += size_of::<SortEntry>() + entry.key.len() + entry.value.len();
         self.entries.push(entry);
         if self.bytes <= self.bytes_max {
             return Ok(());
@@ -64,7 +64,7 @@ impl Sorter {
     }
 
     /// All entries, in ascending order.
-    pub fn sorted(mut self) -> io::Result<impl Iterator<Item = io::Result<Entry>>> {
+    pub fn sorted(mut self) -> io::Result<impl Iterator<Item = io::Result<SortEntry>>> {
         self.entries.sort_unstable();
         let mut runs: Vec<Run> = self.levels.into_iter().flatten().collect();
         runs.push(Box::new(self.entries.into_iter().map(Ok)));
@@ -81,7 +81,7 @@ pub fn describe_failure(error: io::Error) -> String {
     )
 }
 
-fn merge(mut runs: Vec<Run>) -> io::Result<impl Iterator<Item = io::Result<Entry>>> {
+fn merge(mut runs: Vec<Run>) -> io::Result<impl Iterator<Item = io::Result<SortEntry>>> {
     let mut heads = BinaryHeap::new();
     for (index, run) in runs.iter_mut().enumerate() {
         heads.extend(run.next().transpose()?.map(|entry| Reverse((entry, index))));
@@ -98,10 +98,10 @@ fn merge(mut runs: Vec<Run>) -> io::Result<impl Iterator<Item = io::Result<Entry
     }))
 }
 
-fn write_run(entries: impl Iterator<Item = io::Result<Entry>>) -> io::Result<Run> {
+fn write_run(entries: impl Iterator<Item = io::Result<SortEntry>>) -> io::Result<Run> {
     let mut writer = BufWriter::new(tempfile::tempfile()?);
     for entry in entries {
-        let Entry { key, line, value } = entry?;
+        let SortEntry { key, line, value } = entry?;
         writer.write_all([line, key.len() as u64, value.len() as u64].map(u64::to_le_bytes).as_flattened())?;
         writer.write_all(&key)?;
         writer.write_all(&value)?;
@@ -113,7 +113,7 @@ fn write_run(entries: impl Iterator<Item = io::Result<Entry>>) -> io::Result<Run
     Ok(Box::new(std::iter::from_fn(move || read_entry(&mut reader).transpose())))
 }
 
-fn read_entry(reader: &mut BufReader<File>) -> io::Result<Option<Entry>> {
+fn read_entry(reader: &mut BufReader<File>) -> io::Result<Option<SortEntry>> {
     if reader.fill_buf()?.is_empty() {
         return Ok(None);
     }
@@ -125,7 +125,7 @@ fn read_entry(reader: &mut BufReader<File>) -> io::Result<Option<Entry>> {
         let mut bytes = vec![0; length as usize].into_boxed_slice();
         reader.read_exact(&mut bytes).map(|()| bytes)
     };
-    Ok(Some(Entry { key: read(key_bytes)?, line, value: read(value_bytes)? }))
+    Ok(Some(SortEntry { key: read(key_bytes)?, line, value: read(value_bytes)? }))
 }
 
 #[cfg(test)]
@@ -134,19 +134,19 @@ mod tests {
 
     #[test]
     fn the_import_sorter_equals_a_sort_in_memory_and_keeps_its_bounds() {
-        let entry = |line: u64| Entry {
+        let entry = |line: u64| SortEntry {
             key: (line * 7_919 % 101).to_string().as_bytes().into(),
             line,
             value: vec![line as u8; line as usize % 9].into(),
         };
-        let mut expected: Vec<Entry> = (0..1_100).map(entry).collect();
+        let mut expected: Vec<SortEntry> = (0..1_100).map(entry).collect();
         expected.sort();
 
         for bytes_max in [0, 700, SORT_BYTES_MAX] {
             let mut sorter = Sorter::new(bytes_max);
             for line in 0..1_100 {
                 sorter.add(entry(line)).expect("added");
-                assert!(sorter.entries.len() * size_of::<Entry>() <= bytes_max);
+                assert!(sorter.entries.len() * size_of::<SortEntry>() <= bytes_max);
                 assert!(sorter.levels.iter().all(|level| level.len() < RUNS_OF_LEVEL_MAX));
             }
             assert_eq!(sorter.sorted().expect("merged").flatten().collect::<Vec<_>>(), expected);

@@ -4,13 +4,13 @@
 
 use serde_json::value::RawValue;
 
-use super::decode::Text;
-use super::records::Lines;
+use super::decode::DecodedText;
+use super::records::LineCounter;
 
 /// Finds the bounds of documents. It does not check their syntax.
 pub struct JsonSplitter {
-    text: Text,
-    lines: Lines,
+    text: DecodedText,
+    lines: LineCounter,
     bytes_max: usize,
     document: Vec<u8>,
     /// The line on which the current array starts; `None` outside of an array.
@@ -33,7 +33,7 @@ pub struct SplitDocument<'a> {
 
 impl JsonSplitter {
     /// Splits a text into documents of at most `bytes_max` bytes. `lines` has the line number of the text's next byte.
-    pub(super) fn new(text: Text, lines: Lines, bytes_max: usize) -> JsonSplitter {
+    pub(super) fn new(text: DecodedText, lines: LineCounter, bytes_max: usize) -> JsonSplitter {
         JsonSplitter { text, lines, bytes_max, document: Vec::new(), array: None, wrapper: None, is_wrapped: false }
     }
 
@@ -44,7 +44,7 @@ impl JsonSplitter {
 
     /// Splits a text that is in memory. All its documents are whole.
     pub fn in_memory(text: &str) -> JsonSplitter {
-        JsonSplitter::new(Text::of(text.into()), Lines::at(1), text.len())
+        JsonSplitter::new(DecodedText::in_memory(text.into()), LineCounter::at(1), text.len())
     }
 
     /// The next document; `None` at the end. An error starts with its line number, and ends the text.

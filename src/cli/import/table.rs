@@ -3,10 +3,10 @@
 
 use bytes::Bytes;
 
-use super::cell::{Cell, Decimal, Unclear, shown_mark};
-use super::decode::Text;
-use super::header::{Column, Header, SEPARATORS, has_line, reader};
-use super::records::{Lines, Records, pass_line};
+use super::cell::{Cell, DecimalMark, Unclear, shown_mark};
+use super::decode::DecodedText;
+use super::header::{CsvColumn, CsvLayout, SEPARATORS, has_line, reader};
+use super::records::{LineCounter, Records, skip_line};
 use super::rows::{LINE_FIELD, Row, Shape};
 use crate::common::{text, time};
 
@@ -14,12 +14,12 @@ use crate::common::{text, time};
 const MIXED_NAMED_MAX: usize = 10;
 
 /// The rows of a CSV file.
-pub struct Table {
+pub struct CsvRows {
     reader: csv::Reader<Records>,
     record: csv::StringRecord,
-    header: Header,
+    header: CsvLayout,
     /// For each column, its name and the number of values of each type.
-    tallies: Vec<Tally>,
+    tallies: Vec<ColumnTypes>,
 }
 
 /// A document as JSON, and its key fields as text.
@@ -27,7 +27,7 @@ type Document<'n> = (String, Vec<(&'n str, String)>);
 
 /// Counts the types of the values in a column.
 #[derive(Debug, Default)]
-struct Tally {
+struct ColumnTypes {
     name: String,
     name_json: String,
     as_text: bool,
@@ -36,22 +36,22 @@ struct Tally {
     first_text: u64,
 }
 
-impl Table {
+impl CsvRows {
     /// Reads the header of a text. `lines` contains the line number of the text's next byte.
-    pub fn open(mut text: Text, shape: &Shape, mut lines: Lines) -> Result<Table, String> {
+    pub fn open(mut text: DecodedText, shape: &Shape, mut lines: LineCounter) -> Result<CsvRows, String> {
         let named = separator_line(text.head(has_line));
         if named.is_some() {
-            pass_line(&mut text, &mut lines)?;
+            skip_line(&mut text, &mut lines)?;
         }
-        let header = Header::read(&mut text, shape, shape.separator.or(named), lines)?;
+        let header = CsvLayout::read(&mut text, shape, shape.separator.or(named), lines)?;
 
         let tallies = header.columns.iter().map(|column| {
-            let name = if let Column::Named(name) = column { name.clone() } else { String::new() };
-            Tally {
+            let name = if let CsvColumn::Named(name) = column { name.clone() } else { String::new() };
+            ColumnTypes {
                 name_json: serde_json::Value::from(&*name).to_string(),
                 as_text: shape.is_text(&name),
                 name,
-                ..Tally::default()
+                ..ColumnTypes::default()
             }
         });
         let tallies = tallies.collect();
@@ -62,7 +62,7 @@ impl Table {
         while header.in_file && reader.read_record(&mut record).map_err(|error| error.to_string())? && is_blank(&record)
         {
         }
-        Ok(Table { reader, record, header, tallies })
+        Ok(CsvRows { reader, record, header, tallies })
     }
 
     /// The next row; `None` at the end. Errors start with their line number. The boolean says whether more rows may
@@ -87,7 +87,7 @@ impl Table {
 
     fn row(&mut self, shape: &Shape, line: u64) -> Result<Row, String> {
         let columns = &self.header.columns;
-        let needed = columns.iter().rposition(|column| *column != Column::Nameless).map_or(0, |last| last + 1);
+        let needed = columns.iter().rposition(|column| *column != CsvColumn::Nameless).map_or(0, |last| last + 1);
         if !(needed..=columns.len()).contains(&self.record.len()) {
             return Err(format!(
                 "the row has {}, but the header has {}",
@@ -96,7 +96,8 @@ impl Table {
             ));
         }
 
-        let has_value = |(column, field): (&Column, &str)| *column == Column::Nameless && !field.trim().is_empty();
+        let has_value =
+            |(column, field): (&CsvColumn, &str)| *column == CsvColumn::Nameless && !field.trim().is_empty();
         let nameless = columns.iter().zip(&self.record).position(has_value);
         if let Some(at) = nameless {
             return Err(format!(
@@ -141,10 +142,10 @@ impl Table {
             };
 
             // The first number that shows a decimal mark decides for the rest of the file.
-            if self.header.decimal == Decimal::Unknown
+            if self.header.decimal == DecimalMark::Unknown
                 && let Some(mark) = matches!(cell, Cell::Number(_)).then(|| shown_mark(plain)).flatten()
             {
-                self.header.decimal = Decimal::Known(mark);
+                self.header.decimal = DecimalMark::Known(mark);
             }
             tally.add(&cell, line);
 
@@ -194,7 +195,7 @@ impl Table {
 
     /// Notes for the user about how the values were interpreted.
     pub fn notes(&self) -> Vec<String> {
-        let mixed: Vec<&Tally> = self.tallies.iter().filter(|tally| tally.typed > 0 && tally.text > 0).collect();
+        let mixed: Vec<&ColumnTypes> = self.tallies.iter().filter(|tally| tally.typed > 0 && tally.text > 0).collect();
         let mut notes: Vec<String> = self.header.note.iter().cloned().collect();
         notes.extend(mixed.iter().take(MIXED_NAMED_MAX).map(|tally| {
             format!(
@@ -218,7 +219,7 @@ impl Table {
     }
 }
 
-impl Tally {
+impl ColumnTypes {
     fn add(&mut self, cell: &Cell<'_>, line: u64) {
         match cell {
             Cell::Null => {}

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::json;
 use trivet_base::types::{ConnectionKind, LinkAction, LinkCause, LinkReport, LinkRow, LinkState, Timestamp};
 
-use super::watch::{Watch, delivered, refuse_dead_letters, refuse_stop};
+use super::watch::{LinkWatch, delivered, refuse_dead_letters, refuse_stop};
 use super::{find, show};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -54,7 +54,7 @@ pub struct Bad {
 pub async fn bad(Bad { name, dismiss }: Bad, global: &Global) -> Ended {
     show::dead_letters(&name, global).await?;
     if dismiss {
-        Watch::new(name.clone(), DISMISS_MAX, global).await?.dismiss().await?;
+        LinkWatch::new(name.clone(), DISMISS_MAX, global).await?.dismiss().await?;
         eprintln!("trivet: link {name} has dismissed its dead letters");
     }
     Ok(Exit::Ok)
@@ -102,7 +102,7 @@ fn slots(row: &LinkRow) -> Vec<(String, String)> {
 /// Waits briefly for the start of a link, and prints its error. Fails if it stops before its first row, as in the
 /// folder of another link.
 pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
-    let watch = Watch::new(name.to_owned(), START_MAX, global).await?;
+    let watch = LinkWatch::new(name.to_owned(), START_MAX, global).await?;
     let has_started = |link: &LinkReport| {
         let has_definition = link.status.handled.alterations == link.row.requests.alterations;
         has_definition && (link.state() != LinkState::Starting || link.status.error.is_some())
@@ -120,7 +120,7 @@ pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
 
 /// Runs `link wait`.
 pub async fn wait(args: Args, global: &Global) -> Ended {
-    let watch = Watch::new(args.name, args.timeout, global).await?;
+    let watch = LinkWatch::new(args.name, args.timeout, global).await?;
     let link = watch.until_retried(watch.until_delivered().await?).await;
     refuse_stop(&link)?;
     refuse_dead_letters(&link)?;
@@ -129,13 +129,13 @@ pub async fn wait(args: Args, global: &Global) -> Ended {
 
 /// Runs `link pause`, `resume`, `sweep` and `retry`.
 pub async fn request(args: Args, action: LinkAction, global: &Global) -> Ended {
-    let watch = Watch::new(args.name.clone(), args.timeout, global).await?;
+    let watch = LinkWatch::new(args.name.clone(), args.timeout, global).await?;
 
     // A link that has lost its position may stop again right after it has resumed. Wait briefly to report that.
     let may_stop = action == LinkAction::Resume && watch.read().await?.status.cause() == Some(LinkCause::PositionLost);
     let mut link = watch.perform(action).await?;
     if may_stop {
-        let brief = Watch::new(args.name, START_MAX, global).await?;
+        let brief = LinkWatch::new(args.name, START_MAX, global).await?;
         link = brief.until("started", |link| link.state() == LinkState::Stopped).await.unwrap_or(link);
     }
 

@@ -6,7 +6,7 @@ use serde_json::json;
 use trivet_base::types::{LinkAction, LinkReport, Verification};
 
 use super::show;
-use super::watch::{Watch, is_halted, refuse_dead_letters, refuse_stop, unavailable};
+use super::watch::{LinkWatch, is_halted, refuse_dead_letters, refuse_stop, unavailable};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{text, time};
@@ -34,7 +34,7 @@ pub struct Args {
 
 /// Runs `link verify`.
 pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended {
-    let watch = Watch::new(name.clone(), timeout, global).await?;
+    let watch = LinkWatch::new(name.clone(), timeout, global).await?;
     let (mut link, mut found) = compare(&watch).await?;
 
     let mut before_repair = None;
@@ -74,7 +74,7 @@ pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended
 }
 
 /// Returns the result of a comparison that has begun after this call.
-async fn compare(watch: &Watch) -> Ended<(LinkReport, Verification)> {
+async fn compare(watch: &LinkWatch) -> Ended<(LinkReport, Verification)> {
     let (before, goal) = (watch.read().await?, "compared its rows");
     watch.request(LinkAction::Verify).await?;
 

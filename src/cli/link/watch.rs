@@ -21,19 +21,19 @@ const SILENT_MS: u64 = 2_500;
 const TIMEOUT_MAX: Duration = Duration::from_secs(7 * 86_400);
 
 /// Reads the status of one link until a deadline.
-pub struct Watch {
+pub struct LinkWatch {
     client: Client,
     name: String,
     clock: Clock,
     deadline: Instant,
 }
 
-impl Watch {
+impl LinkWatch {
     /// Connects to the cluster.
-    pub async fn new(name: String, timeout: Duration, global: &Global) -> Ended<Watch> {
+    pub async fn new(name: String, timeout: Duration, global: &Global) -> Ended<LinkWatch> {
         let clock = Clock::system();
         let deadline = clock.now() + timeout.min(TIMEOUT_MAX);
-        Ok(Watch { client: global.connect().await?, name, clock, deadline })
+        Ok(LinkWatch { client: global.connect().await?, name, clock, deadline })
     }
 
     /// Reads the link with all requests so far.
@@ -113,7 +113,7 @@ impl Watch {
         let version = self.client.snapshot(&link.row.link.table_names().collect::<Vec<_>>()).await?;
         self.until(delivered(&link), |link| {
             let has_passed = link.status.state == LinkState::Following && link.status.keep_from >= version;
-            is_halted(link) || (has_passed && has_obeyed(link))
+            is_halted(link) || (has_passed && has_handled_requests(link))
         })
         .await
     }
@@ -126,11 +126,11 @@ pub fn delivered(link: &LinkReport) -> &'static str {
 
 /// Whether the link does nothing until the next request of an operator.
 pub fn is_halted(link: &LinkReport) -> bool {
-    link.row.paused || (link.status.state == LinkState::Stopped && has_obeyed(link))
+    link.row.paused || (link.status.state == LinkState::Stopped && has_handled_requests(link))
 }
 
 /// Whether the runner has handled all requests that can change rows.
-fn has_obeyed(LinkReport { row, status, .. }: &LinkReport) -> bool {
+fn has_handled_requests(LinkReport { row, status, .. }: &LinkReport) -> bool {
     row.requests == LinkRequests { verifies: row.requests.verifies, ..status.handled }
 }
 

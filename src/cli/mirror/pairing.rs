@@ -6,7 +6,7 @@ use serde_json::json;
 use trivet_base::types::{MirrorCause, MirrorReport, MirrorRole, MirrorState, no_mirror};
 
 use super::show;
-use super::watch::{Watch, has_stopped, later_cut, peer_has_left, refusal};
+use super::watch::{MirrorWatch, has_stopped, later_cut, peer_has_left, refusal};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
@@ -55,7 +55,7 @@ pub async fn create(Create { connection, hold, timeout }: Create, global: &Globa
     let client = global.connect().await?;
     let was_paired = client.admin().mirror().await?.is_some_and(|report| report.row.peer.is_some());
     client.admin().create_mirror(&connection, show::millis(hold)).await.map_err(refusal)?;
-    let watch = Watch::new(client).await?;
+    let watch = MirrorWatch::new(client).await?;
 
     // An existing pair proves nothing about the connection. Only new rows or cuts show that it works.
     if was_paired {
@@ -88,7 +88,7 @@ fn needs_approval(report: &MirrorReport) -> bool {
 }
 
 /// Removes the row of an unpaired mirror, and fails with `stop`. Succeeds if the runner has paired it at the last moment.
-async fn undo(watch: &Watch, stop: Stop) -> Ended<MirrorReport> {
+async fn undo(watch: &MirrorWatch, stop: Stop) -> Ended<MirrorReport> {
     let Err(error) = watch.client.admin().drop_mirror(&watch.first.row, false).await else {
         return Err(stop.about("no mirror was created"));
     };
@@ -102,7 +102,7 @@ async fn undo(watch: &Watch, stop: Stop) -> Ended<MirrorReport> {
 }
 
 /// Fails if this cluster may have rows that no reachable cluster has.
-async fn require_other_copy(watch: &Watch) -> Ended<()> {
+async fn require_other_copy(watch: &MirrorWatch) -> Ended<()> {
     let MirrorReport { row, cut, .. } = &watch.first;
     let (cause, command) = if row.superseded && !row.rejoining && !row.discarding {
         ("the writes that the promotion has lost are not saved", "rejoin")
@@ -125,7 +125,7 @@ pub async fn drop(Drop { discard, force, yes }: Drop, global: &Global) -> Ended 
         return Err(Stop { message, ..no_mirror().into() });
     }
 
-    let watch = Watch::new(client).await?;
+    let watch = MirrorWatch::new(client).await?;
     let admin = watch.client.admin();
     let row = &watch.first.row;
     if discard {

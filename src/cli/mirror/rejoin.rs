@@ -12,7 +12,7 @@ use trivet_link::mirror::takeover::{self, Rejoined};
 
 use super::show;
 use super::takeover::undone;
-use super::watch::{POLL_EVERY, Watch, refusal, without_peer, wrong_cluster};
+use super::watch::{MirrorWatch, POLL_EVERY, refusal, without_peer, wrong_cluster};
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::text;
@@ -53,7 +53,7 @@ pub struct Rejoin {
 
 /// Runs `mirror fence`.
 pub async fn fence(Fence { undo, yes }: Fence, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let watch = MirrorWatch::connect(global).await?;
     let row = &watch.first.row;
     if undo {
         watch.require(&[MirrorRole::Fenced], "the fenced cluster")?;
@@ -82,7 +82,7 @@ pub async fn fence(Fence { undo, yes }: Fence, global: &Global) -> Ended {
 
 /// Runs `mirror rejoin`.
 pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let watch = MirrorWatch::connect(global).await?;
     let row = &watch.first.row;
     if row.peer_may_write || row.role == MirrorRole::Promoting {
         return Err(wrong_cluster(row, "the old primary"));
@@ -121,7 +121,7 @@ pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> En
 }
 
 /// Fails if the runner finds that the peer has left the pair. Warns if no runner can tell.
-async fn check_peer(watch: &Watch) -> Ended<()> {
+async fn check_peer(watch: &MirrorWatch) -> Ended<()> {
     let links = watch.client.table(LINKS_TABLE);
     let version = || async { Some(links.get(watch.first.row.standby_key()).await.ok()?.body?.timestamp) };
     let next_check = async {

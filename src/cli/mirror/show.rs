@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use trivet_base::types::{MirrorReport, MirrorRole, MirrorState, MirrorVerification, Timestamp};
 
-use super::watch::{Watch, follows, next_step, no_runner, without_peer};
+use super::watch::{MirrorWatch, follows, next_step, no_runner, without_peer};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
 use crate::common::{text, time};
@@ -30,7 +30,7 @@ pub struct Args {
 
 /// Runs `mirror status`.
 pub async fn status(Args { check }: Args, global: &Global) -> Ended {
-    let report = Watch::connect(global).await?.first;
+    let report = MirrorWatch::connect(global).await?.first;
     let mut table = Table::new(&[]);
     lines(&report).for_each(|(label, text)| table.row(vec![label.to_owned(), text]));
     print(&report, table.render().trim_end(), &[], global)?;

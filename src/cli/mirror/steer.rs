@@ -6,7 +6,7 @@ use std::time::Duration;
 use trivet_base::types::{MirrorCause, MirrorChange, MirrorReport, MirrorRole, Reason, TableId};
 
 use super::show;
-use super::watch::{Watch, has_stopped, later_cut, wrong_cluster};
+use super::watch::{MirrorWatch, has_stopped, later_cut, wrong_cluster};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
@@ -41,7 +41,7 @@ pub struct Resume {
 
 /// Runs `mirror wait`.
 pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let watch = MirrorWatch::connect(global).await?;
     let row = &watch.first.row;
     let deadline = watch.deadline(timeout);
 
@@ -59,7 +59,7 @@ pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
 
 /// Runs `mirror resume`.
 pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let watch = MirrorWatch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
     // The rights depend only on whether any table is dropped.
     let drops = drop.iter().map(|_| TableId::SYSTEM).collect();
@@ -73,7 +73,7 @@ pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
 }
 
 /// The ids of these copies. Refuses a table that the primary still has, because its later drop would not stop the mirror.
-async fn dropped_tables(watch: &Watch, names: &[String]) -> Ended<BTreeSet<TableId>> {
+async fn dropped_tables(watch: &MirrorWatch, names: &[String]) -> Ended<BTreeSet<TableId>> {
     let mut ids = BTreeSet::new();
     for name in names {
         let was_empty = |it: &MirrorReport| it.status.dropped_empty.contains(name);

@@ -9,7 +9,7 @@ use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole};
 use trivet_link::mirror::takeover::{self, Undone};
 
 use super::show::{self, TWO_PRIMARIES};
-use super::watch::{Watch, later_cut, refusal};
+use super::watch::{MirrorWatch, later_cut, refusal};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{text, time};
@@ -63,7 +63,7 @@ pub struct Promote {
 
 /// Runs `mirror switch`.
 pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let watch = MirrorWatch::connect(global).await?;
     if cancel {
         return cancel_switch(&watch, global).await;
     }
@@ -107,7 +107,7 @@ pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global
 }
 
 /// Fails as a switch would. Like the runner, it gives an obstacle some time to pass.
-async fn rehearse_switch(watch: &Watch, deadline: Instant) -> Ended<MirrorReport> {
+async fn rehearse_switch(watch: &MirrorWatch, deadline: Instant) -> Ended<MirrorReport> {
     takeover::check_switch(&watch.first).map_err(refusal)?;
     let obstacle = |report: &MirrorReport| report.status.review.as_ref()?.obstacle.clone();
 
@@ -128,18 +128,18 @@ async fn rehearse_switch(watch: &Watch, deadline: Instant) -> Ended<MirrorReport
 }
 
 /// The report with the differences of both clusters. The runner itself refuses a switch that meets an obstacle.
-async fn await_review(watch: &Watch, deadline: Instant) -> MirrorReport {
+async fn await_review(watch: &MirrorWatch, deadline: Instant) -> MirrorReport {
     let is_settled = |report: &MirrorReport| is_reviewed(watch, report) || takeover::check_switch(report).is_err();
     let reviewed = watch.until("compared the clusters", deadline.min(watch.deadline(REVIEW_WAIT_MAX)), is_settled);
     reviewed.await.unwrap_or_else(|_| watch.first.clone())
 }
 
 /// Whether the runner has looked at both clusters since the command began, or is too old to do so.
-fn is_reviewed(watch: &Watch, report: &MirrorReport) -> bool {
+fn is_reviewed(watch: &MirrorWatch, report: &MirrorReport) -> bool {
     report.status.review.as_ref().is_none_or(|review| review.began_ms >= watch.first.now_ms)
 }
 
-async fn cancel_switch(watch: &Watch, global: &Global) -> Ended {
+async fn cancel_switch(watch: &MirrorWatch, global: &Global) -> Ended {
     let cancelled = takeover::cancel_switch(&watch.client).await.map_err(refusal)?;
     let report = watch.read().await?;
     let text = match (cancelled, report.row.is_primary()) {
@@ -158,7 +158,7 @@ async fn cancel_switch(watch: &Watch, global: &Global) -> Ended {
 
 /// Runs `mirror promote`.
 pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let watch = MirrorWatch::connect(global).await?;
     let row = &watch.first.row;
     let is_preview = dry_run || !accept_loss;
     // A runner may have finished the promotion that this command repeats.
@@ -195,7 +195,7 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
     show::print(&watch.read().await?, &text, &fields, global)
 }
 
-async fn preview(watch: &Watch, global: &Global) -> Ended {
+async fn preview(watch: &MirrorWatch, global: &Global) -> Ended {
     let (answers, report) = (watch.follows_within(PROBE_MAX).await, watch.read().await?);
     let Some(cut) = &report.cut else {
         return Err(Stop::error(

@@ -6,7 +6,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, MirrorVerification};
 
 use super::show;
-use super::watch::Watch;
+use super::watch::MirrorWatch;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{text, time};
@@ -29,7 +29,7 @@ pub struct Args {
 
 /// Runs `mirror verify`.
 pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
-    let watch = Watch::connect(global).await?;
+    let watch = MirrorWatch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
     watch.require_rights(MirrorChange::Verify(0)).await?;
 
@@ -63,7 +63,11 @@ pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
 }
 
 /// Returns the result of a comparison that has begun after the report `before`.
-async fn compare(watch: &Watch, before: &MirrorReport, deadline: Instant) -> Ended<(MirrorReport, MirrorVerification)> {
+async fn compare(
+    watch: &MirrorWatch,
+    before: &MirrorReport,
+    deadline: Instant,
+) -> Ended<(MirrorReport, MirrorVerification)> {
     let request = watch.change(MirrorChange::Verify(before.row.verifies + 1)).await?.verifies;
     let is_answered = |it: &MirrorReport| it.status.verification.as_ref().is_some_and(|it| it.request >= request);
     let report = watch.while_running("compared its rows", deadline, is_answered).await?;

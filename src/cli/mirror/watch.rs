@@ -23,7 +23,7 @@ const ABANDONED: Duration = Duration::from_secs(60);
 const TIMEOUT_MAX: Duration = Duration::from_secs(7 * 86_400);
 
 /// A cluster that is part of a pair.
-pub struct Watch {
+pub struct MirrorWatch {
     /// A client of the cluster that `--endpoints` names.
     pub client: Client,
     /// Measures the deadlines of the command.
@@ -32,16 +32,16 @@ pub struct Watch {
     pub first: MirrorReport,
 }
 
-impl Watch {
+impl MirrorWatch {
     /// Connects to the cluster. Fails if it is not part of a pair.
-    pub async fn connect(global: &Global) -> Ended<Watch> {
-        Watch::new(global.connect().await?).await
+    pub async fn connect(global: &Global) -> Ended<MirrorWatch> {
+        MirrorWatch::new(global.connect().await?).await
     }
 
-    /// Like [`Watch::connect`], with this client.
-    pub async fn new(client: Client) -> Ended<Watch> {
+    /// Like [`MirrorWatch::connect`], with this client.
+    pub async fn new(client: Client) -> Ended<MirrorWatch> {
         let first = client.admin().mirror().await?.ok_or_else(no_mirror)?;
-        Ok(Watch { client, clock: Clock::system(), first })
+        Ok(MirrorWatch { client, clock: Clock::system(), first })
     }
 
     /// Reads the newest report.
@@ -82,7 +82,7 @@ impl Watch {
         self.until("reached the primary", self.deadline(timeout), is_decided).await.is_ok_and(|it| follows(&it))
     }
 
-    /// Like [`Watch::until`], but fails if the mirror stops first.
+    /// Like [`MirrorWatch::until`], but fails if the mirror stops first.
     pub async fn while_running(
         &self,
         goal: &str,

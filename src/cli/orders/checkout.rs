@@ -126,7 +126,7 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
 
         for (order_id, expired) in handled {
             let shown = text::show(order_id.as_bytes());
-            let (result, said) = match expired {
+            let (result, output) = match expired {
                 Expired::Cancelled => ("cancelled", format!("cancelled {shown}: not paid in time")),
                 Expired::Returned => ("returned", format!("returned the stock of {shown}, which was cancelled")),
                 Expired::Unchanged => continue,
@@ -139,7 +139,7 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
             if global.json() {
                 say!("{}", json!({"order_id": order_id, "result": result}));
             } else {
-                say!("{said}");
+                say!("{output}");
             }
         }
     }

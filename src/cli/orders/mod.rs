@@ -337,8 +337,8 @@ fn say_created(answer: &Answer<Created>, global: &Global) -> Ended {
         say!("{}", render::created_json(answer)?);
     } else {
         // Scripts recognize duplicates by these words, so they must not change.
-        let said = if answer.body.duplicate { "submitted before as" } else { "created" };
-        say!("{said} {}", render::order_line(&answer.body.found));
+        let label = if answer.body.duplicate { "submitted before as" } else { "created" };
+        say!("{label} {}", render::order_line(&answer.body.found));
     }
     Ok(Exit::Ok)
 }
@@ -354,8 +354,8 @@ async fn transition(args: Transition, global: &Global) -> Ended {
         say!("{}", render::moved_json(&answer)?);
     } else {
         // Scripts recognize repeated requests by these words, so they must not change.
-        let said = if answer.body.repeated { "had moved" } else { "moved" };
-        say!("{said} to {}: {}", answer.body.step.to, render::order_line(&answer.body.found));
+        let label = if answer.body.repeated { "had moved" } else { "moved" };
+        say!("{label} to {}: {}", answer.body.step.to, render::order_line(&answer.body.found));
     }
     Ok(Exit::Ok)
 }

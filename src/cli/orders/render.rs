@@ -31,7 +31,7 @@ struct OrderJson<'a> {
 }
 
 impl<'a> OrderJson<'a> {
-    fn of(found: &'a Found, header: &Header) -> OrderJson<'a> {
+    fn new(found: &'a Found, header: &Header) -> OrderJson<'a> {
         OrderJson {
             order: &found.order,
             version: found.version.to_string(),
@@ -51,24 +51,24 @@ pub fn json_text(value: &impl Serialize) -> Ended<String> {
 
 /// Output of `order get` as JSON.
 pub fn found_json(answer: &Answer<Found>) -> Ended<String> {
-    json_text(&OrderJson::of(&answer.body, &answer.header))
+    json_text(&OrderJson::new(&answer.body, &answer.header))
 }
 
 /// Output of `order create` as JSON.
 pub fn created_json(answer: &Answer<Created>) -> Ended<String> {
-    let order_json = OrderJson::of(&answer.body.found, &answer.header);
+    let order_json = OrderJson::new(&answer.body.found, &answer.header);
     json_text(&OrderJson { duplicate: Some(answer.body.duplicate), ..order_json })
 }
 
 /// Output of `order transition` as JSON.
 pub fn moved_json(answer: &Answer<Moved>) -> Ended<String> {
-    let order_json = OrderJson::of(&answer.body.found, &answer.header);
+    let order_json = OrderJson::new(&answer.body.found, &answer.header);
     json_text(&OrderJson { step: Some(&answer.body.step), repeated: Some(answer.body.repeated), ..order_json })
 }
 
 /// Output of `order update` as JSON.
 pub fn updated_json(answer: &Answer<Updated>) -> Ended<String> {
-    json_text(&OrderJson { repeated: Some(answer.body.repeated), ..OrderJson::of(&answer.body.found, &answer.header) })
+    json_text(&OrderJson { repeated: Some(answer.body.repeated), ..OrderJson::new(&answer.body.found, &answer.header) })
 }
 
 /// Output of `order steps`, in the form that `--set` reads.
@@ -114,14 +114,14 @@ pub fn order_line(found: &Found) -> String {
     format!(
         "{} {} ({} for user {}{archived}), version {version}",
         order.order_id,
-        place(order),
+        status_with_step(order),
         signed_amount(order),
         shown(&order.user_id)
     )
 }
 
 /// The status of an order, with its named step.
-fn place(order: &Order) -> String {
+fn status_with_step(order: &Order) -> String {
     order.step().map_or_else(|| order.status.to_string(), |step| format!("{}/{}", order.status, shown(&step)))
 }
 
@@ -140,7 +140,7 @@ pub fn order(answer: &Answer<Found>) -> String {
     let mut table = Table::new(&[]);
     let mut row = |name: &str, value: String| table.row(vec![name.to_owned(), value]);
     row("order", order.order_id.clone());
-    row("status", format!("{}{}", place(order), if *archived { " (archived)" } else { "" }));
+    row("status", format!("{}{}", status_with_step(order), if *archived { " (archived)" } else { "" }));
     row("user", shown(&order.user_id));
     match (order.credit(), order.refunded()) {
         (Some(credit), _) => row("credit", credit.to_string()),
@@ -209,7 +209,7 @@ pub fn listed(answer: &Answer<Listed>, with_header: bool) -> String {
         let order = &listed.order;
         table.row(vec![
             order.order_id.clone(),
-            place(order),
+            status_with_step(order),
             signed_amount(order),
             order.items.len().to_string(),
             show_time_ms(order.created_ms),
@@ -272,23 +272,23 @@ pub fn archived_json(done: &Archived, dry_run: bool) -> Value {
 pub fn archived(done: &Archived, dry_run: bool) -> String {
     let orders = text::count(done.order_ids.len() as u64, "order");
     let examined = done.examined;
-    let mut said = match dry_run {
+    let mut output = match dry_run {
         true => format!("would archive {orders} of {examined} examined (--dry-run; nothing done)\n"),
         false => format!("archived {orders} of {examined} examined\n"),
     };
 
     let mut note = |count: u32, what: &str| {
         if count > 0 {
-            said.push_str(&format!("  {count} {what}\n"));
+            output.push_str(&format!("  {count} {what}\n"));
         }
     };
     note(done.resumed, "already copied by an interrupted run");
     note(done.changed, "skipped: changed during the run");
     note(done.unreadable, "skipped: not a valid order document");
     if done.page_token.is_some() {
-        said.push_str("  not all orders have been examined: run the command again to continue\n");
+        output.push_str("  not all orders have been examined: run the command again to continue\n");
     }
-    said
+    output
 }
 
 /// Output of `order product` as JSON.

@@ -61,17 +61,17 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     if global.json() {
         say!("{}", render::updated_json(&answer)?);
     } else {
-        let said = if answer.body.repeated { "had updated" } else { "updated" };
-        say!("{said} {}", render::order_line(&answer.body.found));
+        let label = if answer.body.repeated { "had updated" } else { "updated" };
+        say!("{label} {}", render::order_line(&answer.body.found));
     }
     Ok(Exit::Ok)
 }
 
 /// Runs `order steps`.
 pub async fn steps(args: StepsArgs, global: &Global) -> Ended {
-    let wanted = args.set.map(|path| parse_steps(&files::read_text(&path, STEPS_FILE_BYTES_MAX)?)).transpose()?;
+    let desired = args.set.map(|path| parse_steps(&files::read_text(&path, STEPS_FILE_BYTES_MAX)?)).transpose()?;
     let orders = super::connect(global).await?;
-    let answer = match wanted {
+    let answer = match desired {
         Some(steps) => orders.set_steps(&steps).await?,
         None => orders.steps().await?,
     };

@@ -14,7 +14,7 @@ use crate::common::global::Global;
 use crate::common::time;
 
 /// How often `--follow` checks its unused credit while it waits for jobs to use it.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_EVERY: Duration = Duration::from_millis(50);
 
 /// Leases due jobs and prints them. Exits with 3 if no job is due, or if the queue does not exist.
 ///
@@ -98,12 +98,12 @@ async fn grant_for_lines(credit: &Credit) -> Ended<()> {
 
     while lines.recv().await.is_some() {
         while credit.grant(1).is_err() {
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_EVERY).await;
         }
     }
 
     while credit.unused() > 0 {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_EVERY).await;
     }
     credit.close();
     Ok(())

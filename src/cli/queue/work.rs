@@ -10,11 +10,11 @@ use trivet_base::runtime::timeout;
 use trivet_client::Client;
 use trivet_client::queue::{Expiry, Handled, Job, Work};
 
-use crate::common::child::{Event, Supervised};
+use crate::common::child::{CommandEvent, Supervised};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::output::ErrorWriter;
 use crate::common::signals::{Signals, is_request_to_end};
-use crate::common::supervisor::End;
+use crate::common::supervisor::CommandEnd;
 use crate::common::time;
 
 /// Runs a command for each due job.
@@ -74,12 +74,12 @@ pub async fn run(client: &Client, args: Args) -> Ended {
     let unstartable = Mutex::new(None);
     let handle = async |job: Job, expiry: Expiry| {
         let why = match execute(&args, &job, expiry, &work).await {
-            End::Exited(0) => return Handled::Done,
-            End::Exited(code) => format!("exit code {code}"),
-            End::Expired => "the command was killed, because its lease was not renewed in time".to_owned(),
-            End::Killed => "the command exceeded --timeout".to_owned(),
+            CommandEnd::Exited(0) => return Handled::Done,
+            CommandEnd::Exited(code) => format!("exit code {code}"),
+            CommandEnd::Expired => "the command was killed, because its lease was not renewed in time".to_owned(),
+            CommandEnd::Killed => "the command exceeded --timeout".to_owned(),
             // The command would fail for every job.
-            End::NotStarted(why) => {
+            CommandEnd::NotStarted(why) => {
                 work.stop.cancel();
                 *unstartable.lock() = Some(Stop::error(why));
                 return Handled::NotStarted;
@@ -108,14 +108,14 @@ pub async fn run(client: &Client, args: Args) -> Ended {
 }
 
 /// Runs the command for a job, until all its processes have ended.
-async fn execute(args: &Args, job: &Job, expiry: Expiry, work: &Work) -> End {
+async fn execute(args: &Args, job: &Job, expiry: Expiry, work: &Work) -> CommandEnd {
     let started = Supervised::start(&args.command, expiry, |command| {
         command.env("TRIVET_JOB_KEY", &job.key).env("TRIVET_JOB_ATTEMPT", job.attempts.to_string());
         command.env("TRIVET_JOB_TOKEN", job.token.to_string()).stdin(Stdio::piped())
     });
     let mut command = match started.await {
         Ok(command) => command,
-        Err(why) => return End::NotStarted(why),
+        Err(why) => return CommandEnd::NotStarted(why),
     };
 
     // Write the body while waiting for the end, so that the timeout also covers a command that does not read.
@@ -137,12 +137,12 @@ async fn execute(args: &Args, job: &Job, expiry: Expiry, work: &Work) -> End {
 }
 
 /// Waits for the end of a command. A command can stop the worker by a signal to its parent process.
-async fn ended(command: &mut Supervised, work: &Work) -> End {
+async fn ended(command: &mut Supervised, work: &Work) -> CommandEnd {
     loop {
         match command.next().await {
-            Event::Ended(end) => return end,
-            Event::Signal(signal) if is_request_to_end(signal) => work.stop.cancel(),
-            Event::Signal(_) => {}
+            CommandEvent::Ended(end) => return end,
+            CommandEvent::Signal(signal) if is_request_to_end(signal) => work.stop.cancel(),
+            CommandEvent::Signal(_) => {}
         }
     }
 }

@@ -379,11 +379,11 @@ pub fn balancing(paused: bool, dry_run: Option<&BalanceReport>) -> String {
 
 /// The result of pausing or resuming balancing, as JSON.
 pub fn balancing_json(paused: bool, dry_run: Option<&BalanceReport>) -> Value {
-    let mut said = json!({"paused": paused, "dry_run": dry_run.is_some()});
+    let mut output = json!({"paused": paused, "dry_run": dry_run.is_some()});
     if let Some(report) = dry_run {
-        said["balance"] = balance_json(report);
+        output["balance"] = balance_json(report);
     }
-    said
+    output
 }
 
 /// How evenly the cluster is balanced, as JSON.

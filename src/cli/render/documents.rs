@@ -14,63 +14,63 @@ const REASONS_SHOWN: usize = 10;
 pub fn lines(view: &ViewDetails) -> String {
     let Some(found) = &view.documents else { return String::new() };
     let name = &view.table.table.name;
-    let mut said = String::new();
+    let mut output = String::new();
     if !found.unfit.is_empty() {
-        said.push_str(&format!("  {}\n{}", count(found), reasons(found, "    ")));
+        output.push_str(&format!("  {}\n{}", count(found), reasons(found, "    ")));
     }
 
     if found.unfit_until_rebuilt > 0 {
-        said.push_str(&format!(
+        output.push_str(&format!(
             "  {} of them would be accepted by the current rules; to use these, run \
              `trivet view rebuild {name}` at the newest feature level\n",
             found.unfit_until_rebuilt
         ));
     }
     if found.changed_by_rebuild > 0 {
-        said.push_str(&format!(
+        output.push_str(&format!(
             "  it follows older rules for `where`, the order of times or times to live; the current rules give another \
              result for {}; to use them, run `trivet view rebuild {name}` at the newest feature level\n",
             text::count(found.changed_by_rebuild, "document")
         ));
     }
 
-    said.extend(found.mismatches().into_iter().map(|warning| format!("  WARNING: {warning}\n")));
-    said
+    output.extend(found.mismatches().into_iter().map(|warning| format!("  WARNING: {warning}\n")));
+    output
 }
 
 /// The findings about a sample of documents, for a view that does not exist yet.
 pub fn sample(found: &ViewDocuments) -> String {
-    let mut said = format!("{}; {} would be in the view\n{}", count(found), found.belonging, reasons(found, "  "));
-    said.extend(found.mismatches().into_iter().map(|warning| format!("WARNING: {warning}\n")));
-    said
+    let mut output = format!("{}; {} would be in the view\n{}", count(found), found.belonging, reasons(found, "  "));
+    output.extend(found.mismatches().into_iter().map(|warning| format!("WARNING: {warning}\n")));
+    output
 }
 
 /// One line for each reason why documents are bad.
 fn reasons(found: &ViewDocuments, indent: &str) -> String {
-    let mut said = String::new();
+    let mut output = String::new();
     for BadDocumentGroup { table, why, documents, key } in found.unfit.iter().take(REASONS_SHOWN) {
-        said.push_str(&format!("{indent}{documents} of {table}: {why} (for example {})\n", text::show(key)));
+        output.push_str(&format!("{indent}{documents} of {table}: {why} (for example {})\n", text::show(key)));
     }
     if found.unfit.len() > REASONS_SHOWN {
-        said.push_str(&format!("{indent}and {} more reasons\n", found.unfit.len() - REASONS_SHOWN));
+        output.push_str(&format!("{indent}and {} more reasons\n", found.unfit.len() - REASONS_SHOWN));
     }
-    said
+    output
 }
 
 /// The problems of the source documents in one line, for the list of views. `None` if there are none, or if none are
 /// known.
 pub fn line(view: &ViewDetails) -> Option<String> {
     let found = view.documents.as_ref()?;
-    let mut said = Vec::new();
+    let mut output = Vec::new();
     if !found.unfit.is_empty() {
         let reasons = found.unfit.iter().take(REASONS_SHOWN);
         let reasons: Vec<String> = reasons.map(|bad| format!("{} ({})", bad.why, bad.documents)).collect();
-        said.push(format!("{}: {}", count(found), reasons.join(", ")));
+        output.push(format!("{}: {}", count(found), reasons.join(", ")));
     }
 
-    said.extend(found.mismatches().into_iter().map(|warning| format!("WARNING: {warning}")));
-    said.extend(found.remarks.iter().map(|remark| format!("WARNING: {}", text::show(remark.as_bytes()))));
-    (!said.is_empty()).then(|| format!("{}: {}\n", view.table.table.name, said.join("; ")))
+    output.extend(found.mismatches().into_iter().map(|warning| format!("WARNING: {warning}")));
+    output.extend(found.remarks.iter().map(|remark| format!("WARNING: {}", text::show(remark.as_bytes()))));
+    (!output.is_empty()).then(|| format!("{}: {}\n", view.table.table.name, output.join("; ")))
 }
 
 /// States how many documents are bad.
@@ -85,12 +85,12 @@ fn count(found: &ViewDocuments) -> String {
 /// The report on the source documents as JSON.
 pub fn json(found: &ViewDocuments) -> Value {
     let bad = found.unfit.iter().map(|bad| {
-        let mut said = Map::new();
-        said.insert("table".to_owned(), bad.table.clone().into());
-        said.insert("why".to_owned(), bad.why.clone().into());
-        said.insert("documents".to_owned(), bad.documents.into());
-        text::insert(&mut said, "key", &bad.key);
-        Value::from(said)
+        let mut output = Map::new();
+        output.insert("table".to_owned(), bad.table.clone().into());
+        output.insert("why".to_owned(), bad.why.clone().into());
+        output.insert("documents".to_owned(), bad.documents.into());
+        text::insert(&mut output, "key", &bad.key);
+        Value::from(output)
     });
     let lacking = found
         .lacking

@@ -13,7 +13,7 @@ use crate::common::time::show_duration_ms;
 const SAMPLES_SHOWN: usize = 20;
 
 /// Result of comparing one shard of a view with the view's sources.
-pub struct Finding {
+pub struct ShardComparison {
     /// The compared shard.
     pub shard: ShardId,
     /// The differences found.
@@ -92,21 +92,21 @@ fn lags(view: &ViewDetails) -> String {
         return "  up to date: it has applied every change that its sources had at the time of the check\n".to_owned();
     }
 
-    let mut said = String::new();
+    let mut output = String::new();
     for lag in lags {
-        said.push_str(&match lag.building {
+        output.push_str(&match lag.building {
             true => format!("  still to apply: the rows that {} had when the view was created\n", lag.table),
             false => format!("  still to apply: the newest changes of {}\n", lag.table),
         });
         for document in &lag.stopped_at {
-            said.push_str(&format!("  STOPPED at {}\n", bad_document(document)));
+            output.push_str(&format!("  STOPPED at {}\n", bad_document(document)));
         }
     }
 
     if lags.iter().any(|lag| !lag.stopped_at.is_empty()) {
-        said.push_str("  it continues automatically once these documents are corrected or deleted\n");
+        output.push_str("  it continues automatically once these documents are corrected or deleted\n");
     }
-    said
+    output
 }
 
 /// A bad document, in one line.
@@ -154,11 +154,11 @@ pub fn view_json(view: &ViewDetails) -> Value {
 }
 
 fn bad_document_json(document: &BadDocumentDetails) -> Value {
-    let mut said = Map::new();
-    said.insert("table".to_owned(), document.table.clone().into());
-    text::insert(&mut said, "key", &document.key);
-    said.insert("why".to_owned(), document.why.clone().into());
-    Value::from(said)
+    let mut output = Map::new();
+    output.insert("table".to_owned(), document.table.clone().into());
+    text::insert(&mut output, "key", &document.key);
+    output.insert("why".to_owned(), document.why.clone().into());
+    Value::from(output)
 }
 
 /// The result of pausing or resuming the maintenance of a view. With `dry_run`, the text says what would change.
@@ -180,13 +180,13 @@ pub fn view_pausing(view: &ViewDetails, action: PauseAction, dry_run: bool) -> S
     }
 }
 
-fn sum(findings: &[Finding], of: impl Fn(&ViewVerification) -> u64) -> u64 {
+fn sum(findings: &[ShardComparison], of: impl Fn(&ViewVerification) -> u64) -> u64 {
     findings.iter().map(|finding| of(&finding.check)).sum()
 }
 
 /// The result of comparing a view with its sources. After a repair, `left` contains the result of comparing the
 /// repaired shards again.
-pub fn verification(name: &str, findings: &[Finding], left: Option<&[Finding]>) -> String {
+pub fn verification(name: &str, findings: &[ShardComparison], left: Option<&[ShardComparison]>) -> String {
     let rows = text::count(sum(findings, |check| check.rows), "row");
     let differing = sum(findings, ViewVerification::differing);
     let shards = text::count(findings.len(), "shard");
@@ -200,11 +200,11 @@ pub fn verification(name: &str, findings: &[Finding], left: Option<&[Finding]>) 
     };
 
     let mut table = Table::new(&["shard", "rows", "missing", "invented", "other", "repaired"]);
-    for Finding { shard, check } in findings {
+    for ShardComparison { shard, check } in findings {
         let numbers = [check.rows, check.missing, check.invented, check.other, check.repaired];
         table.row([shard.0].into_iter().chain(numbers).map(|number| number.to_string()).collect());
     }
-    let mut said = format!("view {name}: {verdict}\n\n{}", table.render());
+    let mut output = format!("view {name}: {verdict}\n\n{}", table.render());
 
     let samples: Vec<_> = findings.iter().flat_map(|finding| &finding.check.samples).collect();
     if !samples.is_empty() {
@@ -212,19 +212,19 @@ pub fn verification(name: &str, findings: &[Finding], left: Option<&[Finding]>) 
         for (key, difference) in samples.iter().take(SAMPLES_SHOWN) {
             table.row(vec![difference.as_str().to_owned(), text::show(key)]);
         }
-        said.push_str(&format!("\n{}", table.render()));
+        output.push_str(&format!("\n{}", table.render()));
         let more = differing.saturating_sub(samples.len().min(SAMPLES_SHOWN) as u64);
         if more > 0 {
-            said.push_str(&format!("and {more} more\n"));
+            output.push_str(&format!("and {more} more\n"));
         }
     }
 
-    said.push_str(&bad_documents(findings));
-    said
+    output.push_str(&bad_documents(findings));
+    output
 }
 
 /// Lists the documents that are missing in a view because they are bad.
-fn bad_documents(findings: &[Finding]) -> String {
+fn bad_documents(findings: &[ShardComparison]) -> String {
     let bad = sum(findings, |check| check.unfit);
     if bad == 0 {
         return String::new();
@@ -239,16 +239,16 @@ fn bad_documents(findings: &[Finding]) -> String {
         table.row(vec![text::show(&document.key), document.table.clone(), document.why.clone()]);
     }
 
-    let mut said = format!("\n{documents} in its sources {are} bad and left out of the view:\n\n{}", table.render());
+    let mut output = format!("\n{documents} in its sources {are} bad and left out of the view:\n\n{}", table.render());
     let more = bad.saturating_sub(samples.len() as u64);
     if more > 0 {
-        said.push_str(&format!("and {more} more\n"));
+        output.push_str(&format!("and {more} more\n"));
     }
-    said
+    output
 }
 
 /// The result of a verification as JSON.
-pub fn verification_json(name: &str, findings: &[Finding], left: Option<&[Finding]>) -> Value {
+pub fn verification_json(name: &str, findings: &[ShardComparison], left: Option<&[ShardComparison]>) -> Value {
     let differing = sum(findings, ViewVerification::differing);
     let still = left.map(|left| sum(left, ViewVerification::differing));
     json!({
@@ -266,7 +266,7 @@ pub fn verification_json(name: &str, findings: &[Finding], left: Option<&[Findin
     })
 }
 
-fn finding_json(Finding { shard, check }: &Finding) -> Value {
+fn finding_json(ShardComparison { shard, check }: &ShardComparison) -> Value {
     let samples = check.samples.iter().map(|(key, difference)| {
         let mut sample = Map::new();
         text::insert(&mut sample, "key", key);
@@ -440,7 +440,7 @@ mod tests {
                 unfit_samples: vec![],
                 shards: vec![],
             };
-            Finding { shard: ShardId(shard), check }
+            ShardComparison { shard: ShardId(shard), check }
         };
         let samples = || {
             vec![

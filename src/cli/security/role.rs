@@ -64,7 +64,7 @@ impl Grants {
 
 /// Runs a `role` subcommand.
 pub async fn run(verb: Verb, global: &Global) -> Ended {
-    let (asked, done, name) = match verb {
+    let (request, done, name) = match verb {
         Verb::Create(role) => (AccessChange::CreateRole(role.message()?), "created", role.name),
         Verb::Grant(role) => (AccessChange::Grant(role.message()?), "changed", role.name),
         Verb::Revoke(role) => (AccessChange::Revoke(role.message()?), "changed", role.name),
@@ -81,5 +81,5 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             return list(global, ["role", "tables", "prefix", "allow"], rows);
         }
     };
-    change(global, asked, &format!("{done} role {name}")).await
+    change(global, request, &format!("{done} role {name}")).await
 }

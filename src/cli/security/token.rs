@@ -41,8 +41,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     match verb {
         Verb::Create { name, role, expires } => {
             let lasts_ms = expires.map(|lasts| u64::try_from(lasts.as_millis()).unwrap_or(u64::MAX));
-            let asked = AccessChange::CreateToken(NewToken { name: name.clone(), roles: role, lasts_ms });
-            let issued = global.connect().await?.admin().change_access(asked).await?;
+            let request = AccessChange::CreateToken(NewToken { name: name.clone(), roles: role, lasts_ms });
+            let issued = global.connect().await?.admin().change_access(request).await?;
             let issued = issued.ok_or_else(|| Stop::error("the node has sent no token: revoke it and try again"))?;
 
             if global.json() {

@@ -66,7 +66,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         password.map(|password| UserChange { name: name.into(), roles, password })
     };
 
-    let (asked, done, name) = match verb {
+    let (request, done, name) = match verb {
         Verb::Create { name, role, password_file, no_password } => {
             (AccessChange::CreateUser(user(&name, role, !no_password, password_file)?), "created", name)
         }
@@ -80,5 +80,5 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             return list(global, ["name", "roles", "password"], rows);
         }
     };
-    change(global, asked, &format!("{done} user {name}")).await
+    change(global, request, &format!("{done} user {name}")).await
 }

@@ -9,11 +9,11 @@ use trivet_client::Client;
 use trivet_projection::{Definition, ReplacementRisks};
 use trivet_wire::admin::{DEFINITION_BYTES_MAX, NewView, ViewDetails, ViewState};
 
-use super::preview::Sample;
+use super::preview::PreviewSample;
 use super::progress::spinner;
 use super::replacement::assess_replacement;
 use super::serving::ServingView;
-use super::warnings::Warnings;
+use super::warnings::PrintedWarnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::{files, output, time};
@@ -21,7 +21,7 @@ use crate::render;
 
 /// Poll interval while waiting for a view. It is long because each poll queries all shards of the view and of its
 /// sources.
-const WAIT_STEP: Duration = Duration::from_millis(500);
+const POLL_EVERY: Duration = Duration::from_millis(500);
 
 /// Creates a view from a definition file in TOML or JSON.
 ///
@@ -102,7 +102,7 @@ pub async fn create(args: &Create, global: &Global) -> Ended {
         ..NewView::of(&definition)
     };
 
-    let mut printed = Warnings::default();
+    let mut printed = PrintedWarnings::default();
     if args.replace {
         check_replacement(&client, &request, args.yes, &mut printed).await?;
     }
@@ -114,7 +114,13 @@ pub async fn create(args: &Create, global: &Global) -> Ended {
 
 /// Shows what would be created and where, and what the view would make of a sample of documents. A caller who may read
 /// the sources but not create the view gets only the sample.
-async fn dry_run(client: &Client, request: NewView, rows_max: u64, mut printed: Warnings, global: &Global) -> Ended {
+async fn dry_run(
+    client: &Client,
+    request: NewView,
+    rows_max: u64,
+    mut printed: PrintedWarnings,
+    global: &Global,
+) -> Ended {
     let definition = request.definition.clone();
     let planned = match client.admin().create_view(request).await {
         Err(error) if error.reason != Reason::PermissionDenied => return Err(error.into()),
@@ -124,8 +130,8 @@ async fn dry_run(client: &Client, request: NewView, rows_max: u64, mut printed: 
         printed.print_remarks(view);
     }
 
-    let sample = Sample::read(client, &definition, rows_max).await;
-    printed.print(sample.as_ref().map(Sample::remarks).unwrap_or_default());
+    let sample = PreviewSample::read(client, &definition, rows_max).await;
+    printed.print(sample.as_ref().map(PreviewSample::remarks).unwrap_or_default());
     match (&planned, &sample) {
         (Ok(_), Ok(_)) => {}
         (Ok(_), Err(error)) => eprintln!("warning: the definition is valid, but there is no preview: {error}"),
@@ -134,9 +140,9 @@ async fn dry_run(client: &Client, request: NewView, rows_max: u64, mut printed: 
     }
 
     if global.json() {
-        let mut said = planned.as_ref().map_or_else(|_| serde_json::json!({}), render::view_json);
-        said["preview"] = sample.as_ref().map_or(serde_json::Value::Null, Sample::json);
-        say!("{said}");
+        let mut object = planned.as_ref().map_or_else(|_| serde_json::json!({}), render::view_json);
+        object["preview"] = sample.as_ref().map_or(serde_json::Value::Null, PreviewSample::json);
+        say!("{object}");
         return Ok(Exit::Ok);
     }
 
@@ -160,7 +166,7 @@ pub async fn rebuild(args: &Rebuild, global: &Global) -> Ended {
     }
 
     let request = NewView { dry_run: args.dry_run, replace: true, ..NewView::of(&definition) };
-    let mut printed = Warnings::default();
+    let mut printed = PrintedWarnings::default();
     check_replacement(&client, &request, args.yes, &mut printed).await?;
     build(&client, request, args.wait, printed, global).await
 }
@@ -170,7 +176,7 @@ async fn check_replacement(
     client: &Client,
     request: &NewView,
     is_confirmed: bool,
-    printed: &mut Warnings,
+    printed: &mut PrintedWarnings,
 ) -> Ended<()> {
     // The cluster reports an invalid definition, and a view that does not exist.
     let Ok(new) = Definition::parse_without_expressions(&request.definition) else { return Ok(()) };
@@ -192,7 +198,7 @@ async fn build(
     client: &Client,
     request: NewView,
     wait: Option<Duration>,
-    mut printed: Warnings,
+    mut printed: PrintedWarnings,
     global: &Global,
 ) -> Ended {
     let dry_run = request.dry_run;
@@ -211,8 +217,8 @@ async fn build(
     if global.json() {
         say!("{}", render::view_json(&view));
     } else {
-        let said = if dry_run { "would create (--dry-run; nothing done)" } else { "created" };
-        say_text!("{said} {}", render::view(&view));
+        let label = if dry_run { "would create (--dry-run; nothing done)" } else { "created" };
+        say_text!("{label} {}", render::view(&view));
         if wait.is_none() && !dry_run {
             let name = &view.table.table.name;
             say!("\nthe view is being built; `trivet view describe {name}` shows the progress");
@@ -236,7 +242,7 @@ async fn wait_until_ready(
     let spinner = spinner();
     while view.state != ViewState::Ready && clock.now() < until {
         spinner.set_message(output::escaped(&render::view_progress(&view)).into_owned());
-        sleep(WAIT_STEP).await;
+        sleep(POLL_EVERY).await;
         match current_state(client, &view, deadline).await {
             Ok(seen) => view = seen,
             // The error is temporary, for example because a leadership is being transferred.

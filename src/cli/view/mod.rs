@@ -20,7 +20,7 @@ use trivet_wire::admin::TableDetails;
 
 use self::create::{Create, Rebuild, create, rebuild};
 use self::verify::{Verify, verify};
-use self::warnings::Warnings;
+use self::warnings::PrintedWarnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::render::{self, PauseAction};
@@ -118,7 +118,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
                 say!("{}", render::view_json(&view));
             } else {
                 say_text!("{}", render::view(&view));
-                Warnings::default().print_remarks(&view);
+                PrintedWarnings::default().print_remarks(&view);
             }
             Ok(Exit::Ok)
         }
@@ -152,9 +152,9 @@ async fn set_paused(name: &str, action: PauseAction, dry_run: bool, global: &Glo
     };
 
     if global.json() {
-        let mut said = render::view_json(&view);
-        said["dry_run"] = dry_run.into();
-        say!("{said}");
+        let mut output = render::view_json(&view);
+        output["dry_run"] = dry_run.into();
+        say!("{output}");
     } else {
         say_text!("{}", render::view_pausing(&view, action, dry_run));
     }

@@ -18,7 +18,7 @@ const ROWS_SHOWN: usize = 10;
 const VALUE_CHARS_MAX: usize = 200;
 
 /// What a definition makes of a sample of documents.
-pub struct Sample {
+pub struct PreviewSample {
     kind: Kind,
     /// The first visible rows: keys and values.
     rows: Vec<(Bytes, Bytes)>,
@@ -29,14 +29,14 @@ pub struct Sample {
     cost: Option<ViewCost>,
 }
 
-impl Sample {
+impl PreviewSample {
     /// Reads the first `rows_max` rows of each source, and applies the rules that a new view gets.
-    pub async fn read(client: &Client, definition: &str, rows_max: u64) -> Result<Sample> {
+    pub async fn read(client: &Client, definition: &str, rows_max: u64) -> Result<PreviewSample> {
         let edition = Edition::of_level(client.level());
         let definition = Definition::parse_without_expressions(definition)?;
         definition.check_functions(edition).and_then(|()| definition.check_literals(edition))?;
         if definition.needs_view_sample() {
-            return Sample::read_joined(client, &definition, edition, rows_max).await;
+            return PreviewSample::read_joined(client, &definition, edition, rows_max).await;
         }
 
         let mut preview = Preview::compile(&definition, edition)?;
@@ -69,18 +69,23 @@ impl Sample {
         let censuses = preview.censuses();
         let lacking = definition.lacking(&Vec::from_iter(&censuses))?;
         let documents = ViewDocuments { complete, ..findings(&definition, edition, &censuses, lacking) };
-        Ok(Sample { kind: definition.kind, rows, documents, matches: Vec::new(), cost: None })
+        Ok(PreviewSample { kind: definition.kind, rows, documents, matches: Vec::new(), cost: None })
     }
 
     /// Also reads the matches of the sampled rows, and the fetched rows.
-    async fn read_joined(client: &Client, definition: &Definition, edition: Edition, rows_max: u64) -> Result<Sample> {
+    async fn read_joined(
+        client: &Client,
+        definition: &Definition,
+        edition: Edition,
+        rows_max: u64,
+    ) -> Result<PreviewSample> {
         let sample = ViewSample::compile(definition, edition, sampling::limits(rows_max))?;
         let sample = sampling::fill(client, sample).await?;
 
         let mut documents = findings(definition, edition, &sample.censuses(), sample.lacking(&[])?);
         documents.complete = sample.is_complete();
         documents.remarks.extend(sample.warnings());
-        Ok(Sample {
+        Ok(PreviewSample {
             kind: definition.kind,
             rows: sample.rows().into_iter().take(ROWS_SHOWN).collect(),
             documents,
@@ -96,26 +101,26 @@ impl Sample {
 
     /// The sample as text.
     pub fn text(&self) -> String {
-        let mut said = String::new();
+        let mut output = String::new();
         if let Some(ViewCost { steps, changes, .. }) = &self.cost {
-            said += &format!("{}: {}\n", text::count(steps.len(), "step"), steps.join(", "));
-            said.extend(changes.iter().map(|change| format!("  {}\n", change.summary())));
-            said.push('\n');
+            output += &format!("{}: {}\n", text::count(steps.len(), "step"), steps.join(", "));
+            output.extend(changes.iter().map(|change| format!("  {}\n", change.summary())));
+            output.push('\n');
         }
 
-        said += &render::sampled_documents(&self.documents);
-        said.extend(self.matches.iter().map(|found| format!("{}\n", found.summary())));
+        output += &render::sampled_documents(&self.documents);
+        output.extend(self.matches.iter().map(|found| format!("{}\n", found.summary())));
         if self.matches.iter().any(|found| found.unknown > 0) {
-            said += "documents with unread matches are left out (--sample reads more)\n";
+            output += "documents with unread matches are left out (--sample reads more)\n";
             if self.rows.is_empty() {
-                return said;
+                return output;
             }
         }
         if self.rows.is_empty() {
-            return said + "these documents give no rows\n";
+            return output + "these documents give no rows\n";
         }
 
-        said.push_str(match (self.documents.complete, self.kind) {
+        output.push_str(match (self.documents.complete, self.kind) {
             (true, _) => "\nthe first rows of the view:\n",
             (false, Kind::Rekeyed) => "\nthe first rows from this sample (--sample reads more):\n",
             (false, _) => "\nthe first rows from this sample; other documents can change them (--sample reads more):\n",
@@ -124,7 +129,7 @@ impl Sample {
         for (key, value) in &self.rows {
             table.row(vec![text::show(key), text::show_within(value, Some(VALUE_CHARS_MAX))]);
         }
-        said + &table.render()
+        output + &table.render()
     }
 
     /// The sample as JSON.
@@ -136,12 +141,13 @@ impl Sample {
             Value::from(row)
         });
 
-        let mut said = json!({"rows": rows.collect::<Vec<_>>(), "documents": render::documents_json(&self.documents)});
+        let mut output =
+            json!({"rows": rows.collect::<Vec<_>>(), "documents": render::documents_json(&self.documents)});
         if let Some(cost) = &self.cost {
-            said["cost"] = json!(cost);
-            said["matches"] = json!(self.matches);
+            output["cost"] = json!(cost);
+            output["matches"] = json!(self.matches);
         }
-        said
+        output
     }
 }
 

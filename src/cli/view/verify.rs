@@ -16,7 +16,7 @@ use super::progress::bar;
 use super::table_of_view;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::render::{self, Finding};
+use crate::render::{self, ShardComparison};
 
 /// Deadline of one call. It is the longest that nodes accept.
 const VERIFY_TIME: Duration = Duration::from_secs(600);
@@ -56,7 +56,7 @@ pub async fn verify(args: &Verify, global: &Global) -> Ended {
         }
     };
     let left = match args.repair {
-        true => Some(look_again(&client, args, &findings, &bar).await),
+        true => Some(compare_repaired(&client, args, &findings, &bar).await),
         false => None,
     };
     bar.finish_and_clear();
@@ -82,10 +82,10 @@ pub async fn verify(args: &Verify, global: &Global) -> Ended {
 }
 
 /// Compares every shard of a view with the view's sources.
-async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec<Finding>> {
+async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec<ShardComparison>> {
     let admin = client.admin().within(VERIFY_TIME);
     let mut seen: Vec<(ShardId, Epoch)> = Vec::new();
-    let mut findings: Vec<Finding> = Vec::new();
+    let mut findings: Vec<ShardComparison> = Vec::new();
 
     for _ in 0..ROUNDS_MAX {
         let shards = table_of_view(client, &args.name).await?.shards;
@@ -111,7 +111,7 @@ async fn compare(client: &Client, args: &Verify, bar: &ProgressBar) -> Ended<Vec
                     // A shard is compared again after a split or merge. If the first comparison found differences, the
                     // report keeps them.
                     findings.retain(|before| before.shard != shard.id || before.check.differing() > 0);
-                    findings.push(Finding { shard: shard.id, check });
+                    findings.push(ShardComparison { shard: shard.id, check });
                 }
                 // The shard was merged into the adjacent one. That one has a new epoch now, so the next round compares
                 // it.
@@ -147,7 +147,12 @@ async fn compare_at_once(
 }
 
 /// After a repair, compares again the shards that had differing rows.
-async fn look_again(client: &Client, args: &Verify, findings: &[Finding], bar: &ProgressBar) -> Ended<Vec<Finding>> {
+async fn compare_repaired(
+    client: &Client,
+    args: &Verify,
+    findings: &[ShardComparison],
+    bar: &ProgressBar,
+) -> Ended<Vec<ShardComparison>> {
     let admin = client.admin().within(VERIFY_TIME);
     let mut shards: Vec<ShardId> = findings.iter().filter(|f| f.check.differing() > 0).map(|f| f.shard).collect();
     shards.sort_unstable();
@@ -158,7 +163,7 @@ async fn look_again(client: &Client, args: &Verify, findings: &[Finding], bar: &
     for shard in shards {
         bar.set_message(format!("shard {} again", shard.0));
         match admin.verify_view(&args.name, Some(shard), false).await {
-            Ok(check) => left.push(Finding { shard, check }),
+            Ok(check) => left.push(ShardComparison { shard, check }),
             // Another shard has absorbed this one, so the list of shards has changed.
             Err(error) if error.reason == Reason::UnknownShard => {
                 return compare(client, &Verify { repair: false, ..args.clone() }, bar).await;

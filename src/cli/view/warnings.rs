@@ -8,9 +8,9 @@ use crate::common::text;
 
 /// The warnings that a command has printed.
 #[derive(Default)]
-pub struct Warnings(BTreeSet<String>);
+pub struct PrintedWarnings(BTreeSet<String>);
 
-impl Warnings {
+impl PrintedWarnings {
     /// Prints those that are new to the standard error.
     pub fn print(&mut self, warnings: &[String]) {
         for warning in warnings {

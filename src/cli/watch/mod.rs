@@ -18,10 +18,10 @@ use trivet_base::types::{Change, ChangeKind, Level, Timestamp};
 use trivet_client::Client;
 
 use self::consumer::Consumer;
-use self::position::{Position, Start};
+use self::position::{WatchPosition, WatchStart};
 use super::checkpoint::Checkpoint;
 use super::render;
-use super::scan::Bounds;
+use super::scan::BoundsArgs;
 use super::view::serving::ServingView;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -51,7 +51,7 @@ pub struct Args {
     /// Name of the table; with --transactions, several names with commas between them
     table: String,
     #[command(flatten)]
-    bounds: Bounds,
+    bounds: BoundsArgs,
     /// Start after this version or time instead of now
     #[arg(long, value_name = "VERSION|TIME", value_parser = time::parse_version_or_time)]
     after: Option<Timestamp>,
@@ -112,7 +112,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         Some(checkpoint) => checkpoint.load::<SavedPosition>().map_err(Stop::error)?.map(|place| place.cursor),
         None => args.resume.clone(),
     };
-    let given = stored.as_deref().map(Position::parse).transpose().map_err(Stop::usage)?;
+    let given = stored.as_deref().map(WatchPosition::parse).transpose().map_err(Stop::usage)?;
 
     let client = global.connect().await?;
     let mut changes = client.table(&*args.table).changes(bounds);
@@ -130,24 +130,24 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
     let mut position = match (given, args.after) {
         (Some(position), _) => position,
-        (None, Some(after)) => Position::at(Start::After(after)),
+        (None, Some(after)) => WatchPosition::at(WatchStart::After(after)),
         (None, None) => {
             let now = changes.clone().every(Duration::ZERO).follow().next_page().await?;
-            Position::at(Start::Cursor(now.body.cursor))
+            WatchPosition::at(WatchStart::Cursor(now.body.cursor))
         }
     };
-    let save = |position: &Position| match &checkpoint {
+    let save = |position: &WatchPosition| match &checkpoint {
         Some(checkpoint) => checkpoint.save(&SavedPosition { cursor: position.to_string() }).map_err(Stop::error),
         None => Ok(()),
     };
     let mut followed = match position.start.clone() {
-        Start::Cursor(cursor) => changes.resume(cursor).follow(),
-        Start::After(version) => changes.after(version).follow(),
+        WatchStart::Cursor(cursor) => changes.resume(cursor).follow(),
+        WatchStart::After(version) => changes.after(version).follow(),
     };
 
     let consumer = Consumer::new(&args.command, checkpoint.is_some())?;
     warn_of_fetches(&client, &args.table).await;
-    let format = Format::of(&args, global);
+    let format = ChangeFormat::from_args(&args, global);
     let mut reported_late = false;
     let mut is_saved = stored.is_some();
 
@@ -200,7 +200,7 @@ async fn warn_of_fetches(client: &Client, name: &str) {
 
 /// How changes are printed.
 #[derive(Clone, Copy)]
-struct Format {
+struct ChangeFormat {
     /// Include the value that each change replaced.
     previous: bool,
     /// Maximum characters of a value in text.
@@ -208,15 +208,15 @@ struct Format {
     json: bool,
 }
 
-impl Format {
-    fn of(args: &Args, global: &Global) -> Format {
+impl ChangeFormat {
+    fn from_args(args: &Args, global: &Global) -> ChangeFormat {
         let is_read_by_people = args.command.is_empty() && io::stdout().is_terminal();
         let width = (is_read_by_people && !args.full).then_some(VALUE_WIDTH);
-        Format { previous: args.previous, width, json: global.json() }
+        ChangeFormat { previous: args.previous, width, json: global.json() }
     }
 }
 
-fn lines(changes: &[Change], Format { previous, width, json }: Format) -> String {
+fn lines(changes: &[Change], ChangeFormat { previous, width, json }: ChangeFormat) -> String {
     let line = |change: &Change| match json {
         true => format!("{}\n", render::change_json(change, previous)),
         false => render::change_line(change, previous, width) + "\n",
@@ -224,7 +224,7 @@ fn lines(changes: &[Change], Format { previous, width, json }: Format) -> String
     changes.iter().map(line).collect()
 }
 
-fn cursor_line(position: &Position, age: Option<Duration>, json: bool) -> String {
+fn cursor_line(position: &WatchPosition, age: Option<Duration>, json: bool) -> String {
     if json {
         let age_ms = age.map(|age| age.as_micros() as f64 / 1_000.0);
         return format!("{}\n", serde_json::json!({"cursor": position.to_string(), "age_ms": age_ms}));

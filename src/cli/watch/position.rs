@@ -18,7 +18,7 @@ const AFTER: &str = "after-";
 
 /// Where the changes begin.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Start {
+pub enum WatchStart {
     /// After the page with this cursor.
     Cursor(Bytes),
     /// After this version.
@@ -27,29 +27,32 @@ pub enum Start {
 
 /// The position of a watch. Its text is the start, followed by a dot and hex digits for each digest.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Position {
+pub struct WatchPosition {
     /// All changes before this were delivered.
-    pub start: Start,
+    pub start: WatchStart,
     /// The digests of the changes after the start that were delivered too.
     delivered: BTreeSet<u64>,
 }
 
-impl Position {
+impl WatchPosition {
     /// The position before all changes after `start`.
-    pub fn at(start: Start) -> Position {
-        Position { start, delivered: BTreeSet::new() }
+    pub fn at(start: WatchStart) -> WatchPosition {
+        WatchPosition { start, delivered: BTreeSet::new() }
     }
 
     /// Parses the text of a position.
-    pub fn parse(text: &str) -> Result<Position, String> {
+    pub fn parse(text: &str) -> Result<WatchPosition, String> {
         let mut parts = text.split('.');
         let first = parts.next().unwrap_or_default();
         let start = match first.strip_prefix(AFTER) {
-            Some(version) => Start::After(time::parse_version(version)?),
-            None => Start::Cursor(text::unhex(first)?),
+            Some(version) => WatchStart::After(time::parse_version(version)?),
+            None => WatchStart::Cursor(text::unhex(first)?),
         };
         let delivered: Result<_, _> = parts.map(|part| u64::from_str_radix(part, 16)).collect();
-        Ok(Position { start, delivered: delivered.map_err(|_| "the cursor is damaged: pass it as it was printed")? })
+        Ok(WatchPosition {
+            start,
+            delivered: delivered.map_err(|_| "the cursor is damaged: pass it as it was printed")?,
+        })
     }
 
     /// Moves past up to `limit` new changes of the next page, and returns them.
@@ -68,7 +71,7 @@ impl Position {
             changes.truncate(limit);
             self.delivered.extend(changes.iter().map(digest));
         } else {
-            self.start = Start::Cursor(cursor);
+            self.start = WatchStart::Cursor(cursor);
             for change in &repeated {
                 self.delivered.remove(&digest(change));
             }
@@ -77,11 +80,11 @@ impl Position {
     }
 }
 
-impl fmt::Display for Position {
+impl fmt::Display for WatchPosition {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.start {
-            Start::Cursor(cursor) => formatter.write_str(&text::hex(cursor))?,
-            Start::After(version) => write!(formatter, "{AFTER}{version}")?,
+            WatchStart::Cursor(cursor) => formatter.write_str(&text::hex(cursor))?,
+            WatchStart::After(version) => write!(formatter, "{AFTER}{version}")?,
         }
         self.delivered.iter().try_for_each(|digest| write!(formatter, ".{digest:x}"))
     }
@@ -110,13 +113,13 @@ mod tests {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
                 (state >> 33) as usize % bound
             };
-            let mut saved = Position::at(Start::After(Timestamp(0))).to_string();
+            let mut saved = WatchPosition::at(WatchStart::After(Timestamp(0))).to_string();
             let mut seen: [Vec<u64>; SHARDS] = Default::default();
             for _ in 0..100 {
-                let mut position = Position::parse(&saved).expect("a position");
+                let mut position = WatchPosition::parse(&saved).expect("a position");
                 let mut cursor = match &position.start {
-                    Start::Cursor(cursor) => cursor.to_vec(),
-                    Start::After(_) => vec![0; SHARDS],
+                    WatchStart::Cursor(cursor) => cursor.to_vec(),
+                    WatchStart::After(_) => vec![0; SHARDS],
                 };
                 let mut left = 1 + below(3);
                 while left > 0 && cursor != [CHANGES; SHARDS] {

@@ -7,7 +7,7 @@ use trivet_base::types::{Change, ScanBounds};
 use trivet_client::ChangeGroup;
 
 use super::consumer::Consumer;
-use super::{Args, Format};
+use super::{Args, ChangeFormat};
 use crate::checkpoint::Checkpoint;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
@@ -38,7 +38,7 @@ pub(super) async fn run(args: Args, global: &Global) -> Ended {
     let followed = global.connect().await?.follow_transactions(&tables, saved.or(args.after)).await?;
     let mut followed = if args.previous { followed.with_previous() } else { followed };
     let consumer = Consumer::new(&args.command, checkpoint.is_some())?;
-    let format = Format::of(&args, global);
+    let format = ChangeFormat::from_args(&args, global);
 
     let mut left = args.limit.map_or(usize::MAX, |limit| usize::try_from(limit).unwrap_or(usize::MAX));
     let mut unsaved_start = saved.is_none().then(|| followed.position());
@@ -59,7 +59,10 @@ pub(super) async fn run(args: Args, global: &Global) -> Ended {
 }
 
 /// A group as one line of JSON, or as a heading and a line for each change.
-fn lines(ChangeGroup { version, changes }: &ChangeGroup, Format { previous, width, json }: Format) -> String {
+fn lines(
+    ChangeGroup { version, changes }: &ChangeGroup,
+    ChangeFormat { previous, width, json }: ChangeFormat,
+) -> String {
     let time = time::show_time_ms(version.millis());
     if json {
         let change = |(table, change): &(Arc<str>, Change)| {

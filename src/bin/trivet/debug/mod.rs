@@ -40,7 +40,7 @@ pub enum Verb {
 #[derive(Clone, Debug, Subcommand)]
 pub enum Recover {
     Collect(Collect),
-    Plan(Planned),
+    Plan(PlanArgs),
     Apply(Apply),
 }
 
@@ -61,7 +61,7 @@ pub struct Collect {
 #[command(after_help = "Examples:
   trivet debug recover plan node1.json node2.json --lost 3,4,5 --save plan.json
   trivet debug recover plan --data /srv/n1 --data /srv/n2 --lost 3,4,5")]
-pub struct Planned {
+pub struct PlanArgs {
     /// The files written by `collect`, one for each surviving node
     files: Vec<PathBuf>,
     /// Data directory of a surviving node, instead of its `collect` file; may be repeated
@@ -125,7 +125,7 @@ fn read(path: &Path) -> Ended<String> {
     trivet_cli::common::files::read_text(path, FILE_BYTES_MAX)
 }
 
-fn plan(args: &Planned, global: &Global) -> Ended {
+fn plan(args: &PlanArgs, global: &Global) -> Ended {
     let mut survivors = Vec::new();
     for file in &args.files {
         survivors.push(Collected::from_json(&read(file)?).map_err(|error| Stop::from(error).about(file.display()))?);

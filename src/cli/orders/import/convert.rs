@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 use serde_json::value::RawValue;
 use trivet_client::orders::{CREDIT_FIELD, PLAUSIBLE_TIMES_MS};
 
-use super::mapping::{Mapping, Origins};
-use super::numbers::{self, Exact};
-use super::record::{Record, Value};
+use super::mapping::{OrderMapping, Origins};
+use super::numbers::{self, ExactDecimal};
+use super::record::{FileRecord, Value};
 use crate::common::text;
-use crate::import::cell::{Cell, Decimal};
+use crate::import::cell::{Cell, DecimalMark};
 
 /// A till stamps each line with its own time. Lines that are further apart belong to two orders with one id.
 const LINES_APART_MAX_MS: u64 = 3_600_000;
@@ -20,7 +20,7 @@ const LINES_APART_MAX_MS: u64 = 3_600_000;
 /// Converts the records of one file.
 pub struct Converter {
     /// Where each field gets its value.
-    pub mapping: Mapping,
+    pub mapping: OrderMapping,
     is_csv: bool,
     /// CSV columns whose ids stay as they are written.
     verbatim: Vec<String>,
@@ -34,26 +34,26 @@ pub struct Converter {
 
 /// The records of an order or of an item, with the origins of its fields. There is at least one record.
 #[derive(Clone, Copy)]
-struct Part<'a> {
-    records: &'a [Record<'a>],
+struct MappedRecords<'a> {
+    records: &'a [FileRecord<'a>],
     origins: &'a Origins,
 }
 
 /// An item with the signs of the file.
-struct Item<'a> {
-    part: Part<'a>,
+struct SignedItem<'a> {
+    part: MappedRecords<'a>,
     quantity: (i64, Value<'a>),
-    price: Option<(Exact, Value<'a>)>,
-    total: Option<Exact>,
+    price: Option<(ExactDecimal, Value<'a>)>,
+    total: Option<ExactDecimal>,
 }
 
 /// A JSON object under construction.
 #[derive(Default)]
-struct Object(Vec<(String, String)>);
+struct JsonObject(Vec<(String, String)>);
 
 impl Converter {
     /// A converter for a CSV or JSON file. `verbatim` has the columns of `--text`.
-    pub fn new(mapping: Mapping, is_csv: bool, verbatim: Vec<String>) -> Converter {
+    pub fn new(mapping: OrderMapping, is_csv: bool, verbatim: Vec<String>) -> Converter {
         Converter {
             mapping,
             is_csv,
@@ -77,7 +77,7 @@ impl Converter {
     }
 
     /// Whether the record is an item, and not a whole order.
-    pub fn is_item(&self, record: &Record<'_>) -> bool {
+    pub fn is_item(&self, record: &FileRecord<'_>) -> bool {
         let list = &self.mapping.order["items"];
         let product = &self.mapping.item["product_id"];
         let has_list = list.is_mapped || (!self.is_csv && record.value("items", list).is_some());
@@ -85,15 +85,15 @@ impl Converter {
     }
 
     /// The id of the order that a record belongs to.
-    pub fn order_id(&self, record: &Record<'_>) -> Result<String, String> {
-        let part = Part { records: std::slice::from_ref(record), origins: &self.mapping.order };
+    pub fn order_id(&self, record: &FileRecord<'_>) -> Result<String, String> {
+        let part = MappedRecords { records: std::slice::from_ref(record), origins: &self.mapping.order };
         Ok(self.required(part, "order_id", |value| self.id(value))?.0)
     }
 
     /// The document of an order. `records` are its lines, or its one document.
-    pub fn order(&self, records: &[Record<'_>], are_items: bool) -> Result<String, String> {
-        let part = Part { records, origins: &self.mapping.order };
-        let mut order = Object::default();
+    pub fn order(&self, records: &[FileRecord<'_>], are_items: bool) -> Result<String, String> {
+        let part = MappedRecords { records, origins: &self.mapping.order };
+        let mut order = JsonObject::default();
         let key_field = if part.expects("business_key") { "business_key" } else { "order_id" };
         for (name, field) in [("order_id", "order_id"), ("business_key", key_field), ("user_id", "user_id")] {
             order.add_text(name, &self.required(part, field, |value| self.id(value))?.0);
@@ -129,7 +129,7 @@ impl Converter {
     }
 
     /// The JSON of an order's list of items. A CSV cell has it as a text.
-    fn list(&self, part: Part<'_>) -> Result<String, String> {
+    fn list(&self, part: MappedRecords<'_>) -> Result<String, String> {
         let unquoted =
             |value: Value<'_>| Ok(serde_json::from_str(value.json).unwrap_or_else(|_| value.json.to_owned()));
         let (list, _) = self.required(part, "items", unquoted)?;
@@ -142,12 +142,12 @@ impl Converter {
         }
     }
 
-    fn item<'a>(&'a self, record: &'a Record<'a>) -> Result<Item<'a>, String> {
-        let part = Part { records: std::slice::from_ref(record), origins: &self.mapping.item };
+    fn item<'a>(&'a self, record: &'a FileRecord<'a>) -> Result<SignedItem<'a>, String> {
+        let part = MappedRecords { records: std::slice::from_ref(record), origins: &self.mapping.item };
         let money = |value: Value<'_>| self.number(value, numbers::exact);
         // Without an option, a column `total` could also be the total of the order.
         let total = part.origins.contains_key("total").then(|| self.required(part, "total", money)).transpose()?;
-        Ok(Item {
+        Ok(SignedItem {
             part,
             quantity: self.required(part, "quantity", |value| self.number(value, numbers::quantity))?,
             price: self.optional(part, "price", money)?,
@@ -155,8 +155,8 @@ impl Converter {
         })
     }
 
-    fn stored_item(&self, item: &Item<'_>, price_sign: i64, is_line: bool) -> Result<String, String> {
-        let mut stored = Object::default();
+    fn stored_item(&self, item: &SignedItem<'_>, price_sign: i64, is_line: bool) -> Result<String, String> {
+        let mut stored = JsonObject::default();
         stored.add_text("product_id", &self.required(item.part, "product_id", |value| self.id(value))?.0);
         stored.add("quantity", item.quantity.0.abs());
 
@@ -181,7 +181,7 @@ impl Converter {
     }
 
     /// The exact amount of an order, and its stored form. A sum is rounded once.
-    fn amount(&self, part: Part<'_>, items: &[Item<'_>]) -> Result<(Exact, String), String> {
+    fn amount(&self, part: MappedRecords<'_>, items: &[SignedItem<'_>]) -> Result<(ExactDecimal, String), String> {
         let (exact, place) = if part.expects("amount") || items.is_empty() {
             let (exact, value) = self.required(part, "amount", |value| self.number(value, numbers::exact))?;
             let is_guessed = !part.origins["amount"].is_mapped && self.values(part, "amount").len() > 1;
@@ -209,7 +209,7 @@ impl Converter {
     }
 
     /// The earliest creation time, or the latest time of an update, among the lines of an order.
-    fn time(&self, part: Part<'_>, field: &str) -> Result<Option<u64>, String> {
+    fn time(&self, part: MappedRecords<'_>, field: &str) -> Result<Option<u64>, String> {
         let mut values = self.values(part, field);
         values.dedup_by_key(|value| value.json);
         let times = values.into_iter().map(|value| Ok((self.time_ms(value)?, value)));
@@ -254,7 +254,7 @@ impl Converter {
         let is_text_cell = self.is_csv && value.column.is_some() && value.json.starts_with('"');
         value.read(|text| {
             let number = parse(text)?;
-            if is_text_cell && Cell::read(text, Decimal::Unknown).is_err() {
+            if is_text_cell && Cell::read(text, DecimalMark::Unknown).is_err() {
                 return Err("is a text whose point may separate thousands: remove the column from --text".to_owned());
             }
             Ok(number)
@@ -281,7 +281,7 @@ impl Converter {
     }
 
     /// Adds the own fields that options name.
-    fn add_mapped(&self, object: &mut Object, part: Part<'_>, except: &[&str]) -> Result<(), String> {
+    fn add_mapped(&self, object: &mut JsonObject, part: MappedRecords<'_>, except: &[&str]) -> Result<(), String> {
         for field in part.origins.keys().filter(|field| !except.contains(&field.as_str())) {
             if !object.has(field)
                 && let Some((json, _)) = self.optional(part, field, |value| Ok(value.json))?
@@ -293,7 +293,7 @@ impl Converter {
     }
 
     /// Adds the columns that no field uses. A name that is taken gets a prefix.
-    fn add_rest(&self, object: &mut Object, part: Part<'_>, used: &[&Origins]) {
+    fn add_rest(&self, object: &mut JsonObject, part: MappedRecords<'_>, used: &[&Origins]) {
         let fields = &part.records[0].fields;
         let mut rest = Vec::new();
         for (column, json) in fields {
@@ -315,7 +315,7 @@ impl Converter {
     }
 
     /// The values of a field that are not empty, or else its default.
-    fn values<'a>(&self, part: Part<'a>, field: &'a str) -> Vec<Value<'a>> {
+    fn values<'a>(&self, part: MappedRecords<'a>, field: &'a str) -> Vec<Value<'a>> {
         let origin = &part.origins[field];
         let values = part.records.iter().filter_map(|record| record.value(field, origin));
         let values: Vec<_> = values.filter(|value| !value.is_empty(self.is_csv)).collect();
@@ -333,7 +333,7 @@ impl Converter {
     /// The value of a field, on which all lines that have one must agree.
     fn optional<'a, T: PartialEq>(
         &self,
-        part: Part<'a>,
+        part: MappedRecords<'a>,
         field: &'a str,
         read: impl Fn(Value<'a>) -> Result<T, String>,
     ) -> Result<Option<(T, Value<'a>)>, String> {
@@ -357,7 +357,7 @@ impl Converter {
 
     fn required<'a, T: PartialEq>(
         &self,
-        part: Part<'a>,
+        part: MappedRecords<'a>,
         field: &'a str,
         read: impl Fn(Value<'a>) -> Result<T, String>,
     ) -> Result<(T, Value<'a>), String> {
@@ -369,7 +369,7 @@ impl Converter {
     }
 }
 
-impl Part<'_> {
+impl MappedRecords<'_> {
     /// Whether the file or an option has this field. It is then never derived from others.
     fn expects(&self, field: &str) -> bool {
         let origin = &self.origins[field];
@@ -383,7 +383,7 @@ impl Part<'_> {
     }
 }
 
-impl Object {
+impl JsonObject {
     fn add(&mut self, name: &str, json: impl ToString) {
         self.0.push((name.to_owned(), json.to_string()));
     }
@@ -402,14 +402,14 @@ impl Object {
     }
 }
 
-fn parse_items(list: &str, line: u64) -> Result<Vec<Record<'_>>, String> {
+fn parse_items(list: &str, line: u64) -> Result<Vec<FileRecord<'_>>, String> {
     let items: Vec<&RawValue> = serde_json::from_str(list)
         .map_err(|_| format!("line {line}: items is not a JSON list: name the list with --map items=FIELD"))?;
-    items.into_iter().map(|item| Record::parse(item.get().as_bytes(), line)).collect()
+    items.into_iter().map(|item| FileRecord::parse(item.get().as_bytes(), line)).collect()
 }
 
-fn sum(items: &[Item<'_>]) -> Result<Exact, String> {
-    items.iter().try_fold(Exact::default(), |sum, item| {
+fn sum(items: &[SignedItem<'_>]) -> Result<ExactDecimal, String> {
+    items.iter().try_fold(ExactDecimal::default(), |sum, item| {
         let total = match (item.total, item.price) {
             (Some(total), _) => Some(total),
             (None, Some((price, _))) => price.times(item.quantity.0),
@@ -423,13 +423,13 @@ fn sum(items: &[Item<'_>]) -> Result<Exact, String> {
 }
 
 /// Whether a credit note writes the prices of its goods with a minus. Its quantities may have one too.
-fn has_negative_prices(items: &[Item<'_>]) -> bool {
+fn has_negative_prices(items: &[SignedItem<'_>]) -> bool {
     let mut values = items.iter().filter_map(|item| item.price?.0.times(item.quantity.0.abs()));
-    values.try_fold(Exact::default(), Exact::plus).is_some_and(|sum| sum.sign() < 0)
+    values.try_fold(ExactDecimal::default(), ExactDecimal::plus).is_some_and(|sum| sum.sign() < 0)
 }
 
 /// Whether an order returns money or goods. Fails if its signs contradict each other.
-fn is_credit(amount: Exact, items: &[Item<'_>]) -> Result<bool, String> {
+fn is_credit(amount: ExactDecimal, items: &[SignedItem<'_>]) -> Result<bool, String> {
     let with_sign = |sign| items.iter().find(|item| item.quantity.0.signum() == sign).map(|item| item.quantity.1);
     match (with_sign(-1), with_sign(1)) {
         (None, _) => Ok(amount.sign() < 0),

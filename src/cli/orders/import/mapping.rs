@@ -40,7 +40,7 @@ pub struct MappingOptions {
 
 /// Where a field gets its value.
 #[derive(Debug, Default)]
-pub struct Origin {
+pub struct FieldOrigin {
     /// The column, or the path in a document.
     pub column: Option<String>,
     /// Whether `--map` names the column.
@@ -50,11 +50,11 @@ pub struct Origin {
 }
 
 /// Origins by the name of their field.
-pub type Origins = BTreeMap<String, Origin>;
+pub type Origins = BTreeMap<String, FieldOrigin>;
 
 /// The checked options.
 #[derive(Debug)]
-pub struct Mapping {
+pub struct OrderMapping {
     /// The fields of an order.
     pub order: Origins,
     /// The fields of an item.
@@ -70,11 +70,11 @@ pub struct Mapping {
     statuses: BTreeMap<String, Status>,
 }
 
-impl Mapping {
+impl OrderMapping {
     /// Checks the options.
-    pub fn new(options: MappingOptions) -> Result<Mapping, String> {
+    pub fn new(options: MappingOptions) -> Result<OrderMapping, String> {
         let MappingOptions { map, default, status, omit, round, times } = options;
-        let mut mapping = Mapping {
+        let mut mapping = OrderMapping {
             keeps_valid_orders: [&map, &default, &status, &omit].iter().all(|list| list.is_empty())
                 && times.time_format.is_none(),
             order: Origins::new(),
@@ -124,7 +124,7 @@ impl Mapping {
         Ok(mapping)
     }
 
-    fn origin(&mut self, field: &str) -> &mut Origin {
+    fn origin(&mut self, field: &str) -> &mut FieldOrigin {
         let (origins, name) = match field.strip_prefix("items.").or_else(|| field.strip_prefix("item.")) {
             Some(name) => (&mut self.item, name),
             None if ITEM_FIELDS.contains(&field) => (&mut self.item, field),

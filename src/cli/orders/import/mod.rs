@@ -25,9 +25,9 @@ use trivet_base::types::{Action, Operation, Template, Write};
 use trivet_client::orders::schema::{ORDER_KEYS, ORDERS};
 use trivet_client::orders::{CheckedImport, IMPORT_DOCUMENTS_MAX, Orders};
 
-use self::mapping::{Mapping, MappingOptions};
-use self::report::Report;
-use self::source::Source;
+use self::mapping::{MappingOptions, OrderMapping};
+use self::report::ImportReport;
+use self::source::OrderSource;
 use crate::common::exit::{Ended, Stop};
 use crate::common::global::Global;
 use crate::common::limits::DryRun;
@@ -74,10 +74,10 @@ pub struct Import {
 }
 
 impl Import {
-    fn open(&self) -> Ended<Source> {
-        let mapping = Mapping::new(self.mapping.clone()).map_err(Stop::usage)?;
+    fn open(&self) -> Ended<OrderSource> {
+        let mapping = OrderMapping::new(self.mapping.clone()).map_err(Stop::usage)?;
         // JSON is recognized under any file name.
-        let named = Format::of(&self.file).filter(|format| *format == Format::Jsonl);
+        let named = Format::from_file_name(&self.file).filter(|format| *format == Format::Jsonl);
         let key = Template::parse(&format!("{{{LINE_FIELD}}}")).map_err(Stop::error)?;
         let shape = mapping.shape(Shape { key: Some(key), may_be_empty: true, ..self.reading.shape(named) });
         let verbatim = shape.text.clone();
@@ -85,13 +85,13 @@ impl Import {
         let path = if self.file == Path::new("-") { Path::new("/dev/stdin") } else { &self.file };
         let rows =
             Rows::open(path, shape, Arc::default()).map_err(|error| Stop::error(error).about(self.file.display()))?;
-        Ok(Source::new(rows, mapping, verbatim))
+        Ok(OrderSource::new(rows, mapping, verbatim))
     }
 }
 
 /// Consecutive orders of the file.
 #[derive(Default)]
-struct Group {
+struct OrderGroup {
     orders: Vec<CheckedImport>,
     /// The first line of each order.
     lines: Vec<u64>,
@@ -100,7 +100,7 @@ struct Group {
     bytes: usize,
 }
 
-impl Group {
+impl OrderGroup {
     /// Rejects the orders that no node would store. Their business keys would stay reserved.
     async fn reject_too_large(&mut self, global: &Global) {
         if self.bytes < GROUP_BYTES_MAX {
@@ -123,16 +123,16 @@ impl Group {
 }
 
 /// Reads the file on another thread, so that a slow pipe does not delay the calls in progress.
-struct Reader {
-    groups: mpsc::Receiver<Group>,
+struct GroupReader {
+    groups: mpsc::Receiver<OrderGroup>,
     thread: Task<Result<Vec<String>, String>>,
 }
 
-impl Reader {
-    fn start(source: Source) -> Reader {
+impl GroupReader {
+    fn start(source: OrderSource) -> GroupReader {
         let (sender, groups) = mpsc::channel(GROUPS_AT_ONCE);
         let thread = spawn_blocking(move || {
-            let mut group = Group::default();
+            let mut group = OrderGroup::default();
             let notes = source.read(|candidate| {
                 match candidate {
                     Ok((line, order)) => {
@@ -152,7 +152,7 @@ impl Reader {
             let _ = sender.blocking_send(group);
             Ok(notes)
         });
-        Reader { groups, thread }
+        GroupReader { groups, thread }
     }
 
     /// The notes about the file, or the error that ended the reading.
@@ -171,14 +171,14 @@ pub async fn run(args: Import, global: &Global) -> Ended {
     rights::require_writes(&client, &[ORDER_KEYS, ORDERS]).await?;
 
     let orders = &Orders::new(client);
-    let mut reader = Reader::start(args.open()?);
-    let import = |mut group: Group| async move {
+    let mut reader = GroupReader::start(args.open()?);
+    let import = |mut group: OrderGroup| async move {
         group.reject_too_large(global).await;
         (orders.import_checked(&group.orders).await, group)
     };
     let mut imported = stream::poll_fn(|context| reader.groups.poll_recv(context)).map(import).buffered(GROUPS_AT_ONCE);
 
-    let mut report = Report::new(args.all_errors);
+    let mut report = ImportReport::new(args.all_errors);
     let clock = Clock::system();
     let start = clock.now();
     while let Some((outcomes, group)) = imported.next().await {
@@ -196,7 +196,7 @@ pub async fn run(args: Import, global: &Global) -> Ended {
     drop(imported);
     report.finish(&reader.notes(&args.file).await?);
 
-    let Report { written, present, different, rejected, .. } = report;
+    let ImportReport { written, present, different, rejected, .. } = report;
     let seconds = (clock.now() - start).as_millis() as f64 / 1e3;
     if global.json() {
         say!(
@@ -211,8 +211,8 @@ pub async fn run(args: Import, global: &Global) -> Ended {
 }
 
 async fn dry_run(args: &Import, global: &Global) -> Ended {
-    let mut reader = Reader::start(args.open()?);
-    let mut report = Report::new(args.all_errors);
+    let mut reader = GroupReader::start(args.open()?);
+    let mut report = ImportReport::new(args.all_errors);
     let mut ids = SeenKeys::default();
     let mut business_keys = SeenKeys::default();
     let mut samples = Vec::new();

@@ -4,7 +4,7 @@ use std::fmt;
 
 use trivet_client::orders::{Amount, QUANTITY_MAX};
 
-/// Number of decimal places that [`Exact`] keeps.
+/// Number of decimal places that [`ExactDecimal`] keeps.
 const PLACES: u32 = 20;
 const ONE: i128 = 10_i128.pow(PLACES);
 const HUNDREDTH: i128 = ONE / 100;
@@ -22,11 +22,11 @@ pub enum Rounding {
 
 /// A decimal number with a sign.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Exact(i128);
+pub struct ExactDecimal(i128);
 
-impl Exact {
+impl ExactDecimal {
     /// Parses `-12`, `14.0000`, `.5` or `1.2E+03`; `None` for other texts and for too many digits.
-    pub fn parse(text: &str) -> Option<Exact> {
+    pub fn parse(text: &str) -> Option<ExactDecimal> {
         let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
         let (mantissa, exponent) = unsigned.split_once(['e', 'E']).unwrap_or((unsigned, "0"));
         let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
@@ -39,7 +39,7 @@ impl Exact {
         let digits = whole.chars().chain(fraction.chars()).try_fold(0, append)?;
         let shift = i64::from(PLACES) + i64::from(exponent.parse::<i16>().ok()?) - fraction.len() as i64;
         let units = digits.checked_mul(10_i128.checked_pow(shift.try_into().ok()?)?)?;
-        Some(Exact(if text.starts_with('-') { -units } else { units }))
+        Some(ExactDecimal(if text.starts_with('-') { -units } else { units }))
     }
 
     /// -1, 0 or 1.
@@ -48,13 +48,13 @@ impl Exact {
     }
 
     /// The sum; `None` if it is too large.
-    pub fn plus(self, other: Exact) -> Option<Exact> {
-        self.0.checked_add(other.0).map(Exact)
+    pub fn plus(self, other: ExactDecimal) -> Option<ExactDecimal> {
+        self.0.checked_add(other.0).map(ExactDecimal)
     }
 
     /// The product; `None` if it is too large.
-    pub fn times(self, factor: i64) -> Option<Exact> {
-        self.0.checked_mul(factor.into()).map(Exact)
+    pub fn times(self, factor: i64) -> Option<ExactDecimal> {
+        self.0.checked_mul(factor.into()).map(ExactDecimal)
     }
 
     /// The number without its fraction.
@@ -85,7 +85,7 @@ impl Exact {
 }
 
 /// Writes a JSON number with at least two decimal places.
-impl fmt::Display for Exact {
+impl fmt::Display for ExactDecimal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = if self.0 < 0 { "-" } else { "" };
         let fraction = format!("{:0width$}", (self.0 % ONE).abs(), width = PLACES as usize);
@@ -94,9 +94,9 @@ impl fmt::Display for Exact {
 }
 
 /// Reads a number. Like all errors about values, the error continues a sentence that begins with the value.
-pub fn exact(text: &str) -> Result<Exact, String> {
-    Exact::parse(text.trim()).ok_or_else(|| {
-        if text.contains(',') && Exact::parse(&text.trim().replace([',', '.'], "")).is_some() {
+pub fn exact(text: &str) -> Result<ExactDecimal, String> {
+    ExactDecimal::parse(text.trim()).ok_or_else(|| {
+        if text.contains(',') && ExactDecimal::parse(&text.trim().replace([',', '.'], "")).is_some() {
             "has a comma: write 1234.50, or give --decimal comma or --decimal point for a CSV file".to_owned()
         } else {
             format!("is not a number with up to {PLACES} decimal places: write it like 3 or -12.50, without a unit")

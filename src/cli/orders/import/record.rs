@@ -7,7 +7,7 @@ use std::fmt;
 use serde::de::{Deserializer, Error as _, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
-use super::mapping::Origin;
+use super::mapping::FieldOrigin;
 use crate::common::text;
 
 /// Maximum length of a value in a message, in characters.
@@ -18,7 +18,7 @@ const NAMES_WIDTH: usize = 200;
 const MISSING_CELLS: [&str; 7] = ["", "NULL", "null", "\\N", "NaN", "N/A", "#N/A"];
 
 /// A CSV line, a JSON document, or an item in a document.
-pub struct Record<'a> {
+pub struct FileRecord<'a> {
     /// The line on which the row starts.
     pub line: u64,
     /// The values as JSON, by name.
@@ -38,16 +38,16 @@ pub struct Value<'a> {
     pub column: Option<&'a str>,
 }
 
-impl<'a> Record<'a> {
+impl<'a> FileRecord<'a> {
     /// Parses a JSON object.
-    pub fn parse(json: &'a [u8], line: u64) -> Result<Record<'a>, String> {
-        let record = Record { line, fields: BTreeMap::new() };
+    pub fn parse(json: &'a [u8], line: u64) -> Result<FileRecord<'a>, String> {
+        let record = FileRecord { line, fields: BTreeMap::new() };
         let parsed = serde_json::Deserializer::from_slice(json).deserialize_map(record);
         parsed.map_err(|_| format!("line {line}: write each order and item as a JSON object that has no field twice"))
     }
 
     /// The value in the column of a field, even if it is empty.
-    pub fn value(&self, field: &'a str, origin: &'a Origin) -> Option<Value<'a>> {
+    pub fn value(&self, field: &'a str, origin: &'a FieldOrigin) -> Option<Value<'a>> {
         let column = origin.column.as_deref()?;
         Some(Value { json: self.find(column)?, line: self.line, field, column: Some(column) })
     }
@@ -56,12 +56,12 @@ impl<'a> Record<'a> {
     fn find(&self, path: &str) -> Option<&'a str> {
         self.fields.get(path).copied().or_else(|| {
             let (name, rest) = path.split_once('.')?;
-            Record::parse(self.fields.get(name)?.as_bytes(), self.line).ok()?.find(rest)
+            FileRecord::parse(self.fields.get(name)?.as_bytes(), self.line).ok()?.find(rest)
         })
     }
 
     /// The error for a required field without a value.
-    pub fn lacks(&self, field: &str, origin: &Origin) -> String {
+    pub fn lacks(&self, field: &str, origin: &FieldOrigin) -> String {
         let default = match field {
             "order_id" | "business_key" => String::new(),
             "items" => ", or --map product_id=COLUMN for a line for each item, or --default 'items=[]'".to_owned(),
@@ -79,14 +79,14 @@ impl<'a> Record<'a> {
     }
 }
 
-impl<'a> Visitor<'a> for Record<'a> {
-    type Value = Record<'a>;
+impl<'a> Visitor<'a> for FileRecord<'a> {
+    type Value = FileRecord<'a>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a JSON object")
     }
 
-    fn visit_map<A: MapAccess<'a>>(mut self, mut entries: A) -> Result<Record<'a>, A::Error> {
+    fn visit_map<A: MapAccess<'a>>(mut self, mut entries: A) -> Result<FileRecord<'a>, A::Error> {
         while let Some((name, value)) = entries.next_entry::<String, &RawValue>()? {
             if self.fields.insert(name, value.get()).is_some() {
                 return Err(A::Error::custom("a field occurs twice"));

@@ -12,7 +12,7 @@ use crate::common::text;
 const SHOWN_MAX: u64 = 20;
 
 /// Numbers of orders, by what the import has done with them.
-pub struct Report {
+pub struct ImportReport {
     /// Written orders; in a dry run, valid ones.
     pub written: u64,
     /// Orders that existed.
@@ -27,12 +27,12 @@ pub struct Report {
     progress: ProgressBar,
 }
 
-impl Report {
+impl ImportReport {
     /// `shows_all` removes the limit on the number of orders that are shown.
-    pub fn new(shows_all: bool) -> Report {
+    pub fn new(shows_all: bool) -> ImportReport {
         let progress = if std::io::stderr().is_terminal() { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
         let shown_max = if shows_all { u64::MAX } else { SHOWN_MAX };
-        Report { written: 0, present: 0, different: 0, rejected: 0, ancient: 0, shown_max, progress }
+        ImportReport { written: 0, present: 0, different: 0, rejected: 0, ancient: 0, shown_max, progress }
     }
 
     /// Counts an order that was sent to the cluster.

@@ -9,11 +9,11 @@ use trivet_base::runtime::Clock;
 use trivet_client::orders::{CheckedImport, ITEMS_MAX};
 
 use super::convert::Converter;
-use super::mapping::Mapping;
-use super::record::Record;
+use super::mapping::OrderMapping;
+use super::record::FileRecord;
 use crate::common::text;
 use crate::import::rows::{Format, Row, Rows};
-use crate::import::sorter::{Entry, SORT_BYTES_MAX, Sorter, describe_failure};
+use crate::import::sorter::{SORT_BYTES_MAX, SortEntry, Sorter, describe_failure};
 
 /// Maximum size of the lines of one order. It is far above the size limit of a value.
 const ORDER_BYTES_MAX: usize = 16 << 20;
@@ -24,17 +24,17 @@ const ID_WIDTH: usize = 60;
 pub type Candidate = Result<(u64, CheckedImport), String>;
 
 /// The orders of a file.
-pub struct Source {
+pub struct OrderSource {
     rows: Rows,
     converter: Converter,
     clock: Clock,
 }
 
-impl Source {
+impl OrderSource {
     /// `verbatim` has the columns of `--text`.
-    pub fn new(rows: Rows, mapping: Mapping, verbatim: Vec<String>) -> Source {
+    pub fn new(rows: Rows, mapping: OrderMapping, verbatim: Vec<String>) -> OrderSource {
         let converter = Converter::new(mapping, rows.format() == Format::Csv, verbatim);
-        Source { rows, converter, clock: Clock::system() }
+        OrderSource { rows, converter, clock: Clock::system() }
     }
 
     /// Passes each order to `accept` until that returns false. Returns notes for the user.
@@ -56,7 +56,7 @@ impl Source {
             goes_on = match candidate {
                 Ok((line, order)) => {
                     let entry =
-                        Entry { key: position.to_be_bytes()[..].into(), line, value: order.document()[..].into() };
+                        SortEntry { key: position.to_be_bytes()[..].into(), line, value: order.document()[..].into() };
                     held.add(entry).map(|()| true)
                 }
                 rejected => Ok(accept(rejected)),
@@ -84,7 +84,7 @@ impl Source {
         while let Some(row) = self.rows.next() {
             // The first order or item shows what the file consists of.
             let is_item =
-                |row: &Row| Record::parse(&row.value, row.line).is_ok_and(|record| self.converter.is_item(&record));
+                |row: &Row| FileRecord::parse(&row.value, row.line).is_ok_and(|record| self.converter.is_item(&record));
             let are_items = !has_orders && row.as_ref().is_ok_and(is_item);
             if is_csv || are_items {
                 let lines = self.sort(first_error.map_or(row, Err))?;
@@ -92,7 +92,7 @@ impl Source {
                 break;
             }
 
-            let candidate = row.and_then(|row| self.of_document(row));
+            let candidate = row.and_then(|row| self.convert_document(row));
             has_orders |= candidate.is_ok();
             first_error = first_error.or_else(|| candidate.as_ref().err().cloned());
             if !accept(candidate) {
@@ -102,19 +102,19 @@ impl Source {
         Ok(())
     }
 
-    fn of_document(&self, row: Row) -> Candidate {
+    fn convert_document(&self, row: Row) -> Candidate {
         if self.converter.mapping.keeps_valid_orders
             && let Ok(valid) = self.check(row.value.clone(), row.line)
         {
             return Ok(valid);
         }
 
-        let mut record = Record::parse(&row.value, row.line)?;
+        let mut record = FileRecord::parse(&row.value, row.line)?;
         if record.fields.len() == 1
             && let Some(wrapped) = record.fields.get("order").copied()
             && self.converter.order_id(&record).is_err()
         {
-            record = Record::parse(wrapped.as_bytes(), row.line)?;
+            record = FileRecord::parse(wrapped.as_bytes(), row.line)?;
         }
 
         let id = self.converter.order_id(&record)?;
@@ -127,8 +127,8 @@ impl Source {
         let mut lines = Sorter::new(SORT_BYTES_MAX);
         for row in std::iter::once(first).chain(std::iter::from_fn(|| self.rows.next())) {
             let entry = row.and_then(|row| {
-                let id = self.converter.order_id(&Record::parse(&row.value, row.line)?)?;
-                Ok(Entry { key: id.as_bytes().into(), line: row.line, value: row.value[..].into() })
+                let id = self.converter.order_id(&FileRecord::parse(&row.value, row.line)?)?;
+                Ok(SortEntry { key: id.as_bytes().into(), line: row.line, value: row.value[..].into() })
             });
             let entry = entry
                 .map_err(|why| format!("{why}\nnothing was imported, because this line may belong to any order"))?;
@@ -165,7 +165,7 @@ impl Source {
                     "line {line}: the lines of the order have {bytes} bytes: remove large columns from the file"
                 ))
             } else {
-                self.of_lines(&kept, are_items)
+                self.convert_lines(&kept, are_items)
             };
             if !accept(candidate.map_err(|why| about_order(&why, &id))) {
                 break;
@@ -174,8 +174,8 @@ impl Source {
         Ok(())
     }
 
-    fn of_lines(&self, lines: &[Entry], are_items: bool) -> Candidate {
-        let records = lines.iter().map(|entry| Record::parse(&entry.value, entry.line));
+    fn convert_lines(&self, lines: &[SortEntry], are_items: bool) -> Candidate {
+        let records = lines.iter().map(|entry| FileRecord::parse(&entry.value, entry.line));
         let document = self.converter.order(&records.collect::<Result<Vec<_>, _>>()?, are_items)?;
         self.check(document.into(), lines[0].line)
     }

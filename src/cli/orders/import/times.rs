@@ -4,7 +4,7 @@ use chrono::format::{Parsed, StrftimeItems};
 use chrono::{FixedOffset, MappedLocalTime, NaiveDateTime, NaiveTime, TimeDelta, TimeZone};
 use trivet_client::orders::PLAUSIBLE_TIMES_MS;
 
-use super::numbers::Exact;
+use super::numbers::ExactDecimal;
 
 /// Forms that have only one meaning.
 const STANDARD_FORMATS: [&str; 9] =
@@ -139,7 +139,7 @@ impl WrittenTime {
 /// Reads milliseconds or seconds. No number is a plausible time in both units.
 fn since_1970(text: &str) -> Option<u64> {
     // A spreadsheet shortens a long number to 1.7E+12.
-    let number = Exact::parse(text).filter(|_| !text.contains(['e', 'E']))?;
+    let number = ExactDecimal::parse(text).filter(|_| !text.contains(['e', 'E']))?;
     let in_unit = |unit_ms| u64::try_from(number.times(unit_ms)?.truncated()).ok();
     [1, 1_000].into_iter().filter_map(in_unit).find(|ms| PLAUSIBLE_TIMES_MS.contains(ms))
 }
