@@ -38,16 +38,16 @@ pub trait Members {
 
 /// Applies effects and returns the changed rows by key; the value `None` means that the row is deleted.
 pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Option<Bytes>)>> {
-    let mut rows = Above { rows, changed: BTreeMap::new() };
+    let mut rows = RowOverlay { rows, changed: BTreeMap::new() };
     for effect in effects {
         match &effect.change {
             RowChange::Put { value, .. } => rows.set(effect.key(), Some(value.clone())),
             RowChange::Delete { .. } => rows.set(effect.key(), None),
             RowChange::Group { label, told: values, count, sums } => {
                 let totals_key = key::under(&effect.tag, &key::totals());
-                let mut totals = rows.get(&totals_key)?.and_then(|stored| Totals::parse(&stored, sums.len()));
+                let mut totals = rows.get(&totals_key)?.and_then(|stored| GroupTotals::parse(&stored, sums.len()));
                 let totals =
-                    totals.get_or_insert_with(|| Totals { count: 0, sums: vec![Decimal::default(); sums.len()] });
+                    totals.get_or_insert_with(|| GroupTotals { count: 0, sums: vec![Decimal::default(); sums.len()] });
                 totals.count = totals.count.saturating_add(*count);
                 for (total, sum) in totals.sums.iter_mut().zip(sums) {
                     *total = total.plus(*sum);
@@ -77,18 +77,18 @@ pub fn apply(effects: &[Effect], rows: &dyn Members) -> Result<Vec<(Bytes, Optio
 
 /// The totals of a group, kept in a hidden row as `COUNT SUM SUM …`, each number written as in the visible row. An
 /// average has two sums: of its field, and of the number of values.
-pub(crate) struct Totals {
+pub(crate) struct GroupTotals {
     pub count: i64,
     pub sums: Vec<Decimal>,
 }
 
-impl Totals {
+impl GroupTotals {
     /// Reads totals with this number of sums; `None` if the row is damaged.
-    pub fn parse(stored: &[u8], sums: usize) -> Option<Totals> {
+    pub fn parse(stored: &[u8], sums: usize) -> Option<GroupTotals> {
         let mut words = std::str::from_utf8(stored).ok()?.split(' ');
         let count = words.next()?.parse().ok()?;
         let read: Vec<Decimal> = words.map(Decimal::parse_total).collect::<Option<_>>()?;
-        (read.len() == sums).then_some(Totals { count, sums: read })
+        (read.len() == sums).then_some(GroupTotals { count, sums: read })
     }
 
     fn encode(&self) -> Bytes {
@@ -101,18 +101,18 @@ impl Totals {
 
 /// One end of a range of rows.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum End {
+enum RangeEnd {
     First,
     Last,
 }
 
 /// The stored rows, overlaid with the changes made so far.
-struct Above<'a> {
+struct RowOverlay<'a> {
     rows: &'a dyn Members,
     changed: BTreeMap<Bytes, Option<Bytes>>,
 }
 
-impl Above<'_> {
+impl RowOverlay<'_> {
     fn set(&mut self, key: Bytes, value: Option<Bytes>) {
         self.changed.insert(key, value);
     }
@@ -132,8 +132,8 @@ impl Above<'_> {
 
     /// The value of the first or the last row whose key begins with `prefix`. Rows that are not JSON are skipped: they
     /// would damage the row that their value is written into.
-    fn edge(&self, prefix: &[u8], end: End) -> Result<Option<Bytes>> {
-        let last = end == End::Last;
+    fn edge(&self, prefix: &[u8], end: RangeEnd) -> Result<Option<Bytes>> {
+        let last = end == RangeEnd::Last;
         let from = self.changed.range::<[u8], _>((Bound::Included(prefix), Bound::Unbounded));
         let changed = from.take_while(|(key, _)| key.starts_with(prefix));
         let mut usable = changed.filter_map(|(key, value)| Some((key, value.as_ref().filter(|value| is_json(value))?)));
@@ -160,7 +160,7 @@ impl Above<'_> {
         })
     }
 
-    fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &Totals) -> Result<Bytes> {
+    fn group(&self, tag: &Bytes, label: &str, values: &[GroupValue], totals: &GroupTotals) -> Result<Bytes> {
         // The row begins with the values of its tag, and the aggregates follow.
         let further = values.iter().filter(|value| value.what == FunctionKind::Label).map(|value| value.name.as_str());
         let labels: Vec<&str> = std::iter::once(label).filter(|label| !label.is_empty()).chain(further).collect();
@@ -188,7 +188,7 @@ impl Above<'_> {
                 },
                 FunctionKind::Min | FunctionKind::Max => {
                     let prefix = key::under(tag, &value.members(place));
-                    let end = if value.what == FunctionKind::Max { End::Last } else { End::First };
+                    let end = if value.what == FunctionKind::Max { RangeEnd::Last } else { RangeEnd::First };
                     out.push_str(&String::from_utf8_lossy(self.edge(&prefix, end)?.as_deref().unwrap_or(b"null")));
                 }
             }
@@ -202,7 +202,7 @@ impl Above<'_> {
         let mut out: Vec<u8> = Vec::new();
         for (place, part) in parts.iter().enumerate() {
             let prefix = key::under(tag, &key::members_of_part(place));
-            if let Some(document) = self.edge(&prefix, End::First)? {
+            if let Some(document) = self.edge(&prefix, RangeEnd::First)? {
                 out.push(if out.is_empty() { b'{' } else { b',' });
                 let mut name = String::new();
                 push_text(&mut name, part);

@@ -8,15 +8,15 @@ use trivet_base::types::{Edition, Result};
 
 use super::definition::{Definition, Kind, PATH_BYTES_MAX};
 use super::document::without_mark;
-use super::elements::{Fields, counter_document, counter_of, path_inside};
-use super::filter::{Filter, Place};
+use super::elements::{DocumentFields, counter_document, counter_of, path_inside};
+use super::filter::{ExpressionPlace, Filter};
 use super::number_forms::NumberForms;
 use super::projector::Projector;
 use super::related::{Fetch, Join, KEY_FIELD, our_fields};
 use super::source::Source;
 
 /// Number of documents that are examined closely: for the forms of numbers, and for names to suggest for misspelt ones.
-const REMEMBERED: u64 = 100;
+const EXAMINED_CLOSELY: u64 = 100;
 /// Maximum number of field names remembered.
 const NAMES_MAX: usize = 256;
 /// Maximum nesting depth of the field names remembered.
@@ -88,7 +88,7 @@ impl Surveyor {
         match self.projector.contributions(self.source, key, value) {
             Ok(parts) => {
                 census.belonging += u64::from(!parts.is_empty());
-                if !parts.is_empty() && census.belonging <= REMEMBERED {
+                if !parts.is_empty() && census.belonging <= EXAMINED_CLOSELY {
                     self.number_forms.examine(value, &mut census.remarks);
                 }
 
@@ -111,7 +111,7 @@ impl Surveyor {
         let list = self.for_each.as_deref();
 
         if !census.lacking.is_empty()
-            && let Ok(fields) = Fields::parse(value, list)
+            && let Ok(fields) = DocumentFields::parse(value, list)
         {
             let elements = fields.elements().unwrap_or_default();
             census.lacking.retain(|path| !fields.has(path, &elements));
@@ -169,7 +169,7 @@ fn remember(
 impl Census {
     /// Remembers the names of a document's fields, if it is among the first ones. `list` is the path in `for_each`.
     pub(crate) fn remember_names(&mut self, document: &[u8], list: Option<&str>) {
-        if self.documents <= REMEMBERED
+        if self.documents <= EXAMINED_CLOSELY
             && let Ok(Value::Object(fields)) = serde_json::from_slice(document)
         {
             remember(self, "", &fields, list, DEPTH_MAX);
@@ -285,7 +285,7 @@ impl Definition {
         let mut operands = BTreeMap::new();
         let Some(declared) = self.sources.get(source) else { return Ok(operands) };
         for (expression, usage) in self.expressions_of(declared, edition) {
-            if let Place::Aggregate(calculation) = usage.place {
+            if let ExpressionPlace::Aggregate(calculation) = usage.place {
                 operands.insert(calculation, Filter::fields(&expression, declared.for_each.as_deref())?);
             }
         }

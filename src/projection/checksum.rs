@@ -16,13 +16,13 @@ use bytes::Bytes;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Result;
 
-use super::apply::Totals;
+use super::apply::GroupTotals;
 use super::contribution::Contribution;
 use super::decimal::Decimal;
 use super::definition::Kind;
 use super::key;
 use super::projector::Projector;
-use super::window::{Group, Window, is_of_group};
+use super::window::{GroupSummary, Window, is_of_group};
 
 /// The modulus of the sums. A bucket misses wrong rows with a probability of about 1 / `PRIME`.
 const PRIME: u64 = (1 << 61) - 1;
@@ -127,7 +127,7 @@ pub struct StoredSum {
 
 /// The rows of one tag that were read so far.
 struct StoredGroup {
-    group: Group,
+    group: GroupSummary,
     visible: Option<Bytes>,
     totals: Option<Bytes>,
 }
@@ -184,7 +184,7 @@ impl StoredSum {
 
         let open = self.open.get_or_insert_with(|| {
             let shown = vec![None; self.member_sets.len()];
-            let group = Group { tag: row_key.slice_ref(tag), count: 0, sums: Vec::new(), shown };
+            let group = GroupSummary { tag: row_key.slice_ref(tag), count: 0, sums: Vec::new(), shown };
             StoredGroup { group, visible: None, totals: None }
         });
         if rest.is_empty() {
@@ -211,13 +211,13 @@ impl StoredSum {
 
     fn check_group(&mut self, StoredGroup { mut group, visible, totals }: StoredGroup) -> Result<()> {
         if self.projector.kind() == Kind::Aggregate {
-            let parsed = totals.as_ref().and_then(|stored| Totals::parse(stored, self.projector.sum_count()));
-            let Some(Totals { count, sums }) = parsed else {
+            let parsed = totals.as_ref().and_then(|stored| GroupTotals::parse(stored, self.projector.sum_count()));
+            let Some(GroupTotals { count, sums }) = parsed else {
                 self.found.broken.insert(&group.tag);
                 return Ok(());
             };
             self.found.sum.add_totals(&group.tag, count, &sums);
-            group = Group { count, sums, ..group };
+            group = GroupSummary { count, sums, ..group };
         }
 
         let tag = group.tag.clone();

@@ -7,9 +7,9 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{self, Edition, Error};
 
 use super::definition::{DEFINITION_BYTES_MAX, Definition};
-use super::elements::{ComputedValues, Element, Fields, path_inside};
+use super::elements::{ComputedValues, DocumentFields, Element, path_inside};
 use super::excerpt::shortened;
-use super::filter::{self, Filter, Place, Usage, calculation_in_cel, is_calculation};
+use super::filter::{self, ExpressionPlace, ExpressionUsage, Filter, calculation_in_cel, is_calculation};
 use super::source::Source;
 use super::time_zone::{TimeZones, ZoneOffsets};
 
@@ -33,7 +33,7 @@ impl ComputedFields {
         for (text, usage) in definition.expressions_of(source, edition) {
             let Some(name) = usage.place.computed_name().map(str::to_owned) else { continue };
             let filter = Filter::compile_for(&text, usage, edition, zones.clone())?;
-            if matches!(filter.place(), Place::Aggregate(_)) {
+            if matches!(filter.place(), ExpressionPlace::Aggregate(_)) {
                 check_operands(source, &name, &text)?;
             } else if source.distinct && filter.uses_item() {
                 check_field_of_elements(source, &name)?;
@@ -47,7 +47,7 @@ impl ComputedFields {
     pub fn evaluate<'a>(
         &'a self,
         key: &[u8],
-        fields: &Fields<'_>,
+        fields: &DocumentFields<'_>,
         elements: &[Element<'_>],
     ) -> Result<Vec<ComputedValues<'a>>, String> {
         let mut all = Vec::new();
@@ -57,7 +57,7 @@ impl ComputedFields {
 
         for (name, filter) in &self.0 {
             // A field of a document can have a name such as `km/h`.
-            if matches!(filter.place(), Place::Aggregate(_)) && fields.has(name, elements) {
+            if matches!(filter.place(), ExpressionPlace::Aggregate(_)) && fields.has(name, elements) {
                 continue;
             }
 
@@ -112,9 +112,9 @@ fn check_field_of_elements(source: &Source, name: &str) -> types::Result<()> {
 /// The expression for the calculation in an aggregate. After an error, the aggregate reads only a field of this name.
 ///
 /// So these checks decide the rows of views: within an edition, they must keep accepting the same calculations.
-pub fn expression_of_calculation(source: &Source, calculation: &str) -> types::Result<(String, Usage)> {
+pub fn expression_of_calculation(source: &Source, calculation: &str) -> types::Result<(String, ExpressionUsage)> {
     let text = calculation_in_cel(calculation, source.for_each.as_deref());
-    let usage = source.usage(Place::Aggregate(calculation.to_owned()));
+    let usage = source.usage(ExpressionPlace::Aggregate(calculation.to_owned()));
 
     Filter::check_syntax(&text, &usage)?;
     filter::check_functions(&text, &usage, Edition::Fifth).map_err(|error| usage.locate(error))?;
@@ -143,7 +143,7 @@ impl Definition {
     pub(crate) fn zone_offsets(&self, edition: Edition) -> types::Result<TimeZones> {
         let mut names = BTreeSet::new();
         for (text, usage) in self.sources.iter().flat_map(|source| self.expressions_of(source, edition)) {
-            if usage.place != Place::Where {
+            if usage.place != ExpressionPlace::Where {
                 names.extend(Filter::zone_names(&text).map_err(|error| usage.locate(error))?);
             }
         }
@@ -171,7 +171,7 @@ impl Definition {
     }
 
     /// All expressions that a view of this edition evaluates for a source.
-    pub(crate) fn expressions_of(&self, source: &Source, edition: Edition) -> Vec<(String, Usage)> {
+    pub(crate) fn expressions_of(&self, source: &Source, edition: Edition) -> Vec<(String, ExpressionUsage)> {
         let mut all: Vec<_> = source.expressions().map(|(text, usage)| (text.to_owned(), usage)).collect();
         if edition.calculates_in_aggregates() {
             let calculations = self.aggregated_paths().into_iter().filter(|path| is_calculation(path));

@@ -13,8 +13,8 @@ use super::computed::ComputedFields;
 use super::decimal::Decimal;
 use super::definition::{Definition, Function, Kind};
 use super::document::{Document, Scalar, scalar_of, without_mark};
-use super::elements::{Element, Fields, counter_document, counter_of};
-use super::filter::{Filter, Place, Run};
+use super::elements::{DocumentFields, Element, counter_document, counter_of};
+use super::filter::{ExpressionPlace, Filter, FilterRun};
 use super::key::{self, VIEW_KEY_BYTES_MAX};
 use super::order::{canonical_json, ordering, sort_value};
 use super::source::{PartitionValue, Source};
@@ -65,13 +65,13 @@ pub(crate) struct Contributor {
 }
 
 /// A row of the source.
-struct Input<'a> {
+struct SourceRow<'a> {
     key: &'a [u8],
     /// The value that a row of the view has without `include`.
     value: &'a [u8],
     /// The document that paths and expressions read.
     document: &'a [u8],
-    fields: Fields<'a>,
+    fields: DocumentFields<'a>,
 }
 
 impl Contributor {
@@ -91,11 +91,11 @@ impl Contributor {
             partition.push(match value {
                 PartitionValue::Field(path) => (path.clone(), None),
                 PartitionValue::Computed { name, expression } => {
-                    (name.clone(), Some(compile(expression, Place::Partition)?))
+                    (name.clone(), Some(compile(expression, ExpressionPlace::Partition)?))
                 }
             });
         }
-        let filter = declared.filter.as_deref().map(|text| compile(text, Place::Where)).transpose()?;
+        let filter = declared.filter.as_deref().map(|text| compile(text, ExpressionPlace::Where)).transpose()?;
 
         Ok(Contributor {
             number,
@@ -160,8 +160,8 @@ impl Contributor {
         document: &'a [u8],
         distinct: &mut BTreeSet<String>,
     ) -> Result<Vec<Contribution>> {
-        let fields = Fields::parse(document, self.declared.for_each.as_deref())?;
-        let mut input = Input { key, value, document, fields };
+        let fields = DocumentFields::parse(document, self.declared.for_each.as_deref())?;
+        let mut input = SourceRow { key, value, document, fields };
         let Some(elements) = self.passing_elements(&input)? else { return Ok(Vec::new()) };
         let computed = self.computed.evaluate(key, &input.fields, &elements)?;
         input.fields.computed = &computed;
@@ -187,7 +187,7 @@ impl Contributor {
     }
 
     /// The elements that pass `where`. `None` if it excludes the whole document.
-    fn passing_elements<'a>(&self, input: &Input<'a>) -> Result<Option<Vec<Element<'a>>>> {
+    fn passing_elements<'a>(&self, input: &SourceRow<'a>) -> Result<Option<Vec<Element<'a>>>> {
         let mut condition = match &self.filter {
             Some(filter) if filter.uses_item() => filter.run_on(input.key, input.document)?,
             Some(filter) if !filter.passes(input.key, input.document)? => return Ok(None),
@@ -206,13 +206,13 @@ impl Contributor {
     /// Groups elements by their tags.
     fn elements_by_tag<'a>(
         &'a self,
-        input: &Input<'a>,
+        input: &SourceRow<'a>,
         elements: Vec<Element<'a>>,
     ) -> Result<BTreeMap<String, Vec<Element<'a>>>> {
         let mut by_tag: BTreeMap<String, Vec<Element<'a>>> = BTreeMap::new();
         let run = |filter: &'a Filter| filter.run_on(input.key, input.document);
         let runs = self.partition.iter().map(|(_, expression)| expression.as_ref().map(run).transpose());
-        let mut runs: Vec<Option<Run<'a>>> = runs.collect::<Result<_>>()?;
+        let mut runs: Vec<Option<FilterRun<'a>>> = runs.collect::<Result<_>>()?;
 
         for element in elements {
             let mut values: Vec<Cow<'a, str>> = Vec::with_capacity(runs.len());
@@ -239,7 +239,7 @@ impl Contributor {
     }
 
     /// The value of the row for these elements: for all of them with `distinct`, otherwise for the first.
-    fn row<'a>(&'a self, input: &Input<'a>, elements: &[Element<'a>]) -> Bytes {
+    fn row<'a>(&'a self, input: &SourceRow<'a>, elements: &[Element<'a>]) -> Bytes {
         match &self.declared.include {
             None => Bytes::copy_from_slice(input.value),
             Some(paths) if self.declared.distinct => input.fields.including_all(paths, elements).into(),
@@ -250,7 +250,7 @@ impl Contributor {
     fn add_visible_rows<'a>(
         &'a self,
         part: &mut Contribution,
-        input: &Input<'a>,
+        input: &SourceRow<'a>,
         elements: &[Element<'a>],
     ) -> Result<()> {
         for together in elements.chunks(if self.declared.distinct { elements.len() } else { 1 }) {
@@ -261,7 +261,7 @@ impl Contributor {
                 let sorted = sort_value(&written, self.edition);
                 rest.push(':');
                 rest.push_str(&order_of(&sorted, order.descending, &order.path)?);
-                spellings.extend(Spelling::of(place, &written, &sorted).map(|spelling| spelling.encode()));
+                spellings.extend(Spelling::between(place, &written, &sorted).map(|spelling| spelling.encode()));
             }
 
             rest.extend([spellings.as_str(), self.number_in_keys.as_str(), "/", &percent_encoded(input.key)]);
@@ -276,7 +276,7 @@ impl Contributor {
     fn add_aggregates<'a>(
         &'a self,
         part: &mut Contribution,
-        input: &Input<'a>,
+        input: &SourceRow<'a>,
         elements: &[Element<'a>],
         distinct: &mut BTreeSet<String>,
     ) -> Result<()> {
@@ -317,7 +317,7 @@ impl Contributor {
     }
 
     /// The sum of a field, and the number of elements that have it.
-    fn sum<'a>(&self, input: &Input<'a>, path: &'a str, elements: &[Element<'a>]) -> Result<(Decimal, usize)> {
+    fn sum<'a>(&self, input: &SourceRow<'a>, path: &'a str, elements: &[Element<'a>]) -> Result<(Decimal, usize)> {
         let not_a_number = || format!("the field {path} is not a number");
         let mut sum = Decimal::default();
         let mut values = 0;
@@ -352,7 +352,7 @@ impl Contribution {
     /// that sum.
     fn add_distinct_values<'a>(
         &mut self,
-        input: &Input<'a>,
+        input: &SourceRow<'a>,
         path: &'a str,
         elements: &[Element<'a>],
         distinct: &mut BTreeSet<String>,
@@ -385,7 +385,7 @@ impl Contribution {
         Some(Contribution { tag: tag.to_owned().into(), rows: Vec::new(), count: 1, sums })
     }
 
-    fn add_row(&mut self, input: &Input<'_>, rest: Vec<u8>, value: Bytes) -> Result<()> {
+    fn add_row(&mut self, input: &SourceRow<'_>, rest: Vec<u8>, value: Bytes) -> Result<()> {
         check_key(&self.tag, &rest)?;
         input.fields.produce(self.tag.len() + rest.len() + value.len())?;
         self.rows.push((rest.into(), value));
@@ -402,7 +402,7 @@ fn check_key(tag: &[u8], rest: &[u8]) -> Result<()> {
 
 /// The least or the greatest value of a field: its encoding for keys, and its text. The first of equal values counts.
 fn extreme<'a>(
-    input: &Input<'a>,
+    input: &SourceRow<'a>,
     path: &'a str,
     elements: &[Element<'a>],
     greatest: bool,

@@ -42,24 +42,24 @@ impl Decimal {
             return None;
         }
 
-        let cut = number.magnitude();
+        let truncated = number.magnitude();
         let rounds_up = number.digit(number.point + DIGITS as i64) >= 5;
-        let magnitude = if rounds_up { cut.plus(Decimal { whole: 0, parts: 1 }) } else { cut };
+        let magnitude = if rounds_up { truncated.plus(Decimal { whole: 0, parts: 1 }) } else { truncated };
         Some(if number.negative { magnitude.negated() } else { magnitude })
     }
 
     /// Parses a number as the first edition of views does: the result is `None` also if the number would have to be
     /// rounded.
     pub fn parse(text: &str) -> Option<Decimal> {
-        Decimal::of(&Digits::parse(text)?, WHOLE_DIGITS_MAX_AT_FIRST)
+        Decimal::from_digits(&Digits::parse(text)?, WHOLE_DIGITS_MAX_AT_FIRST)
     }
 
     /// Parses a total. It can be larger than a single number.
     pub fn parse_total(text: &str) -> Option<Decimal> {
-        Decimal::of(&Digits::parse(text)?, TOTAL_DIGITS_MAX)
+        Decimal::from_digits(&Digits::parse(text)?, TOTAL_DIGITS_MAX)
     }
 
-    fn of(number: &Digits, whole_digits_max: usize) -> Option<Decimal> {
+    fn from_digits(number: &Digits, whole_digits_max: usize) -> Option<Decimal> {
         let fraction = i64::try_from(number.digits.len()).ok()? - number.point;
         if number.point > whole_digits_max as i64 || fraction > DIGITS as i64 {
             return None;
@@ -300,13 +300,14 @@ mod tests {
     }
 
     proptest! {
-        /// Parses a number with `cut` digits too many, and compares the result with rounding in integer arithmetic.
+        /// Parses a number with `truncated` digits too many, and compares the result with rounding in integer
+        /// arithmetic.
         #[test]
-        fn decimal_rounding_matches_integer_rounding(units in any::<i64>(), cut in 1..=18_u32) {
-            let scale = 10_i64.pow(cut);
+        fn decimal_rounding_matches_integer_rounding(units in any::<i64>(), truncated in 1..=18_u32) {
+            let scale = 10_i64.pow(truncated);
             let (kept, rest) = (units / scale, units % scale);
             let nearest = kept + if i128::from(rest).abs() * 2 >= i128::from(scale) { rest.signum() } else { 0 };
-            let written = Decimal::nearest(&format!("{units}e-{}", DIGITS as u32 + cut));
+            let written = Decimal::nearest(&format!("{units}e-{}", DIGITS as u32 + truncated));
             prop_assert_eq!(written, Decimal::parse(&format!("{nearest}e-{DIGITS}")));
         }
 

@@ -11,7 +11,7 @@ use super::aggregates::Measure;
 pub use super::aggregates::{Aggregate, Function};
 use super::elements::path_inside;
 use super::excerpt::{clipped, place, shortened};
-use super::filter::{self, Filter, Usage};
+use super::filter::{self, ExpressionUsage, Filter};
 pub use super::paths::PATH_BYTES_MAX;
 use super::paths::{OrderBy, check_include, check_name, check_order_by, check_path};
 use super::related::{Related, check_path_in_joins, check_related, our_fields};
@@ -149,9 +149,12 @@ impl Definition {
             .try_for_each(|(text, usage)| filter::check_literals(text, edition).map_err(|error| usage.locate(error)))
     }
 
-    fn expressions(&self) -> impl Iterator<Item = (&str, Usage)> {
+    fn expressions(&self) -> impl Iterator<Item = (&str, ExpressionUsage)> {
         let conditions = self.related().joins.into_iter().filter_map(|join| join.filter.as_deref());
-        self.sources.iter().flat_map(Source::expressions).chain(conditions.map(|text| (text, Usage::default())))
+        self.sources
+            .iter()
+            .flat_map(Source::expressions)
+            .chain(conditions.map(|text| (text, ExpressionUsage::default())))
     }
 
     /// Checks that all nodes of a cluster at this feature level can maintain the view.

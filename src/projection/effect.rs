@@ -164,7 +164,7 @@ impl Effect {
     /// Reads the stored form.
     pub fn decode(bytes: Bytes) -> Result<Effect> {
         let mut rest = bytes;
-        let effect = take(&mut rest).filter(|_| rest.is_empty());
+        let effect = take_effect(&mut rest).filter(|_| rest.is_empty());
         effect.ok_or_else(|| {
             Error::invalid(
                 "a change to the rows of a view cannot be decoded; check that all nodes run compatible versions",
@@ -173,7 +173,7 @@ impl Effect {
     }
 }
 
-fn take(from: &mut Bytes) -> Option<Effect> {
+fn take_effect(from: &mut Bytes) -> Option<Effect> {
     if from.try_get_u8().ok()? != FORMAT {
         return None;
     }
@@ -208,8 +208,8 @@ fn take(from: &mut Bytes) -> Option<Effect> {
             }
 
             let mut sums = Vec::new();
-            let wanted: usize = values.iter().map(|value| value.what.sums()).sum();
-            for _ in 0..take_count(from).filter(|&count| count == wanted)? {
+            let sum_count: usize = values.iter().map(|value| value.what.sums()).sum();
+            for _ in 0..take_count(from).filter(|&count| count == sum_count)? {
                 let mut sum = [0; Decimal::BYTES];
                 from.try_copy_to_slice(&mut sum).ok()?;
                 sums.push(Decimal::from_bytes(sum)?);
@@ -266,8 +266,8 @@ pub fn coalesce(effects: Vec<Effect>) -> Vec<Effect> {
             RowChange::Group { .. } | RowChange::Merge { .. } => (&mut groups, None),
         };
         match places.entry((effect.tag.clone(), rest)) {
-            Entry::Occupied(place) if list[*place.get()].takes_up(&effect.change) => {
-                list[*place.get()].take_up(effect.change)
+            Entry::Occupied(place) if list[*place.get()].can_fold(&effect.change) => {
+                list[*place.get()].fold(effect.change)
             }
             place => {
                 place.insert_entry(list.len());
@@ -302,7 +302,7 @@ impl Effect {
 
     /// Whether `next`, a change of the same row, can be folded into this one. Changes of a group cannot be folded if
     /// they come from two different definitions.
-    fn takes_up(&self, next: &RowChange) -> bool {
+    fn can_fold(&self, next: &RowChange) -> bool {
         match (&self.change, next) {
             (
                 RowChange::Group { label, told: values, .. },
@@ -313,7 +313,7 @@ impl Effect {
         }
     }
 
-    fn take_up(&mut self, next: RowChange) {
+    fn fold(&mut self, next: RowChange) {
         match (&mut self.change, next) {
             (RowChange::Group { count, sums, .. }, RowChange::Group { count: more, sums: others, .. }) => {
                 *count = count.saturating_add(more);

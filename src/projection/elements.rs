@@ -46,7 +46,7 @@ pub struct ComputedValues<'a> {
 }
 
 /// The fields of a document.
-pub struct Fields<'a> {
+pub struct DocumentFields<'a> {
     document: Document<'a>,
     /// The path in `for_each`.
     list: Option<&'a str>,
@@ -57,11 +57,11 @@ pub struct Fields<'a> {
     pub computed: &'a [ComputedValues<'a>],
 }
 
-impl<'a> Fields<'a> {
+impl<'a> DocumentFields<'a> {
     /// Parses a document; an error if it is not a JSON object. `list` is the path in `for_each`.
-    pub fn parse(value: &'a [u8], list: Option<&'a str>) -> Result<Fields<'a>, String> {
+    pub fn parse(value: &'a [u8], list: Option<&'a str>) -> Result<DocumentFields<'a>, String> {
         let document = Document::parse(value)?;
-        Ok(Fields { document, list, known: RefCell::default(), produced: Cell::new(0), computed: &[] })
+        Ok(DocumentFields { document, list, known: RefCell::default(), produced: Cell::new(0), computed: &[] })
     }
 
     /// The document, without computed fields.

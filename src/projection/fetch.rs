@@ -23,7 +23,7 @@ pub struct Fetcher {
     /// Each fetch comes before those inside it.
     fetches: Vec<CompiledFetch>,
     /// The shape of the rows: one for each source of a re-keyed view, and otherwise one.
-    shapes: Vec<Shape>,
+    shapes: Vec<FetchShape>,
     tables: Vec<String>,
 }
 
@@ -32,16 +32,16 @@ struct CompiledFetch {
     table: usize,
     key: Template,
     include: Vec<String>,
-    inner: Shape,
+    inner: FetchShape,
 }
 
 /// Where an object gets fetched fields.
 #[derive(Default)]
-struct Shape {
+struct FetchShape {
     /// The numbers of its own fetches.
     fetches: Vec<usize>,
     /// Its fields with objects, or lists of objects, that get some.
-    fields: Vec<(String, Shape)>,
+    fields: Vec<(String, FetchShape)>,
 }
 
 impl Fetcher {
@@ -79,8 +79,8 @@ impl Fetcher {
         let parts = definition.sources.iter().filter_map(|source| source.part.clone());
         fetcher.shapes = match definition.kind {
             Kind::Rekeyed => shapes,
-            Kind::Merged => vec![Shape { fetches: Vec::new(), fields: parts.zip(shapes).collect() }],
-            Kind::Aggregate if shapes[1..].iter().all(Shape::is_empty) => vec![shapes.swap_remove(0)],
+            Kind::Merged => vec![FetchShape { fetches: Vec::new(), fields: parts.zip(shapes).collect() }],
+            Kind::Aggregate if shapes[1..].iter().all(FetchShape::is_empty) => vec![shapes.swap_remove(0)],
             Kind::Aggregate => {
                 return Err(Error::invalid("the sources of an aggregate share its rows: move fetch to the first one"));
             }
@@ -93,8 +93,8 @@ impl Fetcher {
         joins: &[(String, Join)],
         fetches: &[(String, Fetch)],
         is_shown: &dyn Fn(&str) -> bool,
-    ) -> Result<Shape> {
-        let mut shape = Shape::default();
+    ) -> Result<FetchShape> {
+        let mut shape = FetchShape::default();
         for (name, fetch) in fetches {
             let key = fetch.template()?;
             if let Some(field) = key.fields().find(|field| !is_shown(field)) {
@@ -117,7 +117,7 @@ impl Fetcher {
             let number = self.fetches.len();
             let table = self.tables.iter().position(|known| *known == fetch.table).expect("the list has all tables");
             let include = fetch.include.clone();
-            self.fetches.push(CompiledFetch { name: name.clone(), table, key, include, inner: Shape::default() });
+            self.fetches.push(CompiledFetch { name: name.clone(), table, key, include, inner: FetchShape::default() });
             self.fetches[number].inner = self.shape(&[], &fetch.fetches, &|path| includes(&fetch.include, path))?;
             shape.fetches.push(number);
         }
@@ -152,14 +152,14 @@ impl Fetcher {
         page
     }
 
-    fn shape_of(&self, key: &[u8]) -> &Shape {
+    fn shape_of(&self, key: &[u8]) -> &FetchShape {
         // With several sources, the first slash of a key comes before the digit of the source.
         let digit = key.iter().skip_while(|&&byte| byte != b'/').nth(1);
         digit.and_then(|digit| self.shapes.get(usize::from(digit.wrapping_sub(b'0')))).unwrap_or(&self.shapes[0])
     }
 }
 
-impl Shape {
+impl FetchShape {
     fn is_empty(&self) -> bool {
         self.fetches.is_empty() && self.fields.is_empty()
     }
@@ -170,14 +170,14 @@ fn includes(include: &[impl AsRef<str>], path: &str) -> bool {
 }
 
 /// A JSON text that lacks its fetched fields.
-struct Unfilled {
+struct UnfilledJson {
     text: Bytes,
     /// In the order of the text.
-    gaps: Vec<Gap>,
+    gaps: Vec<FetchGap>,
 }
 
 /// The place of one fetched field.
-struct Gap {
+struct FetchGap {
     /// The value that it replaces. If the range is empty, the field is new, and needs its name.
     place: Range<usize>,
     fetch: usize,
@@ -189,10 +189,10 @@ struct Gap {
 /// Rows that are getting their fetched fields.
 pub struct FetchPage<'a> {
     fetcher: &'a Fetcher,
-    rows: Vec<Unfilled>,
+    rows: Vec<UnfilledJson>,
     /// For each fetch: its keys, each with its position in `fetched`.
     keys: Vec<BTreeMap<Bytes, usize>>,
-    fetched: Vec<Option<Unfilled>>,
+    fetched: Vec<Option<UnfilledJson>>,
     /// The number of fetches whose keys the caller has received.
     begun: usize,
     bytes: usize,
@@ -240,7 +240,7 @@ impl FetchPage<'_> {
         ends.windows(2).map(|row| all.slice(row[0]..row[1])).collect()
     }
 
-    fn fill(&self, unfilled: &Unfilled, out: &mut Vec<u8>) {
+    fn fill(&self, unfilled: &UnfilledJson, out: &mut Vec<u8>) {
         let mut copied = 0;
         for gap in &unfilled.gaps {
             if out.len() > PAGE_BYTES_MAX {
@@ -263,7 +263,7 @@ impl FetchPage<'_> {
         out.extend_from_slice(&unfilled.text[copied..]);
     }
 
-    fn with_gaps(&mut self, text: Bytes, shape: &Shape) -> Unfilled {
+    fn with_gaps(&mut self, text: Bytes, shape: &FetchShape) -> UnfilledJson {
         let mut gaps = Vec::new();
         if !shape.is_empty()
             && let Ok(whole) = std::str::from_utf8(&text)
@@ -271,11 +271,11 @@ impl FetchPage<'_> {
             self.find_gaps(whole, whole.trim_ascii(), shape, &mut gaps);
             gaps.sort_by_key(|gap| gap.place.start);
         }
-        Unfilled { text, gaps }
+        UnfilledJson { text, gaps }
     }
 
     /// Finds the gaps in `object`, which is a slice of `whole`, and notes their keys.
-    fn find_gaps(&mut self, whole: &str, object: &str, shape: &Shape, gaps: &mut Vec<Gap>) {
+    fn find_gaps(&mut self, whole: &str, object: &str, shape: &FetchShape, gaps: &mut Vec<FetchGap>) {
         let Ok(document) = serde_json::from_str::<Document<'_>>(object) else { return };
         let place_of = |part: &str| {
             let start = part.as_ptr().addr() - whole.as_ptr().addr();
@@ -300,7 +300,7 @@ impl FetchPage<'_> {
             });
 
             let place = document.raw(&fetch.name).map_or(closing_brace..closing_brace, place_of);
-            gaps.push(Gap { place, fetch: number, fetched });
+            gaps.push(FetchGap { place, fetch: number, fetched });
         }
 
         for (name, inner) in &shape.fields {

@@ -84,7 +84,7 @@ pub use related::{Fetch, Join};
 pub use replacement::{ReplacementRisks, ReplacementSample};
 pub use sample::{ChangeCost, MatchFindings, SampleLimits, SampleRead, Sampler, ViewCost, ViewSample};
 pub use source::{OrderBy, PartitionValue, Source};
-pub use steps::{Evaluation, InputReader, Snapshots, StepInput, StepKind, ViewPlan, ViewStep, hidden_range_around};
+pub use steps::{InputReader, MemoryView, Snapshots, StepInput, StepKind, ViewPlan, ViewStep, hidden_range_around};
 pub use time_order::sort_text;
 pub use warnings::SharedTagSearch;
 pub use window::{RowSum, Window, is_of_group};

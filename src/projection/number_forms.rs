@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::definition::{Definition, Function};
 use super::document::{Scalar, scalar_of};
-use super::elements::{Fields, path_inside};
+use super::elements::{DocumentFields, path_inside};
 use super::key::text_of;
 use super::source::Source;
 
@@ -43,7 +43,7 @@ impl NumberForms {
     pub fn examine(&mut self, document: &[u8], warnings: &mut BTreeSet<String>) {
         let table = &self.table;
         let list = self.list.as_deref();
-        let Ok(fields) = Fields::parse(document, list) else { return };
+        let Ok(fields) = DocumentFields::parse(document, list) else { return };
         let Some(element) = fields.elements().unwrap_or_default().into_iter().next() else { return };
 
         for (path, first_length) in &mut self.ordering {

@@ -19,7 +19,7 @@ use super::key;
 #[derive(Clone)]
 pub struct Projector {
     kind: Kind,
-    sources: Sources,
+    sources: ProjectorSources,
     /// The beginning of all tags, if the rows belong to a hidden step.
     tag_prefix: String,
     values: Vec<GroupValue>,
@@ -30,7 +30,7 @@ pub struct Projector {
 
 /// What a projector makes of its sources.
 #[derive(Clone)]
-enum Sources {
+enum ProjectorSources {
     /// The rows that the definition declares. If it has `count_distinct`, one more source has the distinct values.
     Declared { sources: Arc<[Contributor]>, counts_distinct: bool },
     /// A group for each value that these sources count.
@@ -80,26 +80,26 @@ impl Projector {
             kind: definition.kind,
             values: values.chain(labels).collect(),
             parts: definition.sources.iter().filter_map(|source| source.part.clone()).collect(),
-            sources: Sources::Declared { sources: sources.into(), counts_distinct },
+            sources: ProjectorSources::Declared { sources: sources.into(), counts_distinct },
             tag_prefix,
         })
     }
 
     /// The step that collects the values of this projector's distinct counts.
     pub(crate) fn of_distinct_values(&self, tag_prefix: String) -> Projector {
-        let Sources::Declared { sources, .. } = &self.sources else {
+        let ProjectorSources::Declared { sources, .. } = &self.sources else {
             unreachable!("only declared sources count values")
         };
-        Projector::of_hidden_step(Kind::Aggregate, Sources::DistinctValues(sources.clone()), tag_prefix)
+        Projector::of_hidden_step(Kind::Aggregate, ProjectorSources::DistinctValues(sources.clone()), tag_prefix)
     }
 
     /// The step that stores both sides of a join.
     pub(crate) fn of_join(sides: [JoinSide; 2]) -> Projector {
         let tag_prefix = sides[0].tag_prefix.clone();
-        Projector::of_hidden_step(Kind::Rekeyed, Sources::Join(Arc::new(sides)), tag_prefix)
+        Projector::of_hidden_step(Kind::Rekeyed, ProjectorSources::Join(Arc::new(sides)), tag_prefix)
     }
 
-    fn of_hidden_step(kind: Kind, sources: Sources, tag_prefix: String) -> Projector {
+    fn of_hidden_step(kind: Kind, sources: ProjectorSources, tag_prefix: String) -> Projector {
         Projector { kind, sources, tag_prefix, values: Vec::new(), parts: Vec::new(), label: String::new() }
     }
 
@@ -114,7 +114,7 @@ impl Projector {
 
     /// A source whose tag is one field of the whole document.
     fn plain_source(&self, source: usize) -> Option<&Contributor> {
-        let Sources::Declared { sources, .. } = &self.sources else { return None };
+        let ProjectorSources::Declared { sources, .. } = &self.sources else { return None };
         sources.get(source).filter(|source| source.has_plain_tag())
     }
 
@@ -123,8 +123,8 @@ impl Projector {
     /// no effect.
     pub fn effects(&self, source: usize, key: &[u8], before: Option<&[u8]>, after: Option<&[u8]>) -> Projected {
         let mut projected = Projected::default();
-        let was = before.and_then(|value| self.contributions(source, key, value).ok()).unwrap_or_default();
-        let is = match after.map(|value| self.contributions(source, key, value)) {
+        let old_parts = before.and_then(|value| self.contributions(source, key, value).ok()).unwrap_or_default();
+        let new_parts = match after.map(|value| self.contributions(source, key, value)) {
             None => Vec::new(),
             Some(Ok(parts)) => parts,
             Some(Err(bad)) => {
@@ -136,9 +136,9 @@ impl Projector {
         // Delete the rows that only the old document has, and write those that are new or differ.
         let effects = &mut projected.effects;
         let mut old_rows = BTreeMap::new();
-        if !was.is_empty() {
-            let new_rows: BTreeMap<_, _> = rows_of(&is).collect();
-            for (row @ (tag, rest), value) in rows_of(&was) {
+        if !old_parts.is_empty() {
+            let new_rows: BTreeMap<_, _> = rows_of(&new_parts).collect();
+            for (row @ (tag, rest), value) in rows_of(&old_parts) {
                 if new_rows.contains_key(&row) {
                     old_rows.insert(row, value);
                 } else {
@@ -146,14 +146,14 @@ impl Projector {
                 }
             }
         }
-        for ((tag, rest), value) in rows_of(&is).filter(|(row, value)| old_rows.get(row) != Some(value)) {
+        for ((tag, rest), value) in rows_of(&new_parts).filter(|(row, value)| old_rows.get(row) != Some(value)) {
             let change = RowChange::Put { rest: rest.clone(), value: value.clone() };
             effects.push(Effect { tag: tag.clone(), change });
         }
 
         // The rows of groups come last, because they are computed from the members that have just changed.
-        let removed = except(&was, &is);
-        let added = except(&is, &was);
+        let removed = except(&old_parts, &new_parts);
+        let added = except(&new_parts, &old_parts);
         match self.kind {
             Kind::Rekeyed => {}
             Kind::Aggregate => {
@@ -241,20 +241,22 @@ impl Projector {
     ) -> std::result::Result<Vec<Contribution>, String> {
         let mut distinct = BTreeSet::new();
         let parts = match &self.sources {
-            Sources::Declared { sources, counts_distinct } => match sources.get(source) {
+            ProjectorSources::Declared { sources, counts_distinct } => match sources.get(source) {
                 Some(source) => source.contributions(key, value, &mut distinct)?,
                 None if *counts_distinct => Vec::from_iter(Contribution::of_distinct_value(key, self.sum_count())),
                 None => Vec::new(),
             },
             // The step of the groups reports a bad document.
-            Sources::DistinctValues(sources) if sources[source].contributions(key, value, &mut distinct).is_err() => {
+            ProjectorSources::DistinctValues(sources)
+                if sources[source].contributions(key, value, &mut distinct).is_err() =>
+            {
                 Vec::new()
             }
-            Sources::DistinctValues(_) => {
+            ProjectorSources::DistinctValues(_) => {
                 let tags = distinct.iter().map(|named| Bytes::from(format!("{}{named}", self.tag_prefix)));
                 tags.map(|tag| Contribution { tag, rows: Vec::new(), count: 1, sums: Vec::new() }).collect()
             }
-            Sources::Join(sides) => Vec::from_iter(sides[source].contribution(key, value)),
+            ProjectorSources::Join(sides) => Vec::from_iter(sides[source].contribution(key, value)),
         };
 
         parts.iter().for_each(|part| self.assert_valid(part));

@@ -18,12 +18,12 @@ const GATHERED_MAX: usize = 512;
 pub struct Recompute {
     projector: Projector,
     gathered: Vec<Effect>,
-    rows: Rows,
+    rows: MemoryRows,
 }
 
 /// Rows of a view in memory.
 #[derive(Default)]
-pub(crate) struct Rows(pub BTreeMap<Bytes, Bytes>);
+pub(crate) struct MemoryRows(pub BTreeMap<Bytes, Bytes>);
 
 impl Recompute {
     /// A view without rows.
@@ -32,16 +32,16 @@ impl Recompute {
             return Err(Error::invalid("a view with join, group_by or count_distinct cannot be computed row by row"));
         }
         let projector = Projector::compile(definition, edition)?;
-        Ok(Recompute { projector, gathered: Vec::new(), rows: Rows::default() })
+        Ok(Recompute { projector, gathered: Vec::new(), rows: MemoryRows::default() })
     }
 
     /// Adds a row of source number `source`.
     pub fn add(&mut self, source: usize, key: &[u8], value: &[u8]) -> Result<()> {
         self.gathered.extend(self.projector.effects(source, key, None, Some(value)).effects);
-        if self.gathered.len() >= GATHERED_MAX { self.carry_out() } else { Ok(()) }
+        if self.gathered.len() >= GATHERED_MAX { self.apply_gathered() } else { Ok(()) }
     }
 
-    fn carry_out(&mut self) -> Result<()> {
+    fn apply_gathered(&mut self) -> Result<()> {
         let effects = coalesce(std::mem::take(&mut self.gathered));
         for (key, value) in apply(&effects, &self.rows)? {
             match value {
@@ -54,12 +54,12 @@ impl Recompute {
 
     /// All rows by key, hidden ones included.
     pub fn rows(mut self) -> Result<BTreeMap<Bytes, Bytes>> {
-        self.carry_out()?;
+        self.apply_gathered()?;
         Ok(self.rows.0)
     }
 }
 
-impl Members for Rows {
+impl Members for MemoryRows {
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
         Ok(self.0.get(key).cloned())
     }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
 use super::excerpt::shortened;
-use super::filter::{Place, Usage};
+use super::filter::{ExpressionPlace, ExpressionUsage};
 pub use super::paths::OrderBy;
 use super::related::{Fetch, Join, by_name};
 
@@ -16,7 +16,7 @@ pub const PARTITION_VALUES_MAX: usize = 8;
 
 /// A table that a view is derived from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "Written", into = "Written")]
+#[serde(try_from = "WrittenSource", into = "WrittenSource")]
 #[non_exhaustive]
 pub struct Source {
     /// The source table's name.
@@ -84,18 +84,21 @@ impl Source {
     }
 
     /// How this source uses an expression at this place.
-    pub(crate) fn usage(&self, place: Place) -> Usage {
-        Usage { place, has_item: self.for_each.is_some() }
+    pub(crate) fn usage(&self, place: ExpressionPlace) -> ExpressionUsage {
+        ExpressionUsage { place, has_item: self.for_each.is_some() }
     }
 
     /// The expressions in `where`, `partition_by` and `fields`.
-    pub(crate) fn expressions(&self) -> impl Iterator<Item = (&str, Usage)> {
+    pub(crate) fn expressions(&self) -> impl Iterator<Item = (&str, ExpressionUsage)> {
         let computed = self.partition_values.iter().filter_map(|value| match value {
             PartitionValue::Field(_) => None,
-            PartitionValue::Computed { expression, .. } => Some((expression.as_str(), self.usage(Place::Partition))),
+            PartitionValue::Computed { expression, .. } => {
+                Some((expression.as_str(), self.usage(ExpressionPlace::Partition)))
+            }
         });
-        let fields = self.fields.iter().map(|(name, text)| (text.as_str(), self.usage(Place::Field(name.clone()))));
-        let filter = self.filter.as_deref().map(|filter| (filter, self.usage(Place::Where)));
+        let fields =
+            self.fields.iter().map(|(name, text)| (text.as_str(), self.usage(ExpressionPlace::Field(name.clone()))));
+        let filter = self.filter.as_deref().map(|filter| (filter, self.usage(ExpressionPlace::Where)));
         filter.into_iter().chain(computed).chain(fields)
     }
 
@@ -184,7 +187,7 @@ pub fn each_name_once<'de, D: Deserializer<'de>>(from: D) -> Result<serde_json::
 /// A source as a definition contains it. Unused fields are left out, so older releases can read what they know.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a source")]
-struct Written {
+struct WrittenSource {
     table: String,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     counter: bool,
@@ -211,12 +214,22 @@ struct Written {
     fetch: Vec<(String, Fetch)>,
 }
 
-impl TryFrom<Written> for Source {
+impl TryFrom<WrittenSource> for Source {
     type Error = String;
 
-    fn try_from(written: Written) -> Result<Source, String> {
-        let Written {
-            table, counter, filter, for_each, distinct, fields, partition_by, order_by, include, part, ..
+    fn try_from(written: WrittenSource) -> Result<Source, String> {
+        let WrittenSource {
+            table,
+            counter,
+            filter,
+            for_each,
+            distinct,
+            fields,
+            partition_by,
+            order_by,
+            include,
+            part,
+            ..
         } = written;
         let fields = fields.into_iter().map(|(name, expression)| match expression {
             Value::String(expression) => Ok((name, expression)),
@@ -262,8 +275,8 @@ impl TryFrom<Written> for Source {
     }
 }
 
-impl From<Source> for Written {
-    fn from(source: Source) -> Written {
+impl From<Source> for WrittenSource {
+    fn from(source: Source) -> WrittenSource {
         let partition_by = match &source.partition()[..] {
             [one] => one.written(),
             several => Value::Array(several.iter().map(PartitionValue::written).collect()),
@@ -271,7 +284,7 @@ impl From<Source> for Written {
         let Source { table, counter, filter, for_each, distinct, order_by, include, part, .. } = source;
         let fields = source.fields.into_iter().map(|(name, expression)| (name, Value::String(expression))).collect();
 
-        Written {
+        WrittenSource {
             table,
             counter,
             filter,

@@ -21,7 +21,7 @@ pub struct Spelling {
 
 impl Spelling {
     /// The spelling of the value at this place of `order_by`. `None` if the value sorts as it is written.
-    pub fn of(place: usize, written: &Scalar<'_>, sorted: &Scalar<'_>) -> Option<Spelling> {
+    pub fn between(place: usize, written: &Scalar<'_>, sorted: &Scalar<'_>) -> Option<Spelling> {
         let (Scalar::Text(written), Scalar::Text(sorted)) = (written, sorted) else { return None };
         let kept = written.bytes().zip(sorted.bytes()).take_while(|(one, other)| one == other).count();
         (written != sorted).then(|| Spelling { place, kept, suffix: written.as_bytes()[kept..].to_vec() })

@@ -21,7 +21,7 @@ use super::definition::Kind;
 use super::effect::Effect;
 use super::key;
 use super::projector::Projector;
-use super::recompute::Rows;
+use super::recompute::MemoryRows;
 
 /// Memory of a row besides its keys and its value, in bytes: its place in the tree, and the rounding of allocations.
 const ROW_BYTES: usize = 192;
@@ -60,18 +60,18 @@ pub struct Window {
     end: Option<Bytes>,
     only_groups: bool,
     /// By encoded key.
-    rows: BTreeMap<Bytes, Row>,
+    rows: BTreeMap<Bytes, WindowRow>,
     bytes: usize,
     bytes_max: usize,
 }
 
-enum Row {
+enum WindowRow {
     Single(Bytes),
-    Group(Box<Group>),
+    Group(Box<GroupSummary>),
 }
 
 /// What a row needs to know about all documents of its tag.
-pub(crate) struct Group {
+pub(crate) struct GroupSummary {
     pub tag: Bytes,
     pub count: i64,
     pub sums: Vec<Decimal>,
@@ -80,23 +80,24 @@ pub(crate) struct Group {
     pub shown: Vec<Option<(Bytes, Bytes)>>,
 }
 
-impl Group {
+impl GroupSummary {
     /// Computes the visible row and the totals, sorted by key. `None` means that the view must not have the row.
     pub fn rows(self, projector: &Projector) -> Result<Vec<(Bytes, Option<Bytes>)>> {
-        let Group { tag, count, sums, shown } = self;
-        let members = Rows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());
+        let GroupSummary { tag, count, sums, shown } = self;
+        let members =
+            MemoryRows(shown.into_iter().flatten().map(|(rest, value)| (key::under(&tag, &rest), value)).collect());
         apply(&[Effect { tag, change: projector.group_change(count, sums) }], &members)
     }
 }
 
-impl Row {
+impl WindowRow {
     fn bytes(&self) -> usize {
         match self {
-            Row::Single(value) => value.len(),
-            Row::Group(group) => {
+            WindowRow::Single(value) => value.len(),
+            WindowRow::Group(group) => {
                 let members = group.shown.iter().flatten().map(|(rest, value)| rest.len() + value.len());
                 let lists = size_of_val(&group.sums[..]) + size_of_val(&group.shown[..]);
-                size_of::<Group>() + group.tag.len() + lists + members.sum::<usize>()
+                size_of::<GroupSummary>() + group.tag.len() + lists + members.sum::<usize>()
             }
         }
     }
@@ -142,7 +143,7 @@ impl Window {
         for (rest, value) in &part.rows {
             let key = key::under(&part.tag, rest);
             if !self.only_groups && is_wanted(&key) {
-                self.change(&key, |_| Row::Single(value.clone()));
+                self.change(&key, |_| WindowRow::Single(value.clone()));
             }
         }
 
@@ -163,11 +164,11 @@ impl Window {
 
         self.change(&key::under(&part.tag, rest), |row| {
             let mut group = match row {
-                Some(Row::Group(group)) => group,
+                Some(WindowRow::Group(group)) => group,
                 _ => {
                     let sums = vec![Decimal::default(); part.sums.len()];
                     let shown = vec![None; offered.len()];
-                    Box::new(Group { tag: part.tag.clone(), count: 0, sums, shown })
+                    Box::new(GroupSummary { tag: part.tag.clone(), count: 0, sums, shown })
                 }
             };
 
@@ -180,18 +181,18 @@ impl Window {
                     *shown = Some(member.clone());
                 }
             }
-            Row::Group(group)
+            WindowRow::Group(group)
         });
     }
 
     /// Changes a row if it lies in the window, and then drops rows until the others fit.
-    fn change(&mut self, key: &[u8], change: impl FnOnce(Option<Row>) -> Row) {
+    fn change(&mut self, key: &[u8], change: impl FnOnce(Option<WindowRow>) -> WindowRow) {
         let key = self.layout.encode(key);
         if key < self.start || self.end.as_ref().is_some_and(|end| key >= *end) {
             return;
         }
 
-        let bytes = |key: &Bytes, row: &Row| ROW_BYTES + key.len() + row.bytes();
+        let bytes = |key: &Bytes, row: &WindowRow| ROW_BYTES + key.len() + row.bytes();
         let before = self.rows.remove(&key);
         self.bytes -= before.as_ref().map_or(0, |row| bytes(&key, row));
         let after = change(before);
@@ -212,8 +213,8 @@ impl Window {
     pub fn take_before(&mut self, before: &[u8]) -> Result<Option<(Bytes, Bytes)>> {
         let Some(first) = self.rows.first_entry().filter(|first| &first.key()[..] < before) else { return Ok(None) };
         let (encoded, group) = match first.remove_entry() {
-            (encoded, Row::Single(value)) => return Ok(Some((encoded, value))),
-            (encoded, Row::Group(group)) => (encoded, group),
+            (encoded, WindowRow::Single(value)) => return Ok(Some((encoded, value))),
+            (encoded, WindowRow::Group(group)) => (encoded, group),
         };
 
         let rows = group.rows(&self.projector)?;

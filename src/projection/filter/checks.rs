@@ -10,7 +10,7 @@ use trivet_base::types::{Edition, Error, Result};
 
 use super::patterns::{self, Patterns};
 use super::syntax::{literal_text, parse, parts};
-use super::{ENVIRONMENT, Usage, exact, time_texts, times};
+use super::{ENVIRONMENT, ExpressionUsage, exact, time_texts, times};
 use crate::excerpt::shortened;
 
 /// Functions that are called without an object, such as `size(doc.tags)`. `has` is not listed, because the parser
@@ -37,7 +37,7 @@ pub const METHODS_OF_TIMES: &[&str] = &[
 pub const TIMES: &[&str] = &["duration", "timestamp"];
 
 /// Refuses functions that do not exist in this edition, and time zones given by name.
-pub fn check_functions(expression: &str, usage: &Usage, edition: Edition) -> Result<()> {
+pub fn check_functions(expression: &str, usage: &ExpressionUsage, edition: Edition) -> Result<()> {
     parts(&mut parse(expression)?, &mut |part| {
         usage.adapt(part, expression)?;
         let Expr::Call(call) = part else { return Ok(()) };

@@ -140,7 +140,7 @@ fn weight(value: &dyn Val) -> u64 {
 
 /// Counts steps for the first argument, and returns it.
 fn counted<'b, 'v>(mut values: Vec<CowVal<'b, 'v>>, steps: impl FnOnce(&dyn Val) -> u64) -> Evaluated<'b, 'v> {
-    Evaluation::of(&values).spend(|| steps(values[0].as_ref()))?;
+    Evaluation::from_arguments(&values).spend(|| steps(values[0].as_ref()))?;
     Ok(values.swap_remove(0))
 }
 
@@ -171,7 +171,8 @@ fn index<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 /// a hash table, its cost would differ between nodes.
 fn range<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     if let Some(map) = values[0].downcast_ref::<CelMap>() {
-        Evaluation::of(&values).spend(|| map.inner().keys().map(|name| COPY_FACTOR * weight(name.inner())).sum())?;
+        Evaluation::from_arguments(&values)
+            .spend(|| map.inner().keys().map(|name| COPY_FACTOR * weight(name.inner())).sum())?;
         let mut names: Vec<_> = map.inner().keys().collect();
         names.sort_unstable();
         let names: Vec<Box<dyn Val + 'v>> = names.into_iter().map(|name| name.inner().clone_as_boxed()).collect();
@@ -189,7 +190,7 @@ fn round<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 fn is_in<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let value = values[0].as_ref();
     let within = values[1].as_ref();
-    Evaluation::of(&values).spend(|| match within.downcast_ref::<CelList>() {
+    Evaluation::from_arguments(&values).spend(|| match within.downcast_ref::<CelList>() {
         Some(list) => weight(value) + weight(within) + list.inner().len() as u64 * (weight(value) - 1),
         None => weight(value),
     })?;

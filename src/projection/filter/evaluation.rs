@@ -33,10 +33,10 @@ pub fn declare_function(env: &mut Env, name: &str, arguments: usize, function: F
 
 /// The state of one evaluation. Clones share it.
 #[derive(Clone, Debug)]
-pub struct Evaluation(Arc<State>);
+pub struct Evaluation(Arc<EvaluationState>);
 
 #[derive(Debug)]
-struct State {
+struct EvaluationState {
     steps: AtomicU64,
     patterns: Arc<Patterns>,
     last_pattern: LastPattern,
@@ -46,7 +46,12 @@ struct State {
 impl Evaluation {
     /// Begins an evaluation of the expression that has these patterns and time zones.
     pub fn new(patterns: Arc<Patterns>, zones: Arc<TimeZones>) -> Evaluation {
-        Evaluation(Arc::new(State { steps: AtomicU64::new(0), patterns, last_pattern: LastPattern::default(), zones }))
+        Evaluation(Arc::new(EvaluationState {
+            steps: AtomicU64::new(0),
+            patterns,
+            last_pattern: LastPattern::default(),
+            zones,
+        }))
     }
 
     /// The argument that passes the evaluation to a function.
@@ -55,7 +60,7 @@ impl Evaluation {
     }
 
     /// The evaluation in the arguments of a function.
-    pub fn of<'a>(values: &'a [CowVal<'_, '_>]) -> &'a Evaluation {
+    pub fn from_arguments<'a>(values: &'a [CowVal<'_, '_>]) -> &'a Evaluation {
         let last = values.last().and_then(|value| value.as_ref().as_any());
         last.and_then(|value| value.downcast_ref()).expect("the last argument is the evaluation")
     }

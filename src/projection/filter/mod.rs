@@ -52,10 +52,10 @@ use self::checks::TIMES;
 pub use self::checks::{check_functions, check_literals};
 use self::evaluation::EVALUATION;
 use self::patterns::Patterns;
-pub use self::run::Run;
+pub use self::run::FilterRun;
 use self::selection::select;
 use self::shortcut::Shortcut;
-use self::syntax::{Uses, parse, parse_with_uses, parts};
+use self::syntax::{UsedVariables, parse, parse_with_uses, parts};
 use crate::document::Document;
 use crate::time_zone::TimeZones;
 
@@ -77,7 +77,7 @@ static ENVIRONMENT: LazyLock<Arc<Env>> = LazyLock::new(|| {
 
 /// The place of an expression in a definition.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub enum Place {
+pub enum ExpressionPlace {
     /// The condition of a source or of a join.
     #[default]
     Where,
@@ -89,37 +89,37 @@ pub enum Place {
     Aggregate(String),
 }
 
-impl Place {
+impl ExpressionPlace {
     /// The name by which paths read the result, if the expression is a computed field.
     pub fn computed_name(&self) -> Option<&str> {
         match self {
-            Place::Where | Place::Partition => None,
-            Place::Field(name) | Place::Aggregate(name) => Some(name),
+            ExpressionPlace::Where | ExpressionPlace::Partition => None,
+            ExpressionPlace::Field(name) | ExpressionPlace::Aggregate(name) => Some(name),
         }
     }
 }
 
-impl fmt::Display for Place {
+impl fmt::Display for ExpressionPlace {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Place::Where => f.write_str("`where`"),
-            Place::Partition => f.write_str("`partition_by`"),
-            Place::Field(name) => write!(f, "`fields.{name}`"),
-            Place::Aggregate(calculation) => write!(f, "`{calculation}`"),
+            ExpressionPlace::Where => f.write_str("`where`"),
+            ExpressionPlace::Partition => f.write_str("`partition_by`"),
+            ExpressionPlace::Field(name) => write!(f, "`fields.{name}`"),
+            ExpressionPlace::Aggregate(calculation) => write!(f, "`{calculation}`"),
         }
     }
 }
 
 /// How a definition uses an expression. The default is a `where` without `for_each`.
 #[derive(Clone, Default)]
-pub struct Usage {
+pub struct ExpressionUsage {
     /// The place of the expression.
-    pub place: Place,
+    pub place: ExpressionPlace,
     /// Whether its source has `for_each`, so that the variable `item` exists.
     pub has_item: bool,
 }
 
-impl Usage {
+impl ExpressionUsage {
     /// Completes an error of the parser or of the checks. Their sentences lack the subject: the place of the expression.
     pub fn locate(&self, error: Error) -> Error {
         Error::new(error.reason, format!("{} {}", self.place, error.message))
@@ -127,7 +127,7 @@ impl Usage {
 
     /// Gives a part of the `written` expression the functions and the numbers that this place has.
     fn adapt(&self, part: &mut Expr, written: &str) -> Result<()> {
-        if matches!(self.place, Place::Aggregate(_)) {
+        if matches!(self.place, ExpressionPlace::Aggregate(_)) {
             exact::add_only_numbers(part);
         }
         if self.place.computed_name().is_some() {
@@ -136,14 +136,14 @@ impl Usage {
         }
 
         match (&self.place, part) {
-            (Place::Partition, Expr::Call(call)) => tags::replace(call).map(|()| tags::require_exact(call)),
-            (Place::Where | Place::Partition, _) => Ok(()),
+            (ExpressionPlace::Partition, Expr::Call(call)) => tags::replace(call).map(|()| tags::require_exact(call)),
+            (ExpressionPlace::Where | ExpressionPlace::Partition, _) => Ok(()),
             (_, Expr::Call(call)) => tags::replace(call).and_then(|()| exact::replace(call)),
             (_, part) => exact::replace_literal(part, written),
         }
     }
 
-    fn parse(&self, expression: &str) -> Result<(IdedExpr, Uses)> {
+    fn parse(&self, expression: &str) -> Result<(IdedExpr, UsedVariables)> {
         let (expression, uses) = parse_with_uses(expression).map_err(|error| self.locate(error))?;
         if uses.item && !self.has_item {
             let text = format!("{} uses the name 'item', which only a source with for_each has", self.place);
@@ -156,8 +156,8 @@ impl Usage {
 /// A compiled expression.
 pub struct Filter {
     expression: IdedExpr,
-    usage: Usage,
-    uses: Uses,
+    usage: ExpressionUsage,
+    uses: UsedVariables,
     /// Fields that the expression selects. An error may name a missing field only if it is one of these, because any
     /// other name may be a user value.
     fields: HashSet<String>,
@@ -174,13 +174,18 @@ impl Filter {
     /// Compiles a `where` of a source without `for_each`.
     #[cfg(test)]
     pub fn compile(expression: &str, edition: Edition) -> Result<Filter> {
-        Filter::compile_for(expression, Usage::default(), edition, Arc::default())
+        Filter::compile_for(expression, ExpressionUsage::default(), edition, Arc::default())
     }
 
     /// Compiles an expression; an error says what is wrong with it.
-    pub fn compile_for(written: &str, usage: Usage, edition: Edition, zones: Arc<TimeZones>) -> Result<Filter> {
+    pub fn compile_for(
+        written: &str,
+        usage: ExpressionUsage,
+        edition: Edition,
+        zones: Arc<TimeZones>,
+    ) -> Result<Filter> {
         let (mut expression, uses) = usage.parse(written)?;
-        let shortcut = Shortcut::of(&expression);
+        let shortcut = Shortcut::translate(&expression);
 
         let mut fields = HashSet::new();
         let mut selected = Vec::new();
@@ -232,7 +237,7 @@ impl Filter {
     }
 
     /// Checks the syntax of an expression, without compiling it.
-    pub fn check_syntax(written: &str, usage: &Usage) -> Result<()> {
+    pub fn check_syntax(written: &str, usage: &ExpressionUsage) -> Result<()> {
         let (mut expression, _) = usage.parse(written)?;
         parts(&mut expression, &mut |part| usage.adapt(part, written).map_err(|error| usage.locate(error)))
     }
@@ -253,17 +258,17 @@ impl Filter {
     /// `for_each`, these include the fields of `item`.
     pub fn fields(expression: &str, list: Option<&str>) -> Result<BTreeSet<String>> {
         let mut needed = BTreeSet::new();
-        let mut asked_for = BTreeSet::new();
+        let mut tested = BTreeSet::new();
         parts(&mut parse(expression)?, &mut |part| {
-            if let Some((path, is_asked_for)) = path_of(part, list) {
-                (if is_asked_for { &mut asked_for } else { &mut needed }).insert(path);
+            if let Some((path, is_tested)) = path_of(part, list) {
+                (if is_tested { &mut tested } else { &mut needed }).insert(path);
             }
             Ok(())
         })?;
 
         let is_within = |path: &str, other: &str| path.strip_prefix(other).is_some_and(|rest| rest.starts_with('.'));
         let whole = needed.iter().filter(|path| !needed.iter().any(|longer| is_within(longer, path)));
-        let sure = whole.filter(|path| !asked_for.iter().any(|asked| asked == *path || is_within(path, asked)));
+        let sure = whole.filter(|path| !tested.iter().any(|outer| outer == *path || is_within(path, outer)));
         Ok(sure.cloned().collect())
     }
 
@@ -326,17 +331,17 @@ impl Filter {
     }
 
     /// Reads a document, to evaluate the expression for its elements.
-    pub fn run_on(&self, key: &[u8], value: &[u8]) -> std::result::Result<Run<'_>, String> {
-        Run::new(self, key, value)
+    pub fn run_on(&self, key: &[u8], value: &[u8]) -> std::result::Result<FilterRun<'_>, String> {
+        FilterRun::new(self, key, value)
     }
 
     /// Like [`Self::run_on`], for a computed field.
-    pub fn run_exactly_on(&self, key: &[u8], document: &Document<'_>) -> std::result::Result<Run<'_>, String> {
-        Run::exact(self, key, document)
+    pub fn run_exactly_on(&self, key: &[u8], document: &Document<'_>) -> std::result::Result<FilterRun<'_>, String> {
+        FilterRun::exact(self, key, document)
     }
 
     /// The place of the expression.
-    pub fn place(&self) -> &Place {
+    pub fn place(&self) -> &ExpressionPlace {
         &self.usage.place
     }
 

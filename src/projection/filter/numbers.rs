@@ -72,7 +72,7 @@ struct Decimal {
 }
 
 impl Number {
-    fn of(value: &dyn Val) -> Option<Number> {
+    fn from_value(value: &dyn Val) -> Option<Number> {
         if let Some(number) = value.downcast_ref::<CelInt>() {
             return Some(Number::Whole((*number.inner()).into()));
         }
@@ -150,7 +150,7 @@ impl Decimal {
 fn numbers<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Result<(Number, Number), [CowVal<'b, 'v>; 2]> {
     let values: [CowVal<'b, 'v>; 2] = values.try_into().expect("an operator has two operands");
     let [one, other] = &values;
-    Number::of(one.as_ref()).zip(Number::of(other.as_ref())).ok_or(values)
+    Number::from_value(one.as_ref()).zip(Number::from_value(other.as_ref())).ok_or(values)
 }
 
 fn undefined(operator: &str) -> ExecutionError {
@@ -253,7 +253,7 @@ fn remainder<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
 
 fn negate<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let value = values.first().ok_or_else(|| undefined("-"))?;
-    match Number::of(value.as_ref()) {
+    match Number::from_value(value.as_ref()) {
         Some(number) => Ok(opposite(number).into_value()),
         None => Ok(CowVal::Owned(value.as_negator().ok_or_else(|| undefined("-"))?.negate()?)),
     }

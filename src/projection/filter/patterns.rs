@@ -102,7 +102,7 @@ impl Patterns {
             return known.clone().map(|_| ());
         }
 
-        let compiled = match Source::read(pattern, self.strict) {
+        let compiled = match PatternSource::read(pattern, self.strict) {
             Ok(source) if !self.strict && self.size.saturating_add(source.size) > KEPT_SIZE_MAX => return Ok(()),
             Ok(source) => source.compile(SIZE_MAX.saturating_sub(self.size)),
             Err(why) => Err(why),
@@ -114,26 +114,26 @@ impl Patterns {
 }
 
 /// A pattern in the syntax of the crate `regex`.
-struct Source {
+struct PatternSource {
     text: String,
     size: u64,
     strict: bool,
 }
 
-impl Source {
-    fn read(pattern: &str, strict: bool) -> Result<Source, String> {
+impl PatternSource {
+    fn read(pattern: &str, strict: bool) -> Result<PatternSource, String> {
         let tree = ast::parse::Parser::new().parse(pattern).map_err(|error| error.kind().to_string())?;
-        let mut reading = Reading { strict, edits: Vec::new(), has_set_operation: false };
-        let size = reading.size(&tree);
+        let mut analysis = PatternAnalysis { strict, edits: Vec::new(), has_set_operation: false };
+        let size = analysis.size(&tree);
 
         let mut text = pattern.to_owned();
         if strict {
-            if reading.has_set_operation {
+            if analysis.has_set_operation {
                 return Err("a class contains [, &&, -- or ~~; put a backslash before these characters".to_owned());
             }
-            reading.edits.into_iter().rev().for_each(|(place, new)| text.replace_range(place, new));
+            analysis.edits.into_iter().rev().for_each(|(place, new)| text.replace_range(place, new));
         }
-        Ok(Source { text, size, strict })
+        Ok(PatternSource { text, size, strict })
     }
 
     fn compile(self, size_max: u64) -> Compiled {
@@ -157,7 +157,7 @@ impl Source {
 }
 
 /// Measures a pattern, and finds the parts that RE2 reads differently from the crate `regex`.
-struct Reading {
+struct PatternAnalysis {
     strict: bool,
     /// Places in the pattern, in ascending order, and the texts that give them RE2's meaning.
     edits: Vec<(Range<usize>, &'static str)>,
@@ -165,7 +165,7 @@ struct Reading {
     has_set_operation: bool,
 }
 
-impl Reading {
+impl PatternAnalysis {
     /// The parser limits the depth of the tree.
     fn size(&mut self, tree: &Ast) -> u64 {
         let size = match tree {
@@ -246,7 +246,7 @@ impl Reading {
 }
 
 fn matches<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    let evaluation = Evaluation::of(&values);
+    let evaluation = Evaluation::from_arguments(&values);
     let texts = values[0].downcast_ref::<CelString>().zip(values[1].downcast_ref::<CelString>());
     let (text, pattern) = texts.ok_or_else(|| ExecutionError::function_error("where", "matches needs two texts"))?;
 
@@ -279,7 +279,7 @@ fn computed(evaluation: &Evaluation, pattern: &str) -> Result<Compiled, Executio
         return Ok(compiled.clone());
     }
 
-    let source = Source::read(pattern, strict);
+    let source = PatternSource::read(pattern, strict);
     if strict {
         let size = source.as_ref().map_or(0, |source| source.size.min(SIZE_MAX));
         evaluation.spend(|| COMPILE_STEPS.0 + COMPILE_STEPS.1 * size)?;
@@ -295,7 +295,7 @@ mod tests {
 
     #[test]
     fn the_size_of_a_pattern_counts_its_repetitions() {
-        let size = |pattern, strict| Source::read(pattern, strict).expect("valid").size;
+        let size = |pattern, strict| PatternSource::read(pattern, strict).expect("valid").size;
         assert_eq!(size(r"^[\w.+-]{1,64}@[\w.-]+$", true), 68);
         assert_eq!(size(r"\w{10}", false), 10 * UNICODE_CLASS_SIZE);
         assert_eq!(size(r"(ab|[\pLä]){3}", true), 3 * (3 + UNICODE_CLASS_SIZE));

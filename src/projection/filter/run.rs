@@ -5,13 +5,13 @@ use cel::{Context, ExecutionError, Value};
 use super::checks::TIMES;
 use super::evaluation::{EVALUATION, Evaluation, STEPS_MAX};
 use super::exact_values::{json_of, value_of_json, value_of_object};
-use super::{ENVIRONMENT, Filter, Place, exact, tags, time_texts, value_of};
+use super::{ENVIRONMENT, ExpressionPlace, Filter, exact, tags, time_texts, value_of};
 use crate::document::Document;
 
 /// An expression and the document that it reads. All elements share one limit of steps.
 ///
 /// An error says why the document is bad. It names fields and contains no values.
-pub struct Run<'a> {
+pub struct FilterRun<'a> {
     filter: &'a Filter,
     context: Context<'static, 'static>,
     evaluation: Option<Evaluation>,
@@ -19,24 +19,24 @@ pub struct Run<'a> {
     known: Option<Value>,
 }
 
-impl<'a> Run<'a> {
-    pub(super) fn new(filter: &'a Filter, key: &[u8], value: &[u8]) -> Result<Run<'a>, String> {
+impl<'a> FilterRun<'a> {
+    pub(super) fn new(filter: &'a Filter, key: &[u8], value: &[u8]) -> Result<FilterRun<'a>, String> {
         let document = filter.read(value).ok_or_else(|| unreadable(filter))?;
-        let mut run = Run::without_document(filter, key)?;
+        let mut run = FilterRun::without_document(filter, key)?;
         run.context.add_variable_from_value("doc", value_of(document));
         Ok(run)
     }
 
-    pub(super) fn exact(filter: &'a Filter, key: &[u8], document: &Document<'_>) -> Result<Run<'a>, String> {
+    pub(super) fn exact(filter: &'a Filter, key: &[u8], document: &Document<'_>) -> Result<FilterRun<'a>, String> {
         let document = value_of_object(document, filter.selected.as_deref(), 0).ok_or_else(|| unreadable(filter))?;
-        let mut run = Run::without_document(filter, key)?;
+        let mut run = FilterRun::without_document(filter, key)?;
         run.context.add_variable_as_val("doc", document);
         Ok(run)
     }
 
-    fn without_document(filter: &'a Filter, key: &[u8]) -> Result<Run<'a>, String> {
+    fn without_document(filter: &'a Filter, key: &[u8]) -> Result<FilterRun<'a>, String> {
         // Replacement characters would give different keys the same tag.
-        if *filter.place() != Place::Where && filter.uses.key && std::str::from_utf8(key).is_err() {
+        if *filter.place() != ExpressionPlace::Where && filter.uses.key && std::str::from_utf8(key).is_err() {
             return Err(format!("its key, which {} needs, is not UTF-8", filter.place()));
         }
 
@@ -46,7 +46,7 @@ impl<'a> Run<'a> {
         if let Some(evaluation) = &evaluation {
             context.add_variable_as_val(EVALUATION, Box::new(evaluation.clone()));
         }
-        Ok(Run { filter, context, evaluation, known: None })
+        Ok(FilterRun { filter, context, evaluation, known: None })
     }
 
     /// Whether the element with this JSON text belongs to the view.
@@ -93,7 +93,9 @@ impl<'a> Run<'a> {
 
         let place = filter.place();
         let result = match Value::resolve_val(&filter.expression, &self.context) {
-            Err(ExecutionError::NoSuchKey(_)) if matches!(place, Place::Aggregate(_)) => Ok(Some("null".to_owned())),
+            Err(ExecutionError::NoSuchKey(_)) if matches!(place, ExpressionPlace::Aggregate(_)) => {
+                Ok(Some("null".to_owned()))
+            }
             result => result.map(|value| json_of(value.as_ref())),
         };
         self.explain(result)?

@@ -19,14 +19,14 @@ const RESERVED: &str = "$serde_json::";
 /// parse the whole document, which may still be valid.
 pub fn select(document: &[u8], names: &[String]) -> Option<Value> {
     let mut parser = serde_json::Deserializer::from_str(std::str::from_utf8(document).ok()?);
-    let fields = parser.deserialize_map(Selection(names)).ok()?;
+    let fields = parser.deserialize_map(FieldSelection(names)).ok()?;
     parser.end().ok()?;
     Some(Value::Object(fields))
 }
 
-struct Selection<'a>(&'a [String]);
+struct FieldSelection<'a>(&'a [String]);
 
-impl<'de> Visitor<'de> for Selection<'_> {
+impl<'de> Visitor<'de> for FieldSelection<'_> {
     type Value = Map<String, Value>;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -42,7 +42,7 @@ impl<'de> Visitor<'de> for Selection<'_> {
             if self.0.iter().any(|selected| *selected == name) {
                 fields.insert(name.into_owned(), map.next_value()?);
             } else {
-                map.next_value::<Checked>()?;
+                map.next_value::<SkippedValue>()?;
             }
         }
         Ok(fields)
@@ -50,51 +50,51 @@ impl<'de> Visitor<'de> for Selection<'_> {
 }
 
 /// Any value that `serde_json::Value` can hold.
-struct Checked;
+struct SkippedValue;
 
-impl<'de> Deserialize<'de> for Checked {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Checked, D::Error> {
-        deserializer.deserialize_any(Checked)
+impl<'de> Deserialize<'de> for SkippedValue {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SkippedValue, D::Error> {
+        deserializer.deserialize_any(SkippedValue)
     }
 }
 
-impl<'de> Visitor<'de> for Checked {
-    type Value = Checked;
+impl<'de> Visitor<'de> for SkippedValue {
+    type Value = SkippedValue;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("a value")
     }
 
-    fn visit_unit<E>(self) -> Result<Checked, E> {
-        Ok(Checked)
+    fn visit_unit<E>(self) -> Result<SkippedValue, E> {
+        Ok(SkippedValue)
     }
 
-    fn visit_bool<E>(self, _: bool) -> Result<Checked, E> {
-        Ok(Checked)
+    fn visit_bool<E>(self, _: bool) -> Result<SkippedValue, E> {
+        Ok(SkippedValue)
     }
 
-    fn visit_i64<E>(self, _: i64) -> Result<Checked, E> {
-        Ok(Checked)
+    fn visit_i64<E>(self, _: i64) -> Result<SkippedValue, E> {
+        Ok(SkippedValue)
     }
 
-    fn visit_u64<E>(self, _: u64) -> Result<Checked, E> {
-        Ok(Checked)
+    fn visit_u64<E>(self, _: u64) -> Result<SkippedValue, E> {
+        Ok(SkippedValue)
     }
 
-    fn visit_f64<E>(self, _: f64) -> Result<Checked, E> {
-        Ok(Checked)
+    fn visit_f64<E>(self, _: f64) -> Result<SkippedValue, E> {
+        Ok(SkippedValue)
     }
 
-    fn visit_str<E>(self, _: &str) -> Result<Checked, E> {
-        Ok(Checked)
+    fn visit_str<E>(self, _: &str) -> Result<SkippedValue, E> {
+        Ok(SkippedValue)
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Checked, A::Error> {
-        while items.next_element::<Checked>()?.is_some() {}
-        Ok(Checked)
+    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<SkippedValue, A::Error> {
+        while items.next_element::<SkippedValue>()?.is_some() {}
+        Ok(SkippedValue)
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Checked, A::Error> {
-        Selection(&[]).visit_map(map).map(|_| Checked)
+    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<SkippedValue, A::Error> {
+        FieldSelection(&[]).visit_map(map).map(|_| SkippedValue)
     }
 }

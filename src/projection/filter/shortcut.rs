@@ -16,9 +16,9 @@ pub const INPUT_BYTES_MAX: usize = 16 << 10;
 /// A condition on texts.
 pub enum Shortcut {
     /// `a == b`
-    Equal(Operand, Operand),
+    Equal(TextOperand, TextOperand),
     /// `a.startsWith(b)`
-    StartsWith(Operand, Operand),
+    StartsWith(TextOperand, TextOperand),
     /// `!a`
     Not(Box<Shortcut>),
     /// `a && b`
@@ -28,7 +28,7 @@ pub enum Shortcut {
 }
 
 /// A text in a condition.
-pub enum Operand {
+pub enum TextOperand {
     /// A text in the expression.
     Literal(String),
     /// The key of the row.
@@ -39,17 +39,19 @@ pub enum Operand {
 
 impl Shortcut {
     /// Translates an expression that still has CEL's own operators. `None` if a part of it needs the interpreter.
-    pub fn of(expression: &IdedExpr) -> Option<Shortcut> {
+    pub fn translate(expression: &IdedExpr) -> Option<Shortcut> {
         let Expr::Call(call) = &expression.expr else { return None };
-        let boxed = |part| Shortcut::of(part).map(Box::new);
-        let equal = |left, right| Some(Shortcut::Equal(Operand::of(left)?, Operand::of(right)?));
+        let boxed = |part| Shortcut::translate(part).map(Box::new);
+        let equal = |left, right| Some(Shortcut::Equal(TextOperand::translate(left)?, TextOperand::translate(right)?));
         Some(match (call.func_name.as_str(), call.target.as_deref(), &call.args[..]) {
             (operators::EQUALS, None, [left, right]) => equal(left, right)?,
             (operators::NOT_EQUALS, None, [left, right]) => Shortcut::Not(Box::new(equal(left, right)?)),
             (operators::LOGICAL_NOT, None, [inner]) => Shortcut::Not(boxed(inner)?),
             (operators::LOGICAL_AND, None, [left, right]) => Shortcut::And(boxed(left)?, boxed(right)?),
             (operators::LOGICAL_OR, None, [left, right]) => Shortcut::Or(boxed(left)?, boxed(right)?),
-            ("startsWith", Some(text), [prefix]) => Shortcut::StartsWith(Operand::of(text)?, Operand::of(prefix)?),
+            ("startsWith", Some(text), [prefix]) => {
+                Shortcut::StartsWith(TextOperand::translate(text)?, TextOperand::translate(prefix)?)
+            }
             _ => return None,
         })
     }
@@ -66,16 +68,16 @@ impl Shortcut {
     }
 }
 
-impl Operand {
-    fn of(expression: &IdedExpr) -> Option<Operand> {
+impl TextOperand {
+    fn translate(expression: &IdedExpr) -> Option<TextOperand> {
         match &expression.expr {
-            Expr::Literal(LiteralValue::String(text)) => Some(Operand::Literal(text.inner().to_owned())),
-            Expr::Ident(name) if name == "key" => Some(Operand::Key),
-            Expr::Ident(name) if name == "doc" => Some(Operand::Field(Vec::new())),
+            Expr::Literal(LiteralValue::String(text)) => Some(TextOperand::Literal(text.inner().to_owned())),
+            Expr::Ident(name) if name == "key" => Some(TextOperand::Key),
+            Expr::Ident(name) if name == "doc" => Some(TextOperand::Field(Vec::new())),
             Expr::Select(select) if !select.test => {
-                let Operand::Field(mut path) = Operand::of(&select.operand)? else { return None };
+                let TextOperand::Field(mut path) = TextOperand::translate(&select.operand)? else { return None };
                 path.push(select.field.clone());
-                Some(Operand::Field(path))
+                Some(TextOperand::Field(path))
             }
             _ => None,
         }
@@ -83,9 +85,9 @@ impl Operand {
 
     fn text<'a>(&'a self, key: &'a str, document: &'a Value) -> Option<&'a str> {
         match self {
-            Operand::Literal(text) => Some(text),
-            Operand::Key => Some(key),
-            Operand::Field(path) => path.iter().try_fold(document, |value, name| value.get(name))?.as_str(),
+            TextOperand::Literal(text) => Some(text),
+            TextOperand::Key => Some(key),
+            TextOperand::Field(path) => path.iter().try_fold(document, |value, name| value.get(name))?.as_str(),
         }
     }
 }

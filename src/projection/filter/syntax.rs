@@ -27,7 +27,7 @@ pub const NESTING_MAX: usize = 8;
 pub const DEPTH_MAX: usize = 32;
 /// Maximum number of operators, fields and indexes in a chain, counted before parsing. More than [`DEPTH_MAX`], since
 /// the count only estimates the depth.
-pub const LINKS_MAX: usize = 256;
+pub const CHAIN_LENGTH_MAX: usize = 256;
 /// Names of CEL's types, which an expression may use besides variables.
 const TYPES: &[&str] = &["bool", "bytes", "double", "dyn", "int", "list", "map", "null_type", "string", "type", "uint"];
 
@@ -38,7 +38,7 @@ pub fn parse(expression: &str) -> Result<IdedExpr> {
 
 /// The variables that an expression uses besides `doc`.
 #[derive(Clone, Copy, Default)]
-pub struct Uses {
+pub struct UsedVariables {
     /// The key of the row.
     pub key: bool,
     /// The element of the list in `for_each`.
@@ -46,27 +46,27 @@ pub struct Uses {
 }
 
 /// Like [`parse`], and also returns which variables the expression uses.
-pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, Uses)> {
+pub fn parse_with_uses(expression: &str) -> Result<(IdedExpr, UsedVariables)> {
     if expression.len() > EXPRESSION_BYTES_MAX {
         let text = format!("has {} bytes; at most {EXPRESSION_BYTES_MAX} are allowed", expression.len());
         return Err(Error::invalid(text));
     }
 
     // The parser itself could overflow the stack, so the depth is first estimated from the text.
-    let (nesting, links) = shape(expression);
+    let (nesting, chain_length) = estimate_depth(expression);
     if nesting > NESTING_MAX {
         let text = format!("has brackets nested more than {NESTING_MAX} deep");
         return Err(Error::invalid(text));
     }
-    if links > LINKS_MAX {
-        let text = format!("has more than {LINKS_MAX} operators, fields and indexes in a chain");
+    if chain_length > CHAIN_LENGTH_MAX {
+        let text = format!("has more than {CHAIN_LENGTH_MAX} operators, fields and indexes in a chain");
         return Err(Error::invalid(text));
     }
 
     let expression = Parser::default().parse(expression).map_err(|errors| syntax_error(expression, &errors))?;
-    let mut looking = Looking::default();
-    looking.at(&expression)?;
-    let uses = looking.uses;
+    let mut checker = SyntaxChecker::default();
+    checker.check(&expression)?;
+    let uses = checker.uses;
     Ok((expression, uses))
 }
 
@@ -103,9 +103,9 @@ fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
 /// chain of operators, fields and indexes, in which each part contains the one before. Characters in string literals
 /// count too. An estimate that is too high only refuses an unusual expression; one that is too low could overflow the
 /// stack.
-fn shape(expression: &str) -> (usize, usize) {
+fn estimate_depth(expression: &str) -> (usize, usize) {
     let mut nesting = 0;
-    let mut links = 0;
+    let mut chain_length = 0;
     // The length of the current chain: first outside of all brackets, then in each open bracket.
     let mut open = vec![0_usize];
 
@@ -115,10 +115,10 @@ fn shape(expression: &str) -> (usize, usize) {
                 open.pop();
             }
             // The operands of these operators form separate chains.
-            b'&' | b'|' | b',' => open.last_mut().into_iter().for_each(|links| *links = 0),
+            b'&' | b'|' | b',' => open.last_mut().into_iter().for_each(|chain_length| *chain_length = 0),
             b'+' | b'-' | b'*' | b'/' | b'%' | b'<' | b'>' | b'=' | b'!' | b'.' | b'?' | b':' | b'(' | b'[' | b'{' => {
-                open.last_mut().into_iter().for_each(|links| *links += 1);
-                links = links.max(open.iter().sum());
+                open.last_mut().into_iter().for_each(|chain_length| *chain_length += 1);
+                chain_length = chain_length.max(open.iter().sum());
                 if matches!(byte, b'(' | b'[' | b'{') {
                     open.push(0);
                 }
@@ -127,7 +127,7 @@ fn shape(expression: &str) -> (usize, usize) {
         }
         nesting = nesting.max(open.len() - 1);
     }
-    (nesting, links)
+    (nesting, chain_length)
 }
 
 /// Visits all parts of an expression, each before the parts inside it.
@@ -172,16 +172,16 @@ pub fn literal_text(part: &IdedExpr) -> Option<&str> {
 
 /// Checks an expression against the rules at the top of this file.
 #[derive(Default)]
-struct Looking<'a> {
+struct SyntaxChecker<'a> {
     depth: usize,
     /// Variables that are declared by the macros (`exists` and similar ones) around the current part.
     named: Vec<&'a str>,
-    walks: bool,
-    uses: Uses,
+    is_in_iteration: bool,
+    uses: UsedVariables,
 }
 
-impl<'a> Looking<'a> {
-    fn at(&mut self, part: &'a IdedExpr) -> Result<()> {
+impl<'a> SyntaxChecker<'a> {
+    fn check(&mut self, part: &'a IdedExpr) -> Result<()> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             let text = format!("is more than {DEPTH_MAX} operators, fields or indexes deep");
@@ -191,16 +191,16 @@ impl<'a> Looking<'a> {
         match &part.expr {
             Expr::Unspecified | Expr::Literal(_) => {}
             Expr::Ident(name) => self.name(name)?,
-            Expr::Select(select) => self.at(&select.operand)?,
-            Expr::List(list) => list.elements.iter().try_for_each(|element| self.at(element))?,
+            Expr::Select(select) => self.check(&select.operand)?,
+            Expr::List(list) => list.elements.iter().try_for_each(|element| self.check(element))?,
             Expr::Call(call) => {
-                call.target.iter().try_for_each(|target| self.at(target))?;
-                call.args.iter().try_for_each(|argument| self.at(argument))?;
+                call.target.iter().try_for_each(|target| self.check(target))?;
+                call.args.iter().try_for_each(|argument| self.check(argument))?;
             }
             Expr::Map(map) => map.entries.iter().try_for_each(|entry| self.entry(&entry.expr))?,
             Expr::Struct(made) => made.entries.iter().try_for_each(|entry| self.entry(&entry.expr))?,
             Expr::Comprehension(walk) => {
-                if self.walks {
+                if self.is_in_iteration {
                     let text = "iterates over a list within another iteration, which takes the square of the \
                                 document's size: do not nest exists, exists_one and all";
                     return Err(Error::invalid(text));
@@ -210,14 +210,14 @@ impl<'a> Looking<'a> {
                     return Err(Error::invalid(text));
                 }
 
-                self.at(&walk.iter_range)?;
-                self.at(&walk.accu_init)?;
+                self.check(&walk.iter_range)?;
+                self.check(&walk.accu_init)?;
                 let known = self.named.len();
                 self.named.extend([walk.iter_var.as_str(), walk.accu_var.as_str()]);
                 self.named.extend(walk.iter_var2.as_deref());
-                self.walks = true;
-                [&walk.loop_cond, &walk.loop_step, &walk.result].into_iter().try_for_each(|part| self.at(part))?;
-                self.walks = false;
+                self.is_in_iteration = true;
+                [&walk.loop_cond, &walk.loop_step, &walk.result].into_iter().try_for_each(|part| self.check(part))?;
+                self.is_in_iteration = false;
                 self.named.truncate(known);
             }
         }
@@ -228,8 +228,8 @@ impl<'a> Looking<'a> {
 
     fn entry(&mut self, entry: &'a EntryExpr) -> Result<()> {
         match entry {
-            EntryExpr::StructField(field) => self.at(&field.value),
-            EntryExpr::MapEntry(entry) => self.at(&entry.key).and_then(|()| self.at(&entry.value)),
+            EntryExpr::StructField(field) => self.check(&field.value),
+            EntryExpr::MapEntry(entry) => self.check(&entry.key).and_then(|()| self.check(&entry.value)),
         }
     }
 

@@ -147,7 +147,7 @@ pub fn day_in_zone(time: DateTime<Utc>, zone: &[CowVal<'_, '_>]) -> Option<Strin
     let offset = match zone {
         [] => FixedOffset::east_opt(0)?,
         [offset] => offset_of(text_of(offset)?)?,
-        [name, ..] => Evaluation::of(zone).zones().get(text_of(name)?)?.at(time.timestamp()),
+        [name, ..] => Evaluation::from_arguments(zone).zones().get(text_of(name)?)?.at(time.timestamp()),
     };
     let local = time.with_timezone(&offset);
     Some(format!("{:04}-{:02}-{:02}", local.year(), local.month(), local.day()))
@@ -156,14 +156,14 @@ pub fn day_in_zone(time: DateTime<Utc>, zone: &[CowVal<'_, '_>]) -> Option<Strin
 fn split<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
     let separator = text_of(&values[1]).filter(|separator| !separator.is_empty());
     let (Some(text), Some(separator)) = (text_of(&values[0]), separator) else { return Err(refused("split")) };
-    Evaluation::of(&values).spend(|| SPLIT_STEPS * text.len() as u64)?;
+    Evaluation::from_arguments(&values).spend(|| SPLIT_STEPS * text.len() as u64)?;
     let boxed = |piece: &str| Box::new(CelString::from(piece.to_owned())) as Box<dyn Val + 'v>;
     Ok(CowVal::owned(CelList::from(text.split(separator).map(boxed).collect::<Vec<_>>())))
 }
 
 /// The characters from a start position up to, but without, an end position.
 pub fn substring<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
-    let cut = || {
+    let slice = || {
         let text = text_of(&values[0])?;
         let offset = |argument: usize| {
             let position = usize::try_from(*values[argument].downcast_ref::<CelInt>()?.inner()).ok()?;
@@ -171,7 +171,7 @@ pub fn substring<'b, 'v>(values: Vec<CowVal<'b, 'v>>) -> Evaluated<'b, 'v> {
         };
         text.get(offset(1)?..offset(2)?).map(str::to_owned)
     };
-    let part = cut().ok_or_else(|| refused("substring"))?;
+    let part = slice().ok_or_else(|| refused("substring"))?;
     Ok(CowVal::owned(CelString::from(part)))
 }
 

@@ -4,7 +4,7 @@ use cel::parser::Parser;
 use cel::{Context, ExecutionError};
 
 use super::checks::{FUNCTIONS, METHODS, METHODS_OF_TIMES};
-use super::syntax::{DEPTH_MAX, EXPRESSION_BYTES_MAX, LINKS_MAX, NESTING_MAX};
+use super::syntax::{CHAIN_LENGTH_MAX, DEPTH_MAX, EXPRESSION_BYTES_MAX, NESTING_MAX};
 use super::*;
 
 const DOCUMENT: &str = r#"{"status":"paid","amount":7,"owed":-7,"share":1.5,"large":18446744073709551615,
@@ -127,7 +127,7 @@ fn where_expressions_can_mix_number_types_in_arithmetic() {
 #[test]
 fn errors_about_unknown_functions_name_the_function() {
     let refused = |edition: Edition, expression: &str| {
-        let checked = check_functions(expression, &Usage::default(), edition);
+        let checked = check_functions(expression, &ExpressionUsage::default(), edition);
         checked.err().map(|error| error.message).unwrap_or_default()
     };
     for (expression, says) in [
@@ -197,7 +197,7 @@ fn errors_for_invalid_where_expressions_name_the_cause() {
         (&deep("[", "1", "]", NESTING_MAX + 1), "brackets nested"),
         (&deep("(", "", "", 4_000), "brackets nested"),
         (&deep("", "1", "+1", DEPTH_MAX), "32 operators"),
-        (&deep("", "1", "+1", LINKS_MAX - 1), "32 operators"),
+        (&deep("", "1", "+1", CHAIN_LENGTH_MAX - 1), "32 operators"),
         (&deep("", "1", " in 1", 800), "32 operators"),
         (&deep("!-", "1", "", 2_000), "in a chain"),
         (&deep("(1+1+1+", "1", "+1+1+1)", NESTING_MAX), "32 operators"),
@@ -301,10 +301,11 @@ fn a_new_view_is_refused_if_a_literal_fails_for_every_document() {
     assert!(result_of("key.matches('(')").expect_err("invalid").contains("a pattern that is invalid"));
     let good = r"key.matches(r'^[\w.+-]{1,64}@[\w.-]+$') && timestamp(0).getHours('UTC') < int('3')";
     assert_eq!(
-        check_literals(good, Edition::NEWEST).and(check_functions(good, &Usage::default(), Edition::NEWEST)),
+        check_literals(good, Edition::NEWEST).and(check_functions(good, &ExpressionUsage::default(), Edition::NEWEST)),
         Ok(())
     );
-    let error = check_functions("key.matches('a', 'i')", &Usage::default(), Edition::NEWEST).expect_err("no flags");
+    let error =
+        check_functions("key.matches('a', 'i')", &ExpressionUsage::default(), Edition::NEWEST).expect_err("no flags");
     assert!(error.message.contains("with 2 arguments, but it takes 1"), "{error}");
 }
 
@@ -319,7 +320,7 @@ fn a_syntax_error_names_the_column_and_the_correction() {
         ("true &&\n doc.a ==", "line 2, column 10: the expression is incomplete"),
         ("doc.a \u{1b}[2J", r"column 7: unexpected `\u{1b}[2J`"),
     ] {
-        let error = Filter::check_syntax(expression, &Usage::default()).expect_err(expression);
+        let error = Filter::check_syntax(expression, &ExpressionUsage::default()).expect_err(expression);
         assert!(error.message.contains(says), "{expression}: {error}");
     }
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use trivet_base::types::{Edition, Level, Timestamp};
 
 use super::*;
-use crate::{Definition, Evaluation, ReplacementRisks, ReplacementSample};
+use crate::{Definition, MemoryView, ReplacementRisks, ReplacementSample};
 
 const ORDERS: &str = r#"
 name = "v"
@@ -85,7 +85,7 @@ fn sample(text: &str, limits: SampleLimits) -> ViewSample {
 fn whole_view(text: &str) -> Vec<(Bytes, Bytes)> {
     let definition = parse(text);
     let tables = definition.source_tables().into_iter().map(table).collect();
-    Evaluation::of(&definition, Edition::NEWEST, tables).and_then(|view| view.rows()).expect("computed")
+    MemoryView::compute(&definition, Edition::NEWEST, tables).and_then(|view| view.rows()).expect("computed")
 }
 
 fn risks(old: &str, new: &str, limits: SampleLimits) -> ReplacementRisks {

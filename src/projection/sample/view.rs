@@ -13,7 +13,7 @@ use crate::census::{Census, Surveyor};
 use crate::contribution::Contribution;
 use crate::definition::{Definition, Kind};
 use crate::projector::Projector;
-use crate::steps::{Evaluation, ViewPlan};
+use crate::steps::{MemoryView, ViewPlan};
 use crate::warnings::SharedTagSearch;
 
 /// Number of visible rows that a sample shows.
@@ -224,7 +224,7 @@ impl ViewSample {
             source.fetches.clear();
         }
         let tables = self.examined.iter_mut().map(|source| std::mem::take(&mut source.accepted)).collect();
-        let rows = Evaluation::of(&after_joins, self.edition, tables)?.stored_rows();
+        let rows = MemoryView::compute(&after_joins, self.edition, tables)?.stored_rows();
 
         let spread = rows.iter().skip(FIRST_ROWS).step_by(1 + rows.len() / SPREAD_ROWS_MAX);
         Ok(rows.iter().take(FIRST_ROWS).chain(spread).cloned().collect())

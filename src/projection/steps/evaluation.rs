@@ -12,7 +12,7 @@ use crate::apply::apply;
 use crate::definition::Definition;
 use crate::fetch::{Fetcher, row_too_large};
 use crate::key::hides;
-use crate::recompute::Rows;
+use crate::recompute::MemoryRows;
 
 /// The order of a view's rows does not depend on its id.
 pub(super) const LAYOUT: Layout = Layout { table: TableId(1), partitioning: Partitioning::Hash };
@@ -23,19 +23,24 @@ const BATCH_ROWS: usize = 3;
 pub(super) type Table = BTreeMap<Bytes, Bytes>;
 
 /// A view that was computed in memory.
-pub struct Evaluation {
+pub struct MemoryView {
     /// The steps of the view.
     pub plan: ViewPlan,
     fetcher: Fetcher,
     tables: Vec<Table>,
-    pub(super) stored: Rows,
+    pub(super) stored: MemoryRows,
 }
 
-impl Evaluation {
+impl MemoryView {
     /// Computes the view. `tables` has the rows of each of the [`Definition::source_tables`].
-    pub fn of(definition: &Definition, edition: Edition, tables: Vec<BTreeMap<Bytes, Bytes>>) -> Result<Evaluation> {
+    pub fn compute(
+        definition: &Definition,
+        edition: Edition,
+        tables: Vec<BTreeMap<Bytes, Bytes>>,
+    ) -> Result<MemoryView> {
         let plan = ViewPlan::compile(definition, edition)?;
-        let mut view = Evaluation { plan, fetcher: Fetcher::compile(definition)?, tables, stored: Rows::default() };
+        let mut view =
+            MemoryView { plan, fetcher: Fetcher::compile(definition)?, tables, stored: MemoryRows::default() };
 
         for input in view.plan.waves().concat() {
             for (key, value) in view.documents(input)? {

@@ -13,7 +13,7 @@ mod reader;
 #[cfg(test)]
 mod tests;
 
-pub use evaluation::Evaluation;
+pub use evaluation::MemoryView;
 pub(crate) use matches::Matches;
 pub use plan::{StepInput, StepKind, ViewPlan, ViewStep};
 pub use reader::{InputReader, Snapshots, hidden_range_around};

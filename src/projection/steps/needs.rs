@@ -14,11 +14,11 @@ use crate::source::Source;
 /// The paths that are read from a document. The empty path means all of it. A path that ends with `..` needs only the
 /// presence of its field.
 #[derive(Clone, Default)]
-pub struct Needs(BTreeSet<String>);
+pub struct NeededPaths(BTreeSet<String>);
 
-impl Needs {
+impl NeededPaths {
     /// What a source reads from its joined documents.
-    pub fn of_source(definition: &Definition, source: &Source, edition: Edition) -> Result<Needs> {
+    pub fn of_source(definition: &Definition, source: &Source, edition: Edition) -> Result<NeededPaths> {
         let named = source.paths().into_iter().chain(definition.aggregated_paths());
         let mut paths: BTreeSet<String> = named.filter(|path| !source.fields.contains_key(path)).collect();
         paths.extend(join_paths(&source.joins));
@@ -30,17 +30,17 @@ impl Needs {
         if definition.kind != Kind::Aggregate && source.include.is_none() {
             paths.insert(String::new());
         }
-        Ok(Needs(paths))
+        Ok(NeededPaths(paths))
     }
 
     /// What is read from the field with this name.
-    pub fn inside(&self, name: &str) -> Needs {
+    pub fn inside(&self, name: &str) -> NeededPaths {
         let inner = self.0.iter().filter_map(|path| if path.is_empty() { Some("") } else { path_inside(name, path) });
-        Needs(inner.map(str::to_owned).collect())
+        NeededPaths(inner.map(str::to_owned).collect())
     }
 
     /// Takes what is read from the matches of a join, and adds what the join itself reads from them.
-    pub fn with_join(mut self, name: &str, join: &Join) -> Result<Needs> {
+    pub fn with_join(mut self, name: &str, join: &Join) -> Result<NeededPaths> {
         if let Some(include) = &join.include {
             self.check_unfetched(&join.fetches, &[])?;
             let overlaps =

@@ -8,11 +8,11 @@ use std::sync::Arc;
 use bytes::Bytes;
 use trivet_base::types::{Edition, Result, RowPair};
 
-use super::needs::Needs;
+use super::needs::NeededPaths;
 use crate::definition::Definition;
 use crate::effect::{Effect, RowChange, coalesce};
 use crate::fetch::Fetcher;
-use crate::filter::{Filter, Usage};
+use crate::filter::{ExpressionUsage, Filter};
 use crate::join_side::JoinSide;
 use crate::key::{CUT_KEY, step_prefix};
 use crate::projector::{Projected, Projector};
@@ -79,7 +79,7 @@ impl ViewPlan {
 
         let mut inputs = Vec::new();
         for source in &definition.sources {
-            let needs = Needs::of_source(definition, source, edition)?;
+            let needs = NeededPaths::of_source(definition, source, edition)?;
             needs.check_unfetched(&source.fetches, source.include.as_deref().unwrap_or_default())?;
             inputs.push(plan.add_joins(&source.table, &source.joins, &needs)?);
         }
@@ -107,7 +107,7 @@ impl ViewPlan {
     }
 
     /// Adds the steps that join a table with others, and returns the input that has the result.
-    fn add_joins(&mut self, table: &str, joins: &[(String, Join)], needs: &Needs) -> Result<StepInput> {
+    fn add_joins(&mut self, table: &str, joins: &[(String, Join)], needs: &NeededPaths) -> Result<StepInput> {
         let place = self.tables.iter().position(|known| known == table);
         let mut ours = StepInput::Table(place.expect("the list has all tables of the definition"));
 
@@ -115,7 +115,7 @@ impl ViewPlan {
             let their_needs = needs.inside(name);
             let theirs = self.add_joins(&join.table, &join.joins, &their_needs.clone().with_join(name, join)?)?;
 
-            let side = |input: StepInput, needs: &Needs| JoinSide {
+            let side = |input: StepInput, needs: &NeededPaths| JoinSide {
                 name: name.clone(),
                 join: join.clone(),
                 is_theirs: false,
@@ -125,7 +125,8 @@ impl ViewPlan {
                 filter: None,
                 edition: self.edition,
             };
-            let compile = |text: &str| Filter::compile_for(text, Usage::default(), self.edition, Arc::default());
+            let compile =
+                |text: &str| Filter::compile_for(text, ExpressionUsage::default(), self.edition, Arc::default());
             let filter = join.filter.as_deref().map(compile).transpose()?;
             let sides = [side(ours, needs), JoinSide { is_theirs: true, filter, ..side(theirs, &their_needs) }];
 

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use trivet_base::types::{Edition, ViewDescriptor};
 
 use super::evaluation::{LAYOUT, MemorySnapshots, Table};
-use super::{Evaluation, InputReader, StepInput, ViewPlan};
-use crate::recompute::Rows;
+use super::{InputReader, MemoryView, StepInput, ViewPlan};
+use crate::recompute::MemoryRows;
 use crate::{Definition, RowChange, apply};
 
 const ORDERS: &str = r#"
@@ -48,15 +48,15 @@ fn table(rows: &[Value]) -> Table {
     rows.iter().enumerate().map(|(key, row)| (key.to_string().into(), row.to_string().into())).collect()
 }
 
-fn evaluate(definition: &str, tables: Vec<Table>) -> Evaluation {
-    Evaluation::of(&Definition::parse(definition).unwrap(), Edition::NEWEST, tables).unwrap()
+fn evaluate(definition: &str, tables: Vec<Table>) -> MemoryView {
+    MemoryView::compute(&Definition::parse(definition).unwrap(), Edition::NEWEST, tables).unwrap()
 }
 
-fn values(view: &Evaluation) -> Value {
+fn values(view: &MemoryView) -> Value {
     view.rows().unwrap().iter().map(|(_, row)| serde_json::from_slice::<Value>(row).unwrap()).collect()
 }
 
-fn bad_reasons(view: &Evaluation) -> Vec<String> {
+fn bad_reasons(view: &MemoryView) -> Vec<String> {
     let main = &view.plan.steps[view.plan.main];
     let documents = view.documents(main.inputs[0]).unwrap();
     documents.iter().filter_map(|(key, value)| main.projector.contributions(0, key, value).err()).collect()
@@ -209,7 +209,7 @@ fn the_stored_rows_of_steps_keep_their_form() {
 }
 
 /// Runs one round. Each page has a reader of its own, and the pages of an input arrive in reverse order.
-fn run_round(plan: &ViewPlan, stored: &mut Rows, old: &[Table], new: &[Table], page_steps: usize) {
+fn run_round(plan: &ViewPlan, stored: &mut MemoryRows, old: &[Table], new: &[Table], page_steps: usize) {
     let at_cut = stored.0.clone();
     let mut written = BTreeSet::new();
     for input in plan.waves().concat() {
@@ -252,7 +252,7 @@ proptest! {
         page_steps in 1..9_usize,
     ) {
         let mut tables = vec![Table::new(); 2];
-        let Evaluation { plan, mut stored, .. } = evaluate(definition, tables.clone());
+        let MemoryView { plan, mut stored, .. } = evaluate(definition, tables.clone());
         for writes in rounds {
             let old = tables.clone();
             for (table, key, fields) in writes {
