@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use trivet_base::types::Reason;
 
-use crate::applying::outcomes::Record;
+use crate::applying::outcomes::OutcomeRecord;
 use crate::proposing::proposal::Proposal;
 use crate::state::State;
 
@@ -26,9 +26,9 @@ pub fn check(bytes: &[u8]) {
         }
     }
 
-    if let Ok(record) = Record::decode(bytes.clone()) {
+    if let Ok(record) = OutcomeRecord::decode(bytes.clone()) {
         let written = record.encode();
-        let again = Record::decode(written.clone()).expect("it was just encoded");
+        let again = OutcomeRecord::decode(written.clone()).expect("it was just encoded");
         assert_eq!(again, record);
         assert_eq!(again.encode(), written);
         assert_eq!(record.answer(record.fingerprint), record.verdict);

@@ -17,7 +17,7 @@ use trivet_raft::{Group, GroupRole, Kind};
 use trivet_storage::Engine;
 use trivet_wire::proto::internal::ConfirmQuestion;
 
-use crate::applying::redating::Ahead;
+use crate::applying::redating::LastTimeJump;
 use crate::carrier::Guests;
 use crate::changes::awaited::Awaited;
 use crate::changes::searches::Searches;
@@ -25,11 +25,11 @@ use crate::changes::trimming::Pins;
 use crate::proposing::command::Command;
 use crate::proposing::line::Line;
 use crate::proposing::proposal::{Abandon, Absorb, Exchange, Seal, Split};
-use crate::proposing::proposer::{Pending, PendingKind, ShardQueue};
-use crate::reads::gate::Waiting;
+use crate::proposing::proposer::{PendingEntry, PendingKind, ShardQueue};
+use crate::reads::gate::GateRequest;
 use crate::replicas::checksum::{self, Checksum};
 use crate::resizing::load::Load;
-use crate::shared::{ChecksumMark, Shared};
+use crate::shared::{ChecksumMark, SharedState};
 use crate::state::State;
 use crate::transactions::{Coordination, CoveredProofs, Turns};
 use crate::views::{RoundCommand, ViewCommand};
@@ -47,15 +47,15 @@ const LOG_QUEUE_BYTES_MAX: usize = 64 << 20;
 /// One replica of one shard: a member of the shard's own group, or a guest of a carrier's replica.
 pub struct Shard {
     pub(super) id: ShardId,
-    pub(super) part: Part,
+    pub(super) relation: GroupRelation,
     pub(super) line: Arc<Line>,
     pub(super) shard_queue: Arc<ShardQueue>,
-    pub(super) shared: Arc<Shared>,
+    pub(super) shared: Arc<SharedState>,
     pub(super) engine: Arc<dyn Engine>,
     pub(super) clock: Clock,
     pub(super) pins: Pins,
     pub(super) searches: Searches,
-    pub(super) ahead: Ahead,
+    pub(super) ahead: LastTimeJump,
     pub(super) load: Load,
     pub(super) coordination: Coordination,
     pub(super) turns: Turns,
@@ -63,12 +63,12 @@ pub struct Shard {
 }
 
 trivet_base::thread_safe!(
-    Shard: id, part, line, shard_queue, shared, engine, clock, pins, searches, ahead, load, coordination, turns,
+    Shard: id, relation, line, shard_queue, shared, engine, clock, pins, searches, ahead, load, coordination, turns,
     covered
 );
 
 /// The relation of a shard to the group that serves it.
-pub(super) enum Part {
+pub(super) enum GroupRelation {
     /// The group is the shard's own, of this generation.
     Own(u32),
     /// The shard is a carrier.
@@ -106,11 +106,11 @@ pub enum SourceProof {
 }
 
 impl Shard {
-    /// Ends the guests of a carrier that `goes` accepts, without an entry. They become departures whose data the node
-    /// removes. No snapshot of the carrier may be installed meanwhile.
-    pub fn remove_guests(&self, goes: impl Fn(ShardId) -> bool) -> Result<()> {
-        let Part::Carrier(guests) = &self.part else { return Ok(()) };
-        Ok(guests.remove(&*self.engine, goes)?)
+    /// Ends the guests of a carrier that `is_removed` accepts, without an entry. They become departures whose data the
+    /// node removes. No snapshot of the carrier may be installed meanwhile.
+    pub fn remove_guests(&self, is_removed: impl Fn(ShardId) -> bool) -> Result<()> {
+        let GroupRelation::Carrier(guests) = &self.relation else { return Ok(()) };
+        Ok(guests.remove(&*self.engine, is_removed)?)
     }
 
     /// Ends a guest whose table was dropped, by an entry of its carrier. The entry has no effect while the guest has
@@ -124,26 +124,26 @@ impl Shard {
     /// For a carrier: a log index after which no transaction over its guests concerns this shard of a dropped table.
     /// `None` while the shard is a guest.
     pub fn last_joint(&self, shard: ShardId, table: TableId) -> Option<u64> {
-        let Part::Carrier(guests) = &self.part else { return None };
+        let GroupRelation::Carrier(guests) = &self.relation else { return None };
         guests.last_joint(shard, table)
     }
 
     /// The carrier, if this replica is a guest.
     pub fn carrier(&self) -> Option<ShardId> {
-        matches!(self.part, Part::Guest).then(|| self.group().shard())
+        matches!(self.relation, GroupRelation::Guest).then(|| self.group().shard())
     }
 
     /// Whether this is a replica of a carrier.
     pub fn is_carrier(&self) -> bool {
-        matches!(self.part, Part::Carrier(_))
+        matches!(self.relation, GroupRelation::Carrier(_))
     }
 
     /// The generation of the shard's own group. `None` for a guest.
     pub fn generation(&self) -> Option<u32> {
-        match self.part {
-            Part::Own(generation) => Some(generation),
-            Part::Carrier(_) => Some(0),
-            Part::Guest => None,
+        match self.relation {
+            GroupRelation::Own(generation) => Some(generation),
+            GroupRelation::Carrier(_) => Some(0),
+            GroupRelation::Guest => None,
         }
     }
 
@@ -192,8 +192,8 @@ impl Shard {
         } else if !self.is_leader() {
             format!("{to} does not lead {}", self.id)
         } else if let Ok(ConfirmQuestion { awaited }) = question {
-            let Err(error) = self.line.gate.try_send(Waiting::Replica { answer, awaited }) else { return };
-            if let Waiting::Replica { answer, .. } = error.into_inner() {
+            let Err(error) = self.line.gate.try_send(GateRequest::Replica { answer, awaited }) else { return };
+            if let GateRequest::Replica { answer, .. } = error.into_inner() {
                 let _ = answer.send(Err("too many reads wait for this shard".to_owned()));
             }
             return;
@@ -391,7 +391,7 @@ impl Shard {
         };
         let place = self.shard_queue.place().ok_or_else(full)?;
         let (answer, outcome) = oneshot::channel();
-        self.line.queue.try_send(Pending { place, kind, bytes, since, answer }).map_err(|error| match error {
+        self.line.queue.try_send(PendingEntry { place, kind, bytes, since, answer }).map_err(|error| match error {
             mpsc::error::TrySendError::Full(_) => full(),
             mpsc::error::TrySendError::Closed(_) => {
                 Error::new(Reason::NotReady, "the replica has stopped; send the request to another replica")
@@ -514,7 +514,7 @@ impl Shard {
             WHOLE_SHARDS
                 .run(move || {
                     checksum::read_log(&*mark.reader, group)?;
-                    checksum::of(&mark)
+                    checksum::of_shard(&mark)
                 })
                 .await
                 .ok_or_else(|| {
@@ -542,7 +542,7 @@ impl Shard {
 
     /// Whether the replica is a guest that has left its carrier.
     pub(super) fn has_left(&self) -> bool {
-        matches!(self.part, Part::Guest) && self.shared.has_ended()
+        matches!(self.relation, GroupRelation::Guest) && self.shared.has_ended()
     }
 
     /// The error of a replica that has ended.

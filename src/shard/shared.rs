@@ -12,7 +12,7 @@ use trivet_base::types::{Epoch, Timestamp};
 use trivet_storage::Reader;
 use trivet_storage::budget::{self, Budgeted};
 
-use crate::changes::replaced::Replaced;
+use crate::changes::replaced::ReplacedVersions;
 use crate::changes::tail::Tail;
 use crate::state::State;
 
@@ -42,7 +42,7 @@ pub struct ClientsAhead {
 }
 
 /// State that a replica shares with its readers. The state machine updates it.
-pub struct Shared {
+pub struct SharedState {
     /// The applied state. The state machine replaces it after each storage batch.
     pub state: ArcSwap<State>,
     /// The newest timestamp applied; readers that need a version wait for it here.
@@ -54,7 +54,7 @@ pub struct Shared {
     /// Recent changes, for consumers that follow the shard. Locked while the applied state is replaced.
     pub tail: Budgeted<Tail>,
     /// Finds the versions that the changes in the tail have replaced.
-    pub replaced: Replaced,
+    pub replaced: ReplacedVersions,
     /// The request ids that the shard had seen when this replica last applied a fence.
     pub before_fence: Mutex<SeenRequests>,
     /// The clients whose clocks are ahead.
@@ -65,16 +65,16 @@ pub struct Shared {
     pub damaged: AtomicBool,
 }
 
-impl Shared {
+impl SharedState {
     /// Creates the shared state of a replica from its applied state.
-    pub fn new(state: State) -> Shared {
-        Shared {
+    pub fn new(state: State) -> SharedState {
+        SharedState {
             applied: watch::Sender::new(state.last_timestamp),
             state: ArcSwap::from_pointee(state),
             marks: Mutex::new(Vec::new()),
             marked: watch::Sender::new(0),
             tail: Budgeted::new(&budget::CHANGES, Tail::default()),
-            replaced: Replaced::default(),
+            replaced: ReplacedVersions::default(),
             before_fence: Mutex::default(),
             clients_ahead: Mutex::default(),
             ended: AtomicBool::new(false),
@@ -89,7 +89,7 @@ impl Shared {
         self.marked.send_modify(|_| {});
     }
 
-    /// Whether [`Shared::end`] was called. Readers check this after reading.
+    /// Whether [`SharedState::end`] was called. Readers check this after reading.
     pub fn has_ended(&self) -> bool {
         self.ended.load(Ordering::SeqCst)
     }

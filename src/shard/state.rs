@@ -9,7 +9,7 @@ use trivet_storage::{self as storage, Family, Lookup, Reader, Tier};
 use trivet_wire::proto::internal as log;
 
 use crate::feeds::Feeds;
-use crate::transactions::{Pending, Span};
+use crate::transactions::{KeySpan, Pending};
 use crate::views::RoundState;
 
 /// How long a shard accepts repeats of a request and keeps the request's outcome, in milliseconds. This is long enough
@@ -38,7 +38,7 @@ pub fn request_expired() -> Error {
 }
 
 /// The error for a request id whose time of issue is too far in the future.
-pub fn of_the_future() -> Error {
+pub fn dated_in_future() -> Error {
     Error::invalid("the date in the request id is far in the future; correct the client's clock")
 }
 
@@ -98,7 +98,7 @@ pub struct State {
 }
 
 /// If no version was written for this many milliseconds, the next version begins a new period of writing.
-const SPELL_GAP_MS: u64 = 30_000;
+const PERIOD_GAP_MS: u64 = 30_000;
 
 /// A summary of when versions were written to a shard. When the horizon advances, the summary shows which version is
 /// the last that may be trimmed. A consumer of changes that has received this version can continue, even if its
@@ -121,7 +121,7 @@ impl Written {
 
     /// Records a new version.
     pub fn note(&mut self, timestamp: Timestamp) {
-        if timestamp.millis() > self.last.millis().saturating_add(SPELL_GAP_MS) {
+        if timestamp.millis() > self.last.millis().saturating_add(PERIOD_GAP_MS) {
             self.before = self.last;
             self.since = timestamp;
         } else if timestamp < self.since {
@@ -263,7 +263,7 @@ impl State {
     /// Like [`State::resolved`], for the encoded keys `[start, end)`.
     pub fn resolved_within(&self, start: &Bytes, end: &Bytes) -> Timestamp {
         let cut = self.rounds.visible_until();
-        if self.written.last > cut { cut } else { Span::Range(start, end).resolved(self) }
+        if self.written.last > cut { cut } else { KeySpan::Range(start, end).resolved(self) }
     }
 
     /// The horizon must not pass this timestamp.

@@ -78,7 +78,7 @@ impl Replica {
         self.apply(&[Proposal { stamped: Timestamp::ZERO, checksum: Some(self.index), ..Proposal::default() }]);
         let shared = self.machine.shared();
         let mark = shared.marks.lock().last().cloned().expect("just noted");
-        let sum = checksum::of(&mark).expect("storage works");
+        let sum = checksum::of_shard(&mark).expect("storage works");
         shared.marks.lock().clear();
         (sum.checksum, sum.versions)
     }

@@ -35,7 +35,7 @@ pub struct Evaluated {
 }
 
 /// Why the evaluation of a command ends early.
-enum Stop {
+enum EarlyEnd {
     /// A condition or a bound does not hold for this state of its key.
     Unmet(Option<Versioned>),
     /// The command cannot run on this state. The error is stored as its outcome.
@@ -44,14 +44,14 @@ enum Stop {
     Storage(storage::Error),
 }
 
-impl From<Error> for Stop {
-    fn from(error: Error) -> Stop {
-        Stop::Refused(error)
+impl From<Error> for EarlyEnd {
+    fn from(error: Error) -> EarlyEnd {
+        EarlyEnd::Refused(error)
     }
 }
 
 /// A command while it is evaluated.
-struct Evaluation<'a, 'b> {
+struct CommandEvaluation<'a, 'b> {
     settings: &'a WriteSettings,
     timestamp: Timestamp,
     horizon: &'a dyn Fn(&[u8]) -> Timestamp,
@@ -109,7 +109,7 @@ pub fn evaluate(
         return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls: HashSet::new(), valid_until_ms: None });
     }
 
-    let mut evaluation = Evaluation {
+    let mut evaluation = CommandEvaluation {
         settings,
         timestamp,
         horizon,
@@ -131,14 +131,16 @@ pub fn evaluate(
     });
     let ended = tested.and_then(|()| {
         write.operations.iter().try_for_each(|operation| {
-            let sum = run_step(evaluation.scratch.is_full(), || evaluation.act(&operation.key, &operation.action))?;
+            let sum = run_step(evaluation.scratch.is_full(), || {
+                evaluation.stage_operation(&operation.key, &operation.action)
+            })?;
             outcome.integers.push(sum);
             done += 1;
             Ok(())
         })
     });
 
-    let Evaluation { versions, new_ttls, valid_until_ms, .. } = evaluation;
+    let CommandEvaluation { versions, new_ttls, valid_until_ms, .. } = evaluation;
     let verdict = match ended {
         Ok(()) => {
             if outcome.integers.iter().all(Option::is_none) {
@@ -146,18 +148,18 @@ pub fn evaluate(
             }
             return Ok(Evaluated { verdict: Ok(outcome), versions, new_ttls, valid_until_ms });
         }
-        Err(Stop::Unmet(current)) => {
+        Err(EarlyEnd::Unmet(current)) => {
             let observed = Some(Observed { condition: done, current });
             Ok(Outcome { applied: false, timestamp, integers: Vec::new(), observed })
         }
-        Err(Stop::Refused(error)) => Err(error),
-        Err(Stop::Storage(error)) => return Err(error),
+        Err(EarlyEnd::Refused(error)) => Err(error),
+        Err(EarlyEnd::Storage(error)) => return Err(error),
     };
     Ok(Evaluated { verdict, versions: Vec::new(), new_ttls: HashSet::new(), valid_until_ms: None })
 }
 
-impl Evaluation<'_, '_> {
-    fn test(&mut self, key: &Bytes, test: &Test) -> Result<(), Stop> {
+impl CommandEvaluation<'_, '_> {
+    fn test(&mut self, key: &Bytes, test: &Test) -> Result<(), EarlyEnd> {
         let current = self.current(key)?;
         let holds = match (test, &current) {
             (Test::Absent, _) => current.is_none(),
@@ -171,11 +173,11 @@ impl Evaluation<'_, '_> {
                 document::passes(test, &field.expect("the scan finds a field for each test"))
             }
         };
-        if holds { Ok(()) } else { Err(Stop::Unmet(current)) }
+        if holds { Ok(()) } else { Err(EarlyEnd::Unmet(current)) }
     }
 
     /// Stages one operation. Returns the sum of an increment.
-    fn act(&mut self, key: &Bytes, action: &Action) -> Result<Option<i64>, Stop> {
+    fn stage_operation(&mut self, key: &Bytes, action: &Action) -> Result<Option<i64>, EarlyEnd> {
         let timestamp = self.timestamp;
         match action {
             Action::Put { value, ttl_ms } => self.create(key, value.clone(), *ttl_ms),
@@ -198,11 +200,11 @@ impl Evaluation<'_, '_> {
                 self.stage(key, Version { timestamp, value: Some(value), expires_ms: before.expires_ms });
             }
             Action::Replace { value } => {
-                let before = self.current(key)?.ok_or(Stop::Unmet(None))?;
+                let before = self.current(key)?.ok_or(EarlyEnd::Unmet(None))?;
                 self.stage(key, Version { timestamp, value: Some(value.clone()), expires_ms: before.expires_ms });
             }
             Action::Expire { ttl_ms } => {
-                let before = self.current(key)?.ok_or(Stop::Unmet(None))?;
+                let before = self.current(key)?.ok_or(EarlyEnd::Unmet(None))?;
                 self.work.rework(&before.value)?;
                 let value = self.hold(before.value)?;
                 self.replace(key, put(value, *ttl_ms, timestamp), ttl_ms.is_some());
@@ -212,14 +214,14 @@ impl Evaluation<'_, '_> {
     }
 
     /// Restores the value that the key had at the time `to`, unless that value has expired since.
-    fn roll_back(&mut self, key: &Bytes, to: Timestamp) -> Result<(), Stop> {
+    fn roll_back(&mut self, key: &Bytes, to: Timestamp) -> Result<(), EarlyEnd> {
         let timestamp = self.timestamp;
         let horizon = (self.horizon)(key);
         if to != Timestamp::ZERO || !self.settings.limits_work {
             within_history(to, horizon, timestamp)?;
         }
 
-        let then = self.scratch.newest(key, to, horizon).map_err(Stop::Storage)?;
+        let then = self.scratch.newest(key, to, horizon).map_err(EarlyEnd::Storage)?;
         self.count_read(then.as_ref());
         let then = live(then, timestamp.millis().max(to.millis()));
         if let Some(then) = then.as_ref().filter(|_| self.settings.limits_work) {
@@ -239,7 +241,7 @@ impl Evaluation<'_, '_> {
         delta: i64,
         (min, max): (Option<i64>, Option<i64>),
         ttl_ms: Option<u64>,
-    ) -> Result<i64, Stop> {
+    ) -> Result<i64, EarlyEnd> {
         let before = match self.current(key)? {
             None if planted::is(Bug::TtlResurrection) => live(self.newest(key)?, 0),
             before => before,
@@ -254,7 +256,7 @@ impl Evaluation<'_, '_> {
         let parse = |before: &Versioned| std::str::from_utf8(&before.value).ok()?.parse::<i64>().ok();
         let sum = i128::from(before.as_ref().map_or(Some(0), parse).ok_or_else(refuse)?) + i128::from(delta);
         if min.is_some_and(|min| sum < min.into()) || max.is_some_and(|max| sum > max.into()) {
-            return Err(Stop::Unmet(before));
+            return Err(EarlyEnd::Unmet(before));
         }
 
         let sum = i64::try_from(sum).map_err(|_| refuse())?;
@@ -269,10 +271,10 @@ impl Evaluation<'_, '_> {
     }
 
     /// The newest version of a key, including those of this command.
-    fn newest(&mut self, key: &Bytes) -> Result<Option<Version>, Stop> {
+    fn newest(&mut self, key: &Bytes) -> Result<Option<Version>, EarlyEnd> {
         let newest = match self.by_key.get(key) {
             Some(&at) => Some(self.versions[at].1.clone()),
-            None => self.scratch.newest(key, Timestamp::MAX, (self.horizon)(key)).map_err(Stop::Storage)?,
+            None => self.scratch.newest(key, Timestamp::MAX, (self.horizon)(key)).map_err(EarlyEnd::Storage)?,
         };
         self.count_read(newest.as_ref());
         Ok(newest)
@@ -283,7 +285,7 @@ impl Evaluation<'_, '_> {
     }
 
     /// The value of a key, on which the command relies from now on.
-    fn current(&mut self, key: &Bytes) -> Result<Option<Versioned>, Stop> {
+    fn current(&mut self, key: &Bytes) -> Result<Option<Versioned>, EarlyEnd> {
         let current = live(self.newest(key)?, self.timestamp.millis());
         let expires_ms = current.as_ref().and_then(|found| found.expires_ms).filter(|_| !self.new_ttls.contains(key));
         self.rely_until(expires_ms);
@@ -321,8 +323,8 @@ impl Evaluation<'_, '_> {
     }
 
     /// Bounds the memory of a new value that is no part of the log entry.
-    fn hold(&mut self, value: Bytes) -> Result<Bytes, Stop> {
-        self.scratch.spill.hold(value).map_err(Stop::Storage)
+    fn hold(&mut self, value: Bytes) -> Result<Bytes, EarlyEnd> {
+        self.scratch.spill.hold(value).map_err(EarlyEnd::Storage)
     }
 }
 

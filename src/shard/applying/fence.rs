@@ -15,7 +15,7 @@ use trivet_base::catalog::SeenRequests;
 use trivet_base::runtime::{Instant, sleep, spawn_blocking};
 use trivet_base::types::{Epoch, Error, Reason, Result, Timestamp};
 
-use crate::applying::ledger::{Ledger, Work};
+use crate::applying::ledger::{ApplyBatch, Ledger};
 use crate::applying::outcomes::{self, Verdict};
 use crate::handle::Shard;
 use crate::proposing::command::{Command, WriteSettings};
@@ -42,7 +42,7 @@ impl State {
 
 impl Ledger {
     /// Raises the fence, and notes the requests that came before it. The caller has admitted the command.
-    pub(crate) fn apply_fence(&mut self, fence: Timestamp, work: &Work<'_>) -> Verdict {
+    pub(crate) fn apply_fence(&mut self, fence: Timestamp, work: &ApplyBatch<'_>) -> Verdict {
         if self.state.sealed_for.is_some() {
             return Err(self.wrong_epoch());
         }

@@ -1,7 +1,7 @@
 //! Applies proposals to the keys of one shard, and publishes the results to the shard's readers.
 //!
 //! The state machine of a group has one [`Ledger`] for its own shard, and that of a carrier one more for each guest.
-//! All ledgers of a state machine add their effects to the same [`Work`], which becomes one storage batch.
+//! All ledgers of a state machine add their effects to the same [`ApplyBatch`], which becomes one storage batch.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,16 +16,16 @@ use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use crate::applying::clients_ahead;
 use crate::applying::evaluate::{Evaluated, evaluate};
-use crate::applying::outcomes::{self, OutcomeKey, Recent, RecentOutcomes, Record, Verdict};
+use crate::applying::outcomes::{self, CachedOutcome, OutcomeKey, OutcomeRecord, RecentOutcomes, Verdict};
 use crate::applying::scratch::{Scratch, run_step};
 use crate::applying::work_limits::{ENTRY_READ_BYTES_MAX, deferral};
-use crate::changes::tail::Applied;
+use crate::changes::tail::AppliedChanges;
 use crate::proposing::command::Command;
 use crate::proposing::proposal::Proposal;
 use crate::resizing::merging;
 use crate::resizing::splitting::{self, Home, ReplicaEvent};
-use crate::shared::{ChecksumMark, Shared};
-use crate::state::{REQUEST_RETENTION_MS, State, of_the_future, request_expired, requests_from};
+use crate::shared::{ChecksumMark, SharedState};
+use crate::state::{REQUEST_RETENTION_MS, State, dated_in_future, request_expired, requests_from};
 use crate::transactions::{Neighbours, TransactionStep};
 use crate::{metrics, views};
 
@@ -38,7 +38,7 @@ const CHECKSUM_MARKS_MAX: usize = 2;
 const REQUESTS_PUBLISHED_EVERY_MS: u64 = 10_000;
 
 /// The effects of the entries that are applied together.
-pub(crate) struct Work<'a> {
+pub(crate) struct ApplyBatch<'a> {
     pub engine: &'a dyn Engine,
     pub home: &'a Home,
     pub recent: &'a mut RecentOutcomes,
@@ -52,7 +52,7 @@ pub(crate) struct Work<'a> {
     pub commands: usize,
 }
 
-impl Work<'_> {
+impl ApplyBatch<'_> {
     /// Adds a record to the batch, within the bound on memory.
     fn put(&mut self, key: Bytes, stored: Bytes) -> storage::Result<()> {
         self.batch.put(Family::Data, key, self.scratch.spill.hold(stored)?);
@@ -70,7 +70,7 @@ impl Work<'_> {
 /// The applied state of one shard on this node.
 pub(crate) struct Ledger {
     pub shard: ShardId,
-    pub shared: Arc<Shared>,
+    pub shared: Arc<SharedState>,
     pub state: State,
     /// The limits that compaction uses now: the horizon for versions, and the oldest accepted request time for outcome
     /// records. `None` if they must be passed to compaction again.
@@ -79,7 +79,7 @@ pub(crate) struct Ledger {
     open: bool,
     /// The changes that the unpublished entries have made, for the tail. `None` if no consumer follows the shard, or if
     /// the state has also changed by other means.
-    followed: Option<Vec<Applied>>,
+    followed: Option<Vec<AppliedChanges>>,
     /// The versions that the unpublished entries have removed: the encoded keys, by timestamp.
     removed: BTreeMap<Timestamp, BTreeSet<Bytes>>,
     /// The checksum marks among the unpublished entries: name, log index and state.
@@ -91,7 +91,7 @@ pub(crate) struct Ledger {
 impl Ledger {
     /// Creates the ledger. Readers see `state` at once, so it must be stored before they get `shared`.
     pub fn new(shard: ShardId, state: State) -> Ledger {
-        let shared = Arc::new(Shared::new(state.clone()));
+        let shared = Arc::new(SharedState::new(state.clone()));
         let groups = views::Groups::default();
         Ledger {
             shard,
@@ -158,21 +158,21 @@ impl Ledger {
     }
 
     /// The outcome record of a request, from memory or from storage. `None` if the request is new.
-    fn find_record(&self, place: &OutcomeKey, work: &Work<'_>) -> storage::Result<Option<Record>> {
+    fn find_record(&self, place: &OutcomeKey, work: &ApplyBatch<'_>) -> storage::Result<Option<OutcomeRecord>> {
         match work.recent.find(place) {
-            Recent::Seen(record) => Ok(Some(record.clone())),
-            Recent::Unseen => Ok(None),
-            Recent::Unknown => outcomes::stored(work.engine, place, self.state.carried_until),
+            CachedOutcome::Seen(record) => Ok(Some(record.clone())),
+            CachedOutcome::Unseen => Ok(None),
+            CachedOutcome::Unknown => outcomes::stored(work.engine, place, self.state.carried_until),
         }
     }
 
     /// The answer to a request that this shard has seen before. `None` if the request is new, or has no id.
-    pub fn recall(
+    pub fn first_outcome(
         &self,
         anchor: &Bytes,
         request: Option<RequestId>,
         fingerprint: u32,
-        work: &Work<'_>,
+        work: &ApplyBatch<'_>,
     ) -> storage::Result<Option<Verdict>> {
         let Some(request) = request else { return Ok(None) };
         let record = self.find_record(&(anchor.clone(), request), work)?;
@@ -183,13 +183,13 @@ impl Ledger {
     }
 
     /// Stores the outcome of a request, unless its version carries it.
-    pub fn remember(
+    pub fn store_outcome(
         &mut self,
         anchor: &Bytes,
         request: Option<RequestId>,
-        mut record: Record,
+        mut record: OutcomeRecord,
         is_carried: bool,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<()> {
         let Some(request) = request else { return Ok(()) };
         if is_carried {
@@ -218,7 +218,7 @@ impl Ledger {
     }
 
     /// Evaluates the write of a command, all of whose keys this shard owns.
-    pub fn evaluate(&self, command: &Command, at: Timestamp, work: &mut Work<'_>) -> storage::Result<Evaluated> {
+    pub fn evaluate(&self, command: &Command, at: Timestamp, work: &mut ApplyBatch<'_>) -> storage::Result<Evaluated> {
         evaluate(&command.write, &command.settings, at, &|_| self.state.horizon, &mut work.scratch)
     }
 
@@ -227,7 +227,7 @@ impl Ledger {
         &mut self,
         proposal: &Proposal,
         mut neighbours: Option<&mut Neighbours<'_>>,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
         outcomes: &mut Outcomes,
     ) -> storage::Result<()> {
         let read_before = work.scratch.read_bytes;
@@ -255,7 +255,7 @@ impl Ledger {
         command: &Command,
         proposal: &Proposal,
         neighbours: Option<&mut Neighbours<'_>>,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let stamped = proposal.stamped;
         if let Err(refusal) = self.admit(command, stamped) {
@@ -266,7 +266,7 @@ impl Ledger {
             let timestamp = stamped.max(self.state.last_timestamp.next());
             let (verdict, versions) =
                 views::decide(view, timestamp, &mut self.state, &mut self.groups, &mut work.scratch)?;
-            self.keep(timestamp, versions, None, work)?;
+            self.store_versions(timestamp, versions, None, work)?;
             return Ok(verdict);
         }
         if let Some(round) = &command.round {
@@ -293,7 +293,7 @@ impl Ledger {
 
         // A repeat gets its first outcome, even if a fence, a claim or a lock would refuse the write now.
         let fingerprint = command.fingerprint();
-        if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
+        if let Some(first) = self.first_outcome(anchor, write.request, fingerprint, work)? {
             return Ok(first);
         }
 
@@ -311,9 +311,9 @@ impl Ledger {
         let Evaluated { verdict, versions, .. } = self.evaluate(command, timestamp, work)?;
         let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
         let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
-        self.keep(timestamp, versions, origin.as_ref(), work)?;
-        let record = Record { fingerprint, decided: timestamp, verdict: verdict.clone() };
-        self.remember(anchor, write.request, record, carry, work)?;
+        self.store_versions(timestamp, versions, origin.as_ref(), work)?;
+        let record = OutcomeRecord { fingerprint, decided: timestamp, verdict: verdict.clone() };
+        self.store_outcome(anchor, write.request, record, carry, work)?;
         Ok(verdict)
     }
 
@@ -322,7 +322,7 @@ impl Ledger {
         &mut self,
         command: &views::RoundCommand,
         stamped: Timestamp,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let (verdict, versions) = command.decide(stamped, &mut self.state, &mut self.groups, &mut work.scratch)?;
 
@@ -330,18 +330,18 @@ impl Ledger {
             work.batch.delete(Family::Data, version::key(&key, timestamp));
             self.removed.entry(timestamp).or_default().insert(key);
         }
-        self.keep(self.state.last_timestamp, versions, None, work)?;
+        self.store_versions(self.state.last_timestamp, versions, None, work)?;
         Ok(verdict)
     }
 
     /// Adds the versions of one command to the storage batch, to the state that the next commands see, and to the
     /// recent changes.
-    pub fn keep(
+    pub fn store_versions(
         &mut self,
         timestamp: Timestamp,
         versions: Vec<(Bytes, Version)>,
         origin: Option<&Origin>,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<()> {
         if versions.is_empty() {
             return Ok(());
@@ -357,7 +357,7 @@ impl Ledger {
             self.followed = None;
         }
         if let Some(followed) = self.followed.as_mut() {
-            followed.push(Applied { timestamp, versions: versions.clone() });
+            followed.push(AppliedChanges { timestamp, versions: versions.clone() });
         }
         work.scratch.write(versions);
         Ok(())
@@ -381,7 +381,7 @@ impl Ledger {
                 return Err(request_expired());
             }
             if request.issued_ms > stamped.millis().saturating_add(REQUEST_RETENTION_MS) {
-                return Err(of_the_future());
+                return Err(dated_in_future());
             }
         }
         Ok(())
@@ -416,7 +416,7 @@ impl Ledger {
         proposal: &Proposal,
         (index, members_at): (u64, u64),
         neighbours: Option<&mut Neighbours<'_>>,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
         outcomes: &mut Outcomes,
     ) -> storage::Result<()> {
         if let Some(name) = proposal.checksum {
@@ -458,7 +458,7 @@ impl Ledger {
                     // until the child passes its own.
                     self.published = None;
                     let batch = if planted::is(Bug::TornSplit) { &mut work.late } else { &mut work.batch };
-                    let created = work.home.settle(work.engine, self.shard, split, child, batch)?;
+                    let created = work.home.create_child_replica(work.engine, self.shard, split, child, batch)?;
                     work.events.extend(created.map(ReplicaEvent::Born));
                     Ok(self.done())
                 }

@@ -17,16 +17,16 @@ use trivet_raft::{Cutter, Entry, Machine};
 use trivet_storage::budget::{self, Budgeted};
 use trivet_storage::{self as storage, Batch, Engine, Family, Mutation};
 
-use crate::applying::ledger::{Ledger, Work};
+use crate::applying::ledger::{ApplyBatch, Ledger};
 use crate::applying::outcomes::{RECENT_OUTCOMES_MAX, RecentOutcomes};
 use crate::applying::scratch::{Scratch, run_step};
 use crate::carrier::Guests;
 use crate::metrics;
 use crate::proposing::proposal::Proposal;
-use crate::replicas::snapshot::{ShardCutter, Summary};
+use crate::replicas::snapshot::{SnapshotMaker, Summary};
 use crate::resizing::merging;
 use crate::resizing::splitting::{Home, ReplicaEvent};
-use crate::shared::Shared;
+use crate::shared::SharedState;
 use crate::state::State;
 
 /// The state machine of one replica.
@@ -66,7 +66,7 @@ impl ShardMachine {
     }
 
     /// The state shared with readers.
-    pub fn shared(&self) -> Arc<Shared> {
+    pub fn shared(&self) -> Arc<SharedState> {
         self.own.shared.clone()
     }
 
@@ -86,7 +86,7 @@ impl ShardMachine {
         let engine = &*self.engine;
         // The lock keeps the memory budget from evicting an outcome before it is stored.
         let mut recent = self.recent.lock();
-        let mut work = Work {
+        let mut work = ApplyBatch {
             engine,
             home: &self.home,
             recent: &mut recent,
@@ -120,7 +120,7 @@ impl ShardMachine {
             }
         }
 
-        let Work { mut batch, events, mut late, commands, scratch, recent, .. } = work;
+        let ApplyBatch { mut batch, events, mut late, commands, scratch, recent, .. } = work;
         let is_full = scratch.is_full();
         drop(scratch);
 
@@ -179,31 +179,31 @@ impl Machine for ShardMachine {
     }
 
     fn cutter(&self) -> Arc<dyn Cutter> {
-        Arc::new(ShardCutter::new(self.engine.clone(), self.own.shard))
+        Arc::new(SnapshotMaker::new(self.engine.clone(), self.own.shard))
     }
 
     fn install(&mut self, name: &str, summary: &Bytes, files: Vec<PathBuf>) -> storage::Result<()> {
         let engine = &*self.engine;
         let shard = self.own.shard;
-        let coming = Summary::decode(summary.clone())?;
-        if !merging::may_replace(engine, &self.own.state, &coming.state)? {
+        let incoming = Summary::decode(summary.clone())?;
+        if !merging::may_replace(engine, &self.own.state, &incoming.state)? {
             // The shard was sealed after this replica had accepted the snapshot. The left shard of the merge may absorb
             // the replica's range at any time.
             return Err(storage::Error::Io(format!("a snapshot of {shard} arrived after the shard was sealed")));
         }
 
-        let ended = coming.superseded(engine)?;
+        let ended = incoming.superseded(engine)?;
         // The snapshot needs empty ranges, so remove the old data of the replica's ranges and of the snapshot's ranges.
         // The two may differ, because the shard may have been split or merged in between, or may have other guests.
-        let start = coming.state.start.clone().min(self.own.state.start.clone());
-        let end = coming.state.end.clone().max(self.own.state.end.clone());
-        let mut replaced = coming.ranges(shard);
+        let start = incoming.state.start.clone().min(self.own.state.start.clone());
+        let end = incoming.state.end.clone().max(self.own.state.end.clone());
+        let mut replaced = incoming.ranges(shard);
         replaced.extend(side::stored(&start, &end));
         for (record, state) in &ended {
-            replaced.extend(Summary::of(state.clone()).ranges(record.shard));
+            replaced.extend(Summary::without_guests(state.clone()).ranges(record.shard));
             engine.horizons().clear(&state.start, &state.end);
         }
-        for state in self.guests.iter().flat_map(|guests| guests.end_all_except(&coming.guests)) {
+        for state in self.guests.iter().flat_map(|guests| guests.end_all_except(&incoming.guests)) {
             replaced.extend(side::stored(&state.start, &state.end));
             engine.horizons().clear(&state.start, &state.end);
         }
@@ -211,7 +211,7 @@ impl Machine for ShardMachine {
         engine.install(name, &storage::joined(replaced), &files)?;
         let installed = Summary::load(engine, shard)?
             .ok_or_else(|| storage::Error::corruption("an installed snapshot lacks its applied state"))?;
-        assert!(installed == coming, "the files of a snapshot of {shard} differ from its summary");
+        assert!(installed == incoming, "the files of a snapshot of {shard} differ from its summary");
 
         // The data of the superseded replicas was removed with the ranges. Now replace their records with tombstones.
         // If the node crashes before that, it writes the tombstones at its next start ([`merging::survivors`]).

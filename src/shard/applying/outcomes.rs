@@ -60,7 +60,7 @@ pub type Verdict = Result<Outcome>;
 
 /// The stored outcome of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Record {
+pub struct OutcomeRecord {
     /// Fingerprint of the command (`Command::fingerprint`).
     pub fingerprint: u32,
     /// Timestamp at which the command was evaluated.
@@ -69,7 +69,7 @@ pub struct Record {
     pub verdict: Verdict,
 }
 
-impl Record {
+impl OutcomeRecord {
     /// The response to a repeat: the same outcome, or `REQUEST_MISMATCH` if its payload differs.
     pub fn answer(&self, fingerprint: u32) -> Verdict {
         if self.fingerprint == fingerprint {
@@ -110,7 +110,7 @@ impl Record {
     }
 
     /// Decodes a stored record.
-    pub fn decode(bytes: Bytes) -> Result<Record> {
+    pub fn decode(bytes: Bytes) -> Result<OutcomeRecord> {
         let record = log::OutcomeRecord::decode(bytes)
             .map_err(|error| Error::new(Reason::Corruption, format!("an outcome record cannot be decoded: {error}")))?;
 
@@ -133,7 +133,7 @@ impl Record {
             }),
         };
 
-        Ok(Record { fingerprint: record.fingerprint, decided: Timestamp(record.timestamp), verdict })
+        Ok(OutcomeRecord { fingerprint: record.fingerprint, decided: Timestamp(record.timestamp), verdict })
     }
 }
 
@@ -173,10 +173,14 @@ pub fn answerable_from(horizon: Timestamp, carried_until: Timestamp, requests_fr
 }
 
 /// Finds the outcome of a request in its record or its version. Reads the disk.
-pub fn stored(reader: &dyn Reader, place: &OutcomeKey, carried_until: Timestamp) -> storage::Result<Option<Record>> {
+pub fn stored(
+    reader: &dyn Reader,
+    place: &OutcomeKey,
+    carried_until: Timestamp,
+) -> storage::Result<Option<OutcomeRecord>> {
     let (anchor, request) = place;
     match reader.get(Family::Data, &side::outcome(anchor, request), Tier::Disk)? {
-        Lookup::Found(bytes) => Record::decode(bytes).map(Some).map_err(storage::Error::from),
+        Lookup::Found(bytes) => OutcomeRecord::decode(bytes).map(Some).map_err(storage::Error::from),
         Lookup::Missing => carried(reader, place, carried_until),
         Lookup::NeedsDisk => unreachable!("a read of the disk tier always finds the answer"),
     }
@@ -213,7 +217,7 @@ pub fn carried(
     reader: &dyn Reader,
     (anchor, request): &OutcomeKey,
     carried_until: Timestamp,
-) -> storage::Result<Option<Record>> {
+) -> storage::Result<Option<OutcomeRecord>> {
     let (from, to) = carried_within(request.issued_ms);
     if carried_until < from {
         return Ok(None);
@@ -222,7 +226,7 @@ pub fn carried(
     let found = mvcc::written_by(reader, anchor, request, from, to)?;
     Ok(found.map(|(timestamp, Origin { fingerprint, .. })| {
         let verdict = Ok(Outcome { applied: true, timestamp, ..Outcome::default() });
-        Record { fingerprint, decided: timestamp, verdict }
+        OutcomeRecord { fingerprint, decided: timestamp, verdict }
     }))
 }
 
@@ -239,7 +243,7 @@ type ByAge = (u64, RequestId, Bytes);
 pub struct RecentOutcomes {
     /// Ordered by the time of issue first. So lookups and insertions of new requests touch only the last few nodes of
     /// the tree, which stay in the processor's cache.
-    records: BTreeMap<ByAge, Record>,
+    records: BTreeMap<ByAge, OutcomeRecord>,
     covered_from_ms: u64,
     records_max: usize,
     /// The size of the values in `records`.
@@ -250,9 +254,9 @@ pub struct RecentOutcomes {
 
 /// Result of a lookup in the cache.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Recent<'a> {
+pub enum CachedOutcome<'a> {
     /// The request was seen and has this record.
-    Seen(&'a Record),
+    Seen(&'a OutcomeRecord),
     /// The request was never seen.
     Unseen,
     /// The request may be older than the cache covers: read the disk.
@@ -281,11 +285,11 @@ impl RecentOutcomes {
     }
 
     /// Says whether the shard has seen a request, as far as the cache can tell.
-    pub fn find(&self, (anchor, request): &OutcomeKey) -> Recent<'_> {
+    pub fn find(&self, (anchor, request): &OutcomeKey) -> CachedOutcome<'_> {
         match self.records.get(&(request.issued_ms, *request, anchor.clone())) {
-            Some(record) => Recent::Seen(record),
-            None if request.issued_ms >= self.covered_from_ms => Recent::Unseen,
-            None => Recent::Unknown,
+            Some(record) => CachedOutcome::Seen(record),
+            None if request.issued_ms >= self.covered_from_ms => CachedOutcome::Unseen,
+            None => CachedOutcome::Unknown,
         }
     }
 
@@ -304,7 +308,7 @@ impl RecentOutcomes {
 
     /// Adds a record, which may not be stored yet. The cache holds the record at least until the next
     /// [`trim`](RecentOutcomes::trim), whatever its age.
-    pub fn insert(&mut self, (anchor, request): OutcomeKey, mut record: Record) {
+    pub fn insert(&mut self, (anchor, request): OutcomeKey, mut record: OutcomeRecord) {
         // Key and value are copied, because a slice would keep its whole log entry in memory.
         if let Some(value) = observed_value(&mut record.verdict) {
             if self.observed_bytes <= COPIED_BYTES_MAX {
@@ -322,7 +326,7 @@ impl RecentOutcomes {
         }
     }
 
-    fn note_removed(&mut self, anchor: &[u8], mut record: Record) {
+    fn note_removed(&mut self, anchor: &[u8], mut record: OutcomeRecord) {
         self.memory -= memory_of(anchor, &record);
         self.observed_bytes -= observed_value(&mut record.verdict).map_or(0, |value| value.len());
     }
@@ -357,7 +361,7 @@ impl Evict for RecentOutcomes {
 }
 
 /// The memory of a cached record. Keys arrive in ascending order, which leaves the nodes of the tree half empty.
-fn memory_of(anchor: &[u8], record: &Record) -> usize {
+fn memory_of(anchor: &[u8], record: &OutcomeRecord) -> usize {
     let details = match &record.verdict {
         Ok(outcome) => {
             let current = outcome.observed.as_ref().and_then(|observed| observed.current.as_ref());
@@ -365,7 +369,7 @@ fn memory_of(anchor: &[u8], record: &Record) -> usize {
         }
         Err(error) => error.message.len(),
     };
-    2 * size_of::<(ByAge, Record)>() + allocated(anchor.len()) + details
+    2 * size_of::<(ByAge, OutcomeRecord)>() + allocated(anchor.len()) + details
 }
 
 /// The value that an outcome reports for an unmet condition.
@@ -381,9 +385,9 @@ mod tests {
         (Bytes::from_static(b"anchor"), RequestId { client: 1, sequence, issued_ms })
     }
 
-    fn record() -> Record {
+    fn record() -> OutcomeRecord {
         let verdict = Ok(Outcome { applied: true, ..Outcome::default() });
-        Record { fingerprint: 1, decided: Timestamp::ZERO, verdict }
+        OutcomeRecord { fingerprint: 1, decided: Timestamp::ZERO, verdict }
     }
 
     #[test]
@@ -412,8 +416,8 @@ mod tests {
             Err(Error::new(Reason::NotAnInteger, "no")),
         ];
         for verdict in outcomes {
-            let record = Record { fingerprint: 6, decided: Timestamp(3), verdict };
-            assert_eq!(Record::decode(record.encode()).unwrap(), record);
+            let record = OutcomeRecord { fingerprint: 6, decided: Timestamp(3), verdict };
+            assert_eq!(OutcomeRecord::decode(record.encode()).unwrap(), record);
         }
     }
 
@@ -425,12 +429,12 @@ mod tests {
         for number in 1..=3 {
             let current = Some(Versioned { timestamp: Timestamp(2), value: entry.clone(), expires_ms: None });
             let unmet = Outcome { observed: Some(Observed { condition: 0, current }), ..Outcome::default() };
-            cache.insert(key(number), Record { verdict: Ok(unmet), ..record() });
+            cache.insert(key(number), OutcomeRecord { verdict: Ok(unmet), ..record() });
             cache.trim();
         }
         assert!(entry.is_unique());
-        assert_eq!(cache.find(&key(1)), Recent::Unknown);
-        assert!(matches!(cache.find(&key(2)), Recent::Seen(_)));
+        assert_eq!(cache.find(&key(1)), CachedOutcome::Unknown);
+        assert!(matches!(cache.find(&key(2)), CachedOutcome::Seen(_)));
     }
 
     #[test]
@@ -442,9 +446,9 @@ mod tests {
     #[test]
     fn a_new_outcome_cache_reports_older_requests_as_unknown() {
         let cache = RecentOutcomes::new(100, 10);
-        assert_eq!(cache.find(&at(1, 100)), Recent::Unknown);
-        assert_eq!(cache.find(&at(1, 101)), Recent::Unseen);
-        assert_eq!(RecentOutcomes::new(0, 10).find(&at(1, 0)), Recent::Unseen);
+        assert_eq!(cache.find(&at(1, 100)), CachedOutcome::Unknown);
+        assert_eq!(cache.find(&at(1, 101)), CachedOutcome::Unseen);
+        assert_eq!(RecentOutcomes::new(0, 10).find(&at(1, 0)), CachedOutcome::Unseen);
     }
 
     #[test]
@@ -454,14 +458,14 @@ mod tests {
         let issued = [50u64, 10, 50, 10, 60, 20, 50, 70, 10, 65];
         for (sequence, &when) in issued.iter().enumerate() {
             cache.insert(at(sequence as u64, when), record());
-            assert!(matches!(cache.find(&at(sequence as u64, when)), Recent::Seen(_)));
+            assert!(matches!(cache.find(&at(sequence as u64, when)), CachedOutcome::Seen(_)));
             cache.trim();
             for (earlier, &when) in issued.iter().enumerate().take(sequence + 1) {
-                assert_ne!(cache.find(&at(earlier as u64, when)), Recent::Unseen);
+                assert_ne!(cache.find(&at(earlier as u64, when)), CachedOutcome::Unseen);
             }
             assert!(cache.records.len() <= 4);
         }
-        assert_eq!(cache.find(&at(99, 71)), Recent::Unseen);
+        assert_eq!(cache.find(&at(99, 71)), CachedOutcome::Unseen);
     }
 
     #[test]
@@ -470,11 +474,11 @@ mod tests {
         (1..=10).for_each(|number| cache.insert(at(number, number), record()));
 
         cache.evict_to(cache.memory() / 2);
-        assert_eq!(cache.find(&at(5, 5)), Recent::Unknown);
-        assert_eq!(cache.find(&at(6, 6)), Recent::Seen(&record()));
+        assert_eq!(cache.find(&at(5, 5)), CachedOutcome::Unknown);
+        assert_eq!(cache.find(&at(6, 6)), CachedOutcome::Seen(&record()));
 
         cache.evict_to(0);
-        assert_eq!([cache.find(&at(10, 10)), cache.find(&at(11, 11))], [Recent::Unknown, Recent::Unseen]);
+        assert_eq!([cache.find(&at(10, 10)), cache.find(&at(11, 11))], [CachedOutcome::Unknown, CachedOutcome::Unseen]);
         assert_eq!(cache.memory(), 0);
     }
 }

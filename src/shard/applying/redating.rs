@@ -27,7 +27,7 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, Reason, RequestId, Result, Timestamp};
 
 use crate::handle::Shard;
-use crate::state::{REQUEST_RETENTION_MS, State, of_the_future, requests_from};
+use crate::state::{REQUEST_RETENTION_MS, State, dated_in_future, requests_from};
 
 /// How far a shard's time must be ahead of the clocks before the leader changes request ids. A smaller difference does
 /// no harm and soon disappears.
@@ -46,25 +46,25 @@ const DATE_AHEAD_LEAST_MS: u64 = DATE_AHEAD_MS / 2;
 /// The last jump of the shard's time that this replica has noticed. `None` while the shard's time is not ahead of the
 /// clocks.
 #[derive(Debug, Default)]
-pub struct Ahead(Mutex<Option<Seen>>);
+pub struct LastTimeJump(Mutex<Option<TimeJump>>);
 
 #[derive(Clone, Copy, Debug)]
-struct Seen {
+struct TimeJump {
     /// The shard's time when this replica noticed the jump.
     time_ms: u64,
     /// The shard may have accepted ids with dates up to this one, so the leader does not change them.
     old_until_ms: u64,
 }
 
-impl Ahead {
+impl LastTimeJump {
     /// Compares the shard's time with this node's wall time `now_ms`, and records a new jump. `first` means that this
     /// replica was just started.
     pub fn note(&self, state: &State, now_ms: u64, first: bool) {
         let time_ms = state.last_timestamp.millis();
-        let mut seen = self.0.lock();
+        let mut jump = self.0.lock();
         if time_ms <= now_ms.saturating_add(AHEAD_MS) {
-            *seen = None;
-        } else if seen.is_none_or(|seen| time_ms > seen.time_ms.saturating_add(AHEAD_MS)) {
+            *jump = None;
+        } else if jump.is_none_or(|jump| time_ms > jump.time_ms.saturating_add(AHEAD_MS)) {
             let old_until_ms = match common_date(state) {
                 // The common date encodes the last date that the leader does not change, but only modulo [`DATE_STEP`]
                 // seconds. So take the last matching second before now.
@@ -77,14 +77,14 @@ impl Ahead {
                 // accepted any id dated up to now.
                 None => now_ms.saturating_add(if first { 0 } else { CLOCKS_AGREE_MS }),
             };
-            *seen = Some(Seen { time_ms, old_until_ms });
+            *jump = Some(TimeJump { time_ms, old_until_ms });
         }
     }
 
     /// The last date of ids that the shard may have accepted before its time jumped ahead. `None` if the shard's time
     /// is not ahead of the clocks.
     fn old_until_ms(&self) -> Option<u64> {
-        self.0.lock().map(|seen| seen.old_until_ms)
+        self.0.lock().map(|jump| jump.old_until_ms)
     }
 }
 
@@ -116,7 +116,7 @@ impl Shard {
         if request.issued_ms > now_ms.saturating_add(REQUEST_RETENTION_MS) {
             let disputed = self.clock.keeper().is_some_and(|keeper| keeper.is_disputed());
             let why = "the date of the request matches a new time that the cluster's clocks have shown for less than a minute; retry the request: it is accepted once the clocks have kept this time for a minute";
-            return Err(if disputed { Error::new(Reason::NotReady, why) } else { of_the_future() });
+            return Err(if disputed { Error::new(Reason::NotReady, why) } else { dated_in_future() });
         }
 
         // Keep the id if it has really expired, or if the shard accepts it as it is.
@@ -158,9 +158,9 @@ mod tests {
     }
 
     fn old_until_ms(state: &State, now_ms: u64, first: bool) -> Option<u64> {
-        let seen = Ahead::default();
-        seen.note(state, now_ms, first);
-        seen.old_until_ms()
+        let jump = LastTimeJump::default();
+        jump.note(state, now_ms, first);
+        jump.old_until_ms()
     }
 
     #[test]
@@ -209,13 +209,13 @@ mod tests {
 
     #[test]
     fn a_replica_notices_when_the_timestamps_of_its_shard_jump_ahead_again() {
-        let seen = Ahead::default();
+        let jump = LastTimeJump::default();
         let later_ms = NOW_MS + 3_600_000;
-        seen.note(&ahead(NOW_MS), NOW_MS, true);
-        seen.note(&ahead(NOW_MS + 5), later_ms, false);
-        assert_eq!(seen.old_until_ms(), Some(NOW_MS), "the shard's time has not moved");
+        jump.note(&ahead(NOW_MS), NOW_MS, true);
+        jump.note(&ahead(NOW_MS + 5), later_ms, false);
+        assert_eq!(jump.old_until_ms(), Some(NOW_MS), "the shard's time has not moved");
         let further = State { last_timestamp: Timestamp::from_millis(NOW_MS + 2 * HOURS_MS), ..ahead(later_ms - 5) };
-        seen.note(&further, later_ms, false);
-        assert_eq!(seen.old_until_ms(), Some(later_ms - 5));
+        jump.note(&further, later_ms, false);
+        assert_eq!(jump.old_until_ms(), Some(later_ms - 5));
     }
 }

@@ -11,13 +11,13 @@ use trivet_base::types::{Epoch, Error, Outcome, Outcomes, Reason, Result, ShardI
 use trivet_storage::{self as storage, Batch, Engine, Family};
 
 use super::departure::Departure;
-use crate::applying::ledger::{Ledger, Work};
+use crate::applying::ledger::{ApplyBatch, Ledger};
 use crate::proposing::command::Command;
 use crate::proposing::proposal::{Exchange, Piece, Proposal};
 use crate::replicas::owners;
 use crate::resizing::merging;
 use crate::resizing::splitting::{ReplicaEvent, initial_state};
-use crate::shared::Shared;
+use crate::shared::SharedState;
 use crate::state::State;
 use crate::transactions::{Joints, Neighbours, TransactionStep};
 
@@ -54,7 +54,7 @@ impl Guests {
     }
 
     /// The guests, each with the state that it shares with its readers.
-    pub(crate) fn all(&self) -> Vec<(ShardId, Arc<Shared>)> {
+    pub(crate) fn all(&self) -> Vec<(ShardId, Arc<SharedState>)> {
         self.ledgers.lock().values().map(|ledger| (ledger.shard, ledger.shared.clone())).collect()
     }
 
@@ -64,8 +64,8 @@ impl Guests {
     }
 
     /// Locks the guests for one storage batch.
-    pub(crate) fn begin(&self) -> Applying<'_> {
-        Applying {
+    pub(crate) fn begin(&self) -> LockedGuests<'_> {
+        LockedGuests {
             carrier: self.carrier,
             ledgers: self.ledgers.lock(),
             joints: self.joints.lock(),
@@ -73,26 +73,26 @@ impl Guests {
         }
     }
 
-    /// Turns the guests that `goes` accepts into departures whose data the node removes. No snapshot of the carrier
-    /// may be installed meanwhile.
-    pub fn remove(&self, engine: &dyn Engine, goes: impl Fn(ShardId) -> bool) -> storage::Result<()> {
+    /// Turns the guests that `is_removed` accepts into departures whose data the node removes. No snapshot of the
+    /// carrier may be installed meanwhile.
+    pub fn remove(&self, engine: &dyn Engine, is_removed: impl Fn(ShardId) -> bool) -> storage::Result<()> {
         let mut ledgers = self.ledgers.lock();
         let mut batch = Batch::new();
-        for ledger in ledgers.values().filter(|ledger| goes(ledger.shard)) {
+        for ledger in ledgers.values().filter(|ledger| is_removed(ledger.shard)) {
             ledger.shared.end();
             let state = ledger.state.clone();
             Departure { shard: ledger.shard, carrier: self.carrier, state, leaver: None }.put(&mut batch);
         }
 
         engine.write(batch)?;
-        ledgers.retain(|&shard, _| !goes(shard));
+        ledgers.retain(|&shard, _| !is_removed(shard));
         Ok(())
     }
 
     /// Prepares for a snapshot with these guests: ends the guests that it lacks or has at another epoch, and returns
     /// their states.
-    pub(crate) fn end_all_except(&self, coming: &[(ShardId, State)]) -> Vec<State> {
-        let epochs: BTreeMap<ShardId, Epoch> = coming.iter().map(|(shard, state)| (*shard, state.epoch)).collect();
+    pub(crate) fn end_all_except(&self, incoming: &[(ShardId, State)]) -> Vec<State> {
+        let epochs: BTreeMap<ShardId, Epoch> = incoming.iter().map(|(shard, state)| (*shard, state.epoch)).collect();
         let mut ended = Vec::new();
         self.ledgers.lock().retain(|shard, ledger| {
             let stays = epochs.get(shard) == Some(&ledger.state.epoch);
@@ -124,7 +124,7 @@ impl Guests {
 }
 
 /// The guests while the state machine applies entries.
-pub(crate) struct Applying<'a> {
+pub(crate) struct LockedGuests<'a> {
     carrier: ShardId,
     ledgers: MutexGuard<'a, Ledgers>,
     joints: MutexGuard<'a, Joints>,
@@ -132,7 +132,7 @@ pub(crate) struct Applying<'a> {
     touched: Vec<ShardId>,
 }
 
-impl Applying<'_> {
+impl LockedGuests<'_> {
     /// Applies the parts of an entry that concern guests. Adds one outcome for each command, for each piece without
     /// commands, and for an exchange.
     pub fn apply(
@@ -140,7 +140,7 @@ impl Applying<'_> {
         carrier: &mut Ledger,
         proposal: &Proposal,
         position: (u64, u64),
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
         outcomes: &mut Outcomes,
     ) -> storage::Result<()> {
         outcomes.reserve(proposal.pieces.iter().map(|piece| piece.proposal.commands.len()).sum());
@@ -175,7 +175,7 @@ impl Applying<'_> {
         &mut self,
         piece: &Piece,
         position: (u64, u64),
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
         outcomes: &mut Outcomes,
     ) -> storage::Result<()> {
         let Some(ledger) = self.ledgers.get_mut(&piece.shard).filter(|ledger| ledger.state.epoch == piece.epoch) else {
@@ -222,10 +222,10 @@ impl Applying<'_> {
         Ok(())
     }
 
-    fn exchange(&mut self, exchange: &Exchange, work: &mut Work<'_>) -> storage::Result<()> {
+    fn exchange(&mut self, exchange: &Exchange, work: &mut ApplyBatch<'_>) -> storage::Result<()> {
         let carrier = self.carrier;
         for &shard in &exchange.joining {
-            let own = merging::living(work.engine, shard)?;
+            let own = merging::live_replica(work.engine, shard)?;
             let sealed = own.filter(|(_, state)| {
                 (state.sealed_for == Some(carrier) && state.epoch == exchange.sealed) || planted::is(Bug::UnsealedMerge)
             });

@@ -10,7 +10,8 @@
 //!
 //! Invariants
 //! - One log at a time changes a shard. A carrier refuses the pieces of a guest that has left, and the readers of such
-//!   a guest fail before the carrier publishes its next position ([`Shared::end`](crate::shared::Shared::end)).
+//!   a guest fail before the carrier publishes its next position
+//!   ([`SharedState::end`](crate::shared::SharedState::end)).
 //! - The states of the guests and the log position of the carrier are in one batch.
 //! - A shard joins only if it is durably sealed on the node of every member of the carrier, as in `resizing::merging`.
 //!   A member that is added later begins with a snapshot.

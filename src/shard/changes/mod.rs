@@ -49,19 +49,19 @@ use trivet_storage::{Family, Reader};
 
 use crate::applying::scratch::is_settled;
 use crate::changes::page::{ALL_STORED_VERSIONS, FollowRequest, ShardChanges};
-use crate::changes::searches::{Search, Subject};
-use crate::changes::tail::Applied;
+use crate::changes::searches::{Search, SearchSubject};
+use crate::changes::tail::AppliedChanges;
 use crate::handle::{Served, Shard};
 use crate::metrics;
-use crate::reads::age::Proof;
+use crate::reads::age::AgeProof;
 use crate::state::State;
 
 /// While consumers follow a shard, the replica renews its proof of age (`reads::age`) at this interval. So an empty
 /// page proves to the consumer that nothing has changed.
-const FOLLOWED_PROVEN: Duration = Duration::from_millis(500);
+const FOLLOWED_PROOF_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The result of [`Shard::look`]: what is available without waiting.
-enum Look {
+/// The result of [`Shard::read_tail`]: what is available without waiting.
+enum TailLookup {
     /// A page, possibly empty, and whether more changes are available.
     Page { page: ShardChanges, more: bool },
     /// Search the stored versions for changes, starting with this step.
@@ -72,7 +72,7 @@ enum Look {
 
 /// Whether changes remain after a page, and where.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Rest {
+enum RemainingChanges {
     /// No changes remain: the page contains everything that this replica had applied.
     None,
     /// More changes remain, and this replica has them.
@@ -100,24 +100,28 @@ impl Shard {
 
         let mut applied = self.applied();
         let began = request.position.clone();
-        let subject = Subject::of(epoch, &request);
-        self.prove_again_after(FOLLOWED_PROVEN);
+        let subject = SearchSubject::from_request(epoch, &request);
+        self.prove_again_after(FOLLOWED_PROOF_INTERVAL);
 
         loop {
             applied.borrow_and_update();
             // Take the proof before reading the state, so that the state is at least as new as the proof says.
             let proof = self.proof(epoch).and_then(|proof| self.covered_by(proof, &request));
-            let (page, rest) = match self.look(epoch, &request)? {
-                Look::Page { page, more } if request.with_replaced => {
+            let (page, rest) = match self.read_tail(epoch, &request)? {
+                TailLookup::Page { page, more } if request.with_replaced => {
                     let last_position = page.position.clone();
                     let horizon = self.state().trimmable().expired_at();
                     let page = self.shared.replaced.add_to(page, &request, &self.engine, horizon).await?;
-                    let rest = if more || page.position != last_position { Rest::Here } else { Rest::None };
+                    let rest = if more || page.position != last_position {
+                        RemainingChanges::Here
+                    } else {
+                        RemainingChanges::None
+                    };
                     (page, rest)
                 }
-                Look::Page { page, more: true } => (page, Rest::Here),
-                Look::Page { page, more: false } => (page, Rest::None),
-                Look::Search(step) => {
+                TailLookup::Page { page, more: true } => (page, RemainingChanges::Here),
+                TailLookup::Page { page, more: false } => (page, RemainingChanges::None),
+                TailLookup::Search(step) => {
                     let known = self.searches.find(&subject, &request.position, self.clock.now());
                     let search = known.map_or_else(|| self.search(step, &subject, &began, &request), Ok)?;
                     // A request with progress to report does not wait beyond its deadline.
@@ -125,28 +129,30 @@ impl Shard {
                         if request.position == began { Some(search.await) } else { timeout_at(deadline, search).await };
                     self.searches.count_pages();
                     let so_far = || ShardChanges { changes: Vec::new(), position: request.position.clone() };
-                    (found.transpose()?.unwrap_or_else(so_far), Rest::Here)
+                    (found.transpose()?.unwrap_or_else(so_far), RemainingChanges::Here)
                 }
-                Look::Behind => {
-                    (ShardChanges { changes: Vec::new(), position: request.position.clone() }, Rest::Elsewhere)
-                }
+                TailLookup::Behind => (
+                    ShardChanges { changes: Vec::new(), position: request.position.clone() },
+                    RemainingChanges::Elsewhere,
+                ),
             };
 
             // Check again after reading, because versions may have been trimmed while the page was read.
-            self.can_go_on(epoch, &request)?;
+            self.check_continuable(epoch, &request)?;
             request.position = page.position.clone();
 
-            let has_update =
-                !page.changes.is_empty() || (request.with_progress && rest != Rest::Here && request.position != began);
+            let has_update = !page.changes.is_empty()
+                || (request.with_progress && rest != RemainingChanges::Here && request.position != began);
             if has_update || self.clock.now() >= deadline {
                 let as_of = self.state().last_timestamp;
                 // The proof covers everything applied, so return it only with a page after which no changes remain.
-                let proof =
-                    proof.filter(|(_, at)| rest == Rest::None && page.position.after >= *at).map(|(proof, _)| proof);
+                let proof = proof
+                    .filter(|(_, at)| rest == RemainingChanges::None && page.position.after >= *at)
+                    .map(|(proof, _)| proof);
                 return Ok(self.served(page, as_of, proof, epoch));
             }
 
-            if rest != Rest::Here {
+            if rest != RemainingChanges::Here {
                 // After a timeout, the next iteration returns the empty page. An error means that the replica is
                 // stopping, which the next iteration detects.
                 let _ = timeout_at(deadline, applied.changed()).await;
@@ -162,7 +168,7 @@ impl Shard {
 
     /// The proof of age that a page may state, and the position that the page must reach to state it. While keys of the
     /// range are locked, the result is older than the given proof.
-    fn covered_by(&self, proof: Proof, request: &FollowRequest) -> Option<(Proof, Timestamp)> {
+    fn covered_by(&self, proof: AgeProof, request: &FollowRequest) -> Option<(AgeProof, Timestamp)> {
         let state = self.state();
         if resolved(&state, request) == state.last_timestamp {
             return Some((proof, Timestamp::ZERO));
@@ -173,13 +179,13 @@ impl Shard {
     /// Whether this replica can prove that its state is at most `age` old. Also requests a new proof if the last one is
     /// due for renewal.
     pub fn keeps_up(&self, age: Duration) -> bool {
-        self.prove_again_after(FOLLOWED_PROVEN);
+        self.prove_again_after(FOLLOWED_PROOF_INTERVAL);
         let proof = self.proof(self.state().epoch);
-        proof.is_some_and(|proof| self.clock.now().saturating_duration_since(proof.asked) <= age)
+        proof.is_some_and(|proof| self.clock.now().saturating_duration_since(proof.requested_at) <= age)
     }
 
     /// Rejects a request whose position can no longer be continued, or whose range the shard does not own.
-    fn can_go_on(&self, epoch: Epoch, request: &FollowRequest) -> Result<()> {
+    fn check_continuable(&self, epoch: Epoch, request: &FollowRequest) -> Result<()> {
         if self.has_ended() {
             return Err(self.ended());
         }
@@ -206,12 +212,12 @@ impl Shard {
 
     /// Looks for changes in the tail, the recent changes in memory. If the tail does not reach back to the position,
     /// the result says how to search the stored versions.
-    fn look(&self, epoch: Epoch, request: &FollowRequest) -> Result<Look> {
-        self.can_go_on(epoch, request)?;
+    fn read_tail(&self, epoch: Epoch, request: &FollowRequest) -> Result<TailLookup> {
+        self.check_continuable(epoch, request)?;
         let Position { after, step } = &request.position;
         if let Some(step) = step {
             let reached = resolved(&self.state(), request) >= step.upto || planted::is(Bug::ChangesOfALaggard);
-            return Ok(if reached { Look::Search(step.clone()) } else { Look::Behind });
+            return Ok(if reached { TailLookup::Search(step.clone()) } else { TailLookup::Behind });
         }
 
         let mut tail = self.shared.tail.lock();
@@ -219,7 +225,7 @@ impl Shard {
         let state = self.state();
         let newest = resolved(&state, request);
         if newest < *after {
-            return Ok(Look::Behind);
+            return Ok(TailLookup::Behind);
         }
 
         let now = self.clock.now();
@@ -227,23 +233,23 @@ impl Shard {
         let newest = request.until.map_or(newest, |until| until.clamp(*after, newest));
         Ok(match known {
             Some((mut commands, more)) => {
-                let wanted = commands.partition_point(|command| command.timestamp <= newest);
-                let more = more && wanted == commands.len();
-                commands.truncate(wanted);
+                let visible = commands.partition_point(|command| command.timestamp <= newest);
+                let more = more && visible == commands.len();
+                commands.truncate(visible);
                 page_of(&commands, more, newest, request)
             }
             // Snapshots advance the newest timestamp of a quiet shard, which must not cost a search.
             None if !state.written.any_between(*after, newest) => {
                 let page = ShardChanges { changes: Vec::new(), position: Position::after(newest) };
-                Look::Page { page, more: false }
+                TailLookup::Page { page, more: false }
             }
-            None => Look::Search(Step { upto: newest, before: request.end.clone(), whole: false }),
+            None => TailLookup::Search(Step { upto: newest, before: request.end.clone(), whole: false }),
         })
     }
 
     /// Starts to read the next page of a search for changes in the stored versions. `began` is the position that the
     /// consumer sent.
-    fn search(&self, step: Step, subject: &Subject, began: &Position, request: &FollowRequest) -> Result<Search> {
+    fn search(&self, step: Step, subject: &SearchSubject, began: &Position, request: &FollowRequest) -> Result<Search> {
         let engine = self.engine.clone();
         let shared = self.shared.clone();
         let start = request.start.clone();
@@ -308,7 +314,7 @@ fn resolved(state: &State, request: &FollowRequest) -> Timestamp {
 /// Makes a page from those changes of `commands` that are in the requested range. `more` says whether the tail has
 /// further commands after these, up to the timestamp `newest`. The changes of one command are in descending order of
 /// their keys, as in a search. So if the page ends within a command, a search can continue there.
-fn page_of(commands: &[Arc<Applied>], more: bool, newest: Timestamp, request: &FollowRequest) -> Look {
+fn page_of(commands: &[Arc<AppliedChanges>], more: bool, newest: Timestamp, request: &FollowRequest) -> TailLookup {
     let mut page = ShardChanges { changes: Vec::new(), position: Position::after(newest) };
     let limits = request.limits;
     let mut bytes = 0;
@@ -321,8 +327,8 @@ fn page_of(commands: &[Arc<Applied>], more: bool, newest: Timestamp, request: &F
             page.changes.push(ChangedVersion { key: key.clone(), version: version.clone(), replaced: None });
             if page.changes.len() > limits.changes_max || bytes >= limits.bytes_max {
                 // The last change does not fit into the page, so remove it.
-                page.cut(page.changes.len() - 1);
-                return Look::Page { page, more: true };
+                page.truncate(page.changes.len() - 1);
+                return TailLookup::Page { page, more: true };
             }
             bytes += page.changes.last().map_or(0, ChangedVersion::bytes);
         }
@@ -331,5 +337,5 @@ fn page_of(commands: &[Arc<Applied>], more: bool, newest: Timestamp, request: &F
     if more && let Some(last) = commands.last() {
         page.position = Position::after(last.timestamp);
     }
-    Look::Page { page, more }
+    TailLookup::Page { page, more }
 }

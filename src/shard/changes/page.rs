@@ -45,7 +45,7 @@ pub struct ShardChanges {
 impl ShardChanges {
     /// Shortens a page that was made from the tail: removes the change at index `at` and all later ones. `at` must not
     /// be 0. If this separates the changes of one command, a search of the versions returns the rest of them.
-    pub(crate) fn cut(&mut self, at: usize) {
+    pub(crate) fn truncate(&mut self, at: usize) {
         let last = &self.changes[at - 1];
         let first_left = &self.changes[at];
         let upto = first_left.version.timestamp;

@@ -32,23 +32,23 @@ const ENTRY_BYTES: usize = 256;
 static VIEW_THREADS: Pool = Pool::new(16);
 /// The threads for the lookups of clients.
 static CLIENT_THREADS: Pool = Pool::new(16);
-static CACHE: LazyLock<Mutex<Recent>> = LazyLock::new(Mutex::default);
+static CACHE: LazyLock<Mutex<ReplacedCache>> = LazyLock::new(Mutex::default);
 static NEXT_REPLICA: AtomicU64 = AtomicU64::new(0);
 
 /// A change: the number of its replica, its timestamp and its encoded key.
-type Key = (u64, Timestamp, Bytes);
+type ChangeKey = (u64, Timestamp, Bytes);
 
 /// The results of the latest lookups. Each is needed a few times and then never again, so age alone decides the
 /// eviction: when the newer half is full, the older half is dropped.
 #[derive(Default)]
-struct Recent {
-    newer: HashMap<Key, Option<Version>>,
-    older: HashMap<Key, Option<Version>>,
+struct ReplacedCache {
+    newer: HashMap<ChangeKey, Option<Version>>,
+    older: HashMap<ChangeKey, Option<Version>>,
     newer_bytes: usize,
     older_bytes: usize,
 }
 
-impl Recent {
+impl ReplacedCache {
     fn get(&self, replica: u64, change: &ChangedVersion) -> Option<Option<Version>> {
         let key = (replica, change.version.timestamp, change.key.clone());
         self.newer.get(&key).or_else(|| self.older.get(&key)).cloned()
@@ -76,19 +76,19 @@ impl Recent {
 }
 
 /// Finds replaced versions for the consumers of one replica.
-pub struct Replaced {
+pub struct ReplacedVersions {
     /// The number of the replica in the cache.
     replica: u64,
     turn: tokio::sync::Mutex<()>,
 }
 
-impl Default for Replaced {
-    fn default() -> Replaced {
-        Replaced { replica: NEXT_REPLICA.fetch_add(1, Ordering::Relaxed), turn: tokio::sync::Mutex::default() }
+impl Default for ReplacedVersions {
+    fn default() -> ReplacedVersions {
+        ReplacedVersions { replica: NEXT_REPLICA.fetch_add(1, Ordering::Relaxed), turn: tokio::sync::Mutex::default() }
     }
 }
 
-impl Replaced {
+impl ReplacedVersions {
     /// Adds the replaced versions to a page that was made from the tail, except those that compaction may have dropped
     /// at `horizon`. Shortens the page if it gets too large.
     pub async fn add_to(
@@ -107,7 +107,7 @@ impl Replaced {
         let is_view = request.with_progress;
         let _turn = if is_view { Some(self.turn.lock().await) } else { None };
 
-        let mut filling = Filling { page, done: 0, bytes: 0, bytes_max: request.limits.bytes_max, horizon };
+        let mut filling = PartialPage { page, done: 0, bytes: 0, bytes_max: request.limits.bytes_max, horizon };
         filling.add_cached(replica);
         if filling.next_change().is_none() {
             return Ok(filling.page);
@@ -137,7 +137,7 @@ impl Replaced {
 }
 
 /// A page whose first `done` changes have their replaced versions.
-struct Filling {
+struct PartialPage {
     page: ShardChanges,
     done: usize,
     /// The size of the first `done` changes.
@@ -146,7 +146,7 @@ struct Filling {
     horizon: Timestamp,
 }
 
-impl Filling {
+impl PartialPage {
     fn next_change(&self) -> Option<&ChangedVersion> {
         self.page.changes.get(self.done)
     }
@@ -158,7 +158,7 @@ impl Filling {
         self.bytes += change.bytes();
         self.done += 1;
         if self.bytes >= self.bytes_max && self.next_change().is_some() {
-            self.page.cut(self.done);
+            self.page.truncate(self.done);
         }
     }
 
@@ -197,7 +197,12 @@ mod tests {
     }
 
     /// The timestamps of the versions that the changes 1 to `last` replaced, or 0, and the position after the page.
-    async fn read(replica: &Replaced, engine: &Arc<dyn Engine>, last: u64, bytes_max: usize) -> (Vec<u64>, u64) {
+    async fn read(
+        replica: &ReplacedVersions,
+        engine: &Arc<dyn Engine>,
+        last: u64,
+        bytes_max: usize,
+    ) -> (Vec<u64>, u64) {
         let request = FollowRequest {
             start: Bytes::new(),
             end: Bytes::new(),
@@ -215,7 +220,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_views_of_one_replica_look_up_a_replaced_version_once() {
-        let replica = Replaced::default();
+        let replica = ReplacedVersions::default();
         let full = storage(&[1, 2, 3, 4]);
         let empty = storage(&[]);
         let all = usize::MAX;
@@ -223,12 +228,12 @@ mod tests {
         let both = futures::future::join(read(&replica, &full, 3, all), read(&replica, &empty, 3, all)).await;
         assert_eq!(both, ((vec![0, 1, 2], 9), (vec![0, 1, 2], 9)));
         assert_eq!(read(&replica, &full, 4, all).await.0, [0, 1, 2, 3]);
-        assert_eq!(read(&Replaced::default(), &empty, 3, all).await.0, [0, 0, 0]);
+        assert_eq!(read(&ReplacedVersions::default(), &empty, 3, all).await.0, [0, 0, 0]);
     }
 
     #[tokio::test]
     async fn a_page_ends_at_the_same_change_with_and_without_cached_versions() {
-        let replica = Replaced::default();
+        let replica = ReplacedVersions::default();
         let engine = storage(&[1, 2, 3, 4]);
         for _ in 0..2 {
             assert_eq!(read(&replica, &engine, 4, 2_500).await, (vec![0, 1], 2));
@@ -237,7 +242,7 @@ mod tests {
 
     #[test]
     fn the_cache_keeps_only_the_latest_replaced_versions() {
-        let mut cache = Recent::default();
+        let mut cache = ReplacedCache::default();
         let last = REPLACED.limit() as u64 / 1_000;
         (0..=last).map(change).for_each(|change| cache.insert(0, &change, Some(&change.version)));
         assert_eq!([0, last - 1_000, last].map(|at| cache.get(0, &change(at)).is_some()), [false, true, true]);

@@ -32,7 +32,7 @@ pub(crate) type Search = Shared<BoxFuture<'static, Result<ShardChanges>>>;
 
 /// What a consumer follows: all of a request except for its position.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct Subject {
+pub(crate) struct SearchSubject {
     epoch: Epoch,
     range: (Bytes, Bytes),
     with_replaced: bool,
@@ -40,16 +40,16 @@ pub(crate) struct Subject {
     until: Option<Timestamp>,
 }
 
-impl Subject {
+impl SearchSubject {
     /// The subject of a request for changes.
-    pub fn of(epoch: Epoch, request: &FollowRequest) -> Subject {
+    pub fn from_request(epoch: Epoch, request: &FollowRequest) -> SearchSubject {
         let FollowRequest { start, end, with_replaced, limits, until, position: _, with_progress: _ } = request.clone();
-        Subject { epoch, range: (start, end), with_replaced, limits, until }
+        SearchSubject { epoch, range: (start, end), with_replaced, limits, until }
     }
 }
 
-struct Remembered {
-    subject: Subject,
+struct RememberedSearch {
+    subject: SearchSubject,
     /// The position that the consumer sent, and the position from which the search continues. There are no changes
     /// between them, so the result is a page for both.
     positions: [Position; 2],
@@ -60,9 +60,9 @@ struct Remembered {
 }
 
 /// Searches, the least recently used first.
-struct ByUse(Vec<Remembered>);
+struct SearchesByUse(Vec<RememberedSearch>);
 
-impl Evict for ByUse {
+impl Evict for SearchesByUse {
     fn memory(&self) -> usize {
         self.0.iter().map(|known| known.memory).sum()
     }
@@ -78,17 +78,17 @@ impl Evict for ByUse {
 }
 
 /// The searches of one shard.
-pub(crate) struct Searches(Budgeted<ByUse>);
+pub(crate) struct Searches(Budgeted<SearchesByUse>);
 
 impl Default for Searches {
     fn default() -> Searches {
-        Searches(Budgeted::new(&budget::SEARCHES, ByUse(Vec::new())))
+        Searches(Budgeted::new(&budget::SEARCHES, SearchesByUse(Vec::new())))
     }
 }
 
 impl Searches {
     /// The search whose result is the page after `position`, if there is one and it has not failed.
-    pub fn find(&self, subject: &Subject, position: &Position, now: Instant) -> Option<Search> {
+    pub fn find(&self, subject: &SearchSubject, position: &Position, now: Instant) -> Option<Search> {
         let all = &mut self.0.lock().0;
         all.retain(|known| match known.search.peek() {
             None => true,
@@ -98,7 +98,7 @@ impl Searches {
         });
 
         let at = all.iter().position(|known| known.subject == *subject && known.positions.contains(position))?;
-        let found = Remembered { used: now, ..all.remove(at) };
+        let found = RememberedSearch { used: now, ..all.remove(at) };
         let search = found.search.clone();
         all.push(found);
         Some(search)
@@ -107,7 +107,7 @@ impl Searches {
     /// Starts a search, and remembers it for requests with either of these positions.
     pub fn start(
         &self,
-        subject: &Subject,
+        subject: &SearchSubject,
         positions: [Position; 2],
         now: Instant,
         work: impl FnOnce() -> Result<ShardChanges> + Send + 'static,
@@ -121,7 +121,13 @@ impl Searches {
         if all.len() >= SEARCHES_MAX {
             all.remove(0);
         }
-        all.push(Remembered { subject: subject.clone(), positions, search: search.clone(), used: now, memory: 0 });
+        all.push(RememberedSearch {
+            subject: subject.clone(),
+            positions,
+            search: search.clone(),
+            used: now,
+            memory: 0,
+        });
         search
     }
 
@@ -152,9 +158,9 @@ mod tests {
         Position::after(Timestamp(after))
     }
 
-    fn subject(epoch: u64) -> Subject {
+    fn subject(epoch: u64) -> SearchSubject {
         let limits = PageLimits { changes_max: 1, bytes_max: 1 };
-        Subject { epoch: Epoch(epoch), range: Default::default(), with_replaced: false, limits, until: None }
+        SearchSubject { epoch: Epoch(epoch), range: Default::default(), with_replaced: false, limits, until: None }
     }
 
     fn page(after: u64) -> Result<ShardChanges> {
@@ -192,7 +198,7 @@ mod tests {
     #[tokio::test]
     async fn the_memory_budget_evicts_received_pages_and_no_abandoned_search() {
         static SMALL: budget::Share = budget::Share::new("test", 100);
-        let searches = Searches(Budgeted::new(&SMALL, ByUse(Vec::new())));
+        let searches = Searches(Budgeted::new(&SMALL, SearchesByUse(Vec::new())));
         let now = Clock::system().now();
         let large = || {
             let version = Version { timestamp: Timestamp(9), value: Some(vec![0; 1_000].into()), expires_ms: None };

@@ -40,14 +40,14 @@ const CHANGE_MEMORY: usize = 192;
 
 /// The changes with one timestamp.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Applied {
+pub struct AppliedChanges {
     /// The timestamp of all its versions.
     pub timestamp: Timestamp,
     /// The versions, with their encoded keys.
     pub versions: Vec<(Bytes, Version)>,
 }
 
-impl Applied {
+impl AppliedChanges {
     /// Copies the keys and values. They are slices of a log entry, which may hold far more writes of other shards.
     fn detach(&mut self) {
         for (key, version) in &mut self.versions {
@@ -72,7 +72,7 @@ impl Applied {
 /// The tail of one replica.
 #[derive(Debug, Default)]
 pub struct Tail {
-    kept: Option<Kept>,
+    kept: Option<TailBuffer>,
     held_until: Option<Instant>,
 }
 
@@ -90,21 +90,21 @@ impl Evict for Tail {
 }
 
 #[derive(Debug)]
-struct Kept {
+struct TailBuffer {
     /// The tail holds all changes after this timestamp.
     from: Timestamp,
-    commands: VecDeque<Arc<Applied>>,
+    commands: VecDeque<Arc<AppliedChanges>>,
     bytes: usize,
     memory: usize,
-    looked_at: Instant,
+    last_read_at: Instant,
     /// The oldest position that any consumer has requested since `released_at`.
     needed: Timestamp,
     released_at: Instant,
 }
 
-impl Kept {
+impl TailBuffer {
     /// Drops the oldest command while it meets a condition.
-    fn shrink_while(&mut self, condition: impl Fn(&Kept, &Applied) -> bool) {
+    fn shrink_while(&mut self, condition: impl Fn(&TailBuffer, &AppliedChanges) -> bool) {
         while let Some(oldest) = self.commands.front().filter(|oldest| condition(self, oldest)) {
             self.bytes -= oldest.bytes();
             self.memory -= oldest.memory();
@@ -145,20 +145,28 @@ impl Tail {
     }
 
     /// Records the position of a consumer. The first call starts the tail.
-    fn note_consumer(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) -> &mut Kept {
+    fn note_consumer(&mut self, position: Timestamp, now_at: Timestamp, now: Instant) -> &mut TailBuffer {
         let kept = self.kept.get_or_insert_with(|| {
             let commands = VecDeque::new();
-            Kept { from: now_at, commands, bytes: 0, memory: 0, looked_at: now, needed: position, released_at: now }
+            TailBuffer {
+                from: now_at,
+                commands,
+                bytes: 0,
+                memory: 0,
+                last_read_at: now,
+                needed: position,
+                released_at: now,
+            }
         });
-        (kept.looked_at, kept.needed) = (now, kept.needed.min(position));
+        (kept.last_read_at, kept.needed) = (now, kept.needed.min(position));
         kept
     }
 
     /// Adds applied changes. No effect if no consumer follows the shard.
-    pub fn push(&mut self, applied: Vec<Applied>, now: Instant) {
+    pub fn push(&mut self, applied: Vec<AppliedChanges>, now: Instant) {
         let Some(kept) = &mut self.kept else { return };
         let is_held = self.held_until >= Some(now);
-        if now.saturating_duration_since(kept.looked_at) > IDLE_MAX && !is_held {
+        if now.saturating_duration_since(kept.last_read_at) > IDLE_MAX && !is_held {
             self.kept = None;
             return;
         }
@@ -189,8 +197,10 @@ impl Tail {
         let Ok(place) = kept.commands.binary_search_by_key(&timestamp, |command| command.timestamp) else { return };
         let command = Arc::make_mut(&mut kept.commands[place]);
 
-        let removed =
-            Applied { timestamp, versions: command.versions.extract_if(.., |(key, _)| keys.contains(key)).collect() };
+        let removed = AppliedChanges {
+            timestamp,
+            versions: command.versions.extract_if(.., |(key, _)| keys.contains(key)).collect(),
+        };
         kept.bytes -= removed.bytes();
         kept.memory -= removed.memory();
         if command.versions.is_empty() {
@@ -216,7 +226,7 @@ impl Tail {
         now_at: Timestamp,
         now: Instant,
         bytes_max: usize,
-    ) -> Option<(Vec<Arc<Applied>>, bool)> {
+    ) -> Option<(Vec<Arc<AppliedChanges>>, bool)> {
         let kept = self.note_consumer(position, now_at, now);
         if position < kept.from {
             return None;
@@ -243,14 +253,14 @@ mod tests {
 
     use super::*;
 
-    fn applied(at: u64, bytes: usize) -> Applied {
+    fn applied(at: u64, bytes: usize) -> AppliedChanges {
         let version = Version { timestamp: Timestamp(at), value: Some(vec![0; bytes].into()), expires_ms: None };
-        Applied { timestamp: Timestamp(at), versions: vec![("k".into(), version)] }
+        AppliedChanges { timestamp: Timestamp(at), versions: vec![("k".into(), version)] }
     }
 
     const ALL: usize = usize::MAX;
 
-    fn times(found: Option<(Vec<Arc<Applied>>, bool)>) -> Option<Vec<u64>> {
+    fn times(found: Option<(Vec<Arc<AppliedChanges>>, bool)>) -> Option<Vec<u64>> {
         found.map(|(commands, _)| commands.iter().map(|command| command.timestamp.0).collect())
     }
 
@@ -352,7 +362,7 @@ mod tests {
         let command = || {
             let change = |value| (entry.slice(..3), Version { timestamp: Timestamp(1), value, expires_ms: None });
             let values = [Some(entry.slice(3..)), Some(Bytes::new()), None];
-            Applied { timestamp: Timestamp(1), versions: values.map(change).into() }
+            AppliedChanges { timestamp: Timestamp(1), versions: values.map(change).into() }
         };
         let mut tail = Tail::default();
         tail.after(Timestamp(0), Timestamp(0), now, ALL);

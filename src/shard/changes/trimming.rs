@@ -38,7 +38,7 @@ const PINNED_MAX_MS: u64 = 24 * 3_600_000;
 
 /// The owner of a pin.
 #[derive(PartialEq, Eq, Hash)]
-enum Holder {
+enum PinHolder {
     /// A view that is being built. Its pin moves forward.
     View(TableId),
     /// All comparisons of views that read this version.
@@ -48,24 +48,24 @@ enum Holder {
 /// The pins of a shard: for each holder, the start of the history that it still has to read, and the time of its last
 /// renewal.
 #[derive(Default)]
-pub(crate) struct Pins(Mutex<HashMap<Holder, (Timestamp, Instant)>>);
+pub(crate) struct Pins(Mutex<HashMap<PinHolder, (Timestamp, Instant)>>);
 
 impl Pins {
-    fn set(&self, holder: Holder, from: Timestamp, now: Instant) {
+    fn set(&self, holder: PinHolder, from: Timestamp, now: Instant) {
         let mut pins = self.0.lock();
         // A follower never calls `bound`, so its expired pins must be dropped here.
         pins.retain(|_, (_, renewed)| now.saturating_duration_since(*renewed) < PIN_LASTS);
         pins.insert(holder, (from, now));
     }
 
-    /// The latest horizon that the pins and `held` allow, at most `wanted`, which is the horizon without them. `held` is
-    /// the start of the history that backups and links still need.
-    fn bound(&self, wanted: Timestamp, held: Option<Timestamp>, now: Instant) -> Timestamp {
+    /// The latest horizon that the pins and `held` allow, at most `unpinned`, which is the horizon without them. `held`
+    /// is the start of the history that backups and links still need.
+    fn bound(&self, unpinned: Timestamp, held: Option<Timestamp>, now: Instant) -> Timestamp {
         let mut pins = self.0.lock();
         pins.retain(|_, (_, renewed)| now.saturating_duration_since(*renewed) < PIN_LASTS);
-        let oldest = pins.values().map(|(from, _)| *from).chain(held).min().unwrap_or(wanted);
-        let floor = Timestamp::from_millis(wanted.millis().saturating_sub(PINNED_MAX_MS));
-        oldest.max(floor).min(wanted)
+        let oldest = pins.values().map(|(from, _)| *from).chain(held).min().unwrap_or(unpinned);
+        let floor = Timestamp::from_millis(unpinned.millis().saturating_sub(PINNED_MAX_MS));
+        oldest.max(floor).min(unpinned)
     }
 }
 
@@ -73,12 +73,12 @@ impl Shard {
     /// Keeps the shard's history from this version on, for a view that is being built. The pin expires unless the view
     /// worker calls this again in time. Only pins on the leader have an effect.
     pub fn pin_history(&self, holder: TableId, from: Timestamp) {
-        self.pins.set(Holder::View(holder), from, self.clock.now());
+        self.pins.set(PinHolder::View(holder), from, self.clock.now());
     }
 
     /// Like [`Shard::pin_history`], for a comparison that reads this version.
     pub fn pin_version(&self, version: Timestamp) {
-        self.pins.set(Holder::Readers(version), version, self.clock.now());
+        self.pins.set(PinHolder::Readers(version), version, self.clock.now());
     }
 
     /// Lets all pins expire. Only for tests, which cannot wait a day until a view loses its history.
@@ -156,24 +156,24 @@ mod tests {
         let pins = Pins::default();
         let now = Clock::system().now();
         let at = Timestamp::from_millis;
-        let wanted = at(PINNED_MAX_MS * 2);
-        assert_eq!(pins.bound(wanted, None, now), wanted);
-        let one = at(wanted.millis() - 5_000);
-        let other = at(wanted.millis() - 9_000);
-        pins.set(Holder::View(TableId(7)), one, now);
-        pins.set(Holder::View(TableId(8)), other, now);
-        assert_eq!(pins.bound(wanted, None, now), other);
+        let unpinned = at(PINNED_MAX_MS * 2);
+        assert_eq!(pins.bound(unpinned, None, now), unpinned);
+        let one = at(unpinned.millis() - 5_000);
+        let other = at(unpinned.millis() - 9_000);
+        pins.set(PinHolder::View(TableId(7)), one, now);
+        pins.set(PinHolder::View(TableId(8)), other, now);
+        assert_eq!(pins.bound(unpinned, None, now), other);
         // The worker renews its pin with its new position.
-        pins.set(Holder::View(TableId(8)), at(wanted.millis() + 1), now + PIN_LASTS / 2);
-        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS / 2), one);
-        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), wanted, "one has expired, the other is later");
-        assert_eq!(pins.bound(wanted, Some(other), now + PIN_LASTS), other, "held for a backup");
+        pins.set(PinHolder::View(TableId(8)), at(unpinned.millis() + 1), now + PIN_LASTS / 2);
+        assert_eq!(pins.bound(unpinned, None, now + PIN_LASTS / 2), one);
+        assert_eq!(pins.bound(unpinned, None, now + PIN_LASTS), unpinned, "one has expired, the other is later");
+        assert_eq!(pins.bound(unpinned, Some(other), now + PIN_LASTS), other, "held for a backup");
         // A later comparison does not release the history of one that still runs.
-        pins.set(Holder::Readers(other), other, now + PIN_LASTS);
-        pins.set(Holder::Readers(one), one, now + PIN_LASTS);
-        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), other);
+        pins.set(PinHolder::Readers(other), other, now + PIN_LASTS);
+        pins.set(PinHolder::Readers(one), one, now + PIN_LASTS);
+        assert_eq!(pins.bound(unpinned, None, now + PIN_LASTS), other);
         // A pin holds back at most one day of history beyond the window.
-        pins.set(Holder::View(TableId(9)), at(1), now + PIN_LASTS);
-        assert_eq!(pins.bound(wanted, None, now + PIN_LASTS), at(wanted.millis() - PINNED_MAX_MS));
+        pins.set(PinHolder::View(TableId(9)), at(1), now + PIN_LASTS);
+        assert_eq!(pins.bound(unpinned, None, now + PIN_LASTS), at(unpinned.millis() - PINNED_MAX_MS));
     }
 }

@@ -5,7 +5,7 @@ use trivet_storage as storage;
 use trivet_storage::mvcc::Version;
 
 use super::FeedCommand;
-use crate::applying::ledger::{Ledger, Work};
+use crate::applying::ledger::{ApplyBatch, Ledger};
 use crate::applying::outcomes::Verdict;
 
 impl Ledger {
@@ -14,7 +14,7 @@ impl Ledger {
         &mut self,
         command: &FeedCommand,
         stamped: Timestamp,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         if self.state.sealed_for.is_some() {
             return Ok(Err(self.wrong_epoch()));
@@ -32,7 +32,7 @@ impl Ledger {
         }
     }
 
-    fn apply_feed(&mut self, feed: &Feed, stamped: Timestamp, work: &mut Work<'_>) -> storage::Result<Verdict> {
+    fn apply_feed(&mut self, feed: &Feed, stamped: Timestamp, work: &mut ApplyBatch<'_>) -> storage::Result<Verdict> {
         if !self.state.owns_all(&feed.start, &feed.end) {
             return Ok(Err(self.wrong_epoch()));
         }
@@ -67,7 +67,7 @@ impl Ledger {
         }
 
         let skipped = i64::try_from(feed.rows.len() - versions.len()).ok();
-        self.keep(timestamp, versions, None, work)?;
+        self.store_versions(timestamp, versions, None, work)?;
         Ok(Ok(Outcome { integers: vec![skipped], ..self.done() }))
     }
 }

@@ -4,7 +4,7 @@ use trivet_base::types::{Error, FedRange, Feed, LinkId, Result, Timestamp};
 use trivet_wire::proto::internal::{self as log, feed_command::What};
 
 use super::FeedCommand;
-use super::state::{Feeds, Part};
+use super::state::{FedPart, Feeds};
 
 impl FeedCommand {
     pub(crate) fn to_log(&self) -> log::FeedCommand {
@@ -41,7 +41,7 @@ impl FeedCommand {
 impl Feeds {
     /// `None` if no link has ever claimed the range, so that its state and checksum equal those of older releases.
     pub(crate) fn to_log(&self) -> Option<log::Feeds> {
-        let part = |Part { range: FedRange { start, end, position }, mark, cut }| log::FedPart {
+        let part = |FedPart { range: FedRange { start, end, position }, mark, cut }| log::FedPart {
             start,
             end,
             position,
@@ -57,7 +57,7 @@ impl Feeds {
     }
 
     pub(crate) fn from_log(feeds: log::Feeds) -> Feeds {
-        let part = |log::FedPart { start, end, position, mark, cut }| Part {
+        let part = |log::FedPart { start, end, position, mark, cut }| FedPart {
             range: FedRange { start, end, position },
             mark: Timestamp(mark),
             cut: Timestamp(cut),

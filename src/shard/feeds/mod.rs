@@ -105,7 +105,7 @@ impl Shard {
 
     async fn commit_for_link(&self, epoch: Epoch, command: FeedCommand, deadline: Instant) -> Result<Outcome> {
         self.check_writable()?;
-        let unlocked = self.until(|state| !state.pending.has_locks(), deadline).await;
+        let unlocked = self.await_state(|state| !state.pending.has_locks(), deadline).await;
         unlocked.map_err(|error| if error.reason == Reason::TooStale { self.not_leader() } else { error })?;
 
         let command = Command { epoch, feed: Some(Box::new(command)), ..Command::default() };

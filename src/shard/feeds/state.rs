@@ -18,12 +18,12 @@ pub struct Feeds {
     pub(super) link: LinkId,
     pub(super) token: u64,
     /// Empty without a claim. Otherwise the parts cover the shard in order, and neighbours differ.
-    pub(super) parts: Vec<Part>,
+    pub(super) parts: Vec<FedPart>,
 }
 
 /// A range with one position, one mark and one cut.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Part {
+pub(super) struct FedPart {
     pub range: FedRange,
     /// Zero if the range has no mark.
     pub mark: Timestamp,
@@ -31,9 +31,9 @@ pub(super) struct Part {
     pub cut: Timestamp,
 }
 
-impl Part {
-    fn unfed(start: &Bytes, end: &Bytes) -> Part {
-        Part {
+impl FedPart {
+    fn unfed(start: &Bytes, end: &Bytes) -> FedPart {
+        FedPart {
             range: FedRange { start: start.clone(), end: end.clone(), position: Bytes::new() },
             mark: Timestamp::ZERO,
             cut: Timestamp::ZERO,
@@ -86,7 +86,7 @@ impl Feeds {
         if is_same && (token >= self.token || planted::is(Bug::OldFeedToken)) {
             (self.token, self.revision) = (token, self.revision.max(revision));
         } else if !is_same && revision > self.revision {
-            *self = Feeds { revision, link, token, parts: vec![Part::unfed(start, end)] };
+            *self = Feeds { revision, link, token, parts: vec![FedPart::unfed(start, end)] };
         } else {
             return Err(superseded());
         }
@@ -149,8 +149,8 @@ impl Feeds {
     pub(crate) fn append(&mut self, mut right: Feeds, [start, middle, end]: [&Bytes; 3]) {
         if self.link() != right.link() {
             let (earlier, later, unfed) = match self.revision < right.revision {
-                true => (&mut *self, &right, Part::unfed(start, middle)),
-                false => (&mut right, &*self, Part::unfed(middle, end)),
+                true => (&mut *self, &right, FedPart::unfed(start, middle)),
+                false => (&mut right, &*self, FedPart::unfed(middle, end)),
             };
             *earlier = Feeds { parts: later.link().map(|_| unfed).into_iter().collect(), ..*later };
         }
@@ -163,7 +163,7 @@ impl Feeds {
 }
 
 /// Removes and returns the parts from the key `at` on.
-fn split_off(parts: &mut Vec<Part>, at: &Bytes) -> Vec<Part> {
+fn split_off(parts: &mut Vec<FedPart>, at: &Bytes) -> Vec<FedPart> {
     let mut right = parts.split_off(parts.partition_point(|part| part.range.end <= *at));
     if let Some(first) = right.first_mut().filter(|first| first.range.start < *at) {
         let mut left = first.clone();
@@ -175,7 +175,7 @@ fn split_off(parts: &mut Vec<Part>, at: &Bytes) -> Vec<Part> {
 }
 
 /// Joins neighbours that have the same position, mark and cut.
-fn coalesce(parts: &mut Vec<Part>) {
+fn coalesce(parts: &mut Vec<FedPart>) {
     parts.dedup_by(|next, part| {
         assert!(part.range.end == next.range.start, "the parts of a fed shard have a gap");
         let is_equal = (next.mark, next.cut) == (part.mark, part.cut) && next.range.position == part.range.position;

@@ -9,10 +9,10 @@ use trivet_raft::{Group, Status, Transport};
 use trivet_storage::LogWriter;
 
 use crate::changes::awaited::Awaited;
-use crate::proposing::proposer::{self, Pending};
-use crate::reads::age::Proofs;
-use crate::reads::gate::{self, Gate, Waiting};
-use crate::shared::Shared;
+use crate::proposing::proposer::{self, PendingEntry};
+use crate::reads::age::AgeProofs;
+use crate::reads::gate::{self, Gate, GateRequest};
+use crate::shared::SharedState;
 
 /// One replica of a Raft group, with the queues of its proposer and its gate. Both tasks end when the line is dropped.
 pub(crate) struct Line {
@@ -20,19 +20,19 @@ pub(crate) struct Line {
     /// The group's last known leader and this replica's role, cheap to read.
     pub status: watch::Receiver<Status>,
     pub writer: LogWriter,
-    pub queue: mpsc::Sender<Pending>,
-    pub gate: mpsc::Sender<Waiting>,
-    pub proofs: Arc<Proofs>,
+    pub queue: mpsc::Sender<PendingEntry>,
+    pub gate: mpsc::Sender<GateRequest>,
+    pub proofs: Arc<AgeProofs>,
     pub awaited: Arc<Awaited>,
     /// The state of the shard that owns the group.
-    pub owner: Arc<Shared>,
+    pub owner: Arc<SharedState>,
 }
 
 impl Line {
     /// Starts the proposer and the gate of a group.
     pub fn start(
         group: Group,
-        owner: Arc<Shared>,
+        owner: Arc<SharedState>,
         writer: LogWriter,
         transport: Arc<dyn Transport>,
         clock: &Clock,
@@ -41,7 +41,7 @@ impl Line {
         spawn(proposer::run(group.clone(), writer.clone(), clock.clone(), queued));
 
         let (gate, waiting) = mpsc::channel(gate::QUEUE_READS_MAX);
-        let proofs = Arc::new(Proofs::default());
+        let proofs = Arc::new(AgeProofs::default());
         let awaited = Arc::new(Awaited::new(clock.clone()));
         let gated = Gate {
             group: group.clone(),

@@ -29,7 +29,7 @@ use crate::applying::outcomes::CARRYING_HISTORY_MS_MIN;
 use crate::applying::work_limits::is_deferral;
 use crate::metrics;
 use crate::proposing::proposal;
-use crate::shared::Shared;
+use crate::shared::SharedState;
 
 /// Maximum number of commands waiting to be proposed, per shard. Further writes are refused as overload.
 const QUEUE_COMMANDS_MAX: usize = 8_192;
@@ -45,20 +45,20 @@ const YIELDS_MAX: usize = 4;
 const COMMANDS_ENOUGH: usize = 64;
 
 /// The limit of one proposal. A larger single command is proposed alone.
-const PROPOSAL_MAX: Size = Size { commands: 1_024, bytes: 1 << 20 };
+const PROPOSAL_MAX: ProposalSize = ProposalSize { commands: 1_024, bytes: 1 << 20 };
 /// The limit of one guest's piece while other guests wait. A larger single command is the only one in its piece.
-const SHARE_MAX: Size = Size { commands: 256, bytes: 256 << 10 };
+const SHARE_MAX: ProposalSize = ProposalSize { commands: 256, bytes: 256 << 10 };
 
 /// A number of commands, and their approximate size in the log.
 #[derive(Clone, Copy, Debug, Default)]
-struct Size {
+struct ProposalSize {
     commands: usize,
     bytes: usize,
 }
 
-impl Size {
+impl ProposalSize {
     /// Whether a command of this many bytes may be added without exceeding `limit`. The first one always may.
-    fn admits(self, bytes: usize, limit: Size) -> bool {
+    fn admits(self, bytes: usize, limit: ProposalSize) -> bool {
         self.commands == 0 || (self.commands < limit.commands && self.bytes + bytes <= limit.bytes)
     }
 
@@ -73,7 +73,7 @@ pub struct ShardQueue {
     shard: ShardId,
     /// The epoch of a guest, which never changes while it is one. `None` for the shard that owns the group.
     guest: Option<Epoch>,
-    shared: Arc<Shared>,
+    shared: Arc<SharedState>,
     /// How long the table keeps replaced versions, in milliseconds.
     pub history_ms: AtomicU64,
     /// Decides which writes the shard refuses.
@@ -84,7 +84,7 @@ pub struct ShardQueue {
 
 impl ShardQueue {
     /// The queue of a guest, or of the shard that owns the group.
-    pub fn new(shard: ShardId, is_guest: bool, shared: Arc<Shared>, history_ms: u64, now: Instant) -> ShardQueue {
+    pub fn new(shard: ShardId, is_guest: bool, shared: Arc<SharedState>, history_ms: u64, now: Instant) -> ShardQueue {
         ShardQueue {
             shard,
             guest: is_guest.then(|| shared.state.load().epoch),
@@ -96,25 +96,25 @@ impl ShardQueue {
     }
 
     /// Reserves a place in the shard's queue. `None` if the queue is full.
-    pub fn place(self: &Arc<ShardQueue>) -> Option<Place> {
-        let place = Place(self.clone());
+    pub fn place(self: &Arc<ShardQueue>) -> Option<QueueSlot> {
+        let place = QueueSlot(self.clone());
         (self.queued.fetch_add(1, Ordering::Relaxed) < QUEUE_COMMANDS_MAX).then_some(place)
     }
 }
 
 /// A place in the queue of a shard, until this value is dropped.
-pub struct Place(Arc<ShardQueue>);
+pub struct QueueSlot(Arc<ShardQueue>);
 
-impl Drop for Place {
+impl Drop for QueueSlot {
     fn drop(&mut self) {
         self.0.queued.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
 /// A queued command, and where to send its outcome.
-pub struct Pending {
+pub struct PendingEntry {
     /// Names the shard, and counts the command against the limit of its queue.
-    pub place: Place,
+    pub place: QueueSlot,
     /// The entry to propose.
     pub kind: PendingKind,
     /// Approximate size in bytes.
@@ -154,8 +154,8 @@ pub enum PendingKind {
 }
 
 /// Proposes the queued commands until the last sender of the queue is dropped.
-pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc::Receiver<Pending>) {
-    let mut waiting = Waiting::default();
+pub async fn run(group: Group, writer: LogWriter, clock: Clock, mut queue: mpsc::Receiver<PendingEntry>) {
+    let mut waiting = ProposerQueues::default();
     loop {
         if waiting.turns.is_empty() {
             match queue.recv().await {
@@ -212,8 +212,8 @@ fn measure(proposal: &log::Proposal) {
     }
 }
 
-/// What remains of a [`Pending`] while its proposal is in flight.
-struct Proposed {
+/// What remains of a [`PendingEntry`] while its proposal is in flight.
+struct ProposedEntry {
     shard_queue: Arc<ShardQueue>,
     is_command: bool,
     bytes: usize,
@@ -221,13 +221,13 @@ struct Proposed {
     answer: oneshot::Sender<Result<Outcome, Error>>,
 }
 
-type Answers = Vec<Proposed>;
+type Answers = Vec<ProposedEntry>;
 
 /// The commands that wait for the next proposals.
 #[derive(Default)]
-struct Waiting {
+struct ProposerQueues {
     /// The queue of each shard, by its id and its epoch as a guest. No queue is empty.
-    queues: BTreeMap<(ShardId, Option<Epoch>), VecDeque<Pending>>,
+    queues: BTreeMap<(ShardId, Option<Epoch>), VecDeque<PendingEntry>>,
     /// The keys of `queues`, in the order of their turns.
     turns: VecDeque<(ShardId, Option<Epoch>)>,
     commands: usize,
@@ -235,8 +235,8 @@ struct Waiting {
     canaries: Vec<oneshot::Sender<Result<Outcome, Error>>>,
 }
 
-impl Waiting {
-    fn push(&mut self, pending: Pending) {
+impl ProposerQueues {
+    fn push(&mut self, pending: PendingEntry) {
         if matches!(pending.kind, PendingKind::Empty) {
             return self.canaries.push(pending.answer);
         }
@@ -244,7 +244,7 @@ impl Waiting {
     }
 
     /// Counts one more command, and returns the queue to which the caller must add it.
-    fn queue_for(&mut self, place: &Place) -> &mut VecDeque<Pending> {
+    fn queue_for(&mut self, place: &QueueSlot) -> &mut VecDeque<PendingEntry> {
         let key = (place.0.shard, place.0.guest);
         let queue = self.queues.entry(key).or_default();
         if queue.is_empty() {
@@ -268,12 +268,14 @@ impl Waiting {
         let pieces = proposal.pieces.into_iter().filter_map(|piece| piece.proposal);
         let mut commands = proposal.commands.into_iter().chain(pieces.flat_map(|part| part.commands));
         let mut deferred = Vec::new();
-        for (outcome, Proposed { shard_queue, is_command, bytes, since, answer }) in outcomes.into_iter().zip(answers) {
+        for (outcome, ProposedEntry { shard_queue, is_command, bytes, since, answer }) in
+            outcomes.into_iter().zip(answers)
+        {
             let command = if is_command { commands.next() } else { None };
             if outcome.as_ref().is_err_and(is_deferral)
                 && let Some((command, place)) = command.zip(shard_queue.place())
             {
-                deferred.push(Pending { place, kind: PendingKind::Command(command), bytes, since, answer });
+                deferred.push(PendingEntry { place, kind: PendingKind::Command(command), bytes, since, answer });
             } else {
                 let _ = answer.send(outcome);
             }
@@ -287,7 +289,7 @@ impl Waiting {
     /// Takes the commands of the next proposal. Returns the proposal, and the channels for its outcomes in order. There
     /// are no channels if all callers have left.
     fn gather(&mut self, wall: Timestamp, now: Instant) -> (log::Proposal, Answers) {
-        let mut taking = Taking { wall, now, size: Size::default(), answers: Vec::new() };
+        let mut builder = ProposalBuilder { wall, now, size: ProposalSize::default(), answers: Vec::new() };
         let mut proposal = log::Proposal::default();
         let share = if self.turns.len() > 1 { SHARE_MAX } else { PROPOSAL_MAX };
         for _ in 0..self.turns.len() {
@@ -295,12 +297,12 @@ impl Waiting {
             let queue = self.queues.get_mut(&key).expect("each turn has a queue");
             // An entry about the carrier itself must contain no pieces of guests, so it waits for the next proposal.
             let is_own = guest.is_none() && !proposal.pieces.is_empty();
-            if is_own || queue.front().is_some_and(|first| !taking.size.admits(first.bytes, PROPOSAL_MAX)) {
+            if is_own || queue.front().is_some_and(|first| !builder.size.admits(first.bytes, PROPOSAL_MAX)) {
                 break;
             }
 
             let before = queue.len();
-            let part = taking.take(queue, share);
+            let part = builder.take(queue, share);
             self.commands -= before - queue.len();
             self.turns.pop_front();
             if queue.is_empty() {
@@ -311,30 +313,30 @@ impl Waiting {
 
             match (part, guest) {
                 (None, _) => {}
-                (Some(part), None) => return (part, taking.answers),
+                (Some(part), None) => return (part, builder.answers),
                 (part, Some(epoch)) => {
                     proposal.pieces.push(log::Piece { shard: shard.0, epoch: epoch.0, proposal: part })
                 }
             }
         }
-        (proposal, taking.answers)
+        (proposal, builder.answers)
     }
 }
 
 /// A proposal that is being put together.
-struct Taking {
+struct ProposalBuilder {
     wall: Timestamp,
     now: Instant,
-    size: Size,
+    size: ProposalSize,
     answers: Answers,
 }
 
-impl Taking {
+impl ProposalBuilder {
     /// Takes the commands of one shard, up to `share`. Drops clients' commands whose callers have left. Returns `None` if
     /// no other command was queued.
-    fn take(&mut self, queue: &mut VecDeque<Pending>, share: Size) -> Option<log::Proposal> {
+    fn take(&mut self, queue: &mut VecDeque<PendingEntry>, share: ProposalSize) -> Option<log::Proposal> {
         let mut part = log::Proposal::default();
-        let mut size = Size::default();
+        let mut size = ProposalSize::default();
         let mut last = None;
         while let Some(pending) = queue.front() {
             let alone = !matches!(pending.kind, PendingKind::Command(_));
@@ -349,10 +351,10 @@ impl Taking {
                 break;
             }
 
-            let Some(Pending { place, kind, bytes, since, answer }) = queue.pop_front() else { break };
+            let Some(PendingEntry { place, kind, bytes, since, answer }) = queue.pop_front() else { break };
             size.add(bytes);
             self.size.add(bytes);
-            self.answers.push(Proposed { shard_queue: place.0.clone(), is_command: !alone, bytes, since, answer });
+            self.answers.push(ProposedEntry { shard_queue: place.0.clone(), is_command: !alone, bytes, since, answer });
             last = Some((place, since));
             match kind {
                 PendingKind::Command(command) => part.commands.push(command),
@@ -424,12 +426,12 @@ mod tests {
     type Callers = Vec<oneshot::Receiver<Result<Outcome, Error>>>;
 
     fn shard_queue(shard: u64, is_guest: bool) -> Arc<ShardQueue> {
-        let shared = Arc::new(Shared::new(State::fresh(TableId(1), Bytes::new(), Bytes::new(), Epoch(1))));
+        let shared = Arc::new(SharedState::new(State::fresh(TableId(1), Bytes::new(), Bytes::new(), Epoch(1))));
         Arc::new(ShardQueue::new(ShardId(shard), is_guest, shared, 0, Clock::system().now()))
     }
 
     fn queue(
-        waiting: &mut Waiting,
+        waiting: &mut ProposerQueues,
         shard_queue: &Arc<ShardQueue>,
         kind: impl Fn() -> PendingKind,
         count: usize,
@@ -438,7 +440,7 @@ mod tests {
         let one = |_| {
             let (answer, caller) = oneshot::channel();
             let place = shard_queue.place().expect("the queue has space");
-            waiting.push(Pending { place, kind: kind(), bytes, since: Clock::system().now(), answer });
+            waiting.push(PendingEntry { place, kind: kind(), bytes, since: Clock::system().now(), answer });
             caller
         };
         (0..count).map(one).collect()
@@ -449,7 +451,7 @@ mod tests {
     }
 
     /// The guests of the next proposal, each with its number of commands.
-    fn next(waiting: &mut Waiting) -> Vec<(u64, usize)> {
+    fn next(waiting: &mut ProposerQueues) -> Vec<(u64, usize)> {
         let (proposal, _) = waiting.gather(Timestamp::ZERO, Clock::system().now());
         proposal
             .pieces
@@ -460,7 +462,7 @@ mod tests {
 
     #[test]
     fn a_guest_with_a_backlog_gets_only_its_share_while_another_guest_waits() {
-        let mut waiting = Waiting::default();
+        let mut waiting = ProposerQueues::default();
         let import = shard_queue(1, true);
         let steady = shard_queue(2, true);
         let _import = queue(&mut waiting, &import, write, 100, 64 << 10);
@@ -471,7 +473,7 @@ mod tests {
 
     #[test]
     fn guests_that_do_not_fit_into_a_proposal_come_first_in_the_next() {
-        let mut waiting = Waiting::default();
+        let mut waiting = ProposerQueues::default();
         let _callers: Vec<_> =
             (1..=6).map(|id| queue(&mut waiting, &shard_queue(id, true), write, 2, 256 << 10)).collect();
         assert_eq!(next(&mut waiting), [(1, 1), (2, 1), (3, 1), (4, 1)]);
@@ -480,7 +482,7 @@ mod tests {
 
     #[test]
     fn writes_whose_callers_have_left_are_not_proposed() {
-        let mut waiting = Waiting::default();
+        let mut waiting = ProposerQueues::default();
         let guest = shard_queue(1, true);
         drop(queue(&mut waiting, &guest, write, 1, 10));
         let _waits = queue(&mut waiting, &guest, write, 1, 10);
@@ -492,7 +494,7 @@ mod tests {
 
     #[test]
     fn deferred_commands_come_first_in_the_next_proposal_and_keep_their_order() {
-        let mut waiting = Waiting::default();
+        let mut waiting = ProposerQueues::default();
         let guest = shard_queue(2, true);
         let numbered = |epoch| move || PendingKind::Command(log::Command { epoch, ..log::Command::default() });
         let _horizon = queue(&mut waiting, &shard_queue(1, true), || PendingKind::Horizon(Timestamp(5)), 1, 0);
@@ -524,7 +526,7 @@ mod tests {
 
     #[test]
     fn a_canary_does_not_divide_a_proposal() {
-        let mut waiting = Waiting::default();
+        let mut waiting = ProposerQueues::default();
         let guest = shard_queue(1, true);
         let _callers = [write, || PendingKind::Empty, write].map(|kind| queue(&mut waiting, &guest, kind, 1, 0));
         assert_eq!((next(&mut waiting), waiting.canaries.len()), (vec![(1, 2)], 1));
@@ -532,7 +534,7 @@ mod tests {
 
     #[test]
     fn a_flooded_guest_fills_only_its_own_queue() {
-        let mut waiting = Waiting::default();
+        let mut waiting = ProposerQueues::default();
         let flooded = shard_queue(1, true);
         let _callers = queue(&mut waiting, &flooded, write, QUEUE_COMMANDS_MAX, 1);
         assert!(flooded.place().is_none() && shard_queue(2, true).place().is_some());
@@ -542,7 +544,7 @@ mod tests {
 
     #[test]
     fn a_change_of_guests_is_an_entry_of_its_own() {
-        let mut waiting = Waiting::default();
+        let mut waiting = ProposerQueues::default();
         let _first = queue(&mut waiting, &shard_queue(1, true), write, 1, 1);
         let _change =
             queue(&mut waiting, &shard_queue(9, false), || PendingKind::Exchange(log::Exchange::default()), 1, 0);

@@ -9,7 +9,7 @@ use trivet_storage::{Lookup, Tier, mvcc};
 
 use crate::applying::evaluate::live;
 use crate::handle::{Served, Shard};
-use crate::transactions::Span;
+use crate::transactions::KeySpan;
 
 impl Shard {
     /// Reads the newest applied value of an encoded key from memory. The response states the replica's proven age.
@@ -19,7 +19,7 @@ impl Shard {
     pub fn read_cached(&self, epoch: Epoch, key: &Bytes) -> Option<Served<Option<Versioned>>> {
         let proof = self.proof(epoch)?;
         let state = self.shared.state.load();
-        let is_locked = Span::Keys(std::slice::from_ref(key)).blocked_since(&state).is_some();
+        let is_locked = KeySpan::Keys(std::slice::from_ref(key)).blocked_since(&state).is_some();
         if state.epoch != epoch || state.sealed_for.is_some() || !state.owns(key) || is_locked || self.is_damaged() {
             return None;
         }

@@ -24,8 +24,8 @@ use trivet_wire::proto::internal::{ConfirmQuestion, ConfirmedIndex};
 
 use crate::changes::awaited::Awaited;
 use crate::metrics;
-use crate::reads::age::{Proof, Proofs};
-use crate::shared::Shared;
+use crate::reads::age::{AgeProof, AgeProofs};
+use crate::shared::SharedState;
 
 /// Maximum number of readers and replicas that wait for a confirmation, per shard. Further requests are refused as
 /// overload.
@@ -44,11 +44,11 @@ const WAVE_READERS_MIN: usize = 16;
 const WAVES_MAX: usize = 4;
 
 /// An entry in the gate's queue.
-pub enum Waiting {
+pub enum GateRequest {
     /// A reader of this replica. It gets the proof once this replica has applied the confirmed index.
     Reader {
         /// Receives the proof, or the reason why this replica has none.
-        proven: oneshot::Sender<Result<Proof, Error>>,
+        proven: oneshot::Sender<Result<AgeProof, Error>>,
         /// The number of reads for which the reader waits.
         reads: u32,
         /// Whether the reader waits until views have applied the changes that the proof covers ([`Awaited`]).
@@ -65,31 +65,31 @@ pub enum Waiting {
     Later,
 }
 
-impl Waiting {
+impl GateRequest {
     /// Whether a reader waits until views have applied the changes.
     fn is_awaited(&self) -> bool {
         match self {
-            Waiting::Reader { awaited, .. } | Waiting::Replica { awaited, .. } => *awaited,
-            Waiting::Later => false,
+            GateRequest::Reader { awaited, .. } | GateRequest::Replica { awaited, .. } => *awaited,
+            GateRequest::Later => false,
         }
     }
 
     /// The number of reads that the entry stands for.
     fn reads(&self) -> f64 {
-        if let Waiting::Reader { reads, .. } = self { (*reads).into() } else { 1.0 }
+        if let GateRequest::Reader { reads, .. } = self { (*reads).into() } else { 1.0 }
     }
 
     /// Whether the reader no longer waits.
     fn has_left(&self) -> bool {
-        matches!(self, Waiting::Reader { proven, .. } if proven.is_closed())
+        matches!(self, GateRequest::Reader { proven, .. } if proven.is_closed())
     }
 
     /// If the entry is the request of another replica, sends the index or the error to that replica and returns true.
     fn answer_replica(&mut self, index: &Result<u64, Error>) -> bool {
-        if !matches!(self, Waiting::Replica { .. }) {
+        if !matches!(self, GateRequest::Replica { .. }) {
             return false;
         }
-        if let Waiting::Replica { answer, .. } = std::mem::replace(self, Waiting::Later) {
+        if let GateRequest::Replica { answer, .. } = std::mem::replace(self, GateRequest::Later) {
             let _ = answer.send(match index {
                 Ok(index) => Ok(ConfirmedIndex { index: *index }.encode_to_vec().into()),
                 Err(error) => Err(error.message.clone()),
@@ -108,16 +108,16 @@ pub struct Gate {
     /// Connection to the leader.
     pub transport: Arc<dyn Transport>,
     /// The replica's applied state.
-    pub shared: Arc<Shared>,
+    pub shared: Arc<SharedState>,
     /// Keeps the newest proof for later readers.
-    pub proofs: Arc<Proofs>,
+    pub proofs: Arc<AgeProofs>,
     /// Records that a reader waits for views.
     pub awaited: Arc<Awaited>,
 }
 
 impl Gate {
     /// Serves the queue until its last sender is dropped.
-    pub async fn run(self, mut queue: mpsc::Receiver<Waiting>) {
+    pub async fn run(self, mut queue: mpsc::Receiver<GateRequest>) {
         let mut waiting = Vec::new();
         let mut readers = Vec::new();
         while queue.recv_many(&mut waiting, QUEUE_READS_MAX).await > 0 {
@@ -129,18 +129,18 @@ impl Gate {
             if waiting.is_empty() {
                 continue;
             }
-            ::metrics::histogram!(metrics::GATE_READS).record(waiting.iter().map(Waiting::reads).sum::<f64>());
+            ::metrics::histogram!(metrics::GATE_READS).record(waiting.iter().map(GateRequest::reads).sum::<f64>());
 
             // Take the time before the confirmation begins: the index covers all writes acknowledged until then.
-            let asked = self.clock.now();
-            self.proofs.begin(asked);
+            let requested_at = self.clock.now();
+            self.proofs.begin(requested_at);
             let leads = self.group.watch().borrow().is_leader();
-            let awaited = waiting.iter().any(Waiting::is_awaited);
+            let awaited = waiting.iter().any(GateRequest::is_awaited);
             let index = if leads {
                 if awaited {
                     self.awaited.note();
                 }
-                let index = if waiting.iter().any(|one| matches!(one, Waiting::Replica { .. })) {
+                let index = if waiting.iter().any(|one| matches!(one, GateRequest::Replica { .. })) {
                     self.group.read_index_for_followers().await
                 } else {
                     self.group.read_index().await
@@ -156,22 +156,22 @@ impl Gate {
                 // other replicas at once, so that the two do not wait for each other.
                 let refused = Err(Error::new(Reason::NotLeader, "this replica does not lead the shard"));
                 waiting.retain_mut(|one| !one.answer_replica(&refused));
-                self.ask_the_leader(awaited).await
+                self.request_index(awaited).await
             };
 
             // Other replicas need only the index. This replica's readers also wait until it is applied here.
             for mut one in waiting.drain(..) {
                 if !one.answer_replica(&index)
-                    && let Waiting::Reader { proven: reader, .. } = one
+                    && let GateRequest::Reader { proven: reader, .. } = one
                 {
                     readers.push(reader);
                 }
             }
 
             let proof = match index {
-                Ok(index) => self.reach(index).await.map(|()| {
-                    let asked = if planted::is(Bug::AgeUnderReported) { self.clock.now() } else { asked };
-                    Proof { asked, epoch: self.shared.state.load().epoch, index }
+                Ok(index) => self.await_applied(index).await.map(|()| {
+                    let requested_at = if planted::is(Bug::AgeUnderReported) { self.clock.now() } else { requested_at };
+                    AgeProof { requested_at, epoch: self.shared.state.load().epoch, index }
                 }),
                 Err(error) => Err(error),
             };
@@ -183,7 +183,7 @@ impl Gate {
     }
 
     /// Requests a confirmed index from the leader.
-    async fn ask_the_leader(&self, awaited: bool) -> Result<u64, Error> {
+    async fn request_index(&self, awaited: bool) -> Result<u64, Error> {
         let mut status = self.group.watch();
         let leader = status.borrow_and_update().leader;
         let Some((replica, node)) = leader.filter(|(replica, _)| *replica != self.group.replica()) else {
@@ -224,7 +224,7 @@ impl Gate {
     }
 
     /// Waits until this replica has applied the index.
-    async fn reach(&self, index: u64) -> Result<(), Error> {
+    async fn await_applied(&self, index: u64) -> Result<(), Error> {
         let leader = self.group.watch().borrow().leader.map(|(_, node)| node);
         if index > self.group.applied().saturating_add(ENTRIES_BEHIND_MAX) {
             return Err(unproven(&"it lags far behind the leader").with_leader(leader));

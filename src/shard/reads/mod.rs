@@ -53,17 +53,17 @@ use crate::applying::evaluate::{live, within_history};
 use crate::applying::scratch::is_settled;
 use crate::handle::{OVERLOADED_RETRY, Served, Shard, SourceProof};
 use crate::proposing::proposer::PendingKind;
-use crate::reads::age::Proof;
-use crate::reads::gate::Waiting;
+use crate::reads::age::AgeProof;
+use crate::reads::gate::GateRequest;
 use crate::state::State;
-use crate::transactions::Span;
+use crate::transactions::KeySpan;
 
 /// How long an `at_least` read waits for its version to be replicated before a proof is requested from the leader. A
 /// follower that keeps up gets the version with the leader's next message.
-const ON_ITS_WAY: Duration = Duration::from_millis(5);
+const REPLICATION_WAIT: Duration = Duration::from_millis(5);
 /// While a replica serves reads at level `any`, it renews its proof at this interval, so that its responses can say how
 /// old they are.
-const ANY_AGE_PROVEN: Duration = Duration::from_secs(1);
+const ANY_PROOF_INTERVAL: Duration = Duration::from_secs(1);
 
 /// One page of one shard, with encoded keys.
 #[derive(Clone, Debug, Default)]
@@ -119,14 +119,14 @@ impl Shard {
         if let Some(first) = keys.first() {
             self.load.count(first);
         }
-        let proof = self.reach(level, epoch, deadline).await?;
+        let proof = self.await_freshness(level, epoch, deadline).await?;
 
         loop {
             let state = self.state();
             if state.epoch != epoch || !keys.iter().all(|key| state.owns(key)) {
                 return Err(self.wrong_epoch());
             }
-            let (at, now_ms) = self.position(level, Span::Keys(keys), &state, deadline).await?;
+            let (at, now_ms) = self.position(level, KeySpan::Keys(keys), &state, deadline).await?;
 
             let mut values = Vec::with_capacity(keys.len());
             let mut ran_out_ms = None;
@@ -148,7 +148,9 @@ impl Shard {
             }
 
             // Read again if the log first had to record an expiry, or if the horizon has passed the position.
-            if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
+            if self.ensure_expiry_logged(level, &state, ran_out_ms, deadline).await?
+                && self.is_still_readable(level, at, epoch)?
+            {
                 if self.read_deletes(level, &state, ran_out_ms) {
                     Box::pin(self.delete_for_read(epoch, &expired, deadline)).await?;
                 }
@@ -171,7 +173,7 @@ impl Shard {
         deadline: Instant,
     ) -> Result<Served<ShardPage>> {
         let level = page.level;
-        let proof = self.reach(level, epoch, deadline).await?;
+        let proof = self.await_freshness(level, epoch, deadline).await?;
 
         loop {
             let state = self.state();
@@ -179,12 +181,14 @@ impl Shard {
                 return Err(self.wrong_epoch());
             }
 
-            let (at, now_ms) = self.position(level, Span::Range(&page.start, &page.end), &state, deadline).await?;
+            let (at, now_ms) = self.position(level, KeySpan::Range(&page.start, &page.end), &state, deadline).await?;
             let now_ms = state.keeps_expired_after.filter(|_| is_stored).map_or(now_ms, Timestamp::millis);
             let (found, ran_out_ms) = self.scan_at(page.clone(), at, now_ms).await?;
 
             // Read again in the same cases as `read_within`.
-            if self.gone_for_good(level, &state, ran_out_ms, deadline).await? && self.still_there(level, at, epoch)? {
+            if self.ensure_expiry_logged(level, &state, ran_out_ms, deadline).await?
+                && self.is_still_readable(level, at, epoch)?
+            {
                 if self.read_deletes(level, &state, ran_out_ms) {
                     Box::pin(self.delete_for_page(&state, (&page, found.next.clone()), now_ms, deadline)).await?;
                 }
@@ -226,8 +230,8 @@ impl Shard {
         (rows_max, bytes_max): (usize, usize),
         deadline: Instant,
     ) -> Result<Served<Vec<Version>>> {
-        let proof = self.reach(ReadLevel::Linearizable, epoch, deadline).await?;
-        self.unlocked_until(Span::Keys(std::slice::from_ref(&key)), self.state().last_timestamp, deadline).await?;
+        let proof = self.await_freshness(ReadLevel::Linearizable, epoch, deadline).await?;
+        self.unlocked_until(KeySpan::Keys(std::slice::from_ref(&key)), self.state().last_timestamp, deadline).await?;
         let state = self.state();
         if state.epoch != epoch || !state.owns(&key) {
             return Err(self.wrong_epoch());
@@ -242,7 +246,7 @@ impl Shard {
 
         // Of the versions at or before the horizon, only the newest is certain to exist on every replica, so leave out
         // the older ones. Read the horizon after the versions: it may have advanced while the read waited for the disk.
-        self.still_there(ReadLevel::Linearizable, Timestamp::MAX, epoch)?;
+        self.is_still_readable(ReadLevel::Linearizable, Timestamp::MAX, epoch)?;
         let horizon = self.state().horizon;
         if let Some(position) = versions.iter().position(|version| version.timestamp <= horizon) {
             versions.truncate(position + 1);
@@ -253,7 +257,7 @@ impl Shard {
 
     /// Waits until the replica can serve a read at this level. Returns the newest proof that the response can rely on.
     /// Call this before reading the state, so that the state is at least as new as the proof says.
-    async fn reach(&self, level: ReadLevel, epoch: Epoch, deadline: Instant) -> Result<Option<Proof>> {
+    async fn await_freshness(&self, level: ReadLevel, epoch: Epoch, deadline: Instant) -> Result<Option<AgeProof>> {
         if self.shared.state.load().sealed_for.is_some() || self.has_left() {
             return Err(self.wrong_epoch());
         }
@@ -262,19 +266,19 @@ impl Shard {
         let known = self.proof(epoch);
         let needs_proof = match level {
             ReadLevel::Any => {
-                self.prove_again_after(ANY_AGE_PROVEN);
+                self.prove_again_after(ANY_PROOF_INTERVAL);
                 false
             }
             ReadLevel::MaxAge(age) => {
                 let now = self.clock.now();
-                let old = known.is_none_or(|proof| now.saturating_duration_since(proof.asked) > age);
+                let old = known.is_none_or(|proof| now.saturating_duration_since(proof.requested_at) > age);
                 if !old {
                     // Renew the proof after half of the allowed age, so that later readers need not wait.
                     self.prove_again_after(age / 2);
                 }
                 old
             }
-            ReadLevel::AtLeast(token) => !Box::pin(self.comes_to(token.timestamp, deadline)).await,
+            ReadLevel::AtLeast(token) => !Box::pin(self.await_version(token.timestamp, deadline)).await,
             ReadLevel::AsOf(at) if self.state().last_timestamp >= at => false,
             ReadLevel::AsOf(_) if !self.is_leader() => return Err(self.not_leader()),
             ReadLevel::AsOf(_) | ReadLevel::Linearizable => true,
@@ -289,7 +293,7 @@ impl Shard {
     }
 
     /// The newest proof, if it holds for this epoch. Call this before reading the state.
-    pub(super) fn proof(&self, epoch: Epoch) -> Option<Proof> {
+    pub(super) fn proof(&self, epoch: Epoch) -> Option<AgeProof> {
         match self.carrier() {
             None => self.line.proofs.known(epoch),
             Some(_) => self.as_guest(self.line.proofs.newest()?).filter(|proof| proof.epoch == epoch),
@@ -297,12 +301,12 @@ impl Shard {
     }
 
     /// Applies the carrier's proof of age to this guest. Returns `None` if the guest has left the carrier.
-    fn as_guest(&self, proof: Proof) -> Option<Proof> {
-        (!self.has_left()).then(|| Proof { epoch: self.shared.state.load().epoch, ..proof })
+    fn as_guest(&self, proof: AgeProof) -> Option<AgeProof> {
+        (!self.has_left()).then(|| AgeProof { epoch: self.shared.state.load().epoch, ..proof })
     }
 
-    /// Whether everything up to this version is applied, or arrives within `ON_ITS_WAY`.
-    async fn comes_to(&self, timestamp: Timestamp, deadline: Instant) -> bool {
+    /// Whether everything up to this version is applied, or arrives within `REPLICATION_WAIT`.
+    async fn await_version(&self, timestamp: Timestamp, deadline: Instant) -> bool {
         if self.state().last_timestamp >= timestamp {
             return true;
         }
@@ -314,13 +318,14 @@ impl Shard {
 
         let mut applied = self.applied();
         let arrives = applied.wait_for(|&applied| applied >= timestamp);
-        matches!(timeout_at(deadline.min(self.clock.now() + ON_ITS_WAY), arrives).await, Some(Ok(_)))
+        matches!(timeout_at(deadline.min(self.clock.now() + REPLICATION_WAIT), arrives).await, Some(Ok(_)))
     }
 
     /// Requests a proof for later readers, if the last one was requested at least `interval` ago. Does not wait for the
     /// proof.
     pub(super) fn prove_again_after(&self, interval: Duration) {
-        if self.line.proofs.request(self.clock.now(), interval) && self.line.gate.try_send(Waiting::Later).is_err() {
+        if self.line.proofs.request(self.clock.now(), interval) && self.line.gate.try_send(GateRequest::Later).is_err()
+        {
             self.line.proofs.cancel_request();
         }
     }
@@ -356,13 +361,13 @@ impl Shard {
 
     /// Waits at the gate for a proof. Afterwards, the state of this replica, whatever its role, contains every write
     /// acknowledged before the call.
-    async fn prove(&self, reads: u32, deadline: Instant, awaited: bool) -> Result<Proof> {
+    async fn prove(&self, reads: u32, deadline: Instant, awaited: bool) -> Result<AgeProof> {
         if planted::is(Bug::UnconfirmedRead) && self.is_leader() {
-            return Ok(Proof { asked: self.clock.now(), epoch: self.state().epoch, index: 0 });
+            return Ok(AgeProof { requested_at: self.clock.now(), epoch: self.state().epoch, index: 0 });
         }
 
         let (reader, proven) = oneshot::channel();
-        self.line.gate.try_send(Waiting::Reader { proven: reader, reads, awaited }).map_err(|_| {
+        self.line.gate.try_send(GateRequest::Reader { proven: reader, reads, awaited }).map_err(|_| {
             Error::new(Reason::Overloaded, "too many reads wait for this shard; slow down")
                 .with_retry_after(OVERLOADED_RETRY)
         })?;
@@ -386,7 +391,7 @@ impl Shard {
     async fn position(
         &self,
         level: ReadLevel,
-        span: Span<'_>,
+        span: KeySpan<'_>,
         state: &State,
         deadline: Instant,
     ) -> Result<(Timestamp, u64)> {
@@ -431,7 +436,7 @@ impl Shard {
     ///
     /// Returns false if this call has written the entry. Then the caller must read again at the new position, so that
     /// the reader's token covers the entry.
-    async fn gone_for_good(
+    async fn ensure_expiry_logged(
         &self,
         level: ReadLevel,
         state: &State,
@@ -471,7 +476,7 @@ impl Shard {
     /// Errors: `HISTORY_TRIMMED` if the horizon has passed the time of an `as_of` read. `WRONG_EPOCH` if the range has
     /// changed, because the keys may belong to a child now, and this shard's log guarantees nothing for the child.
     /// `SHARD_NOT_HERE` if the replica was stopped, because its data may have been removed during the read.
-    fn still_there(&self, level: ReadLevel, at: Timestamp, epoch: Epoch) -> Result<bool> {
+    fn is_still_readable(&self, level: ReadLevel, at: Timestamp, epoch: Epoch) -> Result<bool> {
         if self.has_ended() {
             return Err(self.ended());
         }
@@ -493,7 +498,7 @@ impl Shard {
         body: T,
         (level, at): (ReadLevel, Timestamp),
         state: &State,
-        proof: Option<Proof>,
+        proof: Option<AgeProof>,
     ) -> Served<T> {
         match level {
             ReadLevel::AsOf(_) => self.served(body, state.last_timestamp, proof, state.epoch),
@@ -506,8 +511,8 @@ impl Shard {
         }
     }
 
-    pub(super) fn served<T>(&self, body: T, as_of: Timestamp, proof: Option<Proof>, epoch: Epoch) -> Served<T> {
-        let age = proof.map(|proof| self.clock.now().saturating_duration_since(proof.asked));
+    pub(super) fn served<T>(&self, body: T, as_of: Timestamp, proof: Option<AgeProof>, epoch: Epoch) -> Served<T> {
+        let age = proof.map(|proof| self.clock.now().saturating_duration_since(proof.requested_at));
         Served { body, role: self.role(), as_of, age, epoch, source: SourceProof::None }
     }
 }

@@ -7,7 +7,7 @@ use super::{Lookups, PageRequest, ShardPage};
 use crate::applying::evaluate::live;
 use crate::handle::{Served, Shard};
 use crate::state::State;
-use crate::transactions::Span;
+use crate::transactions::KeySpan;
 
 impl Shard {
     /// Whether the replica is sealed for a merge or for a carrier.
@@ -28,7 +28,7 @@ impl Shard {
         }
 
         let now_ms = self.clock.wall_ms().max(state.last_timestamp.millis());
-        let at = Span::Keys(keys).resolved(&state).max(state.horizon);
+        let at = KeySpan::Keys(keys).resolved(&state).max(state.horizon);
         let mut values = Vec::with_capacity(keys.len());
         let mut bytes = 0;
         let mut lookups = Lookups::new(&self.engine, keys, at);
@@ -57,7 +57,7 @@ impl Shard {
 
     fn served_sealed<T>(&self, body: T, at: Timestamp, state: &State) -> Result<Served<T>> {
         self.check_undamaged()?;
-        if !self.still_there(ReadLevel::Any, at, state.epoch)? {
+        if !self.is_still_readable(ReadLevel::Any, at, state.epoch)? {
             return Err(self.wrong_epoch());
         }
         Ok(self.served_at(body, (ReadLevel::Any, at), state, None))

@@ -19,22 +19,23 @@ use trivet_storage::pairs::{self, PairQuery};
 use super::{Lookups, PageRequest, ShardPage};
 use crate::applying::evaluate::live;
 use crate::handle::{Served, Shard};
-use crate::transactions::Span;
+use crate::transactions::KeySpan;
 
 /// The rows that [`ShardSnapshots`] reads at once.
 const BATCH: PageLimits = PageLimits { changes_max: 256, bytes_max: 256 << 10 };
 
 #[doc(hidden)]
 impl Shard {
-    /// Reads encoded keys at a version. After each value, `go_on` gets the bytes so far, and can end the read.
+    /// Reads encoded keys at a version. After each value, `should_continue` gets the bytes so far, and can end the
+    /// read.
     pub async fn read_settled(
         &self,
         keys: &[Bytes],
         at: Timestamp,
         deadline: Instant,
-        go_on: impl Fn(usize) -> Result<bool>,
+        should_continue: impl Fn(usize) -> Result<bool>,
     ) -> Result<Served<Vec<Option<Versioned>>>> {
-        self.settle(Span::Keys(keys), at, deadline).await?;
+        self.await_resolved(KeySpan::Keys(keys), at, deadline).await?;
 
         let mut values = Vec::with_capacity(keys.len());
         let mut bytes = 0;
@@ -43,7 +44,7 @@ impl Shard {
             let value = live(version, at.millis());
             bytes += value.as_ref().map_or(0, |found| found.value.len());
             values.push(value);
-            if !go_on(bytes)? {
+            if !should_continue(bytes)? {
                 break;
             }
         }
@@ -57,7 +58,7 @@ impl Shard {
 
     /// Reads one page at a version, whatever level the request names.
     pub async fn scan_settled(&self, page: PageRequest, at: Timestamp, deadline: Instant) -> Result<Served<ShardPage>> {
-        self.settle(Span::Range(&page.start, &page.end), at, deadline).await?;
+        self.await_resolved(KeySpan::Range(&page.start, &page.end), at, deadline).await?;
         let (found, _) = self.scan_at(page.clone(), at, at.millis()).await?;
         self.check_history(&page.start, &page.end, at)?;
         Ok(self.served(found, at, None, self.epoch()))
@@ -71,7 +72,7 @@ impl Shard {
         interval: Interval,
         deadline: Instant,
     ) -> Result<ShardSnapshots> {
-        self.settle(Span::Range(start, end), interval.upto, deadline).await?;
+        self.await_resolved(KeySpan::Range(start, end), interval.upto, deadline).await?;
         let state = self.state();
 
         // The tail names the changed keys if it reaches back far enough. Otherwise they are searched in the storage.
@@ -96,19 +97,19 @@ impl Shard {
     }
 
     /// Waits until the replica has all versions of these keys up to `at`.
-    async fn settle(&self, span: Span<'_>, at: Timestamp, deadline: Instant) -> Result<()> {
+    async fn await_resolved(&self, span: KeySpan<'_>, at: Timestamp, deadline: Instant) -> Result<()> {
         self.check_undamaged()?;
         let state = self.state();
         let is_within = match span {
-            Span::Keys(keys) => keys.iter().all(|key| state.start <= *key && *key < state.end),
-            Span::Range(start, end) => state.start <= *start && *end <= state.end,
+            KeySpan::Keys(keys) => keys.iter().all(|key| state.start <= *key && *key < state.end),
+            KeySpan::Range(start, end) => state.start <= *start && *end <= state.end,
         };
         if !is_within {
             return Err(self.wrong_epoch());
         }
 
         if span.resolved(&state) < at {
-            Box::pin(self.until(|now| span.resolved(now) >= at, deadline)).await?;
+            Box::pin(self.await_state(|now| span.resolved(now) >= at, deadline)).await?;
         }
         Ok(())
     }

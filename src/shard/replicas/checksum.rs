@@ -19,7 +19,7 @@ use trivet_base::types::{ShardId, Timestamp};
 use trivet_storage::mvcc::Version;
 use trivet_storage::{self as storage, Family, Reader, log_keys};
 
-use crate::applying::outcomes::Record;
+use crate::applying::outcomes::OutcomeRecord;
 use crate::shared::ChecksumMark;
 use crate::state::State;
 
@@ -66,12 +66,12 @@ pub struct PieceSum {
 }
 
 /// Computes the checksum at a marked log position. This reads the whole shard, so call it where blocking is allowed.
-pub fn of(mark: &ChecksumMark) -> storage::Result<Checksum> {
+pub fn of_shard(mark: &ChecksumMark) -> storage::Result<Checksum> {
     let whole = of_piece(mark, &PieceBounds { from: Vec::new(), until: None, weight_max: usize::MAX })?;
     whole.undecodable.map_or(Ok(whole.sum), Err)
 }
 
-/// Like [`of`], for one piece.
+/// Like [`of_shard`], for one piece.
 pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<PieceSum> {
     let state = &mark.state;
     let mut hasher = crc32fast::Hasher::new();
@@ -91,7 +91,7 @@ pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<Pi
         }
     }
 
-    let mut content = Content::starting_at(mark, &bounds.from)?;
+    let mut content = LogicalContent::starting_at(mark, &bounds.from)?;
     let mut versions = 0;
     let mut weight = 0;
     let mut stopped_at = None;
@@ -127,15 +127,15 @@ pub fn of_piece(mark: &ChecksumMark, bounds: &PieceBounds) -> storage::Result<Pi
 }
 
 /// Decides which stored entries are logical content. It must get the versions in key order.
-struct Content<'a> {
+struct LogicalContent<'a> {
     state: &'a State,
     locked: BTreeSet<&'a [u8]>,
     /// The last encoded key that had a version at or before the horizon.
     settled: Vec<u8>,
 }
 
-impl<'a> Content<'a> {
-    fn starting_at(mark: &'a ChecksumMark, from: &[u8]) -> storage::Result<Content<'a>> {
+impl<'a> LogicalContent<'a> {
+    fn starting_at(mark: &'a ChecksumMark, from: &[u8]) -> storage::Result<LogicalContent<'a>> {
         let state = &mark.state;
         let mut settled = Vec::new();
         // A piece may begin among the versions of a key, after the one that hides the rest.
@@ -147,7 +147,7 @@ impl<'a> Content<'a> {
                 settled.extend_from_slice(encoded);
             }
         }
-        Ok(Content { state, locked: state.pending.locks().map(|(key, _)| &key[..]).collect(), settled })
+        Ok(LogicalContent { state, locked: state.pending.locks().map(|(key, _)| &key[..]).collect(), settled })
     }
 
     fn has_version(&mut self, key: &[u8], value: &[u8]) -> storage::Result<bool> {
@@ -166,7 +166,7 @@ impl<'a> Content<'a> {
     }
 
     fn has_outcome(&self, key: &[u8], value: &[u8]) -> storage::Result<bool> {
-        let record = Record::decode(bytes::Bytes::copy_from_slice(value)).map_err(storage::Error::from)?;
+        let record = OutcomeRecord::decode(bytes::Bytes::copy_from_slice(value)).map_err(storage::Error::from)?;
         let (_, request) = side::outcome_split(key)
             .ok_or_else(|| storage::Error::corruption("the key of an outcome record cannot be decoded"))?;
         Ok(request.issued_ms >= self.state.requests_from_ms && record.decided <= self.state.last_timestamp)
@@ -249,7 +249,7 @@ mod tests {
     }
 
     fn sum(engine: &Arc<Memory>, horizon: Timestamp) -> Checksum {
-        of(&mark(engine, horizon)).expect("readable")
+        of_shard(&mark(engine, horizon)).expect("readable")
     }
 
     fn mark(engine: &Arc<Memory>, horizon: Timestamp) -> ChecksumMark {

@@ -14,7 +14,7 @@ use crate::state::State;
 
 /// The kinds of owners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum OwnerKind {
     /// A member of the shard's own group.
     Replica,
     /// A guest of a carrier.
@@ -25,14 +25,14 @@ pub(crate) enum Kind {
 
 /// The owner of a range.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Owner {
+pub(crate) struct RangeOwner {
     pub shard: ShardId,
-    pub kind: Kind,
+    pub kind: OwnerKind,
     pub start: Bytes,
     pub end: Bytes,
 }
 
-impl Owner {
+impl RangeOwner {
     /// Whether the owner has a part of `[start, end)`.
     pub fn overlaps(&self, start: &[u8], end: &[u8]) -> bool {
         &self.start[..] < end && start < &self.end[..]
@@ -64,7 +64,7 @@ pub(crate) fn guests(reader: &dyn Reader, range: (Bytes, Bytes)) -> storage::Res
 }
 
 /// All owners on this node, except for those of the ranges of carriers, which hold no keys.
-pub(crate) fn all(engine: &dyn Engine) -> storage::Result<Vec<Owner>> {
+pub(crate) fn all(engine: &dyn Engine) -> storage::Result<Vec<RangeOwner>> {
     let damaged = |error| storage::Error::corruption(format!("the record of a replica cannot be decoded: {error}"));
 
     // One snapshot for all three kinds, because a range may pass from one kind to another meanwhile.
@@ -76,23 +76,23 @@ pub(crate) fn all(engine: &dyn Engine) -> storage::Result<Vec<Owner>> {
             // A replica that has applied nothing owns the range in its record.
             let state = State::load(reader, shard)?;
             let (start, end) = state.map_or((record.start, record.end), |state| (state.start, state.end));
-            owners.push(Owner { shard, kind: Kind::Replica, start, end });
+            owners.push(RangeOwner { shard, kind: OwnerKind::Replica, start, end });
         }
     }
 
     for (shard, State { start, end, .. }) in guests(reader, side::all_guests())? {
-        owners.push(Owner { shard, kind: Kind::Guest, start, end });
+        owners.push(RangeOwner { shard, kind: OwnerKind::Guest, start, end });
     }
     for (shard, bytes) in by_shard(reader, Family::Data, side::all_departures())? {
         let State { start, end, .. } = State::decode(log::Departure::decode(bytes).map_err(damaged)?.state)?;
-        owners.push(Owner { shard, kind: Kind::Departure, start, end });
+        owners.push(RangeOwner { shard, kind: OwnerKind::Departure, start, end });
     }
     Ok(owners)
 }
 
 /// Finds an owner of a part of `[start, end)` other than the replica of `shard`.
 pub fn other_owner(engine: &dyn Engine, shard: ShardId, start: &[u8], end: &[u8]) -> storage::Result<Option<ShardId>> {
-    let is_other = |owner: &Owner| owner.shard != shard || owner.kind != Kind::Replica;
+    let is_other = |owner: &RangeOwner| owner.shard != shard || owner.kind != OwnerKind::Replica;
     Ok(all(engine)?.into_iter().find(|owner| is_other(owner) && owner.overlaps(start, end)).map(|owner| owner.shard))
 }
 

@@ -21,7 +21,7 @@ use trivet_raft::{Cut, Cutter};
 use trivet_storage::{self as storage, Engine, Family, Ranges, Reader, TableWriter};
 use trivet_wire::proto::internal as log;
 
-use crate::replicas::owners::{self, Kind, Owner};
+use crate::replicas::owners::{self, OwnerKind, RangeOwner};
 use crate::replicas::record::Record;
 use crate::resizing::merging;
 use crate::state::State;
@@ -40,7 +40,7 @@ pub struct Summary {
 
 impl Summary {
     /// The summary of a shard without guests.
-    pub(crate) fn of(state: State) -> Summary {
+    pub(crate) fn without_guests(state: State) -> Summary {
         Summary { state, guests: Vec::new() }
     }
 
@@ -48,7 +48,7 @@ impl Summary {
     pub(crate) fn load(reader: &dyn Reader, shard: ShardId) -> storage::Result<Option<Summary>> {
         let Some(state) = State::load(reader, shard)? else { return Ok(None) };
         if state.table != TableId::CARRIERS {
-            return Ok(Some(Summary::of(state)));
+            return Ok(Some(Summary::without_guests(state)));
         }
         Ok(Some(Summary { state, guests: owners::guests(reader, side::guests_of(shard))? }))
     }
@@ -91,7 +91,7 @@ impl Summary {
             ended.extend(merging::superseded(engine, state)?);
         }
         for (shard, guest) in &self.guests {
-            ended.extend(merging::living(engine, *shard)?.filter(|(_, own)| own.epoch < guest.epoch));
+            ended.extend(merging::live_replica(engine, *shard)?.filter(|(_, own)| own.epoch < guest.epoch));
         }
 
         ended.sort_by_key(|(record, _)| record.shard);
@@ -116,40 +116,40 @@ impl Summary {
         }
 
         let guests = owners::guests(engine, side::guests_of(shard))?;
-        let is_replaced = |owner: &Owner| match owner.kind {
-            Kind::Replica => owner.shard == shard || ended.iter().any(|(record, _)| record.shard == owner.shard),
-            Kind::Guest => guests.binary_search_by_key(&owner.shard, |(guest, _)| *guest).is_ok(),
-            Kind::Departure => false,
+        let is_replaced = |owner: &RangeOwner| match owner.kind {
+            OwnerKind::Replica => owner.shard == shard || ended.iter().any(|(record, _)| record.shard == owner.shard),
+            OwnerKind::Guest => guests.binary_search_by_key(&owner.shard, |(guest, _)| *guest).is_ok(),
+            OwnerKind::Departure => false,
         };
-        let overlaps = |owner: &Owner| self.states().any(|state| owner.overlaps(&state.start, &state.end));
+        let overlaps = |owner: &RangeOwner| self.states().any(|state| owner.overlaps(&state.start, &state.end));
         Ok(owners::all(engine)?.iter().find(|owner| !is_replaced(owner) && overlaps(owner)).map(|owner| owner.shard))
     }
 }
 
 /// Makes snapshots of one shard. It can be used from any thread.
-pub struct ShardCutter {
+pub struct SnapshotMaker {
     engine: Arc<dyn Engine>,
     shard: ShardId,
 }
 
-impl ShardCutter {
-    /// Creates a `ShardCutter` for a shard that is stored in this engine.
-    pub fn new(engine: Arc<dyn Engine>, shard: ShardId) -> ShardCutter {
-        ShardCutter { engine, shard }
+impl SnapshotMaker {
+    /// Creates a `SnapshotMaker` for a shard that is stored in this engine.
+    pub fn new(engine: Arc<dyn Engine>, shard: ShardId) -> SnapshotMaker {
+        SnapshotMaker { engine, shard }
     }
 }
 
-impl Cutter for ShardCutter {
+impl Cutter for SnapshotMaker {
     fn mark(&self) -> storage::Result<Option<Bytes>> {
         Ok(State::load(&*self.engine, self.shard)?.and_then(|state| state.mark))
     }
 
     fn may_install(&self, summary: &Bytes) -> storage::Result<Result<(), String>> {
-        let coming = match Summary::decode(summary.clone()) {
+        let incoming = match Summary::decode(summary.clone()) {
             Ok(summary) => summary,
             Err(error) => return Ok(Err(error.message)),
         };
-        if coming.states().any(|state| state.start >= state.end) {
+        if incoming.states().any(|state| state.start >= state.end) {
             return Ok(Err("its range is missing; check that all nodes run compatible versions".to_owned()));
         }
 
@@ -158,7 +158,7 @@ impl Cutter for ShardCutter {
             return Ok(Err("this replica has ended".to_owned()));
         }
         if let Some(ours) = State::load(&*self.engine, self.shard)?
-            && !merging::may_replace(&*self.engine, &ours, &coming.state)?
+            && !merging::may_replace(&*self.engine, &ours, &incoming.state)?
         {
             return Ok(Err(
                 "this replica is sealed for a merge, and the adjacent shard on the left may absorb it at any time"
@@ -166,7 +166,7 @@ impl Cutter for ShardCutter {
             ));
         }
 
-        let other = coming.obstacle(&*self.engine, self.shard)?;
+        let other = incoming.obstacle(&*self.engine, self.shard)?;
         Ok(match other {
             None => Ok(()),
             // Either the sender or this node has yet to apply a split or a change of guests. The sender then sends another
@@ -190,7 +190,7 @@ impl Cutter for ShardCutter {
         }
 
         ranges.reverse();
-        Ok(Box::new(ShardCut {
+        Ok(Box::new(OutgoingSnapshot {
             engine: self.engine.clone(),
             reader,
             mark,
@@ -203,7 +203,7 @@ impl Cutter for ShardCutter {
 }
 
 /// A snapshot that is being written. `ranges` contains the ranges that are not written yet, in reverse order.
-struct ShardCut {
+struct OutgoingSnapshot {
     engine: Arc<dyn Engine>,
     reader: Arc<dyn Reader>,
     mark: Bytes,
@@ -213,7 +213,7 @@ struct ShardCut {
     files: u32,
 }
 
-impl Cut for ShardCut {
+impl Cut for OutgoingSnapshot {
     fn mark(&self) -> &Bytes {
         &self.mark
     }

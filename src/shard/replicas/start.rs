@@ -8,15 +8,15 @@ use trivet_raft::{Group, GroupError, LogBounds, Timers, Transport};
 use trivet_storage::{Engine, LogWriter};
 
 use crate::applying::machine::ShardMachine;
-use crate::applying::redating::Ahead;
+use crate::applying::redating::LastTimeJump;
 use crate::changes::searches::Searches;
 use crate::changes::trimming::Pins;
-use crate::handle::{Part, Shard};
+use crate::handle::{GroupRelation, Shard};
 use crate::proposing::line::Line;
 use crate::proposing::proposer::ShardQueue;
 use crate::resizing::load::Load;
 use crate::resizing::splitting::Home;
-use crate::shared::Shared;
+use crate::shared::SharedState;
 use crate::state::State;
 
 /// The epoch of a shard whose range has never changed.
@@ -60,7 +60,7 @@ impl Shard {
             ShardMachine::open(options.shard, engine.clone(), options.fresh, clock.clone(), options.home.clone())
                 .map_err(|error| GroupError::Start(error.to_string()))?;
         let shared = machine.shared();
-        let part = machine.guests().map_or(Part::Own(options.generation), Part::Carrier);
+        let relation = machine.guests().map_or(GroupRelation::Own(options.generation), GroupRelation::Carrier);
 
         let mut raft_options = trivet_raft::Options::new(options.shard, options.replica, options.home.node);
         raft_options.timers = options.timers;
@@ -80,26 +80,31 @@ impl Shard {
         .await?;
 
         let line = Arc::new(Line::start(group, shared.clone(), writer, transport, &clock));
-        Ok(Shard::on(line, options.shard, part, shared, options.history_ms, engine, clock))
+        Ok(Shard::assemble(line, options.shard, relation, shared, options.history_ms, engine, clock))
     }
 
-    fn on(
+    fn assemble(
         line: Arc<Line>,
         id: ShardId,
-        part: Part,
-        shared: Arc<Shared>,
+        relation: GroupRelation,
+        shared: Arc<SharedState>,
         history_ms: u64,
         engine: Arc<dyn Engine>,
         clock: Clock,
     ) -> Arc<Shard> {
-        let ahead = Ahead::default();
+        let ahead = LastTimeJump::default();
         ahead.note(&shared.state.load(), clock.wall_ms(), true);
-        let shard_queue =
-            Arc::new(ShardQueue::new(id, matches!(part, Part::Guest), shared.clone(), history_ms, clock.now()));
+        let shard_queue = Arc::new(ShardQueue::new(
+            id,
+            matches!(relation, GroupRelation::Guest),
+            shared.clone(),
+            history_ms,
+            clock.now(),
+        ));
 
         Arc::new(Shard {
             id,
-            part,
+            relation,
             line,
             shard_queue,
             shared,
@@ -117,14 +122,23 @@ impl Shard {
 
     /// The guests of a carrier for which `known` returns no handle yet. Their history is unlimited until it is set.
     pub fn new_guests(&self, known: impl Fn(ShardId) -> Option<Arc<Shard>>) -> Vec<Arc<Shard>> {
-        let Part::Carrier(guests) = &self.part else { return Vec::new() };
+        let GroupRelation::Carrier(guests) = &self.relation else { return Vec::new() };
         let all = guests.all();
         self.group().keep_log_for(all.len());
 
-        let is_new =
-            |(id, shared): &(ShardId, Arc<Shared>)| known(*id).is_none_or(|known| !Arc::ptr_eq(&known.shared, shared));
+        let is_new = |(id, shared): &(ShardId, Arc<SharedState>)| {
+            known(*id).is_none_or(|known| !Arc::ptr_eq(&known.shared, shared))
+        };
         let handle = |(id, shared)| {
-            Shard::on(self.line.clone(), id, Part::Guest, shared, u64::MAX, self.engine.clone(), self.clock.clone())
+            Shard::assemble(
+                self.line.clone(),
+                id,
+                GroupRelation::Guest,
+                shared,
+                u64::MAX,
+                self.engine.clone(),
+                self.clock.clone(),
+            )
         };
         all.into_iter().filter(is_new).map(handle).collect()
     }

@@ -62,7 +62,7 @@ impl Survivor {
             let mut writes = Vec::new();
             let mut broken = None;
             let log = StoppedReplica::read(reader, record.shard, mark, |entry| {
-                match follow(record.shard, &mut end, entry) {
+                match replay_entry(record.shard, &mut end, entry) {
                     Ok(new) if record.shard == ShardId::SYSTEM => writes.extend(new),
                     Ok(_) => {}
                     Err(error) => broken = broken.take().or(Some(error)),
@@ -77,9 +77,9 @@ impl Survivor {
             all.push(Survivor { record, state, end, newest_of_guests, log, writes });
         }
 
-        let over: BTreeSet<ShardId> =
+        let ended: BTreeSet<ShardId> =
             all.iter().filter_map(|one| one.state.as_ref()).flat_map(|state| state.absorbed.iter().copied()).collect();
-        all.retain(|one| !over.contains(&one.record.shard));
+        all.retain(|one| !ended.contains(&one.record.shard));
         Ok(all)
     }
 
@@ -123,7 +123,7 @@ pub(crate) fn first_proposals(now: Timestamp, abandon: Option<Abandon>) -> Vec<P
 }
 
 /// Applies an entry's changes of range, epoch, seal and timestamps to a state. Returns the entry's writes.
-fn follow(shard: ShardId, state: &mut State, entry: Entry) -> Result<Vec<(Timestamp, Write)>> {
+fn replay_entry(shard: ShardId, state: &mut State, entry: Entry) -> Result<Vec<(Timestamp, Write)>> {
     let Some(payload) = entry.payload else { return Ok(Vec::new()) };
     let mut proposal = Proposal::decode(payload)?;
 
@@ -149,7 +149,7 @@ fn follow(shard: ShardId, state: &mut State, entry: Entry) -> Result<Vec<(Timest
         let _ = carrier::advance(shard, state, exchange, entry.members_at);
     }
     if let Some(absorb) = &proposal.absorb
-        && merging::admits(shard, state, absorb, entry.members_at).is_ok()
+        && merging::check_absorb(shard, state, absorb, entry.members_at).is_ok()
     {
         // No need to check the right shard of the merge: it was durably sealed on the node of every member before the
         // entry was proposed.
@@ -188,9 +188,9 @@ mod tests {
         let mut state = State::fresh(TableId(1), "a".into(), "z".into(), Epoch(2));
         for (index, proposal) in (10..).zip(proposals) {
             let entry = Entry { index, payload: Some(proposal.encode()), members_at: MEMBERS_AT };
-            assert_eq!(follow(SHARD, &mut state, entry), Ok(Vec::new()));
+            assert_eq!(replay_entry(SHARD, &mut state, entry), Ok(Vec::new()));
         }
-        assert_eq!(follow(SHARD, &mut state, Entry { index: 99, payload: None, members_at: 99 }), Ok(Vec::new()));
+        assert_eq!(replay_entry(SHARD, &mut state, Entry { index: 99, payload: None, members_at: 99 }), Ok(Vec::new()));
         let shown = format!("{} {}", state.end.escape_ascii(), state.epoch);
         (state, shown)
     }
@@ -237,7 +237,7 @@ mod tests {
             let passed = passed.map(Timestamp);
             let payload = Proposal { stamped: Timestamp(stamped), passed, commands, ..Proposal::default() }.encode();
             let entry = Entry { index: 9, payload: Some(payload), members_at: MEMBERS_AT };
-            let writes = follow(SHARD, &mut state, entry).expect("a proposal");
+            let writes = replay_entry(SHARD, &mut state, entry).expect("a proposal");
             writes.into_iter().map(|(at, _)| at).collect::<Vec<_>>()
         };
         let next = Timestamp(50).next();

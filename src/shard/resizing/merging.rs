@@ -72,7 +72,7 @@ pub(crate) fn absorb(
     (index, members_at): (u64, u64),
     batch: &mut Batch,
 ) -> storage::Result<Result<()>> {
-    if let Err(refusal) = admits(shard, state, absorb, members_at) {
+    if let Err(refusal) = check_absorb(shard, state, absorb, members_at) {
         return Ok(Err(refusal));
     }
 
@@ -125,7 +125,7 @@ pub(crate) fn absorb(
 }
 
 /// Checks whether the epoch and the members of `shard` allow it to absorb the right shard now.
-pub(crate) fn admits(shard: ShardId, state: &State, absorb: &Absorb, members_at: u64) -> Result<()> {
+pub(crate) fn check_absorb(shard: ShardId, state: &State, absorb: &Absorb, members_at: u64) -> Result<()> {
     if absorb.epoch != state.epoch || absorb.sealed <= state.epoch || state.sealed_for.is_some() {
         let why = format!("{shard} has changed since the merge was planned");
         return Err(Error::new(Reason::WrongEpoch, why));
@@ -152,25 +152,25 @@ pub(crate) fn abandon(shard: ShardId, state: &mut State, abandon: &Abandon, inde
     Ok(())
 }
 
-/// The replicas on this node that must end when a snapshot with the state `coming` is installed, because the snapshot's
-/// shard has absorbed their shards. Each is returned with its state.
-pub(crate) fn superseded(engine: &dyn Reader, coming: &State) -> storage::Result<Vec<(Record, State)>> {
-    coming.absorbed.iter().filter_map(|&shard| living(engine, shard).transpose()).collect()
+/// The replicas on this node that must end when a snapshot with the state `incoming` is installed, because the
+/// snapshot's shard has absorbed their shards. Each is returned with its state.
+pub(crate) fn superseded(engine: &dyn Reader, incoming: &State) -> storage::Result<Vec<(Record, State)>> {
+    incoming.absorbed.iter().filter_map(|&shard| live_replica(engine, shard).transpose()).collect()
 }
 
 /// The replica of a shard on this node with its state, unless it has ended.
-pub(crate) fn living(engine: &dyn Reader, shard: ShardId) -> storage::Result<Option<(Record, State)>> {
+pub(crate) fn live_replica(engine: &dyn Reader, shard: ShardId) -> storage::Result<Option<(Record, State)>> {
     let Some(record) = Record::load(engine, shard)?.filter(|record| !record.tombstone) else { return Ok(None) };
     let fresh = || State::fresh(record.table, record.start.clone(), record.end.clone(), record.epoch);
     let state = State::load(engine, shard)?.unwrap_or_else(fresh);
     Ok(Some((record, state)))
 }
 
-/// Whether a snapshot with the state `coming` may replace the replica with the state `ours`. A sealed replica must
+/// Whether a snapshot with the state `incoming` may replace the replica with the state `ours`. A sealed replica must
 /// refuse the snapshot as long as the left shard's replica on this node may still absorb it. The refusal does no harm:
 /// either the replica is absorbed, or the merge is aborted, and the replica accepts snapshots again.
-pub(crate) fn may_replace(engine: &dyn Reader, ours: &State, coming: &State) -> storage::Result<bool> {
-    let Some(left) = ours.sealed_for.filter(|_| coming.epoch <= ours.epoch) else { return Ok(true) };
+pub(crate) fn may_replace(engine: &dyn Reader, ours: &State, incoming: &State) -> storage::Result<bool> {
+    let Some(left) = ours.sealed_for.filter(|_| incoming.epoch <= ours.epoch) else { return Ok(true) };
     let record = Record::load(engine, left).map_err(storage::Error::from)?;
     if record.is_none_or(|record| record.tombstone) {
         return Ok(true);
@@ -186,7 +186,7 @@ pub(crate) fn may_replace(engine: &dyn Reader, ours: &State, coming: &State) -> 
 pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
     let mut survivors = Vec::new();
     let mut sealed: BTreeSet<ShardId> = BTreeSet::new();
-    let mut over: BTreeSet<ShardId> = BTreeSet::new();
+    let mut ended: BTreeSet<ShardId> = BTreeSet::new();
 
     for record in Record::load_all(engine).map_err(storage::Error::from)? {
         if record.tombstone {
@@ -196,20 +196,20 @@ pub fn survivors(engine: &dyn Engine) -> storage::Result<Vec<Record>> {
         }
         if let Some(state) = State::load(engine, record.shard)? {
             sealed.extend(state.sealed_for.map(|_| record.shard));
-            over.extend(state.absorbed);
+            ended.extend(state.absorbed);
         }
         survivors.push(record);
     }
 
     for (guest, state) in owners::guests(engine, side::all_guests())? {
-        over.insert(guest);
-        over.extend(state.absorbed);
+        ended.insert(guest);
+        ended.extend(state.absorbed);
     }
-    for record in survivors.iter().filter(|record| over.contains(&record.shard)) {
+    for record in survivors.iter().filter(|record| ended.contains(&record.shard)) {
         write_tombstone(engine, record)?;
     }
 
-    survivors.retain(|record| !over.contains(&record.shard));
+    survivors.retain(|record| !ended.contains(&record.shard));
     survivors.sort_by_key(|record| !sealed.contains(&record.shard));
     Ok(survivors)
 }

@@ -71,12 +71,12 @@ pub struct Home {
 impl Home {
     /// Adds the child's replica on this node to the batch that splits the parent. Returns `None` if no replica may be
     /// created here.
-    pub(crate) fn settle(
+    pub(crate) fn create_child_replica(
         &self,
         engine: &dyn Engine,
         parent: ShardId,
         split: &Split,
-        child: Child,
+        child: SplitChild,
         batch: &mut Batch,
     ) -> storage::Result<Option<CreatedReplica>> {
         let here = |replica: &&ChildReplica| replica.node == self.node && replica.incarnation == self.incarnation;
@@ -113,13 +113,19 @@ impl Home {
 }
 
 /// The right part of a shard that is being split.
-pub(crate) struct Child {
+pub(crate) struct SplitChild {
     state: State,
     initial: InitialState,
 }
 
 /// Splits the state of `shard`, or returns the reason why not. A refusal has no effect.
-pub(crate) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u64, members_at: u64) -> Result<Child> {
+pub(crate) fn divide(
+    shard: ShardId,
+    state: &mut State,
+    split: &Split,
+    index: u64,
+    members_at: u64,
+) -> Result<SplitChild> {
     let inside = state.start < split.at && split.at < state.end && state.sealed_for.is_none();
     if split.epoch != state.epoch || !inside {
         let why = format!("{shard} has changed since the split was planned");
@@ -155,7 +161,7 @@ pub(crate) fn divide(shard: ShardId, state: &mut State, split: &Split, index: u6
     state.end = split.at.clone();
     state.epoch = epoch;
     state.divided_at = index;
-    Ok(Child { state: child, initial })
+    Ok(SplitChild { state: child, initial })
 }
 
 /// The start of a group with these members, or the reason why they are invalid.

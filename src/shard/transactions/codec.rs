@@ -8,7 +8,7 @@ use trivet_wire::proto::internal::{self as log, transaction_step::Step};
 
 use super::pending::{Decision, Effect, Lock};
 use super::steps::{Attempt, Decide, Places, TransactionStep, Vote};
-use crate::applying::outcomes::{Record, Verdict};
+use crate::applying::outcomes::{OutcomeRecord, Verdict};
 
 impl Attempt {
     fn to_log(&self) -> log::Attempt {
@@ -64,7 +64,10 @@ impl TransactionStep {
                 since: Timestamp(form.since),
                 fingerprint: form.fingerprint,
                 places: Places { indexes: form.indexes, conditions: form.conditions, operations: form.operations },
-                ballot: Vote { verdict: Record::decode(form.votes)?.verdict, valid_until_ms: form.valid_until_ms },
+                ballot: Vote {
+                    verdict: OutcomeRecord::decode(form.votes)?.verdict,
+                    valid_until_ms: form.valid_until_ms,
+                },
                 locked: form.locked,
                 forget: all(form.forget),
             }),
@@ -130,12 +133,12 @@ pub fn encode_answer(answer: &Result<Outcome>) -> Bytes {
 /// Decodes the answer to a step.
 pub fn decode_answer(bytes: Bytes) -> Result<Outcome> {
     let log::StepAnswer { verdict, leader } = decode(bytes)?;
-    Record::decode(verdict)?.verdict.map_err(|error| error.with_leader(leader.map(NodeId)))
+    OutcomeRecord::decode(verdict)?.verdict.map_err(|error| error.with_leader(leader.map(NodeId)))
 }
 
 fn encode_verdict(verdict: &Verdict) -> Bytes {
     let decided = verdict.as_ref().map_or(Timestamp::ZERO, |outcome| outcome.timestamp);
-    Record { fingerprint: 0, decided, verdict: verdict.clone() }.encode()
+    OutcomeRecord { fingerprint: 0, decided, verdict: verdict.clone() }.encode()
 }
 
 fn decode<M: Message + Default>(bytes: Bytes) -> Result<M> {

@@ -11,8 +11,8 @@ use trivet_storage as storage;
 
 use super::steps::check_clocks;
 use crate::applying::evaluate::evaluate;
-use crate::applying::ledger::{Ledger, Work};
-use crate::applying::outcomes::{Record, Verdict};
+use crate::applying::ledger::{ApplyBatch, Ledger};
+use crate::applying::outcomes::{OutcomeRecord, Verdict};
 use crate::proposing::command::Command;
 
 /// Maximum number of tables that [`Joints`] tells apart.
@@ -66,12 +66,12 @@ impl Ledger {
         (others, now): (&[ShardId], Timestamp),
         stamped: Timestamp,
         neighbours: &mut Neighbours<'_>,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let write = &command.write;
         let fingerprint = command.fingerprint();
         let Some(anchor) = write.keys().next() else { return Ok(Err(self.wrong_epoch())) };
-        if let Some(first) = self.recall(anchor, write.request, fingerprint, work)? {
+        if let Some(first) = self.first_outcome(anchor, write.request, fingerprint, work)? {
             return Ok(first);
         }
 
@@ -115,12 +115,12 @@ impl Ledger {
             let is_torn = number > 0 && planted::is(Bug::TornJoint);
             let at = ledger.advance(if is_torn { Timestamp::from_millis(version.millis() + 50) } else { version });
             versions.iter_mut().for_each(|(_, written)| written.timestamp = at);
-            ledger.keep(at, versions, None, work)?;
+            ledger.store_versions(at, versions, None, work)?;
         }
 
         // The owner of the first key stores the outcome, as the coordinator of two phases does.
-        let record = Record { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
-        all[0].remember(anchor, write.request, record, false, work)?;
+        let record = OutcomeRecord { fingerprint, decided: version, verdict: evaluated.verdict.clone() };
+        all[0].store_outcome(anchor, write.request, record, false, work)?;
         Ok(evaluated.verdict)
     }
 }

@@ -42,4 +42,4 @@ pub use steps::{
 };
 pub(crate) use turns::Turns;
 pub use turns::{Turn, seniority};
-pub(crate) use waiting::{CoveredProofs, Span};
+pub(crate) use waiting::{CoveredProofs, KeySpan};

@@ -9,8 +9,8 @@ use trivet_storage as storage;
 
 use super::pending::{Decision, Effect, Lock};
 use super::steps::{Attempt, Decide, Decided, TransactionStep, Vote};
-use crate::applying::ledger::{Ledger, Work};
-use crate::applying::outcomes::{Record, Verdict};
+use crate::applying::ledger::{ApplyBatch, Ledger};
+use crate::applying::outcomes::{OutcomeRecord, Verdict};
 use crate::proposing::command::Command;
 
 impl Ledger {
@@ -20,7 +20,7 @@ impl Ledger {
         command: &Command,
         step: &TransactionStep,
         stamped: Timestamp,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let is_owned = match step {
             TransactionStep::Decide(Decide { attempt, .. }) | TransactionStep::Resolve(attempt) => {
@@ -53,7 +53,7 @@ impl Ledger {
         command: &Command,
         (attempt, since): (&Attempt, Timestamp),
         stamped: Timestamp,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let pending = &self.state.pending;
         if let Err(refusal) = pending.check_unlocked(&command.write).and_then(|()| pending.check_space()) {
@@ -98,13 +98,13 @@ impl Ledger {
         command: &Command,
         decide: &Decide,
         stamped: Timestamp,
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Verdict> {
         let Decide { attempt, fingerprint, ballot, .. } = decide;
         decide.forget.iter().for_each(|attempt| self.state.pending.forget(attempt, &mut work.batch));
 
         let request = command.write.request;
-        if let Some(first) = self.recall(&attempt.anchor, request, *fingerprint, work)?
+        if let Some(first) = self.first_outcome(&attempt.anchor, request, *fingerprint, work)?
             && !planted::is(Bug::TransactionTwice)
         {
             return Ok(first.map(Decided::repeated));
@@ -139,15 +139,15 @@ impl Ledger {
 
         // This is the commit. The record lets the other shards finish, even if the driver fails now.
         if verdict.as_ref().is_ok_and(|outcome| outcome.applied) {
-            self.keep(version, evaluated.versions, None, work)?;
+            self.store_versions(version, evaluated.versions, None, work)?;
             if !planted::is(Bug::DecisionForgotten) {
                 let decision = Decision { attempt: attempt.clone(), version, locked: decide.locked.clone() };
                 self.state.pending.commit(decision, &mut work.batch);
             }
         }
 
-        let record = Record { fingerprint: *fingerprint, decided: version, verdict: verdict.clone() };
-        self.remember(&attempt.anchor, request, record, false, work)?;
+        let record = OutcomeRecord { fingerprint: *fingerprint, decided: version, verdict: verdict.clone() };
+        self.store_outcome(&attempt.anchor, request, record, false, work)?;
         Ok(verdict)
     }
 
@@ -156,7 +156,7 @@ impl Ledger {
         attempt: &Attempt,
         version: Option<Timestamp>,
         keys: &[Bytes],
-        work: &mut Work<'_>,
+        work: &mut ApplyBatch<'_>,
     ) -> storage::Result<Outcome> {
         let mut versions = Vec::new();
         for key in keys {
@@ -170,7 +170,7 @@ impl Ledger {
         }
 
         if let Some(at) = version.filter(|_| !versions.is_empty()) {
-            self.keep(at, versions, None, work)?;
+            self.store_versions(at, versions, None, work)?;
             self.state.note_late_version(at);
         }
         Ok(self.done())

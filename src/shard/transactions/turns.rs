@@ -178,7 +178,7 @@ impl Turn<'_> {
             let lock = is_lock.then_some(since);
             let waited = tokio::select! {
                 biased;
-                waited = shard.until(|state| first_lock(state, write) != lock, wait_until) => waited,
+                waited = shard.await_state(|state| first_lock(state, write) != lock, wait_until) => waited,
                 _ = left.changed(), if !is_lock => Ok(()),
             };
             waited.map_err(|error| if error.reason == Reason::TooStale { shard.not_leader() } else { error })?;

@@ -14,7 +14,7 @@ use trivet_base::types::{Reason, Result, Timestamp};
 
 use super::pending::{Effect, Lock, locked};
 use crate::handle::Shard;
-use crate::reads::age::Proof;
+use crate::reads::age::AgeProof;
 use crate::state::State;
 
 /// Longest wait of one request for locks. The caller may then repeat the request, perhaps at another replica.
@@ -26,19 +26,19 @@ pub(super) const HEADROOM: Duration = Duration::from_millis(20);
 
 /// The encoded keys that a read concerns.
 #[derive(Clone, Copy)]
-pub(crate) enum Span<'a> {
+pub(crate) enum KeySpan<'a> {
     Keys(&'a [Bytes]),
     Range(&'a Bytes, &'a Bytes),
 }
 
-impl Span<'_> {
+impl KeySpan<'_> {
     /// The timestamp of the oldest lock on these keys that `counts` accepts.
     fn oldest(self, state: &State, counts: fn(&Lock) -> bool) -> Option<Timestamp> {
         let pending = Some(&state.pending).filter(|pending| pending.has_locks())?;
         let prepared = |lock: &Lock| counts(lock).then_some(lock.prepared);
         match self {
-            Span::Keys(keys) => keys.iter().flat_map(|key| pending.locks_on(key)).filter_map(prepared).min(),
-            Span::Range(start, end) => pending.locks_within(start, end).filter_map(prepared).min(),
+            KeySpan::Keys(keys) => keys.iter().flat_map(|key| pending.locks_on(key)).filter_map(prepared).min(),
+            KeySpan::Range(start, end) => pending.locks_within(start, end).filter_map(prepared).min(),
         }
     }
 
@@ -57,7 +57,7 @@ impl Shard {
     /// Waits until `is_free` accepts the applied state.
     ///
     /// Errors: `KEY_LOCKED` after a while, or `TOO_STALE` on a follower.
-    pub(crate) async fn until(&self, is_free: impl Fn(&State) -> bool, deadline: Instant) -> Result<()> {
+    pub(crate) async fn await_state(&self, is_free: impl Fn(&State) -> bool, deadline: Instant) -> Result<()> {
         let now = self.clock.now();
         let longest = if self.is_leader() { LOCK_WAIT_MAX } else { FOLLOWER_WAIT_MAX };
         let latest = deadline.checked_sub(HEADROOM).unwrap_or(now).min(now + longest);
@@ -90,15 +90,15 @@ impl Shard {
     }
 
     /// Waits until no lock can become a version of these keys at or before `at`. The shard must have passed `at`.
-    pub(crate) async fn unlocked_until(&self, span: Span<'_>, at: Timestamp, deadline: Instant) -> Result<()> {
-        self.until(|state| span.blocked_since(state).is_none_or(|since| since > at), deadline).await
+    pub(crate) async fn unlocked_until(&self, span: KeySpan<'_>, at: Timestamp, deadline: Instant) -> Result<()> {
+        self.await_state(|state| span.blocked_since(state).is_none_or(|since| since > at), deadline).await
     }
 
     /// Waits for the locks that `state` has on these keys. Returns a position that includes their transactions, and
     /// the time for deciding which values have expired.
     pub(crate) async fn after_locks(
         &self,
-        span: Span<'_>,
+        span: KeySpan<'_>,
         state: &State,
         deadline: Instant,
     ) -> Result<(Timestamp, u64)> {
@@ -108,7 +108,9 @@ impl Shard {
         let at = state.last_timestamp;
         match (span, span.blocked_since(&state)) {
             // The new lock came after the read began, and after every version of its key.
-            (Span::Keys([_]), Some(since)) if since > state.horizon => return Ok((since.previous(), since.millis())),
+            (KeySpan::Keys([_]), Some(since)) if since > state.horizon => {
+                return Ok((since.previous(), since.millis()));
+            }
             (_, Some(_)) => self.unlocked_until(span, at, deadline).await?,
             (_, None) => {}
         }
@@ -122,7 +124,7 @@ impl Shard {
         if !state.pending.has_locks() || planted::is(Bug::NewestSkipsLocks) {
             return Ok(());
         }
-        Box::pin(self.until(|now| now.resolved() >= state.last_timestamp, deadline)).await
+        Box::pin(self.await_state(|now| now.resolved() >= state.last_timestamp, deadline)).await
     }
 }
 
@@ -131,26 +133,26 @@ impl Shard {
 /// A proof covers acknowledged transactions that are still locks here, and whose versions are not known yet. So two
 /// things must happen after the proof: these locks end, and then the resolved timestamp passes all versions so far.
 #[derive(Default)]
-pub(crate) struct CoveredProofs(Mutex<Stages>);
+pub(crate) struct CoveredProofs(Mutex<ProofStages>);
 
 #[derive(Default)]
-struct Stages {
+struct ProofStages {
     /// A proof, with the last timestamp at its time.
-    locked: Option<(Proof, Timestamp)>,
+    locked: Option<(AgeProof, Timestamp)>,
     /// A proof whose writes all have versions, and a timestamp that covers these versions. The resolved timestamp has
     /// not reached it yet.
-    finished: Option<(Proof, Timestamp)>,
+    finished: Option<(AgeProof, Timestamp)>,
     /// The newest such proof whose timestamp the resolved timestamp has reached.
-    reached: Option<(Proof, Timestamp)>,
+    reached: Option<(AgeProof, Timestamp)>,
 }
 
 impl CoveredProofs {
     /// Takes the newest proof and a state that was read after it. Returns a proof, and the position that a page needs
     /// for it.
-    pub fn advance(&self, proof: Proof, state: &State) -> Option<(Proof, Timestamp)> {
+    pub fn advance(&self, proof: AgeProof, state: &State) -> Option<(AgeProof, Timestamp)> {
         let (mut stages, resolved) = (self.0.lock(), state.resolved());
 
-        let is_reached = |(_, at): &mut (Proof, Timestamp)| *at <= resolved;
+        let is_reached = |(_, at): &mut (AgeProof, Timestamp)| *at <= resolved;
         stages.reached = stages.finished.take_if(is_reached).or(stages.reached);
         if stages.finished.is_none() {
             stages.finished = stages.locked.take_if(is_reached).map(|(proof, _)| (proof, state.last_timestamp));

@@ -23,7 +23,7 @@ use trivet_base::types::{Epoch, Result, Timestamp};
 use trivet_projection::{Members, hidden_prefix};
 use trivet_storage::budget::GROUPS;
 
-use super::known_rows::{End, Group};
+use super::known_rows::{CachedGroup, MemberEnd};
 use crate::state::State;
 
 /// Larger groups are not cached. Each would evict many small ones.
@@ -34,17 +34,17 @@ const GROUP_BYTES_USUAL: usize = 512;
 const ENTRY_BYTES: usize = 224;
 
 /// A generation, and the prefix of a group's hidden rows.
-type Key = (u64, Bytes);
+type GroupKey = (u64, Bytes);
 
-static CACHE: LazyLock<Mutex<Cache<Key, Group, BySize>>> = LazyLock::new(|| {
+static CACHE: LazyLock<Mutex<Cache<GroupKey, CachedGroup, BySize>>> = LazyLock::new(|| {
     Mutex::new(Cache::with_weighter(GROUPS.limit() / GROUP_BYTES_USUAL, GROUPS.limit() as u64, BySize))
 });
 static NEXT_GENERATION: AtomicU64 = AtomicU64::new(0);
 
 struct BySize;
 
-impl Weighter<Key, Group> for BySize {
-    fn weight(&self, (_, prefix): &Key, group: &Group) -> u64 {
+impl Weighter<GroupKey, CachedGroup> for BySize {
+    fn weight(&self, (_, prefix): &GroupKey, group: &CachedGroup) -> u64 {
         (ENTRY_BYTES + prefix.len() + group.bytes()) as u64
     }
 }
@@ -90,7 +90,7 @@ pub(super) struct CachedRows<'a> {
     stored: &'a dyn Members,
     /// The groups whose totals the update has read, by the prefix of their hidden rows. Merged documents have no totals,
     /// so their large members stay out of the cache.
-    taken: RefCell<BTreeMap<Bytes, Group>>,
+    taken: RefCell<BTreeMap<Bytes, CachedGroup>>,
 }
 
 impl CachedRows<'_> {
@@ -115,10 +115,10 @@ impl CachedRows<'_> {
         }
     }
 
-    fn member(&self, prefix: &[u8], end: End, after: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
+    fn member(&self, prefix: &[u8], end: MemberEnd, after: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
         let read = || match end {
-            End::First => self.stored.first(prefix, after),
-            End::Last => self.stored.last(prefix, after),
+            MemberEnd::First => self.stored.first(prefix, after),
+            MemberEnd::Last => self.stored.last(prefix, after),
         };
 
         let mut taken = self.taken.borrow_mut();
@@ -143,11 +143,11 @@ impl Members for CachedRows<'_> {
     }
 
     fn first(&self, prefix: &[u8], beyond: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
-        self.member(prefix, End::First, beyond)
+        self.member(prefix, MemberEnd::First, beyond)
     }
 
     fn last(&self, prefix: &[u8], before: Option<&[u8]>) -> Result<Option<(Bytes, Bytes)>> {
-        self.member(prefix, End::Last, before)
+        self.member(prefix, MemberEnd::Last, before)
     }
 
     fn hold(&self, row: Bytes) -> Result<Bytes> {

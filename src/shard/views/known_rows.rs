@@ -15,44 +15,44 @@ type Copied = Box<[u8]>;
 
 /// One end of a set of members.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum End {
+pub(super) enum MemberEnd {
     First,
     Last,
 }
 
-impl End {
+impl MemberEnd {
     /// Whether `one` is nearer to this end than `other`.
     fn is_nearer(self, one: &[u8], other: &[u8]) -> bool {
-        if self == End::First { one < other } else { one > other }
+        if self == MemberEnd::First { one < other } else { one > other }
     }
 }
 
 /// The known rows of a group. The default knows none.
 #[derive(Default)]
-pub(super) struct Group {
+pub(super) struct CachedGroup {
     /// The key of the totals, and their value unless the row does not exist.
     totals: Option<(Copied, Option<Copied>)>,
-    edges: Vec<Edge>,
+    edges: Vec<OutermostMembers>,
 }
 
 /// The outermost members of one minimum or maximum.
-struct Edge {
+struct OutermostMembers {
     prefix: Copied,
-    end: End,
+    end: MemberEnd,
     /// Keys and values, from the end inwards, without gaps.
     members: Vec<(Copied, Copied)>,
     /// Whether no further members exist.
     is_complete: bool,
 }
 
-impl Edge {
+impl OutermostMembers {
     fn truncate(&mut self, members: usize) {
         self.is_complete &= self.members.len() <= members;
         self.members.truncate(members);
     }
 }
 
-impl Group {
+impl CachedGroup {
     /// The value of the totals, which have this key. Calls `read` if it is unknown.
     pub fn totals(&mut self, key: &[u8], read: impl FnOnce() -> Result<Option<Bytes>>) -> Result<Option<Bytes>> {
         if let Some((_, value)) = self.totals.as_ref().filter(|(known, _)| **known == *key) {
@@ -68,14 +68,14 @@ impl Group {
     pub fn member(
         &mut self,
         prefix: &[u8],
-        end: End,
+        end: MemberEnd,
         after: Option<&[u8]>,
         read: impl FnOnce() -> Result<Option<(Bytes, Bytes)>>,
     ) -> Result<Option<(Bytes, Bytes)>> {
         let place = self.edges.iter().position(|edge| *edge.prefix == *prefix && edge.end == end);
         let place = place.unwrap_or_else(|| {
             self.edges.reserve_exact(1);
-            self.edges.push(Edge { prefix: prefix.into(), end, members: Vec::new(), is_complete: false });
+            self.edges.push(OutermostMembers { prefix: prefix.into(), end, members: Vec::new(), is_complete: false });
             self.edges.len() - 1
         });
         let edge = &mut self.edges[place];

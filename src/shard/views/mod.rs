@@ -135,7 +135,7 @@ impl ViewCommand {
 }
 
 /// The outcome of a command and the versions that it writes, or an error of this node's storage.
-type Decision = storage::Result<(Verdict, Vec<(Bytes, Version)>)>;
+type ViewCommandResult = storage::Result<(Verdict, Vec<(Bytes, Version)>)>;
 
 /// Evaluates one command at `timestamp`, which becomes the shard's last timestamp.
 pub fn decide(
@@ -144,7 +144,7 @@ pub fn decide(
     state: &mut State,
     groups: &mut Groups,
     scratch: &mut Scratch<'_>,
-) -> Decision {
+) -> ViewCommandResult {
     if matches!(command, ViewCommand::Update(_)) {
         groups.advance(state, timestamp);
     }
@@ -166,7 +166,7 @@ fn version(timestamp: Timestamp, value: Option<Bytes>) -> Version {
 }
 
 impl Repair {
-    fn decide(&self, timestamp: Timestamp, state: &State, scratch: &mut Scratch<'_>) -> Decision {
+    fn decide(&self, timestamp: Timestamp, state: &State, scratch: &mut Scratch<'_>) -> ViewCommandResult {
         if self.seen < state.horizon {
             // Versions written after the comparison may have been trimmed, so it is unknown which rows have changed
             // since.
@@ -185,7 +185,7 @@ impl Repair {
 }
 
 impl Reset {
-    fn decide(&self, timestamp: Timestamp, state: &mut State, scratch: &mut Scratch<'_>) -> Decision {
+    fn decide(&self, timestamp: Timestamp, state: &mut State, scratch: &mut Scratch<'_>) -> ViewCommandResult {
         let Reset { view: (start, end), source, expected } = self;
         let is_at = |at| state.watermarks.is_at((start, end), (&source.0, &source.1), at);
         if source.0 >= source.1 || !(is_at(expected) || is_at(&Position::removing(source.1.clone()))) {

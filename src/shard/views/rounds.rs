@@ -14,7 +14,7 @@ use trivet_storage::mvcc::Version;
 
 use super::round_codec::encode_cut;
 use super::update::write_effects;
-use super::{Decision, Groups, layout, outcome, version};
+use super::{Groups, ViewCommandResult, layout, outcome, version};
 use crate::applying::scratch::Scratch;
 use crate::state::State;
 
@@ -141,7 +141,7 @@ impl RoundCommand {
         state: &mut State,
         groups: &mut Groups,
         scratch: &mut Scratch<'_>,
-    ) -> Decision {
+    ) -> ViewCommandResult {
         if self.action == RoundAction::Publish && self.round.number == state.rounds.cut.number {
             // After a merge, a part of the shard may have the watermarks of the previous cut.
             show_cut(state);
@@ -190,7 +190,7 @@ impl RoundCommand {
         state: &mut State,
         groups: &Groups,
         scratch: &mut Scratch<'_>,
-    ) -> Decision {
+    ) -> ViewCommandResult {
         // Advance a copy: the range counts as applied only if its effects are written.
         let mut applied = state.rounds.applied.clone();
         let view = (&self.view.0, &self.view.1);

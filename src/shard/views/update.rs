@@ -17,7 +17,7 @@ use trivet_projection::{self as projection, Effect, Members, RowChange};
 use trivet_storage as storage;
 use trivet_storage::mvcc::ScanLimits;
 
-use super::{Decision, Groups, ViewUpdate, layout, outcome, version};
+use super::{Groups, ViewCommandResult, ViewUpdate, layout, outcome, version};
 use crate::applying::scratch::Scratch;
 use crate::faults;
 use crate::state::State;
@@ -32,7 +32,7 @@ impl ViewUpdate {
         state: &mut State,
         groups: &Groups,
         scratch: &mut Scratch<'_>,
-    ) -> Decision {
+    ) -> ViewCommandResult {
         let Some(moved) = self.advance(&state.watermarks) else {
             return Ok((outcome(false, timestamp), Vec::new()));
         };
@@ -80,8 +80,8 @@ pub(super) fn write_effects(
     state: &State,
     groups: &Groups,
     scratch: &mut Scratch<'_>,
-) -> Decision {
-    let rows = Rows::new(state, scratch, effects);
+) -> ViewCommandResult {
+    let rows = StoredViewRows::new(state, scratch, effects);
     let cached = groups.over(&rows);
     let changed = projection::apply(effects, &cached);
     if let Some(error) = rows.failed.take() {
@@ -109,7 +109,7 @@ pub(super) fn write_effects(
 }
 
 /// The view's rows as the update sees them: the stored rows, with the changes of earlier commands in the same batch.
-struct Rows<'a, 'b> {
+struct StoredViewRows<'a, 'b> {
     layout: Layout,
     horizon: Timestamp,
     scratch: RefCell<&'a mut Scratch<'b>>,
@@ -118,20 +118,20 @@ struct Rows<'a, 'b> {
     together: bool,
     /// Whether the update merges documents. These have no totals, so the search for a member starts the scan.
     merges: bool,
-    hidden: RefCell<Hidden>,
+    hidden: RefCell<HiddenRows>,
 }
 
 /// The hidden rows of the tag that was read last.
 #[derive(Default)]
-struct Hidden {
+struct HiddenRows {
     prefix: Vec<u8>,
     /// The values by encoded key; `None` if they exceed [`HIDDEN_MAX`].
     rows: Option<BTreeMap<Bytes, Bytes>>,
 }
 
-impl<'a, 'b> Rows<'a, 'b> {
-    fn new(state: &State, scratch: &'a mut Scratch<'b>, effects: &[Effect]) -> Rows<'a, 'b> {
-        Rows {
+impl<'a, 'b> StoredViewRows<'a, 'b> {
+    fn new(state: &State, scratch: &'a mut Scratch<'b>, effects: &[Effect]) -> StoredViewRows<'a, 'b> {
+        StoredViewRows {
             layout: layout(state.table),
             horizon: state.horizon,
             scratch: RefCell::new(scratch),
@@ -170,7 +170,7 @@ impl<'a, 'b> Rows<'a, 'b> {
             }
             let (start, end) = self.range(prefix)?;
             let rows = self.found(self.scratch.borrow_mut().rows(&start, &end, HIDDEN_MAX))?;
-            *self.hidden.borrow_mut() = Hidden { prefix: prefix.to_vec(), rows };
+            *self.hidden.borrow_mut() = HiddenRows { prefix: prefix.to_vec(), rows };
         }
         Ok(Ref::filter_map(self.hidden.borrow(), |hidden| hidden.rows.as_ref()).ok())
     }
@@ -196,7 +196,7 @@ impl<'a, 'b> Rows<'a, 'b> {
     }
 }
 
-impl Members for Rows<'_, '_> {
+impl Members for StoredViewRows<'_, '_> {
     fn get(&self, key: &[u8]) -> Result<Option<Bytes>> {
         let encoded = self.layout.encode(key);
         if let Some(rows) = self.hidden_beside(key, self.together)? {

@@ -114,7 +114,7 @@ impl Shards {
     pub fn checksum(&mut self, at: usize) -> u32 {
         let (_, machine) = self.propose(at, Proposal { checksum: Some(1), ..Proposal::default() });
         let mark = machine.shared().marks.lock().pop().unwrap();
-        checksum::of(&mark).unwrap().checksum
+        checksum::of_shard(&mark).unwrap().checksum
     }
 
     /// The versions of a key, oldest first.

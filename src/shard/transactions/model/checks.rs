@@ -2,11 +2,11 @@
 
 use trivet_base::types::{Outcome, Timestamp};
 
-use super::drivers::{Message, Part, Scenario, Step, World};
-use super::shards::{Shards, Stored};
+use super::drivers::{AttemptStep, Message, RequestPart, Scenario, World};
+use super::shards::{Shards, StoredShard};
 
 /// Checks one step of one shard: locked keys do not change, and followers of changes miss nothing.
-pub fn check_step(before: &Stored, after: &Stored) -> Result<(), String> {
+pub fn check_step(before: &StoredShard, after: &StoredShard) -> Result<(), String> {
     let resolved = before.state.resolved();
     if after.state.resolved() < resolved {
         return Err(format!("the resolved timestamp moves back from {resolved:?}"));
@@ -45,11 +45,11 @@ pub fn check(world: &World, scenario: &Scenario, shards: &mut Shards) -> Result<
         let parts = scenario.parts(request);
         // A version at the timestamp of a condition would make the order of the two ambiguous, so it counts as earlier.
         let is_absent = |shard: usize| stored[shard].versions.iter().all(|(version, _)| *version > outcome.timestamp);
-        let holds = parts.iter().all(|&(shard, part)| part != Part::IfAbsent || is_absent(shard));
+        let holds = parts.iter().all(|&(shard, part)| part != RequestPart::IfAbsent || is_absent(shard));
 
         let mut sums = Vec::new();
         for (shard, part) in parts.into_iter().filter(|_| holds) {
-            let Part::Add(delta) = part else { continue };
+            let RequestPart::Add(delta) = part else { continue };
             let sum = expected[shard].last().map_or(0, |(_, value)| *value) + delta;
             expected[shard].push((outcome.timestamp, sum));
             sums.push(Some(sum));
@@ -68,9 +68,9 @@ fn recovered(mut world: World, scenario: &Scenario, shards: &mut Shards) -> Resu
     for shard in 0..2 {
         let pending = shards.states[world.shards[shard]].state.pending.clone();
         for attempt in pending.locks().map(|(_, lock)| lock.attempt.nonce as usize) {
-            let answer = world.apply(Message::Step(attempt, Step::Resolve), scenario, None, shards)?;
+            let answer = world.apply(Message::Step(attempt, AttemptStep::Resolve), scenario, None, shards)?;
             let resolved = shards.answers[answer].as_ref().map_err(|error| format!("`Resolve` fails: {error}"))?;
-            let finish = Step::Finish(resolved.applied.then_some(resolved.timestamp));
+            let finish = AttemptStep::Finish(resolved.applied.then_some(resolved.timestamp));
             world.apply(Message::Step(attempt, finish), scenario, None, shards)?;
         }
     }
@@ -78,7 +78,7 @@ fn recovered(mut world: World, scenario: &Scenario, shards: &mut Shards) -> Resu
     for shard in 0..2 {
         let pending = shards.states[world.shards[shard]].state.pending.clone();
         for attempt in pending.decisions().map(|decision| decision.attempt.nonce as usize) {
-            world.apply(Message::Step(attempt, Step::Forget), scenario, None, shards)?;
+            world.apply(Message::Step(attempt, AttemptStep::Forget), scenario, None, shards)?;
         }
     }
     Ok(world)

@@ -15,22 +15,22 @@ const ATTEMPTS_MAX: usize = 4;
 /// The plain write: its number among the requests, its shard, and its part there.
 pub const PLAIN: usize = 2;
 const PLAIN_SHARD: usize = 1;
-const PLAIN_PART: Part = Part::Add(100);
+const PLAIN_PART: RequestPart = RequestPart::Add(100);
 
 /// What a request does to the key of one shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum RequestPart {
     Add(i64),
     IfAbsent,
 }
 
-impl Part {
+impl RequestPart {
     fn write(self, shard: usize) -> Write {
         let mut write = Write::default();
         let key = key(shard);
         match self {
-            Part::Add(delta) => write.operations.push(Operation { key, action: Action::Increment { delta } }),
-            Part::IfAbsent => write.conditions.push(Condition { key, test: Test::Absent }),
+            RequestPart::Add(delta) => write.operations.push(Operation { key, action: Action::Increment { delta } }),
+            RequestPart::IfAbsent => write.conditions.push(Condition { key, test: Test::Absent }),
         }
         write
     }
@@ -39,7 +39,7 @@ impl Part {
 /// The requests of one search.
 pub struct Scenario {
     /// For each transaction: its coordinator, and its part in each shard. The coordinator's part must add.
-    pub transactions: [(usize, [Part; 2]); 2],
+    pub transactions: [(usize, [RequestPart; 2]); 2],
     /// For each attempt, in the order in which they begin: its transaction. Attempts of one transaction may overlap,
     /// as when a client repeats its request at a new leader.
     pub attempts: &'static [usize],
@@ -53,7 +53,7 @@ pub struct Scenario {
 
 impl Scenario {
     /// The shards and parts of a request, in the order of its operations.
-    pub fn parts(&self, request: usize) -> Vec<(usize, Part)> {
+    pub fn parts(&self, request: usize) -> Vec<(usize, RequestPart)> {
         match self.transactions.get(request) {
             Some(&(first, parts)) => vec![(first, parts[first]), (1 - first, parts[1 - first])],
             None => vec![(PLAIN_SHARD, PLAIN_PART)],
@@ -66,7 +66,7 @@ impl Scenario {
 
     /// The places of the coordinator's part and of the other part.
     fn places(&self, attempt: usize) -> [Places; 2] {
-        let conditions = u32::from(self.parts(self.attempts[attempt])[1].1 == Part::IfAbsent);
+        let conditions = u32::from(self.parts(self.attempts[attempt])[1].1 == RequestPart::IfAbsent);
         [conditions, 1 - conditions].map(|index| Places {
             indexes: vec![index],
             conditions,
@@ -75,7 +75,7 @@ impl Scenario {
     }
 
     /// The command of a message.
-    fn command(&self, message: Message, fault: Option<Fault>, shards: &Shards) -> Command {
+    fn command(&self, message: Message, fault: Option<DriverFault>, shards: &Shards) -> Command {
         let Message::Step(number, step) = message else { return Command::of(Epoch(1), PLAIN_PART.write(PLAIN_SHARD)) };
         let request = self.attempts[number];
         let [(coordinator, own), (participant, other)] = self.parts(request)[..] else { unreachable!("two parts") };
@@ -84,26 +84,26 @@ impl Scenario {
         let keys = vec![key(participant)];
 
         let (write, step) = match step {
-            Step::Prepare => (other.write(participant), TransactionStep::Prepare { attempt, since }),
-            Step::Decide(vote) => {
+            AttemptStep::Prepare => (other.write(participant), TransactionStep::Prepare { attempt, since }),
+            AttemptStep::Decide(vote) => {
                 let [places, of_other] = self.places(number);
                 let mut write = own.write(coordinator);
                 let vote = vote.map(|vote| Vote::of(shards.answers[vote].clone(), &of_other).expect("a vote"));
                 let mut ballot = vote.into_iter().fold(Ballot::empty(), Ballot::and);
                 write.request = Some(RequestId { client: 1, sequence: request as u64, issued_ms: NOW_MS });
                 match (fault, &mut ballot.verdict) {
-                    (Some(Fault::CommitBeforePrepare), Ok(outcome)) => outcome.timestamp = Timestamp::ZERO,
-                    (Some(Fault::RequestIdLost), _) => write.request = None,
-                    (Some(Fault::VoidCommits), _) => attempt.begun = Timestamp::MAX,
+                    (Some(DriverFault::CommitBeforePrepare), Ok(outcome)) => outcome.timestamp = Timestamp::ZERO,
+                    (Some(DriverFault::RequestIdLost), _) => write.request = None,
+                    (Some(DriverFault::VoidCommits), _) => attempt.begun = Timestamp::MAX,
                     _ => {}
                 }
                 let decide =
                     Decide { attempt, since, fingerprint: 0, places, ballot, locked: keys, forget: Vec::new() };
                 (write, TransactionStep::Decide(decide))
             }
-            Step::Finish(version) => (Write::default(), TransactionStep::Finish { attempt, version, keys }),
-            Step::Resolve => (Write::default(), TransactionStep::Resolve(attempt)),
-            Step::Forget => (Write::default(), TransactionStep::Forget(vec![attempt])),
+            AttemptStep::Finish(version) => (Write::default(), TransactionStep::Finish { attempt, version, keys }),
+            AttemptStep::Resolve => (Write::default(), TransactionStep::Resolve(attempt)),
+            AttemptStep::Forget => (Write::default(), TransactionStep::Forget(vec![attempt])),
         };
         Command { step: Some(Box::new(step)), ..Command::of(Epoch(1), write) }
     }
@@ -111,7 +111,7 @@ impl Scenario {
 
 /// A fault of the drivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum DriverFault {
     /// `Decide` is sent without the vote.
     CommitWithoutVote,
     /// `Decide` does not name the timestamp of the vote.
@@ -126,20 +126,20 @@ pub enum Fault {
     AbortWithoutResolve,
 }
 
-impl Fault {
-    pub const ALL: [Fault; 6] = [
-        Fault::CommitWithoutVote,
-        Fault::CommitBeforePrepare,
-        Fault::RequestIdLost,
-        Fault::VoidCommits,
-        Fault::DecisionForgotten,
-        Fault::AbortWithoutResolve,
+impl DriverFault {
+    pub const ALL: [DriverFault; 6] = [
+        DriverFault::CommitWithoutVote,
+        DriverFault::CommitBeforePrepare,
+        DriverFault::RequestIdLost,
+        DriverFault::VoidCommits,
+        DriverFault::DecisionForgotten,
+        DriverFault::AbortWithoutResolve,
     ];
 }
 
 /// A command of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum AttemptStep {
     Prepare,
     Decide(Option<AnswerId>),
     Finish(Option<Timestamp>),
@@ -151,7 +151,7 @@ pub enum Step {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Message {
     /// A step of the attempt with this number.
-    Step(usize, Step),
+    Step(usize, AttemptStep),
     PlainWrite,
 }
 
@@ -165,7 +165,7 @@ pub enum Move {
 
 /// How far an attempt has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-struct Progress {
+struct AttemptProgress {
     /// How often `Prepare` was applied.
     prepares: u8,
     /// The vote, until the driver has used it or has given up.
@@ -186,7 +186,7 @@ pub struct World {
     pub shards: [StateId; 2],
     /// The outcome of each transaction and of the plain write, once a shard has answered with it.
     pub answers: [Option<AnswerId>; 3],
-    attempts: [Progress; ATTEMPTS_MAX],
+    attempts: [AttemptProgress; ATTEMPTS_MAX],
 }
 
 impl World {
@@ -197,17 +197,26 @@ impl World {
     }
 
     /// All moves that are possible in this state.
-    pub fn moves(&self, scenario: &Scenario, fault: Option<Fault>) -> Vec<Move> {
+    pub fn moves(&self, scenario: &Scenario, fault: Option<DriverFault>) -> Vec<Move> {
         let mut moves = Vec::new();
         for (number, progress) in self.attempts.iter().enumerate().take(scenario.attempts.len()) {
-            let Progress { prepares, vote, has_ended, is_aborted, version, is_delivered } = *progress;
+            let AttemptProgress { prepares, vote, has_ended, is_aborted, version, is_delivered } = *progress;
             let steps = [
-                (prepares < scenario.prepares, Step::Prepare),
-                (!has_ended && (vote.is_some() || fault == Some(Fault::CommitWithoutVote)), Step::Decide(vote)),
-                (is_aborted || (has_ended && fault == Some(Fault::AbortWithoutResolve)), Step::Finish(None)),
-                (version.is_some(), Step::Finish(version)),
-                (prepares > 0, Step::Resolve),
-                (is_delivered || (version.is_some() && fault == Some(Fault::DecisionForgotten)), Step::Forget),
+                (prepares < scenario.prepares, AttemptStep::Prepare),
+                (
+                    !has_ended && (vote.is_some() || fault == Some(DriverFault::CommitWithoutVote)),
+                    AttemptStep::Decide(vote),
+                ),
+                (
+                    is_aborted || (has_ended && fault == Some(DriverFault::AbortWithoutResolve)),
+                    AttemptStep::Finish(None),
+                ),
+                (version.is_some(), AttemptStep::Finish(version)),
+                (prepares > 0, AttemptStep::Resolve),
+                (
+                    is_delivered || (version.is_some() && fault == Some(DriverFault::DecisionForgotten)),
+                    AttemptStep::Forget,
+                ),
             ];
             for (is_possible, step) in steps {
                 if is_possible {
@@ -230,11 +239,11 @@ impl World {
         &mut self,
         message: Message,
         scenario: &Scenario,
-        fault: Option<Fault>,
+        fault: Option<DriverFault>,
         shards: &mut Shards,
     ) -> Result<AnswerId, String> {
         let shard = match message {
-            Message::Step(attempt, Step::Prepare | Step::Finish(_)) => 1 - scenario.coordinator(attempt),
+            Message::Step(attempt, AttemptStep::Prepare | AttemptStep::Finish(_)) => 1 - scenario.coordinator(attempt),
             Message::Step(attempt, _) => scenario.coordinator(attempt),
             Message::PlainWrite => PLAIN_SHARD,
         };
@@ -248,7 +257,7 @@ impl World {
         mut self,
         step: Move,
         scenario: &Scenario,
-        fault: Option<Fault>,
+        fault: Option<DriverFault>,
         shards: &mut Shards,
     ) -> Result<World, String> {
         let message = match step {
@@ -272,11 +281,11 @@ impl World {
 
         let progress = &mut self.attempts[number];
         match step {
-            Step::Prepare => {
+            AttemptStep::Prepare => {
                 progress.prepares += 1;
                 progress.vote = progress.vote.or(Some(answer)).filter(|_| !progress.has_ended);
             }
-            Step::Decide(_) => {
+            AttemptStep::Decide(_) => {
                 let Decided { outcome, is_committed } = Decided::of(outcome.clone());
                 progress.vote = None;
                 progress.has_ended = true;
@@ -287,15 +296,15 @@ impl World {
                     return Err(format!("a request got {:?} and {:?}", shards.answers[first], shards.answers[answer]));
                 }
             }
-            Step::Resolve => progress.learn(outcome),
-            Step::Finish(version) => progress.is_delivered |= version.is_some(),
-            Step::Forget => {}
+            AttemptStep::Resolve => progress.learn(outcome),
+            AttemptStep::Finish(version) => progress.is_delivered |= version.is_some(),
+            AttemptStep::Forget => {}
         }
         Ok(self)
     }
 }
 
-impl Progress {
+impl AttemptProgress {
     /// Takes the coordinator's answer about the attempt.
     fn learn(&mut self, outcome: &Outcome) {
         if outcome.applied { self.version = Some(outcome.timestamp) } else { self.is_aborted = true }

@@ -10,11 +10,11 @@ mod shards;
 
 use std::collections::{HashSet, VecDeque};
 
-use drivers::{Fault, Part, Scenario, World};
+use drivers::{DriverFault, RequestPart, Scenario, World};
 use shards::Shards;
 
 /// Visits all states of a scenario. Returns their number, or a violation with the shortest sequence of moves to it.
-fn search(scenario: &Scenario, fault: Option<Fault>) -> Result<usize, String> {
+fn search(scenario: &Scenario, fault: Option<DriverFault>) -> Result<usize, String> {
     let mut shards = Shards::new(scenario.clocks);
     let first = World::first(scenario);
     let mut seen = HashSet::from([first]);
@@ -60,7 +60,7 @@ fn holds(scenario: &Scenario, states_min: usize) {
 
 /// Each transaction changes both keys and is coordinated by another shard. Both are sent twice.
 const CROSSING: Scenario = Scenario {
-    transactions: [(0, [Part::Add(1), Part::Add(1)]), (1, [Part::Add(10), Part::Add(10)])],
+    transactions: [(0, [RequestPart::Add(1), RequestPart::Add(1)]), (1, [RequestPart::Add(10), RequestPart::Add(10)])],
     attempts: &[0, 1, 0, 1],
     prepares: 1,
     has_plain_write: false,
@@ -74,20 +74,22 @@ fn transactions_that_lock_in_opposite_orders_are_serializable_and_apply_once() {
 
 #[test]
 fn transactions_of_one_coordinator_are_serializable_when_the_other_shard_is_ahead() {
-    let transactions = [(0, [Part::Add(1), Part::Add(1)]), (0, [Part::Add(10), Part::Add(10)])];
+    let transactions =
+        [(0, [RequestPart::Add(1), RequestPart::Add(1)]), (0, [RequestPart::Add(10), RequestPart::Add(10)])];
     holds(&Scenario { transactions, clocks: [0, 100], ..CROSSING }, 1_000);
 }
 
 #[test]
 fn conditions_on_the_key_of_the_other_transaction_allow_no_write_skew() {
-    let transactions = [(0, [Part::Add(1), Part::IfAbsent]), (1, [Part::IfAbsent, Part::Add(10)])];
+    let transactions =
+        [(0, [RequestPart::Add(1), RequestPart::IfAbsent]), (1, [RequestPart::IfAbsent, RequestPart::Add(10)])];
     holds(&Scenario { transactions, ..CROSSING }, 1_000);
 }
 
 #[test]
 fn shared_locks_and_repeated_prepares_keep_a_plain_write_in_order() {
-    for second in [Part::IfAbsent, Part::Add(10)] {
-        let transactions = [(0, [Part::Add(1), Part::IfAbsent]), (0, [Part::Add(10), second])];
+    for second in [RequestPart::IfAbsent, RequestPart::Add(10)] {
+        let transactions = [(0, [RequestPart::Add(1), RequestPart::IfAbsent]), (0, [RequestPart::Add(10), second])];
         holds(
             &Scenario { transactions, attempts: &[0, 1], prepares: 2, has_plain_write: true, clocks: [100, 0] },
             1_000,
@@ -97,7 +99,7 @@ fn shared_locks_and_repeated_prepares_keep_a_plain_write_in_order() {
 
 #[test]
 fn the_search_finds_each_fault_of_a_driver() {
-    for fault in Fault::ALL {
+    for fault in DriverFault::ALL {
         let found = search(&Scenario { clocks: [0, 100], ..CROSSING }, Some(fault));
         println!("{fault:?}: {}", found.expect_err("the fault is found"));
     }

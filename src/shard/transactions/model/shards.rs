@@ -43,7 +43,7 @@ pub fn key(shard: usize) -> Bytes {
 }
 
 /// A state of a shard.
-pub struct Stored {
+pub struct StoredShard {
     shard: usize,
     rows: Rows,
     pub state: State,
@@ -58,7 +58,7 @@ pub struct Shards {
     engine: Arc<dyn Engine>,
     home: Home,
     clocks: [u64; 2],
-    pub states: Vec<Stored>,
+    pub states: Vec<StoredShard>,
     by_rows: HashMap<Rows, StateId>,
     pub answers: Vec<Result<Outcome>>,
 }
@@ -69,7 +69,7 @@ impl Shards {
         let empty = |shard: usize| {
             let (start, end) = layout(shard).table_range();
             let state = State::fresh(layout(shard).table, start, end, Epoch(1));
-            Stored { shard, rows: Rows::new(), state, versions: Vec::new(), next: Vec::new() }
+            StoredShard { shard, rows: Rows::new(), state, versions: Vec::new(), next: Vec::new() }
         };
         Shards {
             engine: Memory::new().expect("a temporary directory"),
@@ -111,7 +111,7 @@ impl Shards {
         Ok(result)
     }
 
-    fn run(&self, before: &Stored, command: Command) -> (Stored, Result<Outcome>) {
+    fn run(&self, before: &StoredShard, command: Command) -> (StoredShard, Result<Outcome>) {
         let engine = &self.engine;
         let shard = before.shard;
         let id = ShardId(before.shard as u64 + 1);
@@ -147,6 +147,6 @@ impl Shards {
             (version.timestamp, String::from_utf8_lossy(&text).parse().expect("an integer"))
         });
         let state = State::clone(&machine.shared().state.load());
-        (Stored { shard, rows, state, versions: versions.collect(), next: Vec::new() }, answer)
+        (StoredShard { shard, rows, state, versions: versions.collect(), next: Vec::new() }, answer)
     }
 }
