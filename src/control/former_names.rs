@@ -3,7 +3,7 @@
 use trivet_base::catalog::NodeState;
 use trivet_base::types::{NodeId, Result};
 
-use crate::Control;
+use crate::handle::Control;
 
 impl Control {
     /// The former name of [`Control::set_node_state`].

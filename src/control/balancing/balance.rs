@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use parking_lot::Mutex;
 use trivet_base::catalog::{self, Directory, change};
 use trivet_base::runtime::{Instant, sleep};
@@ -27,6 +27,7 @@ use crate::balancing::measurements::Measurements;
 use crate::balancing::sizes::{SizeHistory, plan_sizes};
 use crate::balancing::table_groups::{self, GroupDecisions, Together};
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
+use crate::handle::Control;
 use crate::nodes::node_states::put_spare_into_service;
 use crate::placement::balance::{self, Bounds, Faults, Inventory, NodeEntry, Plan, ReplicaEntry, ShardEntry, Step};
 use crate::placement::carriers::Planner;
@@ -71,6 +72,14 @@ pub struct BalanceAsk(Option<(NodeId, catalog::NodeState)>);
 impl Question for BalanceAsk {
     const KIND: &'static str = "balance";
     type Answer = BalanceReport;
+}
+
+impl Control {
+    /// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them. `what_if` asks for
+    /// the plan that would follow if a node had another state.
+    pub fn balance(&self, what_if: Option<(NodeId, catalog::NodeState)>) -> BoxFuture<'_, Result<BalanceReport>> {
+        Box::pin(balance(&self.node, what_if))
+    }
 }
 
 /// Reports the balance of the cluster and the next steps, as the leader of shard 0 sees them.

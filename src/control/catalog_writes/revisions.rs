@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use trivet_base::runtime::{Attempts, timeout};
 use trivet_base::types::{Error, NodeId, Reason, Result, Timestamp};
 use trivet_node::Node;
 
+use crate::handle::Control;
 use crate::requests::{VERB_TIMEOUT, report_within};
 
 /// How long a change waits until the other nodes know about it.
@@ -15,6 +16,17 @@ const KNOWN_TIMEOUT: Duration = Duration::from_secs(5);
 const LIST_WAIT: Duration = Duration::from_secs(1);
 /// Interval between checks.
 const LOOK_WAIT: Duration = Duration::from_millis(50);
+
+impl Control {
+    /// Prepares for a list of all tables or views: updates this node's catalog cache if the catalog can be read soon.
+    /// During an outage, the list may be older.
+    ///
+    /// Errors: `NOT_READY` if this node has just started and has not read the catalog yet, because its list would be
+    /// empty.
+    pub fn prepare_list(&self) -> BoxFuture<'_, Result<()>> {
+        Box::pin(prepare_list(&self.node))
+    }
+}
 
 /// Waits until this node's catalog cache contains every write acknowledged before the call. An older cache may
 /// still list a dropped table whose name another table has now.

@@ -2,6 +2,7 @@
 //!
 //! So `trivet apply` drops a link only if the cluster accepts its replacement.
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::types::{Action, Error, Link, LinkAction, LinkId, Result, Timestamp, Write};
 use trivet_node::Node;
@@ -9,9 +10,27 @@ use trivet_wire::proto::v1::{CreateLinkRequest, EarlierChanges, EarlierLink};
 
 use super::offers;
 use crate::catalog_writes::revisions::wait_for_newest;
+use crate::handle::Control;
 
 /// Maximum number of earlier drops, and of earlier creations.
 const EARLIER_MAX: usize = 64;
+
+impl Control {
+    /// Fails as [`Control::alter_link`] would after the earlier changes. Changes nothing.
+    pub fn check_link_alteration<'a>(
+        &'a self,
+        name: &'a str,
+        link: Link,
+        earlier: EarlierChanges,
+    ) -> BoxFuture<'a, Result<()>> {
+        Box::pin(check(&self.node, name, link, true, earlier))
+    }
+
+    /// Fails as [`Control::create_link`] would after the earlier changes. Changes nothing.
+    pub fn check_link<'a>(&'a self, name: &'a str, link: Link, earlier: EarlierChanges) -> BoxFuture<'a, Result<()>> {
+        Box::pin(check(&self.node, name, link, false, earlier))
+    }
+}
 
 /// Fails as the creation or alteration of the link would after the earlier changes.
 pub async fn check(node: &Node, name: &str, link: Link, alter: bool, earlier: EarlierChanges) -> Result<()> {

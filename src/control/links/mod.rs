@@ -7,13 +7,14 @@
 //! Runners are ordinary clients, so that table may contain anything. It may also be unavailable, so no request for it
 //! runs during a change of the catalog.
 
-pub mod dry_run;
+mod dry_run;
 pub mod duty;
 mod offers;
 mod problems;
 mod reports;
 pub mod table;
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::change;
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{ConnectionKind, Link, LinkAction, LinkId, Result, Timestamp};
@@ -22,11 +23,11 @@ use trivet_node::peers::ask::Question;
 
 use crate::catalog_writes::revisions::{wait_for_newest, wait_until_known};
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::printable::printable;
 use crate::requests::ask_leader;
 pub use offers::wait_for_cluster_connection;
 pub use problems::problems;
-pub use reports::reports;
 
 /// A request between nodes to change a link.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -46,6 +47,32 @@ impl Question for LinkAsk {
     const KIND: &'static str = "link";
     /// Whether the catalog has changed, and its revision.
     type Answer = (bool, Timestamp);
+}
+
+impl Control {
+    /// Creates a link, and waits until the nodes that respond know it. Returns false if an equal link exists.
+    ///
+    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST`, also if no runner permits the link.
+    pub fn create_link<'a>(&'a self, name: &'a str, link: Link) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(create_link(&self.node, name, link))
+    }
+
+    /// Gives a link another definition, and waits until the nodes that respond know it. Returns false if nothing changes.
+    pub fn alter_link<'a>(&'a self, name: &'a str, link: Link) -> BoxFuture<'a, Result<bool>> {
+        Box::pin(alter_link(&self.node, name, link))
+    }
+
+    /// Requests that a link forgets its dead letters.
+    pub fn dismiss_dead_letters<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<()>> {
+        Box::pin(dismiss_dead_letters(&self.node, name))
+    }
+
+    /// Records an action for a link, and waits until the nodes that respond know it. The runner acts afterwards.
+    ///
+    /// Errors: `UNKNOWN_DOCUMENT`; `INVALID_REQUEST` for a sweep or retry of a paused link.
+    pub fn change_link<'a>(&'a self, name: &'a str, action: LinkAction) -> BoxFuture<'a, Result<()>> {
+        Box::pin(change_link(&self.node, name, action))
+    }
 }
 
 /// Creates a link. Returns false if an equal link exists.

@@ -1,17 +1,38 @@
 //! Combines the links in the catalog with the statuses that their runners have written.
 
+use futures::future::BoxFuture;
 use trivet_base::types::{
     Error, LINKS_TABLE, LinkReport, LinkRow, LinkStatus, Reason, Result, Verification, Versioned,
 };
 use trivet_node::Node;
 
 use super::table;
+use crate::catalog_writes::revisions::wait_for_newest;
+use crate::handle::Control;
 use crate::printable::printable;
 
 /// Maximum number of lines of an error. `link check` shows all of them.
 const ERROR_LINES_MAX: usize = 24;
 /// Maximum number of warnings of a link.
 const WARNINGS_MAX: usize = 16;
+
+impl Control {
+    /// All links in this node's catalog cache, by name, each with its newest status.
+    ///
+    /// Errors: `NOT_READY` until this node has the catalog; the reason why the statuses could not be read in a second.
+    pub fn links(&self) -> BoxFuture<'_, Result<Vec<LinkReport>>> {
+        Box::pin(reports(&self.node))
+    }
+
+    /// Like [`Control::links`], with every change of a link that was acknowledged before the call. Runners need that,
+    /// because they ask different nodes, and an older list would undo a pause. Fails while the catalog has no leader.
+    pub fn newest_links(&self) -> BoxFuture<'_, Result<Vec<LinkReport>>> {
+        Box::pin(async {
+            wait_for_newest(&self.node).await?;
+            self.links().await
+        })
+    }
+}
 
 /// All links in this node's catalog cache, each with its newest status. Without links, it reads nothing.
 pub async fn reports(node: &Node) -> Result<Vec<LinkReport>> {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::change::{advance_mirror, change_mirror};
 use trivet_base::runtime::{random_u64, sleep, timeout};
 use trivet_base::types::{LinkId, MirrorChange, MirrorFacts, MirrorRow, Result, Timestamp};
@@ -13,6 +14,7 @@ use super::reports::report;
 use crate::catalog_writes::fences::Unfenced;
 use crate::catalog_writes::revisions::{wait_for_newest, wait_for_revision, wait_until_known};
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::links::wait_for_cluster_connection;
 use crate::requests::ask_leader;
 
@@ -35,6 +37,15 @@ impl Question for MirrorAsk {
     const KIND: &'static str = "mirror";
     /// The row after the change, and the revision of the catalog.
     type Answer = (Option<MirrorRow>, Timestamp);
+}
+
+impl Control {
+    /// Changes the mirror row that the caller has `seen` with this link. Returns the new row, unless it was removed.
+    ///
+    /// Errors: `PRECONDITION_FAILED`, `INVALID_REQUEST`, `UNKNOWN_DOCUMENT`, `TABLE_IN_USE`.
+    pub fn change_mirror(&self, seen: LinkId, change: MirrorChange) -> BoxFuture<'_, Result<Option<MirrorRow>>> {
+        Box::pin(self::change(&self.node, seen, change))
+    }
 }
 
 /// Changes the row that the caller has `seen` with this link, and waits until the nodes that respond know it.

@@ -9,7 +9,5 @@ mod problems;
 mod reports;
 mod survey;
 
-pub use changes::{MirrorAsk, change, change_here, keep_releasing};
+pub use changes::{MirrorAsk, change_here, keep_releasing};
 pub use problems::findings;
-pub use reports::report;
-pub use survey::survey;

@@ -1,13 +1,39 @@
 //! Combines the mirror row with the cut and the statuses that the runners have written.
 
-use trivet_base::types::{Error, LINKS_TABLE, MirrorReport, MirrorStatus, Reason, Result, Versioned};
+use futures::future::BoxFuture;
+use trivet_base::types::{Error, LINKS_TABLE, MirrorReport, MirrorSchema, MirrorStatus, Reason, Result, Versioned};
 use trivet_node::Node;
 
+use crate::catalog_writes::revisions::wait_for_newest;
+use crate::handle::Control;
 use crate::links::table;
 use crate::printable::printable;
 
 /// Maximum number of texts in a list of a status.
 const TEXTS_MAX: usize = 1_024;
+
+impl Control {
+    /// The report on the mirror row in this node's catalog cache. `None` if the cluster is not part of a pair.
+    pub fn mirror(&self) -> BoxFuture<'_, Result<Option<MirrorReport>>> {
+        Box::pin(report(&self.node))
+    }
+
+    /// Like [`Control::mirror`], with every change of the row that was acknowledged before the call.
+    pub fn newest_mirror(&self) -> BoxFuture<'_, Result<Option<MirrorReport>>> {
+        Box::pin(async {
+            wait_for_newest(&self.node).await?;
+            self.mirror().await
+        })
+    }
+
+    /// The newest mirror row, and the mirrored tables and views unless their fingerprint is `known`.
+    pub fn mirror_schema(&self, known: Option<u64>) -> BoxFuture<'_, Result<MirrorSchema>> {
+        Box::pin(async move {
+            wait_for_newest(&self.node).await?;
+            Ok(self.node.directory().mirror_schema(known, self.node.clock().wall_ms()))
+        })
+    }
+}
 
 /// The report on the mirror row in this node's catalog cache. Without a row, it reads nothing.
 pub async fn report(node: &Node) -> Result<Option<MirrorReport>> {

@@ -3,17 +3,27 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use futures::{StreamExt, stream};
 use trivet_base::runtime::sleep;
 use trivet_base::types::{Error, Level, Reason, Result, ShardSurvey};
 use trivet_node::Node;
 use trivet_node::router::SurveyAsk;
 
+use crate::handle::Control;
+
 /// Maximum number of requests in flight.
 const REQUESTS_MAX: usize = 64;
 /// How often the shards are asked while they split, merge or elect leaders, and the pause after each attempt.
 const ATTEMPTS_MAX: usize = 20;
 const RETRY_WAIT: Duration = Duration::from_millis(50);
+
+impl Control {
+    /// The source ages and request ids of the mirrored tables that this node knows.
+    pub fn mirror_survey(&self) -> BoxFuture<'_, Result<ShardSurvey>> {
+        Box::pin(survey(&self.node))
+    }
+}
 
 /// Surveys the shards. The result is empty outside a pair, and below [`Level::MIRROR_PROMISES`].
 ///

@@ -11,7 +11,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use trivet_base::catalog::{Directory, LevelRow, change};
 use trivet_base::types::{Error, Incarnation, Level, NodeId, Reason, Result, Timestamp};
 use trivet_node::Node;
@@ -21,6 +21,7 @@ use trivet_wire::admin::LevelReport;
 
 use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
+use crate::handle::Control;
 use crate::requests::ask_leader;
 
 /// A request between nodes to raise the feature level.
@@ -32,6 +33,17 @@ pub struct UpgradeAsk {
 impl Question for UpgradeAsk {
     const KIND: &'static str = "upgrade";
     type Answer = (LevelReport, Timestamp);
+}
+
+impl Control {
+    /// Raises the feature level to the newest one that the builds of all nodes know. Changes nothing if the cluster has
+    /// this level already.
+    ///
+    /// Errors: `INVALID_REQUEST` if a node does not respond, or if its build knows no higher level while those of other
+    /// nodes do.
+    pub fn upgrade(&self, dry_run: bool) -> BoxFuture<'_, Result<LevelReport>> {
+        Box::pin(upgrade(&self.node, dry_run))
+    }
 }
 
 /// Raises the feature level to the newest one that the builds of all nodes know.

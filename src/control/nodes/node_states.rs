@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use futures::StreamExt;
+use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use trivet_base::catalog::{Directory, NodeState, change};
 use trivet_base::runtime::{sleep, timeout};
@@ -13,6 +14,7 @@ use trivet_node::{Node, ReportAsk};
 
 use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::{VERB_TIMEOUT, ask_leader, gather, report_of};
 use crate::sharding::copies::{ADD_A_NODE, Prospects};
 
@@ -47,6 +49,30 @@ pub struct BalancingAsk(bool);
 impl Question for BalancingAsk {
     const KIND: &'static str = "balancing";
     type Answer = Timestamp;
+}
+
+impl Control {
+    /// Changes the desired state of a node. Returns when this node's catalog cache shows the new state, before any
+    /// replica or leadership has moved because of it.
+    ///
+    /// Errors: `UNKNOWN_NODE`.
+    pub fn set_node_state(&self, node: NodeId, state: NodeState, dry_run: bool) -> BoxFuture<'_, Result<()>> {
+        Box::pin(set_node_state(&self.node, node, state, dry_run))
+    }
+
+    /// Removes a node that holds nothing but its replica of the catalog. Its data directory can never join again.
+    ///
+    /// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` while replicas are still placed on the node, and for the last node;
+    /// `CONFLICT` while the node is still deleting replicas that have moved; `RESULT_UNDETERMINED` if the catalog may
+    /// still need its vote.
+    pub fn decommission(&self, node: NodeId, dry_run: bool) -> BoxFuture<'_, Result<()>> {
+        Box::pin(decommission(&self.node, node, dry_run))
+    }
+
+    /// Pauses or resumes automatic balancing.
+    pub fn set_balancing(&self, paused: bool) -> BoxFuture<'_, Result<()>> {
+        Box::pin(set_balancing(&self.node, paused))
+    }
 }
 
 /// Changes the desired state of a node.

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use serde_json::json;
 use trivet_base::access::{Grant, Policy, PolicyChange, Token, User};
 use trivet_base::catalog::change;
@@ -20,6 +20,7 @@ use trivet_wire::admin::AccessEntry;
 
 use crate::catalog_writes::revisions::{prepare_list, wait_for_newest, wait_until_known};
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::ask_leader;
 
 /// How long the token of a login lasts.
@@ -39,6 +40,45 @@ pub struct AccessAsk(PolicyChange);
 impl Question for AccessAsk {
     const KIND: &'static str = "access";
     type Answer = Timestamp;
+}
+
+impl Control {
+    /// All roles, users and tokens, without secrets.
+    pub fn access(&self) -> BoxFuture<'_, Result<AccessList>> {
+        Box::pin(access(&self.node))
+    }
+
+    /// Changes a role, a user, a token or a setting, and waits until all nodes that respond know the change.
+    pub fn change_access<'a>(&'a self, caller: &'a Permit, change: AccessChange) -> BoxFuture<'a, Result<IssuedToken>> {
+        Box::pin(change_access(&self.node, caller, change))
+    }
+
+    /// All roles, users and tokens, with the hashes of their secrets.
+    pub fn export_access(&self) -> BoxFuture<'_, Result<Policy>> {
+        Box::pin(export_access(&self.node))
+    }
+
+    /// Creates a user or token whose secret is hashed already.
+    pub fn import_access(&self, entry: AccessEntry) -> BoxFuture<'_, Result<()>> {
+        Box::pin(import_access(&self.node, entry))
+    }
+
+    /// Checks a password and issues a token.
+    ///
+    /// Errors: `UNAUTHENTICATED`; `RATE_LIMITED` after several failures.
+    pub fn login<'a>(&'a self, caller: &'a Permit, request: LoginRequest) -> BoxFuture<'a, Result<IssuedToken>> {
+        Box::pin(login(&self.node, caller, request))
+    }
+
+    /// Revokes the caller's token if a login has issued it.
+    pub fn logout<'a>(&'a self, caller: &'a Permit) -> BoxFuture<'a, Result<()>> {
+        Box::pin(logout(&self.node, caller))
+    }
+
+    /// The callers without an identity of all nodes, the most recent first.
+    pub fn callers(&self) -> BoxFuture<'_, CallersResponse> {
+        Box::pin(callers(&self.node))
+    }
 }
 
 /// All roles, users and tokens, without secrets.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use trivet_base::catalog::{Directory, change};
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{QUOTAS_TABLE, Reason, Result, Rule, RuleSet, Timestamp, Write, settle_plans};
@@ -14,6 +14,7 @@ use trivet_wire::admin::{NewTable, RuleForecast, RuleSwitch, RulesChange, RulesP
 
 use crate::catalog_writes::revisions::wait_until_known;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::ask_leader;
 use crate::schema::tables::create_table;
 
@@ -31,6 +32,25 @@ pub struct RulesAsk {
 impl Question for RulesAsk {
     const KIND: &'static str = "rules";
     type Answer = Timestamp;
+}
+
+impl Control {
+    /// Changes the rules, all together or not at all. For a dry run, all nodes observe the new rules for ten seconds.
+    ///
+    /// Errors: `INVALID_REQUEST` with the name of the rule and the reason.
+    pub fn apply_rules(&self, change: RulesChange) -> BoxFuture<'_, Result<RulesReport>> {
+        Box::pin(apply_rules(&self.node, change))
+    }
+
+    /// A dry run of [`Control::apply_rules`] that also returns the rules as they would be.
+    pub fn preview_rules(&self, change: RulesChange) -> BoxFuture<'_, Result<RulesPreview>> {
+        Box::pin(preview_rules(&self.node, change))
+    }
+
+    /// All rules that this node follows.
+    pub fn rules(&self) -> RuleSet {
+        rules(&self.node)
+    }
 }
 
 /// Changes the rules, all together or not at all.

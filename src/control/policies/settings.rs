@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::change;
 use trivet_base::runtime::timeout;
 use trivet_base::types::{Error, Level, NodeId, Reason, Result, Timestamp};
@@ -15,6 +16,7 @@ use trivet_wire::admin::{ChangedSetting, NodeSetting, Setting, SettingsChange, S
 
 use crate::catalog_writes::revisions::wait_for_newest;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::{ask_leader, gather};
 
 /// How long a report waits for the catalog. It is shorter than the time for which [`gather`] waits for a node.
@@ -58,6 +60,25 @@ impl NodeValues {
     fn follows(&self, stored: &Values) -> bool {
         let uses = |key, value: &String| self.values.get(key).is_some_and(|own| own.effective == *value);
         self.has_revision && stored.iter().all(|(key, value)| value.as_ref().is_none_or(|value| uses(key, value)))
+    }
+}
+
+impl Control {
+    /// The settings that can change without a restart, with the values of the nodes that respond. Needs no quorum.
+    pub fn settings(&self) -> BoxFuture<'_, Result<SettingsReport>> {
+        Box::pin(settings(&self.node))
+    }
+
+    /// The settings that the cluster stores, with every change that was acknowledged before the call.
+    pub fn stored_settings(&self) -> BoxFuture<'_, Result<SettingsReport>> {
+        Box::pin(stored_settings(&self.node))
+    }
+
+    /// Sets and resets settings, all together or not at all, and waits until the nodes that respond use them.
+    ///
+    /// Errors: `INVALID_REQUEST` with the key and the reason.
+    pub fn change_settings(&self, change: SettingsChange) -> BoxFuture<'_, Result<SettingsOutcome>> {
+        Box::pin(change_settings(&self.node, change))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Changes the names and the settings of tables, and empties a table.
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::change::{self, Alteration, Renaming, SHARDS_MAX};
 use trivet_base::types::{Error, Partitioning, Result, TableDescriptor, Timestamp};
 use trivet_node::Node;
@@ -9,6 +10,7 @@ use trivet_wire::admin::{NewTable, TableChange, TableDetails};
 use crate::catalog_writes::fences::Unfenced;
 use crate::catalog_writes::revisions::wait_until_known;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::ask_leader;
 use crate::schema::tables::{CreateAsk, check_default_ttl, create_asked, describe_table};
 use crate::sharding::copies;
@@ -34,6 +36,40 @@ pub struct RenameAsk(Vec<Renaming>);
 impl Question for RenameAsk {
     const KIND: &'static str = "rename_tables";
     type Answer = Timestamp;
+}
+
+impl Control {
+    /// Changes a table or view. Returns when the nodes that respond know the change. The balancer then adds or removes
+    /// voters.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS` if the new name is taken, `INVALID_REQUEST`.
+    pub fn alter_table(&self, request: TableChange) -> BoxFuture<'_, Result<TableDetails>> {
+        self.alter_table_with_ttl(request, None)
+    }
+
+    /// Like [`Control::alter_table`], and changes the default time to live. `None` keeps it, and 0 removes it.
+    pub fn alter_table_with_ttl(
+        &self,
+        request: TableChange,
+        ttl_ms: Option<u64>,
+    ) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(alter_table(&self.node, request, ttl_ms))
+    }
+
+    /// Renames tables and views, all together or not at all. Returns when the nodes that respond know the change.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS`, `TABLE_IN_USE`, `INVALID_REQUEST`.
+    pub fn rename_tables(&self, tables: Vec<Renaming>) -> BoxFuture<'_, Result<()>> {
+        Box::pin(rename_tables(&self.node, tables))
+    }
+
+    /// Empties a table: an empty one with the same settings and shards takes its place in one write, and the former one
+    /// is dropped. Returns when every shard has a leader.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, `TABLE_IN_USE` if views or links need the table, `INVALID_REQUEST` for a view.
+    pub fn truncate_table<'a>(&'a self, name: &'a str, dry_run: bool) -> BoxFuture<'a, Result<TableDetails>> {
+        Box::pin(truncate_table(&self.node, name, dry_run))
+    }
 }
 
 /// Renames tables and views, all together or not at all.

@@ -19,7 +19,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{Edition, TableId};
 use trivet_node::Node;
 
-use crate::schema::views::repair_view;
+use crate::schema::view_verification::repair_view;
 
 /// Interval between checks.
 const LOOK_WAIT: Duration = Duration::from_millis(500);

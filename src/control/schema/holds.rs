@@ -4,6 +4,7 @@
 
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::{Directory, HoldRow, change};
 use trivet_base::types::{Result, Timestamp};
 use trivet_node::Node;
@@ -13,6 +14,7 @@ use trivet_wire::admin::HistoryHold;
 use crate::age::age_text;
 use crate::catalog_writes::revisions::wait_until_known;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::printable::printable;
 use crate::requests::ask_leader;
 
@@ -29,6 +31,16 @@ pub struct HoldAsk {
 impl Question for HoldAsk {
     const KIND: &'static str = "hold";
     type Answer = Timestamp;
+}
+
+impl Control {
+    /// Keeps history for the backups in a place, or stops keeping it. Replaces the previous hold of the same place.
+    ///
+    /// Errors: `UNKNOWN_TABLE`; `INVALID_REQUEST` if the feature level of the cluster is too low, or if there are too
+    /// many holds.
+    pub fn hold_history(&self, hold: HistoryHold) -> BoxFuture<'_, Result<()>> {
+        Box::pin(hold_history(&self.node, hold))
+    }
 }
 
 /// Keeps history for the backups in a place, or stops keeping it.

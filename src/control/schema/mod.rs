@@ -1,9 +1,12 @@
 //! Creates, changes, describes and drops tables and views.
 
 pub mod alter;
+mod declared;
 pub mod documents;
 pub mod editions;
 pub mod holds;
 pub mod tables;
+pub mod view_details;
 pub mod view_samples;
+pub mod view_verification;
 pub mod views;

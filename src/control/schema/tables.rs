@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use trivet_base::catalog::change::{self, Creation, REPLICATION_DEFAULT};
 use trivet_base::catalog::{Directory, HistoryRow, NodeState, TableEntry};
 use trivet_base::runtime::{Attempts, Instant};
@@ -22,6 +22,7 @@ use crate::catalog_writes::conditions::Conditions;
 use crate::catalog_writes::fences::Unfenced;
 use crate::catalog_writes::revisions::{wait_for_newest, wait_until_known};
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::nodes::arrivals::arrivals;
 use crate::nodes::recovery::is_given_up;
 use crate::placement::{self, Candidate};
@@ -187,6 +188,44 @@ pub struct DropAsk {
 impl Question for DropAsk {
     const KIND: &'static str = "drop_table";
     type Answer = (TableId, Timestamp);
+}
+
+impl Control {
+    /// Creates a table. Returns when every shard has a leader and every node that responds knows the table. If
+    /// elections take too long, it returns all the same and names the leaders elected so far.
+    ///
+    /// Errors: `TABLE_EXISTS`, `NOT_ENOUGH_NODES`, `INVALID_REQUEST`.
+    pub fn create_table(&self, request: NewTable) -> BoxFuture<'_, Result<TableDetails>> {
+        self.create_table_with_ttl(request, None)
+    }
+
+    /// Like [`Control::create_table`], with a default time to live in milliseconds.
+    pub fn create_table_with_ttl(&self, request: NewTable, ttl_ms: Option<u64>) -> BoxFuture<'_, Result<TableDetails>> {
+        Box::pin(create_table(&self.node, request, ttl_ms))
+    }
+
+    /// Drops a table and all its data. Returns the table's id, which is never used again.
+    pub fn drop_table<'a>(&'a self, name: &'a str, dry_run: bool) -> BoxFuture<'a, Result<TableId>> {
+        self.drop_requested(DropTableRequest { name: name.to_owned(), dry_run, accept_loss: false })
+    }
+
+    /// Like [`Control::drop_table`], with all options of the request.
+    pub fn drop_requested(&self, request: DropTableRequest) -> BoxFuture<'_, Result<TableId>> {
+        Box::pin(drop_table(&self.node, request))
+    }
+
+    /// The table that currently has the name, with its shards and the leaders that this node knows. The catalog cache
+    /// is updated first, because the table that it shows may have been dropped and created again.
+    ///
+    /// Errors: `UNKNOWN_TABLE`, or the reason why the catalog could not be read.
+    pub fn describe_table<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<TableDetails>> {
+        Box::pin(describe_table(&self.node, name))
+    }
+
+    /// All tables that serve requests. Clients that route requests also need the system table.
+    pub fn tables(&self, with_system: bool) -> Vec<TableDetails> {
+        tables(&self.node, with_system)
+    }
 }
 
 /// Creates a table.

@@ -1,5 +1,6 @@
 //! Merges of adjacent shards: checks the request and writes the desired state; the nodes carry it out.
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
 use trivet_node::Node;
@@ -9,6 +10,7 @@ use trivet_wire::admin::ShardDetails;
 
 use crate::catalog_writes::revisions::{wait_for_newest, wait_for_revision};
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::ask_leader;
 use crate::sharding::guests::{apart, is_due_to_carrier};
 use crate::sharding::moves::is_free_for;
@@ -24,6 +26,21 @@ pub struct MergeAsk {
 impl Question for MergeAsk {
     const KIND: &'static str = "merge";
     type Answer = Timestamp;
+}
+
+impl Control {
+    /// Requests that a shard absorbs its right neighbour. Returns when this node's catalog cache shows the request.
+    ///
+    /// Both shards keep serving while the replicas of the right one move to the nodes of the left one. Shortly
+    /// afterwards they become one shard. If a member fails at that point, the merge is aborted, both shards keep their
+    /// ranges, and the client has to request the merge again. If this merge was requested already, the call succeeds
+    /// again. With `dry_run` it returns what the left shard would become.
+    ///
+    /// Errors: `UNKNOWN_SHARD`; `INVALID_REQUEST` if the right shard does not follow the left one; `CONFLICT` if one of
+    /// them is being split, or merged with another; `NO_QUORUM` if one of them has no leader.
+    pub fn merge_shards(&self, left: ShardId, right: ShardId, dry_run: bool) -> BoxFuture<'_, Result<ShardDetails>> {
+        Box::pin(merge_shards(&self.node, left, right, dry_run))
+    }
 }
 
 /// Requests that a shard absorbs its right neighbour.

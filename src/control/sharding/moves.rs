@@ -1,5 +1,6 @@
 //! Moves of replicas that operators request: checks the request and writes the desired state; the nodes carry it out.
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::types::{Error, NodeId, Reason, Result, ShardId, Timestamp, Write};
 use trivet_node::Node;
@@ -8,6 +9,7 @@ use trivet_wire::admin::ShardDetails;
 
 use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::{ask_leader, report_of};
 use crate::sharding::guests::{apart, is_due_to_carrier};
 use crate::sharding::shards::{descriptor_of, details_of, leader_of};
@@ -23,6 +25,24 @@ pub struct MoveAsk {
 impl Question for MoveAsk {
     const KIND: &'static str = "move";
     type Answer = Timestamp;
+}
+
+impl Control {
+    /// Requests that the replica of a shard on `from` moves to `to`. Returns when this node's catalog cache shows the
+    /// new desired state. If this move was requested already, the call succeeds again.
+    ///
+    /// Errors: `UNKNOWN_SHARD`, `UNKNOWN_NODE`; `INVALID_REQUEST` if the shard has no replica on `from`, or has one on
+    /// `to`; `NO_QUORUM` if the shard has no leader or `to` does not respond; `CONFLICT` if `to` still holds a replica
+    /// of the shard that is being removed.
+    pub fn move_shard(
+        &self,
+        shard: ShardId,
+        from: NodeId,
+        to: NodeId,
+        dry_run: bool,
+    ) -> BoxFuture<'_, Result<ShardDetails>> {
+        Box::pin(move_shard(&self.node, shard, from, to, dry_run))
+    }
 }
 
 /// Requests that the replica of a shard on `from` moves to `to`.

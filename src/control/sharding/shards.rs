@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use trivet_base::runtime::{Attempts, random_u64, timeout};
 use trivet_base::types::{Error, NodeId, Reason, ReplicaRole, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_node::peers::ask::ASK_TIMEOUT;
@@ -10,11 +10,35 @@ use trivet_node::replicas::TransferAsk;
 use trivet_node::{ChecksumAsk, Node, NoteChecksumAsk};
 use trivet_wire::admin::{ChecksumReport, Content, ReplicaChecksum, ShardDetails};
 
+use crate::handle::Control;
 use crate::requests::report_of;
 use crate::sharding::guests::{carrier_of, leave};
 
 /// Wait between two attempts to transfer the leadership of a new group.
 const RETRY_WAIT: Duration = Duration::from_millis(20);
+
+impl Control {
+    /// A shard with its leader, if this node knows the leader.
+    pub fn details_of(&self, shard: &ShardDescriptor) -> ShardDetails {
+        details_of(&self.node, shard)
+    }
+
+    /// Describes a shard, with the log positions that its leader reports.
+    pub fn describe_shard(&self, shard: ShardId) -> BoxFuture<'_, Result<ShardDetails>> {
+        Box::pin(describe_shard(&self.node, shard))
+    }
+
+    /// The checksum of a shard's content at one position of its log, on every replica that the catalog lists.
+    pub fn checksum(&self, shard: ShardId) -> BoxFuture<'_, Result<ChecksumReport>> {
+        Box::pin(checksum(&self.node, shard))
+    }
+
+    /// Transfers the leadership of a shard to its voter on `to`. A guest first leaves its carrier, so that the other
+    /// guests keep their leader.
+    pub fn transfer_leader(&self, shard: ShardId, to: NodeId) -> BoxFuture<'_, Result<()>> {
+        Box::pin(transfer_leader(&self.node, shard, to))
+    }
+}
 
 /// A shard with its leader, if this node knows the leader.
 pub fn details_of(node: &Node, shard: &ShardDescriptor) -> ShardDetails {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use trivet_base::catalog::{Directory, TableEntry, change};
 use trivet_base::runtime::timeout_at;
 use trivet_base::types::{Epoch, Error, Reason, Result, ShardDescriptor, ShardId, SplitIntent, Timestamp};
@@ -13,6 +14,7 @@ use trivet_wire::admin::{ShardDetails, SplitPoint, SplitReport};
 
 use crate::catalog_writes::revisions::wait_for_newest;
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::{VERB_TIMEOUT, ask_leader};
 use crate::sharding::guests::{apart, is_due_to_carrier};
 use crate::sharding::shards::{descriptor_of, details_of, leader_of};
@@ -35,6 +37,17 @@ pub struct Begun {
 impl Question for SplitAsk {
     const KIND: &'static str = "split";
     type Answer = Begun;
+}
+
+impl Control {
+    /// Splits a shard and returns when this node's catalog cache shows both parts. If the shard was split at this place
+    /// already, the call succeeds again.
+    ///
+    /// Errors: `UNKNOWN_SHARD`; `INVALID_REQUEST` if the shard cannot be cut there; `CONFLICT` if it is being split at
+    /// another place; `RESULT_UNDETERMINED` after the timeout, in which case the split continues.
+    pub fn split_shard(&self, shard: ShardId, at: SplitPoint, dry_run: bool) -> BoxFuture<'_, Result<SplitReport>> {
+        Box::pin(split_shard(&self.node, shard, at, dry_run))
+    }
 }
 
 /// Splits a shard and returns when this node's catalog cache shows both parts.

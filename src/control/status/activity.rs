@@ -2,12 +2,33 @@
 
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use trivet_base::types::{NodeId, TableId};
 use trivet_node::Node;
 use trivet_node::monitor::{LoadAsk, SLOW_CALLS_MAX, SlowAsk, SlowEntriesAsk};
 use trivet_wire::admin::{SlowCalls, SlowEntry, SlowFilter, SlowReport, TableLoad, TableLoads};
 
+use crate::handle::Control;
 use crate::requests::gather;
+
+impl Control {
+    /// The newest slow calls of all nodes that ended within the `last` time. Zero means no restriction, for both
+    /// parameters; the result never has more than [`SLOW_CALLS_MAX`] calls.
+    pub fn slow_calls(&self, last: Duration, limit: usize) -> BoxFuture<'_, SlowCalls> {
+        Box::pin(slow_calls(&self.node, last, limit))
+    }
+
+    /// The entries of all slow logs that ended within the `last` time, and the nodes that did not respond. Zero means
+    /// no restriction. The entries contain keys, so check the reader's rights.
+    pub fn slow_entries(&self, last: Duration) -> BoxFuture<'_, (Vec<SlowEntry>, Vec<NodeId>)> {
+        Box::pin(slow_entries(&self.node, last))
+    }
+
+    /// Rows, size and calls per second of every table and view.
+    pub fn table_loads(&self) -> BoxFuture<'_, TableLoads> {
+        Box::pin(table_loads(&self.node))
+    }
+}
 
 /// The newest slow calls of all nodes that ended within the `last` time.
 pub async fn slow_calls(node: &Node, last: Duration, limit: usize) -> SlowCalls {

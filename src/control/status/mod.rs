@@ -11,6 +11,7 @@ mod shards;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::Directory;
 use trivet_base::runtime::timeout;
 use trivet_base::types::{NodeId, Problem, ProblemCode, Severity, ShardId, TableId};
@@ -18,6 +19,7 @@ use trivet_node::{Node, ShardReport};
 use trivet_wire::admin::{ClusterStatus, NodeDetails, ShardDetails, TableDetails, Topology};
 
 use crate::balancing::balance::balance;
+use crate::handle::Control;
 use crate::nodes::{lag, levels, recovery};
 use crate::schema::holds;
 use crate::schema::tables::tables;
@@ -29,6 +31,19 @@ use shards::ShardProblems;
 
 /// Timeout of the requests to the leader of shard 0, for its revision and for the balance.
 const NOTES_TIMEOUT: Duration = Duration::from_secs(1);
+
+impl Control {
+    /// Everything a client needs for routing, from this node's catalog cache.
+    pub fn topology(&self) -> Topology {
+        topology(&self.node)
+    }
+
+    /// The current status, as the nodes report it. The cluster is healthy if every node responds, and every shard has a
+    /// leader and all the members that the catalog lists.
+    pub fn status(&self) -> BoxFuture<'_, ClusterStatus> {
+        Box::pin(status(&self.node))
+    }
+}
 
 /// Everything a client needs for routing, from this node's catalog cache.
 pub fn topology(node: &Node) -> Topology {

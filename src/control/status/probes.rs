@@ -5,15 +5,24 @@
 
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{NodeId, ShardId};
 use trivet_node::Node;
 use trivet_node::canaries::{CANARY_TIMEOUT, PROBED_GROUPS_MAX, ProbeAsk, groups_from};
 use trivet_wire::admin::ProbeReport;
 
+use crate::handle::Control;
+
 /// Time for a node to respond after its canaries have timed out.
 const RESPONSE_MARGIN: Duration = Duration::from_secs(1);
+
+impl Control {
+    /// Sends canaries to a page of Raft groups, from `first` on, and collects the nodes' counts of client calls.
+    pub fn probe(&self, first: ShardId) -> BoxFuture<'_, ProbeReport> {
+        Box::pin(probe(&self.node, first))
+    }
+}
 
 /// Probes the groups from `first` on.
 pub async fn probe(node: &Node, first: ShardId) -> ProbeReport {

@@ -8,12 +8,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::catalog::Directory;
-use trivet_base::runtime::sleep;
+use trivet_base::runtime::{sleep, spawn};
 use trivet_base::types::{NodeId, Problem, ProblemCode, ReplicaRole, ShardDescriptor, ShardId};
 use trivet_node::membership::Bootstrap;
 use trivet_node::monitor::metrics::show_problems;
 use trivet_node::{Node, NodeReport, ShardReport};
 
+use crate::handle::Control;
 use crate::nodes::lag;
 use crate::schema::holds;
 use crate::sharding::copies;
@@ -21,6 +22,18 @@ use crate::{links, mirror, zones};
 
 /// Interval at which the gauges of problems are updated.
 const SHOW_EVERY: Duration = Duration::from_secs(2);
+
+impl Control {
+    /// Keeps the gauges of problems up to date until the node stops.
+    pub fn show_problems(self: &Arc<Self>) {
+        self.duties.lock().push(spawn(run(self.node.clone())));
+    }
+
+    /// The problems that this node sees without asking another one.
+    pub fn problems_seen_here(&self) -> Vec<Problem> {
+        problems_seen_here(&self.node)
+    }
+}
 
 /// Keeps the gauges of problems up to date until the node begins to stop.
 pub async fn run(node: Arc<Node>) {

@@ -8,6 +8,7 @@ mod report;
 
 use std::collections::BTreeSet;
 
+use futures::future::BoxFuture;
 use trivet_base::catalog::{Directory, change};
 use trivet_base::runtime::timeout;
 use trivet_base::types::{NodeId, Result, Timestamp, ZoneChange, ZoneReport};
@@ -18,6 +19,7 @@ pub use self::leaders::{PriorityAsk, outranked, priority_here, run};
 pub use self::report::{critical, note, pending_changes, problems};
 use crate::catalog_writes::revisions::{prepare_list, wait_for_newest, wait_for_revision, wait_until_known};
 use crate::catalog_writes::writer::CatalogWriter;
+use crate::handle::Control;
 use crate::requests::{GATHER_TIMEOUT, ask_leader};
 
 /// A request between nodes for a change. The answer says whether anything has changed, and has the revision.
@@ -31,6 +33,20 @@ pub struct ZonesAsk {
 impl Question for ZonesAsk {
     const KIND: &'static str = "zones";
     type Answer = (bool, Timestamp);
+}
+
+impl Control {
+    /// The nodes with their zones and leaderships, the evacuations and the preferred zone.
+    pub fn zones(&self) -> BoxFuture<'_, Result<ZoneReport>> {
+        Box::pin(zones(&self.node))
+    }
+
+    /// Begins or ends an evacuation, or sets the preferred zone. The leaderships move afterwards.
+    ///
+    /// Errors: `UNKNOWN_NODE`; `INVALID_REQUEST` for an unknown zone, or if a shard would have no live voter in service.
+    pub fn change_zones(&self, change: ZoneChange, dry_run: bool) -> BoxFuture<'_, Result<ZoneReport>> {
+        Box::pin(change_zones(&self.node, change, dry_run))
+    }
 }
 
 /// The state of all zones. It needs no quorum.
