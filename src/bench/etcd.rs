@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::{Bytes, BytesMut};
 use tonic::transport::{Channel, Endpoint};
 
-use super::record::{Done, Failure};
+use super::record::{Done, FailureReason};
 use super::workload::Op;
 
 #[allow(missing_docs, clippy::all)]
@@ -78,7 +78,7 @@ pub async fn connect(
 
 impl Etcd {
     /// Runs one operation.
-    pub async fn call(&mut self, op: Op) -> Result<Done, Failure> {
+    pub async fn call(&mut self, op: Op) -> Result<Done, FailureReason> {
         match trivet_base::runtime::timeout(self.deadline, self.run(op)).await {
             Some(result) => result.map_err(|status| format!("{:?}", status.code()).into()),
             None => Err("TIMEOUT".into()),

@@ -25,7 +25,7 @@ use serde::{Deserialize, Serialize};
 /// Outcome of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum End {
+pub enum CallOutcome {
     /// The call took effect.
     Acked,
     /// The call may or may not have taken effect.
@@ -37,7 +37,7 @@ pub enum End {
 /// A line of the journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Entry {
+pub enum JournalEntry {
     /// The first line: the settings of the run.
     Run {
         /// Name of the table.
@@ -52,14 +52,14 @@ pub enum Entry {
         /// Number of the value.
         number: u64,
         /// Outcome of the put.
-        end: End,
+        end: CallOutcome,
     },
     /// An increment by one.
     Incr {
         /// Key of the counter.
         key: String,
         /// Outcome of the increment.
-        end: End,
+        end: CallOutcome,
     },
     /// A wrong answer during the run.
     Violation {
@@ -88,7 +88,7 @@ impl Journal {
     }
 
     /// Appends a line.
-    pub fn note(&self, entry: &Entry) -> io::Result<()> {
+    pub fn note(&self, entry: &JournalEntry) -> io::Result<()> {
         let mut line = serde_json::to_vec(entry)?;
         line.push(b'\n');
         self.file.lock().write_all(&line)
@@ -97,7 +97,7 @@ impl Journal {
 
 /// The expected content of a key with numbered values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Puts {
+pub struct ExpectedPuts {
     /// Number of the last acknowledged put; 0 if there is none.
     pub acked: u64,
     /// Highest number that was sent.
@@ -108,7 +108,7 @@ pub struct Puts {
 
 /// The expected content of a counter.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Counts {
+pub struct ExpectedCount {
     /// Acknowledged increments.
     pub acked: i64,
     /// Increments with an unknown outcome.
@@ -123,9 +123,9 @@ pub struct Oracle {
     /// Size of a value in bytes.
     pub value_bytes: usize,
     /// Keys that were put.
-    pub puts: BTreeMap<String, Puts>,
+    pub puts: BTreeMap<String, ExpectedPuts>,
     /// Counters that were incremented.
-    pub counts: BTreeMap<String, Counts>,
+    pub counts: BTreeMap<String, ExpectedCount>,
     /// Acknowledged calls.
     pub acked: u64,
     /// Calls with an unknown outcome.
@@ -140,7 +140,7 @@ pub struct Oracle {
 
 /// Result of comparing one key with the journal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Finding {
+pub enum KeyFinding {
     /// The content is as expected.
     Good,
     /// This many acknowledged writes or increments are missing.
@@ -174,74 +174,74 @@ impl Oracle {
         }
     }
 
-    fn add(&mut self, entry: Entry) {
+    fn add(&mut self, entry: JournalEntry) {
         let end = match entry {
-            Entry::Run { table, value_bytes } => {
+            JournalEntry::Run { table, value_bytes } => {
                 self.table = table;
                 self.value_bytes = value_bytes;
                 return;
             }
-            Entry::Violation { key, what } => {
+            JournalEntry::Violation { key, what } => {
                 self.violations.push(format!("{key}: {what}"));
                 return;
             }
-            Entry::Finished => {
+            JournalEntry::Finished => {
                 self.finished = true;
                 return;
             }
-            Entry::Put { key, number, end } => {
+            JournalEntry::Put { key, number, end } => {
                 self.puts.entry(key).or_default().add(number, end);
                 end
             }
-            Entry::Incr { key, end } => {
+            JournalEntry::Incr { key, end } => {
                 self.counts.entry(key).or_default().add(end);
                 end
             }
         };
 
         match end {
-            End::Acked => self.acked += 1,
-            End::Unknown => self.unknown += 1,
-            End::Refused => self.refused += 1,
+            CallOutcome::Acked => self.acked += 1,
+            CallOutcome::Unknown => self.unknown += 1,
+            CallOutcome::Refused => self.refused += 1,
         }
     }
 
     /// Compares the number found under a key (`None`: no value) with the journal.
-    pub fn judge_put(&self, key: &str, found: Option<u64>) -> Finding {
+    pub fn judge_put(&self, key: &str, found: Option<u64>) -> KeyFinding {
         let puts = self.puts.get(key).cloned().unwrap_or_default();
         match found {
-            None if puts.acked == 0 => Finding::Good,
-            None => Finding::Lost(1),
-            Some(number) if puts.allows(number) => Finding::Good,
-            Some(number) if !self.finished && number == puts.tried + 1 => Finding::Good,
-            Some(number) if number < puts.acked => Finding::Lost(1),
-            Some(_) => Finding::Phantom,
+            None if puts.acked == 0 => KeyFinding::Good,
+            None => KeyFinding::Lost(1),
+            Some(number) if puts.allows(number) => KeyFinding::Good,
+            Some(number) if !self.finished && number == puts.tried + 1 => KeyFinding::Good,
+            Some(number) if number < puts.acked => KeyFinding::Lost(1),
+            Some(_) => KeyFinding::Phantom,
         }
     }
 
     /// Compares the sum found in a counter (`None`: no value) with the journal.
-    pub fn judge_count(&self, key: &str, found: Option<i64>) -> Finding {
+    pub fn judge_count(&self, key: &str, found: Option<i64>) -> KeyFinding {
         let counts = self.counts.get(key).copied().unwrap_or_default();
         let most = counts.acked + counts.unknown + i64::from(!self.finished);
 
         match found.unwrap_or(0) {
-            sum if sum < counts.acked => Finding::Lost((counts.acked - sum) as u64),
-            sum if sum > most => Finding::Doubled((sum - most) as u64),
-            _ => Finding::Good,
+            sum if sum < counts.acked => KeyFinding::Lost((counts.acked - sum) as u64),
+            sum if sum > most => KeyFinding::Doubled((sum - most) as u64),
+            _ => KeyFinding::Good,
         }
     }
 }
 
-impl Puts {
+impl ExpectedPuts {
     /// Records the outcome of a put.
-    pub fn add(&mut self, number: u64, end: End) {
+    pub fn add(&mut self, number: u64, end: CallOutcome) {
         self.tried = self.tried.max(number);
         match end {
-            End::Acked => self.acked = number,
-            End::Unknown => {
+            CallOutcome::Acked => self.acked = number,
+            CallOutcome::Unknown => {
                 self.unknown.insert(number);
             }
-            End::Refused => {}
+            CallOutcome::Refused => {}
         }
     }
 
@@ -252,13 +252,13 @@ impl Puts {
     }
 }
 
-impl Counts {
+impl ExpectedCount {
     /// Records the outcome of an increment.
-    pub fn add(&mut self, end: End) {
+    pub fn add(&mut self, end: CallOutcome) {
         match end {
-            End::Acked => self.acked += 1,
-            End::Unknown => self.unknown += 1,
-            End::Refused => {}
+            CallOutcome::Acked => self.acked += 1,
+            CallOutcome::Unknown => self.unknown += 1,
+            CallOutcome::Refused => {}
         }
     }
 
@@ -288,9 +288,9 @@ mod tests {
     fn a_read_may_return_the_last_acknowledged_put_or_any_undetermined_put() {
         let finished = oracle(&format!("{PUTS}\"finished\"\n"));
         let judge = |number| finished.judge_put("k", number);
-        assert_eq!([judge(Some(3)), judge(Some(5)), judge(Some(2))], [Finding::Good; 3]);
-        assert_eq!([judge(None), judge(Some(1))], [Finding::Lost(1); 2]);
-        assert_eq!([judge(Some(4)), judge(Some(6))], [Finding::Phantom; 2]);
+        assert_eq!([judge(Some(3)), judge(Some(5)), judge(Some(2))], [KeyFinding::Good; 3]);
+        assert_eq!([judge(None), judge(Some(1))], [KeyFinding::Lost(1); 2]);
+        assert_eq!([judge(Some(4)), judge(Some(6))], [KeyFinding::Phantom; 2]);
         assert_eq!((finished.acked, finished.unknown, finished.refused), (2, 2, 1));
     }
 
@@ -298,10 +298,10 @@ mod tests {
     fn a_truncated_bench_journal_may_lack_the_last_call() {
         let cut = oracle(&format!("{PUTS}{{\"put\":{{\"key\":\"k\",\"nu"));
         assert!(!cut.finished);
-        assert_eq!(cut.judge_put("k", Some(6)), Finding::Good);
-        assert_eq!(cut.judge_put("k", Some(7)), Finding::Phantom);
-        assert_eq!(cut.judge_count("n", Some(1)), Finding::Good);
-        assert_eq!(cut.judge_count("n", Some(2)), Finding::Doubled(1));
+        assert_eq!(cut.judge_put("k", Some(6)), KeyFinding::Good);
+        assert_eq!(cut.judge_put("k", Some(7)), KeyFinding::Phantom);
+        assert_eq!(cut.judge_count("n", Some(1)), KeyFinding::Good);
+        assert_eq!(cut.judge_count("n", Some(2)), KeyFinding::Doubled(1));
         assert!(Oracle::read(&b"{}\n{}\n"[..]).is_err());
         assert!(Oracle::read(&b""[..]).is_err());
     }
@@ -312,10 +312,10 @@ mod tests {
             + "{\"incr\":{\"key\":\"n\",\"end\":\"unknown\"}}\n{\"incr\":{\"key\":\"n\",\"end\":\"refused\"}}\n\"finished\"\n";
         let oracle = oracle(&lines);
         let judge = |sum| oracle.judge_count("n", sum);
-        assert_eq!([judge(Some(3)), judge(Some(4))], [Finding::Good; 2]);
+        assert_eq!([judge(Some(3)), judge(Some(4))], [KeyFinding::Good; 2]);
         assert_eq!(
             [judge(Some(1)), judge(None), judge(Some(6))],
-            [Finding::Lost(2), Finding::Lost(3), Finding::Doubled(2)]
+            [KeyFinding::Lost(2), KeyFinding::Lost(3), KeyFinding::Doubled(2)]
         );
         let counts = oracle.counts["n"];
         assert!(counts.allows_next(4) && counts.allows_next(5) && !counts.allows_next(3) && !counts.allows_next(6));
@@ -327,10 +327,10 @@ mod tests {
         let path = directory.path().join("journal");
         let journal = Journal::create(&path).expect("a new file");
         for entry in [
-            Entry::Run { table: "t".to_owned(), value_bytes: 8 },
-            Entry::Put { key: "k".to_owned(), number: 1, end: End::Acked },
-            Entry::Violation { key: "k".to_owned(), what: "stale".to_owned() },
-            Entry::Finished,
+            JournalEntry::Run { table: "t".to_owned(), value_bytes: 8 },
+            JournalEntry::Put { key: "k".to_owned(), number: 1, end: CallOutcome::Acked },
+            JournalEntry::Violation { key: "k".to_owned(), what: "stale".to_owned() },
+            JournalEntry::Finished,
         ] {
             journal.note(&entry).expect("written");
         }

@@ -50,8 +50,8 @@ use trivet_client::{Client, Options, ReadFrom};
 use trivet_wire::admin::NewTable;
 
 use self::pace::Length;
-use self::report::Settings;
-use self::target::{Target, Trivet};
+use self::report::RunSettings;
+use self::target::{BenchTarget, Trivet};
 use self::workers::measure;
 use self::workload::{Distribution, Kind, Mix, Op, SCAN_ROWS_MAX, Workload};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
@@ -238,8 +238,8 @@ impl Args {
         self.mix.clone().unwrap_or_else(|| default.parse().expect("the default mix is valid"))
     }
 
-    fn settings(&self, mix: &Mix) -> Settings {
-        Settings {
+    fn settings(&self, mix: &Mix) -> RunSettings {
+        RunSettings {
             mix: mix.to_string(),
             concurrency: self.concurrency as usize,
             rate: self.rate,
@@ -301,11 +301,11 @@ async fn run_benchmark(args: Args, global: &Global) -> Ended {
         load(&workload, &targets, args.concurrency as usize).await?;
     }
 
-    let looking = match &args.view {
+    let view_probe = match &args.view {
         Some(view) => Some((global.connect_by(true).await?, view.clone())),
         None => None,
     };
-    let report = measure(name, &args, global, args.settings(&mix), Arc::new(workload), &targets, looking).await?;
+    let report = measure(name, &args, global, args.settings(&mix), Arc::new(workload), &targets, view_probe).await?;
 
     let json = serde_json::to_string_pretty(&report).map_err(|error| Stop::error(error.to_string()))?;
     if let Some(file) = &args.json {
@@ -322,7 +322,7 @@ async fn run_benchmark(args: Args, global: &Global) -> Ended {
 
 /// Connects to the store. Returns the store's name for the report, and the connections. Worker n uses connection n
 /// modulo the number of connections.
-async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<Target>)> {
+async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<BenchTarget>)> {
     let connections = usize::from(args.clients);
     #[cfg(feature = "peers")]
     if args.target != Peer::Trivet {
@@ -354,7 +354,7 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         let caller = (global.class, global.on_behalf_of.as_deref());
         let calls = unary::connect(endpoints, connections, &args.table, args.level, deadline, caller, &clock).await;
         let calls = calls.map_err(|message| Stop { exit: Exit::Unavailable, message })?;
-        return Ok(("trivet-spread".to_owned(), calls.into_iter().map(Box::new).map(Target::Unary).collect()));
+        return Ok(("trivet-spread".to_owned(), calls.into_iter().map(Box::new).map(BenchTarget::Unary).collect()));
     }
 
     let mut clients = vec![client];
@@ -366,14 +366,14 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
         let table = client.table(&*args.table).at(args.level).read_from(args.read_from);
         let table = args.or_older.map_or_else(|| table.clone(), |age| table.or_older(age));
         let transactions = (client.clone(), tables.clone());
-        Target::Trivet(Box::new(Trivet { table, orders: (Orders::new(client), args.level), transactions }))
+        BenchTarget::Trivet(Box::new(Trivet { table, orders: (Orders::new(client), args.level), transactions }))
     };
     let name = if args.unary { "trivet-unary" } else { "trivet" };
     Ok((name.to_owned(), clients.into_iter().map(of).collect()))
 }
 
 #[cfg(feature = "peers")]
-async fn peers(args: &Args, mix: &Mix, connections: usize, deadline: Duration) -> Ended<(String, Vec<Target>)> {
+async fn peers(args: &Args, mix: &Mix, connections: usize, deadline: Duration) -> Ended<(String, Vec<BenchTarget>)> {
     let unavailable = |message| Stop { exit: Exit::Unavailable, message };
     let lacks = |kinds: &[Kind], name: &str| match kinds.iter().find(|kind| mix.has(**kind)) {
         Some(kind) => Err(Stop::usage(format!("{name} does not support {}", kind.name()))),
@@ -392,7 +392,7 @@ async fn peers(args: &Args, mix: &Mix, connections: usize, deadline: Duration) -
             lacks(&[Kind::Incr, Kind::List, Kind::Lookup], "etcd")?;
             let leader_only = args.target == Peer::EtcdLeader;
             let etcd = etcd::connect(&endpoints(7611..=7613), connections, leader_only, deadline).await;
-            etcd.map_err(unavailable)?.into_iter().map(Target::Etcd).collect()
+            etcd.map_err(unavailable)?.into_iter().map(BenchTarget::Etcd).collect()
         }
         Peer::RedisCluster => {
             lacks(&[Kind::Cas, Kind::Scan, Kind::List, Kind::Lookup, Kind::Transact], "Redis Cluster")?;
@@ -404,7 +404,7 @@ async fn peers(args: &Args, mix: &Mix, connections: usize, deadline: Duration) -
             // A connection that waits for replicas can carry no other call, so each worker needs its own connection.
             let connections = if wait == redis::Wait::No { connections } else { args.concurrency as usize };
             let redis = redis::connect(&endpoints(7631..=7636), connections, wait, deadline).await;
-            redis.map_err(unavailable)?.into_iter().map(Target::Redis).collect()
+            redis.map_err(unavailable)?.into_iter().map(BenchTarget::Redis).collect()
         }
     };
     Ok((name, targets))
@@ -426,15 +426,15 @@ async fn table(client: &Client, name: &str, shards: u32) -> Ended<()> {
     }
 }
 
-async fn load(workload: &Workload, targets: &[Target], concurrency: usize) -> Ended<()> {
+async fn load(workload: &Workload, targets: &[BenchTarget], concurrency: usize) -> Ended<()> {
     #[cfg(feature = "peers")]
-    if let [Target::Etcd(_), ..] = targets {
+    if let [BenchTarget::Etcd(_), ..] = targets {
         return write_all(etcd::in_batches(workload.load()), targets, concurrency.div_ceil(etcd::BATCH_PUTS)).await;
     }
     write_all(workload.load(), targets, concurrency).await
 }
 
-async fn write_all(writes: impl Iterator<Item = Op>, targets: &[Target], concurrency: usize) -> Ended<()> {
+async fn write_all(writes: impl Iterator<Item = Op>, targets: &[BenchTarget], concurrency: usize) -> Ended<()> {
     let calls = writes.enumerate().map(|(at, op)| {
         let mut target = targets[at % targets.len()].clone();
         async move { target.call(op).await }

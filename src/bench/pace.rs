@@ -5,7 +5,7 @@
 //! latency in an open loop is caused by the benchmark itself.
 //!
 //! A rate that the workers cannot reach leaves a backlog, which grows with the length of the run. They work on it for a
-//! limited time after the window. The rest is reported as [`Pace::not_started`].
+//! limited time after the window. The rest is reported as [`LoadSchedule::not_started`].
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -23,7 +23,7 @@ pub enum Length {
 
 /// Schedules the operations of all workers.
 #[derive(Debug)]
-pub struct Pace {
+pub struct LoadSchedule {
     clock: Clock,
     start: Instant,
     measured_from: Instant,
@@ -47,10 +47,16 @@ pub struct Begin {
     pub measured: bool,
 }
 
-impl Pace {
+impl LoadSchedule {
     /// Starts a run now: an open loop with `rate` operations per second, or a closed loop if `rate` is `None`. An
     /// open loop starts no operation later than `overrun_max` after its window.
-    pub fn new(clock: Clock, warm_up: Duration, length: Length, rate: Option<f64>, overrun_max: Duration) -> Pace {
+    pub fn new(
+        clock: Clock,
+        warm_up: Duration,
+        length: Length,
+        rate: Option<f64>,
+        overrun_max: Duration,
+    ) -> LoadSchedule {
         let start = clock.now();
         let measured_from = start + warm_up;
         let (end, ops_max) = match length {
@@ -58,7 +64,7 @@ impl Pace {
             Length::Ops(ops) => (None, ops),
         };
 
-        Pace {
+        LoadSchedule {
             clock,
             start,
             measured_from,
@@ -149,7 +155,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_open_loop_benchmark_keeps_its_rate_when_responses_are_slow() {
-        let pace = Pace::new(Clock::system(), 10 * MS, Length::Time(20 * MS), Some(500.0), MS);
+        let pace = LoadSchedule::new(Clock::system(), 10 * MS, Length::Time(20 * MS), Some(500.0), MS);
         let mut begun = Vec::new();
         let mut now = pace.now();
         while let Some(begin) = pace.next(now).await {
@@ -171,7 +177,7 @@ mod tests {
     async fn an_open_loop_benchmark_with_a_backlog_ends_soon_after_its_window_and_counts_the_rest() {
         // One operation is due every millisecond, and each takes ten.
         let run = async |warm_up: u32| {
-            let pace = Pace::new(Clock::system(), warm_up * MS, Length::Time(100 * MS), Some(1_000.0), 25 * MS);
+            let pace = LoadSchedule::new(Clock::system(), warm_up * MS, Length::Time(100 * MS), Some(1_000.0), 25 * MS);
             let mut measured = 0;
             while let Some(begin) = pace.next(pace.now()).await {
                 measured += u64::from(begin.measured);
@@ -187,7 +193,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_closed_loop_benchmark_ends_after_a_given_time_or_number_of_operations() {
         let run = async |length| {
-            let pace = Pace::new(Clock::system(), 3 * MS, length, None, MS);
+            let pace = LoadSchedule::new(Clock::system(), 3 * MS, length, None, MS);
             let mut warm = 0;
             let mut measured = 0;
             while let Some(begin) = pace.next(pace.now()).await {
@@ -202,7 +208,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_open_loop_benchmark_can_end_after_a_number_of_operations() {
-        let pace = Pace::new(Clock::system(), 4 * MS, Length::Ops(5), Some(1_000.0), MS);
+        let pace = LoadSchedule::new(Clock::system(), 4 * MS, Length::Ops(5), Some(1_000.0), MS);
         let mut measured = 0;
         while let Some(begin) = pace.next(pace.now()).await {
             measured += u32::from(begin.measured);

@@ -7,7 +7,7 @@ const TICKS_PER_SECOND: u64 = 100;
 
 /// Resource usage of a process at one point in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
-pub struct Usage {
+pub struct ProcessUsage {
     /// Process id.
     pub pid: u32,
     /// CPU time of the process and its threads, in clock ticks.
@@ -18,18 +18,18 @@ pub struct Usage {
 }
 
 /// Reads the current resource usage of a process.
-pub fn usage(pid: u32) -> Result<Usage, String> {
+pub fn usage(pid: u32) -> Result<ProcessUsage, String> {
     let read = |what: &str| {
         std::fs::read_to_string(format!("/proc/{pid}/{what}"))
             .map_err(|error| format!("cannot read /proc/{pid}/{what}: {error}"))
     };
     let ticks = parse_stat(&read("stat")?).ok_or_else(|| format!("/proc/{pid}/stat has an unknown format"))?;
     let rss_bytes = parse_status(&read("status")?).ok_or_else(|| format!("/proc/{pid}/status has no VmRSS"))?;
-    Ok(Usage { pid, ticks, rss_bytes })
+    Ok(ProcessUsage { pid, ticks, rss_bytes })
 }
 
 /// CPU time that the processes used between two readings.
-pub fn cpu_between(before: &[Usage], after: &[Usage]) -> Duration {
+pub fn cpu_between(before: &[ProcessUsage], after: &[ProcessUsage]) -> Duration {
     let ticks: u64 = before.iter().zip(after).map(|(before, after)| after.ticks.saturating_sub(before.ticks)).sum();
     Duration::from_millis(ticks * 1_000 / TICKS_PER_SECOND)
 }
@@ -64,7 +64,7 @@ mod tests {
         let own = usage(std::process::id()).expect("this process lives");
         assert!(own.rss_bytes > 1 << 20);
         assert!(usage(u32::MAX).is_err());
-        let later = Usage { ticks: own.ticks + 150, ..own };
+        let later = ProcessUsage { ticks: own.ticks + 150, ..own };
         assert_eq!(cpu_between(&[own], &[later]), Duration::from_millis(1_500));
     }
 }

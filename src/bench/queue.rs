@@ -12,7 +12,7 @@ use trivet_base::runtime::{Clock, sleep};
 use trivet_base::types::{Error, Kind, Result};
 use trivet_client::queue::{Job, NewJob, Queue, Take, Work};
 
-use super::view::Spread;
+use super::view::Percentiles;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 use trivet_cli::common::time;
@@ -71,7 +71,7 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
         say!("{}", json!({"jobs": jobs, "seconds": seconds, "takes": takes}));
     } else {
         say!("{jobs} jobs in {seconds:.1} s: {:.0} a second", jobs as f64 / seconds);
-        if let Some(Spread { p50_us, p99_us, .. }) = takes {
+        if let Some(Percentiles { p50_us, p99_us, .. }) = takes {
             say!("take: p50 {:.1} ms, p99 {:.1} ms", p50_us as f64 / 1e3, p99_us as f64 / 1e3);
         }
     }
@@ -81,7 +81,9 @@ pub async fn run(args: &Args, global: &Global) -> Ended {
 async fn put(queue: &Queue, args: &Args) -> Result<u64> {
     let first = u64::from(args.first);
     let jobs = u64::from(args.put.unwrap_or_default());
-    let put = |number: u64| async move { insist(|| queue.put(NewJob::new(number.to_string(), BODY))).await.map(drop) };
+    let put = |number: u64| async move {
+        retry_during_outage(|| queue.put(NewJob::new(number.to_string(), BODY))).await.map(drop)
+    };
     futures::stream::iter(first..first + jobs)
         .map(Ok)
         .try_for_each_concurrent(usize::from(args.concurrency), put)
@@ -111,7 +113,7 @@ async fn work(queue: &Queue, journal: &Path, args: &Args) -> Ended<u64> {
     Ok(jobs.into_inner())
 }
 
-async fn time_takes(queue: &Queue, jobs: u32, lease: Duration) -> Result<Spread> {
+async fn time_takes(queue: &Queue, jobs: u32, lease: Duration) -> Result<Percentiles> {
     let mut times = Histogram::<u64>::new(3).expect("the precision is valid");
     let clock = Clock::system();
 
@@ -122,11 +124,11 @@ async fn time_takes(queue: &Queue, jobs: u32, lease: Duration) -> Result<Spread>
         let job = taken.first().ok_or_else(|| Error::invalid("the queue has too few jobs: use --put first"))?;
         queue.ack(&job.receipt()).await?;
     }
-    Ok(Spread::of(&times))
+    Ok(Percentiles::from_histogram(&times))
 }
 
 /// Repeats a call during an outage. A repeat of the call must have no second effect.
-pub(super) async fn insist<T, F: Future<Output = Result<T>>>(call: impl Fn() -> F) -> Result<T> {
+pub(super) async fn retry_during_outage<T, F: Future<Output = Result<T>>>(call: impl Fn() -> F) -> Result<T> {
     for _ in 1..CALLS_MAX {
         match call().await {
             Err(error) if !matches!(error.kind(), Kind::Invalid | Kind::NotFound) => sleep(PAUSE).await,

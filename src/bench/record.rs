@@ -27,7 +27,7 @@ pub enum Done {
 }
 
 /// Reason why an operation failed.
-pub type Failure = Cow<'static, str>;
+pub type FailureReason = Cow<'static, str>;
 
 /// Which ends of an operation lie inside the measured window.
 #[derive(Clone, Copy, Debug)]
@@ -46,28 +46,28 @@ impl InWindow {
 /// Figures recorded by the workers of one thread.
 #[derive(Debug, Default)]
 pub struct Recorder {
-    kinds: BTreeMap<Kind, Notes>,
-    errors: BTreeMap<Failure, u64>,
+    kinds: BTreeMap<Kind, OperationTally>,
+    errors: BTreeMap<FailureReason, u64>,
 }
 
 #[derive(Debug)]
-struct Notes {
+struct OperationTally {
     latency_us: Histogram<u64>,
     /// Operations answered inside the measured window.
     in_window: u64,
     conflicts: u64,
 }
 
-impl Default for Notes {
-    fn default() -> Notes {
+impl Default for OperationTally {
+    fn default() -> OperationTally {
         let latency_us = Histogram::new_with_bounds(1, LATENCY_US_MAX, LATENCY_DIGITS).expect("the bounds are valid");
-        Notes { latency_us, in_window: 0, conflicts: 0 }
+        OperationTally { latency_us, in_window: 0, conflicts: 0 }
     }
 }
 
 impl Recorder {
     /// Records an operation.
-    pub fn note(&mut self, kind: Kind, latency: Duration, result: Result<Done, Failure>, in_window: InWindow) {
+    pub fn note(&mut self, kind: Kind, latency: Duration, result: Result<Done, FailureReason>, in_window: InWindow) {
         let InWindow { begun, ended } = in_window;
         match result {
             Ok(done) => {
@@ -105,8 +105,8 @@ impl Recorder {
     }
 
     /// The figures for a window of this length: for each kind of operation, and for all operations together.
-    pub fn figures(&self, window: Duration) -> (BTreeMap<&'static str, Figures>, Figures) {
-        let mut all = Notes::default();
+    pub fn figures(&self, window: Duration) -> (BTreeMap<&'static str, OperationFigures>, OperationFigures) {
+        let mut all = OperationTally::default();
         let mut by_kind = BTreeMap::new();
         for (kind, notes) in &self.kinds {
             by_kind.insert(kind.name(), notes.figures(window));
@@ -126,7 +126,7 @@ impl Recorder {
 
 /// Figures of one kind of operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize)]
-pub struct Figures {
+pub struct OperationFigures {
     /// Operations answered inside the window.
     pub ops: u64,
     /// Operations per second.
@@ -147,11 +147,11 @@ pub struct Figures {
     pub max_us: u64,
 }
 
-impl Notes {
-    fn figures(&self, window: Duration) -> Figures {
+impl OperationTally {
+    fn figures(&self, window: Duration) -> OperationFigures {
         let at = |quantile: f64| self.latency_us.value_at_quantile(quantile);
         let seconds = window.as_secs_f64().max(f64::MIN_POSITIVE);
-        Figures {
+        OperationFigures {
             ops: self.in_window,
             ops_per_s: (self.in_window as f64 / seconds * 10.0).round() / 10.0,
             conflicts: self.conflicts,

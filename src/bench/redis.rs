@@ -18,7 +18,7 @@ use ::redis::cluster_routing::{Route, SingleNodeRoutingInfo, SlotAddr};
 use ::redis::{Pipeline, RedisError, Value, cmd, pipe};
 use bytes::Bytes;
 
-use super::record::{Done, Failure};
+use super::record::{Done, FailureReason};
 use super::workload::Op;
 
 /// Number of slots of a Redis Cluster.
@@ -70,7 +70,7 @@ pub async fn connect(
 
 impl Redis {
     /// Runs one operation.
-    pub async fn call(&mut self, op: Op) -> Result<Done, Failure> {
+    pub async fn call(&mut self, op: Op) -> Result<Done, FailureReason> {
         match trivet_base::runtime::timeout(self.deadline, self.run(op)).await {
             Some(result) => result.map(|()| Done::Effect).map_err(name),
             None => Err("TIMEOUT".into()),
@@ -147,7 +147,7 @@ impl Redis {
 }
 
 /// The error code, without the server's message.
-fn name(error: RedisError) -> Failure {
+fn name(error: RedisError) -> FailureReason {
     match error.code() {
         Some(code) => code.to_owned().into(),
         None => format!("{:?}", error.kind()).into(),

@@ -3,23 +3,23 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use super::processes::Usage;
-use super::record::Figures;
-use super::view::{Spread, ViewFigures};
+use super::processes::ProcessUsage;
+use super::record::OperationFigures;
+use super::view::{Percentiles, ViewFigures};
 
 /// Result of a run.
 #[derive(Clone, Debug, serde::Serialize)]
-pub struct Report {
+pub struct BenchReport {
     /// The store and client that were measured: `trivet`, `trivet-unary`, `etcd`, …
     pub target: String,
     /// Effective settings of the run.
-    pub settings: Settings,
+    pub settings: RunSettings,
     /// Length of the measured window in seconds.
     pub window_s: f64,
     /// Figures of all operations together.
-    pub all: Figures,
+    pub all: OperationFigures,
     /// Figures for each kind of operation.
-    pub by_operation: BTreeMap<&'static str, Figures>,
+    pub by_operation: BTreeMap<&'static str, OperationFigures>,
     /// Number of failed operations by reason.
     pub errors: BTreeMap<String, u64>,
     /// Longest time in the window without an acknowledged operation.
@@ -35,7 +35,7 @@ pub struct Report {
 
 /// Settings of a run.
 #[derive(Clone, Debug, serde::Serialize)]
-pub struct Settings {
+pub struct RunSettings {
     /// Operations and their weights.
     pub mix: String,
     /// Number of workers.
@@ -68,10 +68,10 @@ pub struct Servers {
     /// Operations per CPU second: the best figure for comparing machines and stores.
     pub ops_per_cpu_s: f64,
     /// Usage of each process at the end of the window.
-    pub processes: Vec<Usage>,
+    pub processes: Vec<ProcessUsage>,
 }
 
-impl Report {
+impl BenchReport {
     /// Number of failed operations.
     pub fn failed(&self) -> u64 {
         self.errors.values().sum()
@@ -110,7 +110,7 @@ impl Report {
             "max ms",
             "conflicts",
         ]);
-        let mut row = |name: &str, figures: &Figures| {
+        let mut row = |name: &str, figures: &OperationFigures| {
             let ms = |us: f64| format!("{:.2}", us / 1_000.0);
             table.row(vec![
                 name.to_owned(),
@@ -154,7 +154,7 @@ impl Report {
         }
 
         if let Some(view) = &self.view {
-            let spread = |spread: &Spread| {
+            let spread = |spread: &Percentiles| {
                 let ms = |us: u64| us as f64 / 1_000.0;
                 let p50 = ms(spread.p50_us);
                 let p99 = ms(spread.p99_us);
@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn bench_reports_match_the_golden_file() {
-        let figures = |ops| Figures {
+        let figures = |ops| OperationFigures {
             ops,
             ops_per_s: ops as f64 / 8.0,
             conflicts: 3,
@@ -185,9 +185,9 @@ mod tests {
             p99_9_us: 31_000,
             max_us: 64_250,
         };
-        let mut report = Report {
+        let mut report = BenchReport {
             target: "trivet".to_owned(),
-            settings: Settings {
+            settings: RunSettings {
                 mix: "read=95,write=5".to_owned(),
                 concurrency: 64,
                 rate: None,
@@ -208,7 +208,7 @@ mod tests {
                 cpu_s: 8.0,
                 cores: 1.0,
                 ops_per_cpu_s: 10_000.0,
-                processes: [7, 8].map(|pid| Usage { pid, ticks: 0, rss_bytes: 104_857_600 }).to_vec(),
+                processes: [7, 8].map(|pid| ProcessUsage { pid, ticks: 0, rss_bytes: 104_857_600 }).to_vec(),
             }),
             view: None,
             client_cpu_s: 4.25,
@@ -219,7 +219,7 @@ mod tests {
         report.settings.rate = Some(1_000.0);
         report.errors.clear();
         report.servers = None;
-        let spread = Spread { samples: 400, p50_us: 4_100, p99_us: 23_800, max_us: 61_000 };
+        let spread = Percentiles { samples: 400, p50_us: 4_100, p99_us: 23_800, max_us: 61_000 };
         report.view = Some(ViewFigures { view: "orders_by_user".to_owned(), age: spread, own: spread });
         text.push('\n');
         text.push_str(&report.render());

@@ -13,8 +13,8 @@ use trivet_base::runtime::{Clock, random_u64, sleep};
 use trivet_base::types::{Action, Lookup, ReadLevel, Result, Row, Token, Transaction};
 use trivet_client::{Client, Table};
 
-use super::pace::{Length, Pace};
-use super::view::{Spread, histogram, micros};
+use super::pace::{Length, LoadSchedule};
+use super::view::{Percentiles, histogram, micros};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 use trivet_cli::common::levels::parse_level;
@@ -90,7 +90,7 @@ struct ShopLoad<'a> {
     args: &'a Args,
     client: Client,
     clock: Clock,
-    pace: Pace,
+    pace: LoadSchedule,
     next_order: AtomicU64,
     tally: Mutex<ShopTally>,
 }
@@ -99,7 +99,7 @@ struct ShopLoad<'a> {
 pub async fn run(args: &Args, global: &Global) -> Ended {
     let client = global.connect().await?;
     let clock = Clock::system();
-    let pace = Pace::new(clock.clone(), Duration::ZERO, Length::Time(args.time), args.rate, global.deadline);
+    let pace = LoadSchedule::new(clock.clone(), Duration::ZERO, Length::Time(args.time), args.rate, global.deadline);
     let next_order = AtomicU64::new(clock.wall_ms() * 1_000);
     let load = ShopLoad { args, client, clock, pace, next_order, tally: Mutex::default() };
 
@@ -225,7 +225,8 @@ fn mismatch(cause: &str) -> Stop {
 }
 
 fn print(tally: &ShopTally, seconds: f64, global: &Global) -> Ended {
-    let times: BTreeMap<_, _> = tally.times.iter().map(|(name, times)| (name, Spread::of(times))).collect();
+    let times: BTreeMap<_, _> =
+        tally.times.iter().map(|(name, times)| (name, Percentiles::from_histogram(times))).collect();
     if global.json() {
         say!(
             "{}",

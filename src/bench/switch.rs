@@ -8,14 +8,14 @@ use trivet_base::runtime::{Clock, sleep, timeout};
 use trivet_client::Client;
 use trivet_wire::admin::{RuleSwitch, RulesChange};
 
-use super::view::Spread;
+use super::view::Percentiles;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 
 /// The rule that is switched. It is dropped at the end.
 const RULE: &str = "bench-switch";
 /// How often a client looks at the rule.
-const LOOK_EVERY: Duration = Duration::from_millis(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(1);
 /// Longest wait until a client knows the new state.
 const KNOWN_WITHIN: Duration = Duration::from_secs(10);
 
@@ -38,7 +38,7 @@ pub async fn run(switches: u32, clients: u16, global: &Global) -> Ended {
         let begun = clock.now();
         let learned = all.iter().map(|client| async {
             while client.is_on(RULE) != on {
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_INTERVAL).await;
             }
             clock.now() - begun
         });
@@ -51,12 +51,12 @@ pub async fn run(switches: u32, clients: u16, global: &Global) -> Ended {
     }
     admin.apply_rules(RulesChange { drop: vec![RULE.to_owned()], ..RulesChange::default() }).await?;
 
-    let spread = Spread::of(&times);
+    let spread = Percentiles::from_histogram(&times);
     if global.json() {
         say!("{}", serde_json::json!({"clients": clients, "switches": switches, "learned": spread}));
     } else {
         let ms = |micros: u64| micros as f64 / 1e3;
-        let Spread { samples, p50_us, p99_us, max_us } = spread;
+        let Percentiles { samples, p50_us, p99_us, max_us } = spread;
         say!("{clients} clients learned {switches} changes ({samples} samples)");
         say!("  p50 {:.1} ms   p99 {:.1} ms   max {:.1} ms", ms(p50_us), ms(p99_us), ms(max_us));
     }

@@ -8,7 +8,7 @@ use trivet_client::{Client, Table};
 
 #[cfg(feature = "peers")]
 use super::etcd::Etcd;
-use super::record::{Done, Failure};
+use super::record::{Done, FailureReason};
 #[cfg(feature = "peers")]
 use super::redis::Redis;
 use super::unary::Unary;
@@ -19,7 +19,7 @@ const LIST_ORDERS: u32 = 20;
 
 /// A worker's connection to a store.
 #[derive(Clone)]
-pub enum Target {
+pub enum BenchTarget {
     /// Trivet through its client.
     Trivet(Box<Trivet>),
     /// Trivet through unary calls.
@@ -32,16 +32,16 @@ pub enum Target {
     Redis(Redis),
 }
 
-impl Target {
+impl BenchTarget {
     /// Runs one operation.
-    pub async fn call(&mut self, op: Op) -> Result<Done, Failure> {
+    pub async fn call(&mut self, op: Op) -> Result<Done, FailureReason> {
         match self {
-            Target::Trivet(trivet) => trivet.call(op).await.map_err(|error| error.reason.as_str().into()),
-            Target::Unary(unary) => unary.call(op).await,
+            BenchTarget::Trivet(trivet) => trivet.call(op).await.map_err(|error| error.reason.as_str().into()),
+            BenchTarget::Unary(unary) => unary.call(op).await,
             #[cfg(feature = "peers")]
-            Target::Etcd(etcd) => etcd.call(op).await,
+            BenchTarget::Etcd(etcd) => etcd.call(op).await,
             #[cfg(feature = "peers")]
-            Target::Redis(redis) => redis.call(op).await,
+            BenchTarget::Redis(redis) => redis.call(op).await,
         }
     }
 }

@@ -17,7 +17,7 @@ use trivet_base::types::{Class, ReadLevel, percent_encoded};
 use trivet_wire::proto::v1 as proto;
 use trivet_wire::{CLASS_HEADER, Channel, Credentials, USER_HEADER};
 
-use super::record::{Done, Failure};
+use super::record::{Done, FailureReason};
 use super::workload::Op;
 
 /// A worker's connection to one node.
@@ -90,7 +90,7 @@ pub async fn connect(
 
 impl Unary {
     /// Runs one operation.
-    pub async fn call(&mut self, op: Op) -> Result<Done, Failure> {
+    pub async fn call(&mut self, op: Op) -> Result<Done, FailureReason> {
         let write = !matches!(op, Op::Read(_) | Op::Scan(..) | Op::List(_) | Op::Lookup(..));
         match trivet_base::runtime::timeout(self.deadline, self.run(op)).await {
             Some(result) => {
@@ -106,17 +106,17 @@ impl Unary {
         match op {
             Op::Read(key) => {
                 self.client
-                    .get(self.ask(proto::GetRequest { table, key, level: self.level, unless_version: None }))
+                    .get(self.with_metadata(proto::GetRequest { table, key, level: self.level, unless_version: None }))
                     .await?;
                 Ok(Done::Effect)
             }
             Op::Write(key, value) | Op::Order(key, value) => {
                 let request = self.request();
                 let put = proto::PutRequest { table, key, value, ttl_ms: None, request };
-                done(self.client.put(self.ask(put)).await?)
+                done(self.client.put(self.with_metadata(put)).await?)
             }
             Op::Cas(key, value) => {
-                let get = self.ask(proto::GetRequest {
+                let get = self.with_metadata(proto::GetRequest {
                     table: table.clone(),
                     key: key.clone(),
                     level: self.level,
@@ -136,18 +136,18 @@ impl Unary {
                     request,
                     ttl_ms: None,
                 };
-                done(self.client.compare_and_swap(self.ask(swap)).await?)
+                done(self.client.compare_and_swap(self.with_metadata(swap)).await?)
             }
             Op::Incr(key) => {
                 let request = self.request();
                 let increment = proto::IncrementRequest { table, key, delta: 1, request };
-                done(self.client.increment(self.ask(increment)).await?)
+                done(self.client.increment(self.with_metadata(increment)).await?)
             }
             Op::Scan(tag, rows) => {
                 let bounds = Some(proto::scan_request::Bounds::Tag(tag));
                 let level = self.level;
                 let scan = proto::ScanRequest { table, bounds, limit: rows, level, ..proto::ScanRequest::default() };
-                self.client.scan_page(self.ask(scan)).await?;
+                self.client.scan_page(self.with_metadata(scan)).await?;
                 Ok(Done::Effect)
             }
             Op::List(_) => Err(tonic::Status::unimplemented("lists need a client that routes by shard")),
@@ -157,14 +157,14 @@ impl Unary {
                 let operations = puts.into_iter().map(|(key, value)| put(key, value)).collect();
                 let request = self.request();
                 let write = proto::WriteRequest { table, request, conditions: vec![], operations };
-                done(self.client.batch(self.ask(write)).await?)
+                done(self.client.batch(self.with_metadata(write)).await?)
             }
         }
     }
 
     /// A request with its deadline, class and user in the metadata.
-    fn ask<Q>(&self, question: Q) -> tonic::Request<Q> {
-        let mut request = tonic::Request::new(question);
+    fn with_metadata<Q>(&self, message: Q) -> tonic::Request<Q> {
+        let mut request = tonic::Request::new(message);
         request.set_timeout(self.deadline);
         if let Some(class) = &self.class {
             request.metadata_mut().insert(CLASS_HEADER, class.clone());

@@ -22,10 +22,10 @@ use trivet_base::runtime::{Clock, Instant, random_u64, sleep, spawn};
 use trivet_base::types::{self, Error};
 use trivet_client::Table;
 
-use super::journal::{Counts, End, Entry, Finding, Journal, Oracle, Puts};
-use super::pace::Pace;
-use super::record::{Done, Figures, InWindow, Recorder, Stall};
-use super::workload::{Kind, Numbers, Workload};
+use super::journal::{CallOutcome, ExpectedCount, ExpectedPuts, Journal, JournalEntry, KeyFinding, Oracle};
+use super::pace::LoadSchedule;
+use super::record::{Done, InWindow, OperationFigures, Recorder, Stall};
+use super::workload::{Kind, SeededRandom, Workload};
 use super::{Args, table as ensure_table};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
@@ -41,7 +41,7 @@ const NUMBER_DIGITS: usize = 20;
 
 /// Result of a verification.
 #[derive(Clone, Debug, Default, PartialEq, serde::Serialize)]
-pub struct Verdict {
+pub struct VerifyReport {
     /// Acknowledged writes and increments.
     pub acknowledged: u64,
     /// Writes and increments that failed and certainly had no effect.
@@ -76,10 +76,10 @@ pub struct Stalls {
     /// Latency of the slowest acknowledged call.
     pub slowest_call_ms: f64,
     /// Latency and rate of all calls of the run.
-    pub calls: Figures,
+    pub calls: OperationFigures,
 }
 
-impl Verdict {
+impl VerifyReport {
     /// Whether data is lost, duplicated or wrong.
     fn is_mismatch(&self) -> bool {
         self.lost + self.doubled + self.phantom + self.damaged > 0 || !self.violations.is_empty()
@@ -144,12 +144,12 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
     ensure_table(&client, &args.table, args.shards.unwrap_or(0)).await?;
     let journal = Journal::create(path).map_err(Stop::error)?;
     let value_bytes = (args.value_size as usize).max(NUMBER_DIGITS);
-    journal.note(&Entry::Run { table: args.table.clone(), value_bytes })?;
+    journal.note(&JournalEntry::Run { table: args.table.clone(), value_bytes })?;
 
-    let shared = Arc::new(Shared {
+    let shared = Arc::new(VerifyRun {
         table: client.table(&*args.table),
         journal,
-        pace: Pace::new(Clock::system(), Duration::ZERO, args.length(), args.rate, global.deadline),
+        pace: LoadSchedule::new(Clock::system(), Duration::ZERO, args.length(), args.rate, global.deadline),
         // The workload only chooses the kind of each operation. The workers choose the keys and values.
         workload: Workload::new(mix, args.distribution, args.keys, 1, args.seed),
         stall: Stall::default(),
@@ -161,8 +161,8 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
     let run_id = random_u64();
     let workers: Vec<_> = (0..args.concurrency)
         .map(|number| {
-            let numbers = Numbers::new(args.seed.wrapping_add(u64::from(number + 1) << 32));
-            spawn(Owner::new(shared.clone(), run_id, number, keys_each).work(numbers))
+            let numbers = SeededRandom::new(args.seed.wrapping_add(u64::from(number + 1) << 32));
+            spawn(VerifyWorker::new(shared.clone(), run_id, number, keys_each).work(numbers))
         })
         .collect();
     for worker in workers {
@@ -173,7 +173,7 @@ pub async fn run(path: &Path, args: &Args, global: &Global) -> Ended {
     let now = shared.pace.now();
     let over = shared.pace.end().map_or(now, |end| end.min(now));
     shared.stall.acknowledged(over - shared.pace.start());
-    shared.journal.note(&Entry::Finished)?;
+    shared.journal.note(&JournalEntry::Finished)?;
 
     shared.recorder.lock().note_not_started(shared.pace.not_started());
     let (_, calls) = shared.recorder.lock().figures(now - shared.pace.start());
@@ -194,7 +194,7 @@ pub async fn check_only(path: &Path, global: &Global) -> Ended {
     finish(&check(path, global).await?, None, global)
 }
 
-fn finish(verdict: &Verdict, file: Option<&Path>, global: &Global) -> Ended {
+fn finish(verdict: &VerifyReport, file: Option<&Path>, global: &Global) -> Ended {
     let json = serde_json::to_string_pretty(verdict).map_err(|error| Stop::error(error.to_string()))?;
     if let Some(file) = file {
         std::fs::write(file, format!("{json}\n"))
@@ -209,10 +209,10 @@ fn finish(verdict: &Verdict, file: Option<&Path>, global: &Global) -> Ended {
     Ok(verdict.exit())
 }
 
-struct Shared {
+struct VerifyRun {
     table: Table,
     journal: Journal,
-    pace: Pace,
+    pace: LoadSchedule,
     workload: Workload,
     stall: Stall,
     recorder: Mutex<Recorder>,
@@ -220,23 +220,23 @@ struct Shared {
 }
 
 /// A worker, and the expected content of its keys.
-struct Owner {
-    shared: Arc<Shared>,
-    puts: Vec<(String, Puts)>,
-    counts: Vec<(String, Counts)>,
+struct VerifyWorker {
+    shared: Arc<VerifyRun>,
+    puts: Vec<(String, ExpectedPuts)>,
+    counts: Vec<(String, ExpectedCount)>,
 }
 
-impl Owner {
-    fn new(shared: Arc<Shared>, run: u64, number: u32, keys: u64) -> Owner {
+impl VerifyWorker {
+    fn new(shared: Arc<VerifyRun>, run: u64, number: u32, keys: u64) -> VerifyWorker {
         let name = |kind: &str, at: u64| format!("verify-{run:016x}/{kind}/{number}/{at}");
-        Owner {
+        VerifyWorker {
             shared,
-            puts: (0..keys).map(|at| (name("put", at), Puts::default())).collect(),
-            counts: (0..keys).map(|at| (name("count", at), Counts::default())).collect(),
+            puts: (0..keys).map(|at| (name("put", at), ExpectedPuts::default())).collect(),
+            counts: (0..keys).map(|at| (name("count", at), ExpectedCount::default())).collect(),
         }
     }
 
-    async fn work(mut self, mut numbers: Numbers) -> io::Result<()> {
+    async fn work(mut self, mut numbers: SeededRandom) -> io::Result<()> {
         let mut now = self.shared.pace.now();
         while let Some(begin) = self.shared.pace.next(now).await {
             let at = numbers.below(self.puts.len() as u64) as usize;
@@ -270,7 +270,7 @@ impl Owner {
 
         let end = end_of(&result);
         puts.add(number, end);
-        self.shared.journal.note(&Entry::Put { key: key.clone(), number, end })?;
+        self.shared.journal.note(&JournalEntry::Put { key: key.clone(), number, end })?;
         Ok(result.map(drop))
     }
 
@@ -286,12 +286,12 @@ impl Owner {
                     "the sum is {sum} after {} acknowledged increments and {} with an unknown outcome",
                     counts.acked, counts.unknown
                 );
-                self.shared.journal.note(&Entry::Violation { key: key.clone(), what })?;
+                self.shared.journal.note(&JournalEntry::Violation { key: key.clone(), what })?;
             }
         }
 
         counts.add(end);
-        self.shared.journal.note(&Entry::Incr { key: key.clone(), end })?;
+        self.shared.journal.note(&JournalEntry::Incr { key: key.clone(), end })?;
         Ok(result.map(drop))
     }
 
@@ -312,26 +312,26 @@ impl Owner {
             _ => None,
         };
         if let Some(what) = wrong {
-            self.shared.journal.note(&Entry::Violation { key: key.clone(), what })?;
+            self.shared.journal.note(&JournalEntry::Violation { key: key.clone(), what })?;
         }
         Ok(Ok(()))
     }
 }
 
 /// Classifies the result of a write: it took effect, it had no effect, or the client cannot know.
-fn end_of<T>(result: &Result<T, Error>) -> End {
+fn end_of<T>(result: &Result<T, Error>) -> CallOutcome {
     use types::Kind::{BackOff, Corrupt, Internal, Invalid, NotFound, Redirect, Refresh, Unavailable, Undetermined};
     match result.as_ref().map_err(Error::kind) {
-        Ok(_) => End::Acked,
-        Err(Undetermined | Internal | Corrupt) => End::Unknown,
-        Err(Redirect | Refresh | BackOff | Invalid | NotFound | Unavailable) => End::Refused,
+        Ok(_) => CallOutcome::Acked,
+        Err(Undetermined | Internal | Corrupt) => CallOutcome::Unknown,
+        Err(Redirect | Refresh | BackOff | Invalid | NotFound | Unavailable) => CallOutcome::Refused,
     }
 }
 
 /// Builds the value of a numbered put: the number, followed by filler that is derived from the key and the number.
 fn value_of(key: &str, number: u64, bytes: usize) -> Bytes {
     let mut value = format!("{number:0NUMBER_DIGITS$}").into_bytes();
-    let mut filler = Numbers::new(u64::from(crc32fast::hash(key.as_bytes())) << 32 ^ number);
+    let mut filler = SeededRandom::new(u64::from(crc32fast::hash(key.as_bytes())) << 32 ^ number);
     value.resize_with(bytes.max(NUMBER_DIGITS), || b'a' + (filler.next() % 26) as u8);
     value.into()
 }
@@ -343,18 +343,18 @@ fn number_of(key: &str, value: &[u8]) -> Option<u64> {
 }
 
 /// Reads back all keys in a journal and checks their values against the journal.
-async fn check(path: &Path, global: &Global) -> Ended<Verdict> {
+async fn check(path: &Path, global: &Global) -> Ended<VerifyReport> {
     let file = File::open(path).map_err(|error| Stop::error(format!("cannot read {}: {error}", path.display())))?;
     let oracle =
         Oracle::read(BufReader::new(file)).map_err(|error| Stop::error(format!("{}: {error}", path.display())))?;
     let table = global.connect().await?.table(&*oracle.table);
 
-    let mut verdict = Verdict {
+    let mut verdict = VerifyReport {
         acknowledged: oracle.acked,
         refused: oracle.refused,
         unknown: oracle.unknown,
         violations: oracle.violations.clone(),
-        ..Verdict::default()
+        ..VerifyReport::default()
     };
 
     // All keys share one deadline, so a cluster that is down does not delay each of them in turn.
@@ -375,10 +375,10 @@ async fn check(path: &Path, global: &Global) -> Ended<Verdict> {
         };
         verdict.read_back += 1;
         match judge(&oracle, key, is_put, value.as_deref()) {
-            Some(Finding::Good) => {}
-            Some(Finding::Lost(count)) => verdict.lost += count,
-            Some(Finding::Doubled(count)) => verdict.doubled += count,
-            Some(Finding::Phantom) => verdict.phantom += 1,
+            Some(KeyFinding::Good) => {}
+            Some(KeyFinding::Lost(count)) => verdict.lost += count,
+            Some(KeyFinding::Doubled(count)) => verdict.doubled += count,
+            Some(KeyFinding::Phantom) => verdict.phantom += 1,
             None => verdict.damaged += 1,
         }
     }
@@ -396,7 +396,7 @@ async fn read_back(table: &Table, key: &str, until: Instant, clock: &Clock) -> R
 }
 
 /// Compares a value with the journal; `None` if no write can have produced it.
-fn judge(oracle: &Oracle, key: &str, is_put: bool, value: Option<&[u8]>) -> Option<Finding> {
+fn judge(oracle: &Oracle, key: &str, is_put: bool, value: Option<&[u8]>) -> Option<KeyFinding> {
     if is_put {
         let number = value.map(|value| number_of(key, value)).map_or(Some(None), |number| number.map(Some))?;
         return Some(oracle.judge_put(key, number));
@@ -429,10 +429,13 @@ mod tests {
     #[test]
     fn write_errors_are_classified_as_refused_or_unknown() {
         let end = |reason| end_of::<()>(&Err(Error::new(reason, "")));
-        assert_eq!(end(Reason::ResultUndetermined), End::Unknown);
-        assert_eq!(end(Reason::Internal), End::Unknown);
-        assert_eq!([end(Reason::DeadlineExceeded), end(Reason::NoQuorum), end(Reason::Overloaded)], [End::Refused; 3]);
-        assert_eq!(end_of(&Ok(())), End::Acked);
+        assert_eq!(end(Reason::ResultUndetermined), CallOutcome::Unknown);
+        assert_eq!(end(Reason::Internal), CallOutcome::Unknown);
+        assert_eq!(
+            [end(Reason::DeadlineExceeded), end(Reason::NoQuorum), end(Reason::Overloaded)],
+            [CallOutcome::Refused; 3]
+        );
+        assert_eq!(end_of(&Ok(())), CallOutcome::Acked);
     }
 
     #[test]
@@ -444,33 +447,34 @@ mod tests {
 "#;
         let oracle = Oracle::read(journal.as_bytes()).expect("a journal");
         let good = value_of("k", 1, 32);
-        assert_eq!(judge(&oracle, "k", true, Some(&good)), Some(Finding::Good));
-        assert_eq!(judge(&oracle, "k", true, None), Some(Finding::Lost(1)));
+        assert_eq!(judge(&oracle, "k", true, Some(&good)), Some(KeyFinding::Good));
+        assert_eq!(judge(&oracle, "k", true, None), Some(KeyFinding::Lost(1)));
         assert_eq!(judge(&oracle, "k", true, Some(b"junk")), None);
-        assert_eq!(judge(&oracle, "n", false, Some(b"2")), Some(Finding::Doubled(1)));
+        assert_eq!(judge(&oracle, "n", false, Some(b"2")), Some(KeyFinding::Doubled(1)));
         assert_eq!(judge(&oracle, "n", false, Some(b"x")), None);
     }
 
     #[test]
     fn bench_verdicts_match_the_golden_file_and_set_the_exit_code() {
-        let calls = Figures {
+        let calls = OperationFigures {
             ops: 1_000,
             ops_per_s: 100.0,
             p50_us: 5_000,
             p99_us: 90_000,
             max_us: 812_000,
-            ..Figures::default()
+            ..OperationFigures::default()
         };
         let stalls = Stalls { longest_stall_ms: 640.2, slowest_call_ms: 812.0, calls };
-        let good = Verdict { acknowledged: 900, read_back: 128, stalls: Some(stalls), ..Verdict::default() };
-        let unreadable = Verdict {
+        let good = VerifyReport { acknowledged: 900, read_back: 128, stalls: Some(stalls), ..VerifyReport::default() };
+        let unreadable = VerifyReport {
             unknown: 2,
             refused: 1,
             unreadable: 3,
             failures: BTreeMap::from([("NO_QUORUM".to_owned(), 1), ("RESULT_UNDETERMINED".to_owned(), 2)]),
             ..good.clone()
         };
-        let bad = Verdict { stalls: None, doubled: 1, violations: vec!["k: stale".to_owned()], ..unreadable.clone() };
+        let bad =
+            VerifyReport { stalls: None, doubled: 1, violations: vec!["k: stale".to_owned()], ..unreadable.clone() };
         assert_eq!([good.exit(), unreadable.exit(), bad.exit()], [Exit::Ok, Exit::Unavailable, Exit::Mismatch]);
         let text = [good, unreadable, bad].map(|verdict| verdict.render()).join("\n");
         trivet_cli::golden!("golden/bench_verdict.txt", &text);

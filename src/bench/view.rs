@@ -18,7 +18,7 @@ use trivet_base::runtime::sleep;
 use trivet_base::types::{Error, ReadLevel, Reason, ScanBounds, Token};
 use trivet_client::{Client, Table};
 
-use super::workers::Shared;
+use super::workers::MeasuredRun;
 use super::workload::order;
 
 /// Time between two measurements of the view's age.
@@ -35,14 +35,14 @@ pub struct ViewFigures {
     /// Name of the view.
     pub view: String,
     /// Maximum age of the view's rows, as reported by the view's replicas.
-    pub age: Spread,
+    pub age: Percentiles,
     /// Time from the acknowledgement of an order to a list that contains it.
-    pub own: Spread,
+    pub own: Percentiles,
 }
 
 /// A distribution of durations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize)]
-pub struct Spread {
+pub struct Percentiles {
     /// Number of samples.
     pub samples: u64,
     /// Median in microseconds.
@@ -53,10 +53,10 @@ pub struct Spread {
     pub max_us: u64,
 }
 
-impl Spread {
+impl Percentiles {
     /// The distribution of these times in microseconds.
-    pub(super) fn of(times: &Histogram<u64>) -> Spread {
-        Spread {
+    pub(super) fn from_histogram(times: &Histogram<u64>) -> Percentiles {
+        Percentiles {
             samples: times.len(),
             p50_us: times.value_at_quantile(0.5),
             p99_us: times.value_at_quantile(0.99),
@@ -66,14 +66,19 @@ impl Spread {
 }
 
 /// Repeats both measurements until the run ends.
-pub(super) async fn look(shared: &Shared, client: &Client, source: &str, view: &str) -> Result<ViewFigures, Error> {
+pub(super) async fn measure_lag(
+    shared: &MeasuredRun,
+    client: &Client,
+    source: &str,
+    view: &str,
+) -> Result<ViewFigures, Error> {
     let source = client.table(source);
     let table = client.table(view);
     let (age, own) = try_join(ages(shared, &table), own_orders(shared, &source, &table)).await?;
     Ok(ViewFigures { view: view.to_owned(), age, own })
 }
 
-async fn ages(shared: &Shared, view: &Table) -> Result<Spread, Error> {
+async fn ages(shared: &MeasuredRun, view: &Table) -> Result<Percentiles, Error> {
     let mut times = histogram();
     let mut number = 0_u64;
     while !shared.pace.is_over() {
@@ -85,10 +90,10 @@ async fn ages(shared: &Shared, view: &Table) -> Result<Spread, Error> {
         }
         sleep(AGE_EVERY).await;
     }
-    Ok(Spread::of(&times))
+    Ok(Percentiles::from_histogram(&times))
 }
 
-async fn own_orders(shared: &Shared, source: &Table, view: &Table) -> Result<Spread, Error> {
+async fn own_orders(shared: &MeasuredRun, source: &Table, view: &Table) -> Result<Percentiles, Error> {
     let mut times = histogram();
     let mut number = 0;
     while !shared.pace.is_over() {
@@ -115,7 +120,7 @@ async fn own_orders(shared: &Shared, source: &Table, view: &Table) -> Result<Spr
         }
         sleep(OWN_EVERY).await;
     }
-    Ok(Spread::of(&times))
+    Ok(Percentiles::from_histogram(&times))
 }
 
 /// An empty histogram of times in microseconds.

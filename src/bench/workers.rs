@@ -7,58 +7,58 @@ use parking_lot::Mutex;
 use trivet_base::runtime::{Clock, sleep_until, spawn};
 use trivet_client::Client;
 
-use super::pace::Pace;
-use super::processes::{Usage, cpu_between, usage};
+use super::pace::LoadSchedule;
+use super::processes::{ProcessUsage, cpu_between, usage};
 use super::record::{InWindow, Recorder, Stall};
-use super::report::{Report, Servers, Settings};
-use super::target::Target;
-use super::workload::{Kind, Numbers, Workload};
+use super::report::{BenchReport, RunSettings, Servers};
+use super::target::BenchTarget;
+use super::workload::{Kind, SeededRandom, Workload};
 use super::{Args, view};
 use trivet_cli::common::exit::{Ended, Stop};
 use trivet_cli::common::global::Global;
 
 /// State that all workers of a run share.
-pub(super) struct Shared {
-    pub(super) pace: Pace,
+pub(super) struct MeasuredRun {
+    pub(super) pace: LoadSchedule,
     pub(super) workload: Arc<Workload>,
     stall: Stall,
     /// One recorder per thread, so that workers rarely wait for a lock.
     recorders: Vec<Mutex<Recorder>>,
 }
 
-/// Runs the workers, and reports the measured window. `looking` names a view whose staleness is measured too.
+/// Runs the workers, and reports the measured window. `view_probe` names a view whose staleness is measured too.
 pub(super) async fn measure(
     name: String,
     args: &Args,
     global: &Global,
-    settings: Settings,
+    settings: RunSettings,
     workload: Arc<Workload>,
-    targets: &[Target],
-    looking: Option<(Client, String)>,
-) -> Ended<Report> {
+    targets: &[BenchTarget],
+    view_probe: Option<(Client, String)>,
+) -> Ended<BenchReport> {
     let pids: Vec<u32> = args.pids.clone();
     for pid in &pids {
         usage(*pid).map_err(Stop::error)?;
     }
 
     let clock = Clock::system();
-    let shared = Arc::new(Shared {
-        pace: Pace::new(clock.clone(), args.warm_up, args.length(), args.rate, global.deadline),
+    let shared = Arc::new(MeasuredRun {
+        pace: LoadSchedule::new(clock.clone(), args.warm_up, args.length(), args.rate, global.deadline),
         workload,
         stall: Stall::default(),
         recorders: (0..args.threads()).map(|_| Mutex::default()).collect(),
     });
 
     let worker_of = |number: usize| {
-        let numbers = Numbers::new(args.seed.wrapping_add((number as u64 + 1) << 32));
+        let numbers = SeededRandom::new(args.seed.wrapping_add((number as u64 + 1) << 32));
         spawn(work(shared.clone(), targets[number % targets.len()].clone(), numbers, number))
     };
     let workers: Vec<_> = (0..args.concurrency as usize).map(worker_of).collect();
 
-    let looking = looking.map(|(client, view)| {
+    let view_probe = view_probe.map(|(client, view)| {
         let shared = shared.clone();
         let source = args.table.clone();
-        spawn(async move { view::look(&shared, &client, &source, &view).await })
+        spawn(async move { view::measure_lag(&shared, &client, &source, &view).await })
     });
 
     let pace = &shared.pace;
@@ -80,9 +80,9 @@ pub(super) async fn measure(
     for worker in workers {
         worker.await.map_err(|error| Stop::error(format!("a worker failed: {error}")))?;
     }
-    let view = match looking {
-        Some(looking) => {
-            Some(looking.await.map_err(|error| Stop::error(format!("measuring the view failed: {error}")))??)
+    let view = match view_probe {
+        Some(view_probe) => {
+            Some(view_probe.await.map_err(|error| Stop::error(format!("measuring the view failed: {error}")))??)
         }
         None => None,
     };
@@ -103,7 +103,7 @@ pub(super) async fn measure(
     };
     let client_cpu = own_before.zip(own_after).map(|(before, after)| cpu_between(&before, &after)).unwrap_or_default();
 
-    Ok(Report {
+    Ok(BenchReport {
         target: name,
         settings,
         window_s: window.as_secs_f64(),
@@ -119,11 +119,11 @@ pub(super) async fn measure(
 
 /// Reads the resource usage of all given processes. Returns `None` if a process no longer runs, because the total would
 /// be wrong without it.
-fn read_all(pids: &[u32]) -> Option<Vec<Usage>> {
+fn read_all(pids: &[u32]) -> Option<Vec<ProcessUsage>> {
     pids.iter().map(|pid| usage(*pid).ok()).collect()
 }
 
-fn servers(before: &[Usage], after: Vec<Usage>, ops: u64, window: Duration) -> Servers {
+fn servers(before: &[ProcessUsage], after: Vec<ProcessUsage>, ops: u64, window: Duration) -> Servers {
     let cpu_s = cpu_between(before, &after).as_secs_f64();
     Servers {
         cpu_s,
@@ -134,7 +134,7 @@ fn servers(before: &[Usage], after: Vec<Usage>, ops: u64, window: Duration) -> S
 }
 
 /// The loop of one worker.
-async fn work(shared: Arc<Shared>, mut target: Target, mut numbers: Numbers, number: usize) {
+async fn work(shared: Arc<MeasuredRun>, mut target: BenchTarget, mut numbers: SeededRandom, number: usize) {
     let pace = &shared.pace;
     let recorder = &shared.recorders[number % shared.recorders.len()];
     let mut now = pace.now();

@@ -27,12 +27,12 @@ const POOL_BYTES: usize = 1 << 20;
 /// A small, fast random number generator (SplitMix64, Steele et al. 2014). Each worker has its own generator. The same
 /// seed gives the same numbers.
 #[derive(Clone, Debug)]
-pub struct Numbers(u64);
+pub struct SeededRandom(u64);
 
-impl Numbers {
+impl SeededRandom {
     /// Creates a generator from a seed.
-    pub fn new(seed: u64) -> Numbers {
-        Numbers(seed)
+    pub fn new(seed: u64) -> SeededRandom {
+        SeededRandom(seed)
     }
 
     /// The next random number.
@@ -140,7 +140,7 @@ impl Chooser {
     }
 
     /// The next chosen number.
-    pub fn choose(&self, numbers: &mut Numbers) -> u64 {
+    pub fn choose(&self, numbers: &mut SeededRandom) -> u64 {
         if self.hot.is_some_and(|share| numbers.unit() < share) {
             return 0;
         }
@@ -273,7 +273,7 @@ impl Mix {
         self.kinds().any(|own| own == kind)
     }
 
-    fn choose(&self, numbers: &mut Numbers) -> Kind {
+    fn choose(&self, numbers: &mut SeededRandom) -> Kind {
         if self.shares.len() == 1 {
             return self.shares[0].0;
         }
@@ -348,7 +348,7 @@ pub struct Workload {
 impl Workload {
     /// Creates a workload. `keys` must be above 0.
     pub fn new(mix: Mix, distribution: Distribution, keys: u64, value_bytes: usize, seed: u64) -> Workload {
-        let mut numbers = Numbers::new(seed ^ 0x7461_6c6f_6f70);
+        let mut numbers = SeededRandom::new(seed ^ 0x7461_6c6f_6f70);
         let pool: Vec<u8> = (0..POOL_BYTES + value_bytes).map(|_| numbers.next() as u8).collect();
         Workload {
             mix,
@@ -366,7 +366,7 @@ impl Workload {
     }
 
     /// Generates the next operation.
-    pub fn next(&self, numbers: &mut Numbers) -> Op {
+    pub fn next(&self, numbers: &mut SeededRandom) -> Op {
         match self.mix.choose(numbers) {
             Kind::Read => Op::Read(self.key(numbers)),
             Kind::Write => Op::Write(self.key(numbers), self.value(numbers)),
@@ -392,7 +392,7 @@ impl Workload {
 
     /// The writes that create all keys which the mix reads.
     pub fn load(&self) -> impl Iterator<Item = Op> + use<'_> {
-        let mut numbers = Numbers::new(0x6c6f_6164);
+        let mut numbers = SeededRandom::new(0x6c6f_6164);
         let singles = [Kind::Read, Kind::Write, Kind::Cas].into_iter().any(|kind| self.mix.has(kind));
         let single_keys = if singles { self.keys.bound } else { 0 };
         let scan_tags = if self.mix.has(Kind::Scan) { self.scans.bound } else { 0 };
@@ -414,7 +414,7 @@ impl Workload {
         })
     }
 
-    fn order(&self, number: u64, numbers: &mut Numbers) -> Op {
+    fn order(&self, number: u64, numbers: &mut SeededRandom) -> Op {
         let id = name("order", number);
         let document = order(&id, &self.user(number), numbers.next());
         Op::Order(id, document)
@@ -425,11 +425,11 @@ impl Workload {
         name("user", mix(order) % self.keys.bound.div_ceil(ORDERS_OF_USER))
     }
 
-    fn key(&self, numbers: &mut Numbers) -> Bytes {
+    fn key(&self, numbers: &mut SeededRandom) -> Bytes {
         name("key", self.keys.choose(numbers))
     }
 
-    fn value(&self, numbers: &mut Numbers) -> Bytes {
+    fn value(&self, numbers: &mut SeededRandom) -> Bytes {
         let at = numbers.below(POOL_BYTES as u64) as usize;
         self.pool.slice(at..at + self.value_bytes)
     }
@@ -514,7 +514,7 @@ mod tests {
     #[test]
     fn a_bench_workload_follows_the_weights_of_its_operation_mix() {
         let workload = Workload::new("read=3,write=1".parse().expect("a mix"), Distribution::Uniform, 100, 8, 1);
-        let mut numbers = Numbers::new(1);
+        let mut numbers = SeededRandom::new(1);
         let reads = (0..40_000).filter(|_| workload.next(&mut numbers).kind() == Kind::Read).count();
         assert!((29_500..30_500).contains(&reads), "{reads}");
     }
@@ -523,7 +523,7 @@ mod tests {
     fn a_zipfian_workload_has_hot_keys_and_a_uniform_workload_has_none() {
         let hottest = |distribution| {
             let chooser = Chooser::new(distribution, 1_000);
-            let mut numbers = Numbers::new(7);
+            let mut numbers = SeededRandom::new(7);
             let mut counts: HashMap<u64, u32> = HashMap::new();
             for _ in 0..100_000 {
                 let chosen = chooser.choose(&mut numbers);
@@ -539,7 +539,7 @@ mod tests {
         assert!((12_000..15_000).contains(&zipf), "{zipf}");
         for keys in [1, 2, 3] {
             let chooser = Chooser::new(Distribution::Zipfian(0.99), keys);
-            let mut numbers = Numbers::new(7);
+            let mut numbers = SeededRandom::new(7);
             assert!((0..1_000).all(|_| chooser.choose(&mut numbers) < keys));
         }
     }
@@ -547,7 +547,7 @@ mod tests {
     #[test]
     fn a_bench_transaction_writes_three_different_keys_even_if_there_is_one_key_number() {
         let workload = Workload::new("transact".parse().expect("a mix"), Distribution::Uniform, 1, 8, 1);
-        let Op::Transact(puts) = workload.next(&mut Numbers::new(1)) else { panic!("not a transaction") };
+        let Op::Transact(puts) = workload.next(&mut SeededRandom::new(1)) else { panic!("not a transaction") };
         let keys: Vec<&[u8]> = puts.iter().map(|(key, _)| &key[..]).collect();
         assert_eq!(keys, [b"keya0000000000", b"keyb0000000000", b"keyc0000000000"]);
     }
@@ -557,7 +557,7 @@ mod tests {
         let run = |seed| {
             let mix = "read=1,write=1,cas=1,incr=1,scan=1,batch10=1".parse().expect("a mix");
             let workload = Workload::new(mix, Distribution::Zipfian(0.9), 50, 16, seed);
-            let mut numbers = Numbers::new(seed);
+            let mut numbers = SeededRandom::new(seed);
             (0..100).map(|_| workload.next(&mut numbers)).collect::<Vec<_>>()
         };
         assert_eq!(run(3), run(3));
@@ -572,7 +572,7 @@ mod tests {
             workload.load().map(|op| if let Op::Write(key, _) = op { key } else { Bytes::new() }).collect();
         assert_eq!(loaded.len(), 20 + 20 * 100);
         assert_eq!((&loaded[7][..], &loaded[20][..]), (&b"key0000000007"[..], &b"{scan0000000000}:00"[..]));
-        let mut numbers = Numbers::new(1);
+        let mut numbers = SeededRandom::new(1);
         for _ in 0..1_000 {
             match workload.next(&mut numbers) {
                 Op::Read(key) => assert!(loaded.contains(&key)),

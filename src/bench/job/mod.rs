@@ -18,7 +18,7 @@ use trivet_client::orders::schema::PRODUCT_STOCK;
 use self::buyer::{Buyer, HOT_PRODUCT};
 use self::service::OrderConnection;
 use super::processes::{cpu_between, usage};
-use super::view::{Spread, histogram, micros};
+use super::view::{Percentiles, histogram, micros};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 use trivet_cli::common::{files, time};
@@ -96,7 +96,7 @@ struct JobReport {
     /// Includes `catch_up_s`.
     seconds: f64,
     catch_up_s: f64,
-    latency: Spread,
+    latency: Percentiles,
     /// Sum of the lengths of all lists.
     listed_orders: usize,
     /// Failed calls, by reason.
@@ -182,7 +182,7 @@ async fn measure(args: &Args, connections: &[OrderConnection], unpaid: &[&str]) 
         ops: latencies.len(),
         seconds: (ended - begun).as_secs_f64(),
         catch_up_s: (ended - answered).as_secs_f64(),
-        latency: Spread::of(&latencies),
+        latency: Percentiles::from_histogram(&latencies),
         ..report
     })
 }

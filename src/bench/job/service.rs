@@ -21,7 +21,7 @@ use trivet_wire::proto::orders::v1::{
 };
 use trivet_wire::{CLASS_HEADER, Channel, USER_HEADER, error_of_status};
 
-use crate::queue::insist;
+use crate::queue::retry_during_outage;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 
@@ -156,7 +156,7 @@ impl OrderConnection {
             *self.failures.borrow_mut().entry(error.reason.as_str()).or_default() += 1;
             error
         };
-        insist(|| async { self.attempt(method, message.clone()).await.map_err(count_failure) }).await
+        retry_during_outage(|| async { self.attempt(method, message.clone()).await.map_err(count_failure) }).await
     }
 
     async fn attempt<Q, A>(&self, method: &'static str, message: Q) -> Result<A, Status>

@@ -25,10 +25,10 @@ const COLUMNS: [(&str, &str); 10] = [
 ];
 
 /// The figures of a sale.
-pub struct Board(Mutex<Figures>);
+pub struct Board(Mutex<SaleFigures>);
 
 #[derive(Default)]
-struct Figures {
+struct SaleFigures {
     rows: u64,
     /// The buyers who were promised an item, and those who have an order.
     winners: BTreeSet<String>,

@@ -25,7 +25,7 @@ const NEAR_BYTES: usize = 1 << 20;
 /// The sale stops waiting for its orders if none is created for this long.
 const STALLED_MAX: Duration = Duration::from_secs(60);
 /// How often the sale checks whether all orders exist.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Runs a flash sale, and proves that it made exactly one order for each item. Exits with 6 if it did not.
 ///
@@ -99,7 +99,7 @@ async fn sell(shop: &Arc<Shop>, args: &Args) -> Ended<()> {
     let mut open = shop.board.open_orders();
     let mut since = clock.now();
     while (open > 0 || queue.is_empty().await != Ok(true)) && clock.now() < since + STALLED_MAX {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
         if std::mem::replace(&mut open, shop.board.open_orders()) != open {
             since = clock.now();
         }

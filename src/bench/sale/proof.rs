@@ -6,11 +6,11 @@ use trivet_client::Table;
 use trivet_client::orders::schema::ORDERS;
 
 use super::shop::Shop;
-use crate::queue::insist;
+use crate::queue::retry_during_outage;
 
 /// The state after a sale. Each list names buyers, sorted.
 #[derive(Clone)]
-pub struct Proof {
+pub struct SaleProof {
     items: u32,
     /// The number of items that are left; `None` if the row is missing or is not a number.
     stock: Option<i64>,
@@ -20,8 +20,8 @@ pub struct Proof {
 }
 
 /// Reads the stock, the reservations, and every row of the table of orders.
-pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
-    let stock = insist(|| shop.stock.0.get(shop.stock.1.clone())).await?.body;
+pub async fn collect(shop: &Shop, items: u32) -> Result<SaleProof> {
+    let stock = retry_during_outage(|| shop.stock.0.get(shop.stock.1.clone())).await?.body;
     let stock = stock.and_then(|row| std::str::from_utf8(&row.value).ok()?.parse().ok());
 
     let of_reservation = |value: &[u8]| Some(value.escape_ascii().to_string());
@@ -40,11 +40,11 @@ pub async fn collect(shop: &Shop, items: u32) -> Result<Proof> {
     };
 
     let reservations = match shop.queue {
-        Some(_) => insist(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?,
-        None => insist(|| buyers(&all_orders, ScanBounds::All, &of_checkout)).await?,
+        Some(_) => retry_during_outage(|| buyers(&shop.table, reserved.clone(), &of_reservation)).await?,
+        None => retry_during_outage(|| buyers(&all_orders, ScanBounds::All, &of_checkout)).await?,
     };
-    let orders = insist(|| buyers(&all_orders, ScanBounds::All, &of_order)).await?;
-    Ok(Proof { items, stock, winners: shop.board.winners(), reservations, orders })
+    let orders = retry_during_outage(|| buyers(&all_orders, ScanBounds::All, &of_order)).await?;
+    Ok(SaleProof { items, stock, winners: shop.board.winners(), reservations, orders })
 }
 
 async fn buyers(table: &Table, bounds: ScanBounds, of: &dyn Fn(&[u8]) -> Option<String>) -> Result<Vec<String>> {
@@ -57,7 +57,7 @@ async fn buyers(table: &Table, bounds: ScanBounds, of: &dyn Fn(&[u8]) -> Option<
     Ok(buyers)
 }
 
-impl Proof {
+impl SaleProof {
     /// Whether all items are sold, and exactly the buyers who were promised one have a reservation and one order.
     pub fn holds(&self) -> bool {
         let is_sold_out = self.stock == Some(0) && self.winners.len() == self.items as usize;
@@ -98,12 +98,12 @@ mod tests {
     fn the_proof_fails_for_a_lost_doubled_or_misdirected_order() {
         let list = |names: &str| names.chars().map(String::from).collect::<Vec<_>>();
         let good =
-            Proof { items: 2, stock: Some(0), winners: list("ab"), reservations: list("ab"), orders: list("ab") };
+            SaleProof { items: 2, stock: Some(0), winners: list("ab"), reservations: list("ab"), orders: list("ab") };
         assert!(good.holds());
         for wrong in ["a", "aa", "abb", "ac"] {
-            assert!(!Proof { orders: list(wrong), ..good.clone() }.holds(), "{wrong}");
-            assert!(!Proof { reservations: list(wrong), ..good.clone() }.holds(), "{wrong}");
+            assert!(!SaleProof { orders: list(wrong), ..good.clone() }.holds(), "{wrong}");
+            assert!(!SaleProof { reservations: list(wrong), ..good.clone() }.holds(), "{wrong}");
         }
-        assert!(!Proof { stock: Some(-1), ..good.clone() }.holds() && !Proof { items: 1, ..good }.holds());
+        assert!(!SaleProof { stock: Some(-1), ..good.clone() }.holds() && !SaleProof { items: 1, ..good }.holds());
     }
 }

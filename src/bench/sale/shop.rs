@@ -25,7 +25,7 @@ use trivet_client::queue::{Job, NewJob, Queue, Work};
 use trivet_client::{Client, Table};
 
 use super::board::Board;
-use crate::queue::insist;
+use crate::queue::retry_during_outage;
 use trivet_cli::common::exit::Ended;
 
 /// The name of the table and of the queue.
@@ -108,7 +108,7 @@ impl Shop {
 
         let has_item = if self.queue.is_some() {
             let table = self.table.on_behalf_of(&*user).class(Class::Critical);
-            insist(|| self.reserve(&table, &user)).await?
+            retry_during_outage(|| self.reserve(&table, &user)).await?
         } else {
             self.check_out(&user).await?
         };
@@ -126,7 +126,7 @@ impl Shop {
 
         let checkout = Checkout::of(new_order(&self.item, user)?);
         let attempt = || self.orders.checkout(&checkout).inspect_err(|_| self.board.note_refusal(Class::Critical));
-        let has_item = matches!(insist(attempt).await?.body, CheckedOut::Ordered(_));
+        let has_item = matches!(retry_during_outage(attempt).await?.body, CheckedOut::Ordered(_));
 
         match has_item {
             true => self.board.note_order(user),
@@ -162,7 +162,7 @@ impl Shop {
         loop {
             let users = followed.next_page().await?.body.changes.into_iter().filter_map(|change| change.value);
             let jobs = users.map(|user| NewJob::new(format!("{}/{}", self.item, user.escape_ascii()), ""));
-            try_join_all(jobs.map(|job| insist(move || queue.put(job.clone())))).await?;
+            try_join_all(jobs.map(|job| retry_during_outage(move || queue.put(job.clone())))).await?;
         }
     }
 
