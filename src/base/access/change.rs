@@ -86,18 +86,18 @@ impl Policy {
                 role.grant(grants)?;
                 // A cluster may define its own role `mirror` while no user or token has the built-in one.
                 if name != MIRROR_ROLE || self.holder_of(&name).is_some() {
-                    self.own_role(&name)?;
+                    self.changeable_role(&name)?;
                 }
-                create(&mut next.roles, self.roles.len(), "role", &name, role)?;
+                create_entry(&mut next.roles, self.roles.len(), "role", &name, role)?;
             }
             PolicyChange::Grant(name, grants) => {
-                known(&mut next.roles, "role", self.own_role(&name)?)?.grant(grants)?
+                existing(&mut next.roles, "role", self.changeable_role(&name)?)?.grant(grants)?
             }
             PolicyChange::Revoke(name, grants) => {
-                known(&mut next.roles, "role", self.own_role(&name)?)?.revoke(&grants)?
+                existing(&mut next.roles, "role", self.changeable_role(&name)?)?.revoke(&grants)?
             }
             PolicyChange::DropRole(name) => {
-                known(&mut next.roles, "role", self.own_role(&name)?)?;
+                existing(&mut next.roles, "role", self.changeable_role(&name)?)?;
                 if let Some(holder) = self.holder_of(&name) {
                     return Err(Error::invalid(format!(
                         "{holder} has the role {name}: change or remove {holder} first"
@@ -108,17 +108,17 @@ impl Policy {
 
             PolicyChange::CreateUser(name, user) => {
                 self.check_roles(&user.roles)?;
-                create(&mut next.users, self.users.len(), "user", &name, user)?;
+                create_entry(&mut next.users, self.users.len(), "user", &name, user)?;
             }
             PolicyChange::AlterUser(name, User { roles, password_hash }) => {
                 if !roles.is_empty() {
                     self.check_roles(&roles)?;
-                    known(&mut next.users, "user", &name)?.roles = roles;
+                    existing(&mut next.users, "user", &name)?.roles = roles;
                 }
                 next.set_password(&name, password_hash)?;
             }
             PolicyChange::DropUser(name) => {
-                known(&mut next.users, "user", &name)?;
+                existing(&mut next.users, "user", &name)?;
                 next.users.remove(&name);
                 next.end_logins(&name);
             }
@@ -126,10 +126,10 @@ impl Policy {
             PolicyChange::CreateToken(name, token) => {
                 self.check_roles(&token.roles)?;
                 let of_programs = self.tokens.values().filter(|token| token.user.is_none()).count();
-                create(&mut next.tokens, of_programs, "token", &name, token)?;
+                create_entry(&mut next.tokens, of_programs, "token", &name, token)?;
             }
             PolicyChange::RevokeToken(name) => {
-                known(&mut next.tokens, "token", &name)?;
+                existing(&mut next.tokens, "token", &name)?;
                 next.tokens.remove(&name);
             }
 
@@ -157,7 +157,7 @@ impl Policy {
     }
 
     /// Returns the name, unless it is that of a built-in role.
-    fn own_role<'a>(&self, name: &'a str) -> Result<&'a str> {
+    fn changeable_role<'a>(&self, name: &'a str) -> Result<&'a str> {
         if built_in_roles().contains_key(name) && !self.roles.contains_key(name) {
             let text = format!("the role {name} is built in and cannot be changed: create another one");
             return Err(Error::invalid(text));
@@ -181,7 +181,7 @@ impl Policy {
     }
 
     fn set_password(&mut self, name: &str, hash: Option<String>) -> Result<()> {
-        let user = known(&mut self.users, "user", name)?;
+        let user = existing(&mut self.users, "user", name)?;
         if hash.is_some() {
             user.password_hash = hash;
             self.end_logins(name);
@@ -213,15 +213,15 @@ impl Policy {
 
 impl Role {
     /// The grant that has the same tables and prefix as `other`.
-    fn like(&mut self, other: &Grant) -> Option<&mut Grant> {
+    fn grant_for_same_keys(&mut self, other: &Grant) -> Option<&mut Grant> {
         self.grants.iter_mut().find(|grant| grant.tables == other.tables && grant.prefix == other.prefix)
     }
 
     fn grant(&mut self, grants: Vec<Grant>) -> Result<()> {
         for grant in grants {
             grant.check()?;
-            match self.like(&grant) {
-                Some(known) => known.allow.extend(grant.allow),
+            match self.grant_for_same_keys(&grant) {
+                Some(existing) => existing.allow.extend(grant.allow),
                 None => self.grants.push(grant),
             }
             check_length(self.grants.len(), "grants")?;
@@ -232,10 +232,15 @@ impl Role {
     fn revoke(&mut self, grants: &[Grant]) -> Result<()> {
         for grant in grants {
             // Success without an effect would let the administrator believe that the right is gone.
-            let known = self.like(grant).filter(|known| grant.allow.is_subset(&known.allow)).ok_or_else(|| {
-                Error::invalid("the role has no such grant: name tables, prefix and rights as `trivet role list` does")
-            })?;
-            known.allow.retain(|right| !grant.allow.contains(right));
+            let existing = self
+                .grant_for_same_keys(grant)
+                .filter(|existing| grant.allow.is_subset(&existing.allow))
+                .ok_or_else(|| {
+                    Error::invalid(
+                        "the role has no such grant: name tables, prefix and rights as `trivet role list` does",
+                    )
+                })?;
+            existing.allow.retain(|right| !grant.allow.contains(right));
         }
 
         self.grants.retain(|grant| !grant.allow.is_empty());
@@ -244,10 +249,16 @@ impl Role {
 }
 
 /// Adds an entry unless an equal one exists. `count` is the number of entries that count against the limit.
-fn create<T: PartialEq>(all: &mut BTreeMap<String, T>, count: usize, kind: &str, name: &str, new: T) -> Result<()> {
+fn create_entry<T: PartialEq>(
+    all: &mut BTreeMap<String, T>,
+    count: usize,
+    kind: &str,
+    name: &str,
+    new: T,
+) -> Result<()> {
     check_name(name)?;
     match all.get(name) {
-        Some(known) if *known == new => Ok(()),
+        Some(existing) if *existing == new => Ok(()),
         Some(_) => Err(Error::new(Reason::KeyTaken, format!("the {kind} {name} exists: choose another name"))),
         None if count >= ENTRIES_MAX => {
             Err(Error::invalid(format!("there can be at most {ENTRIES_MAX} {kind}s: remove some first")))
@@ -259,7 +270,7 @@ fn create<T: PartialEq>(all: &mut BTreeMap<String, T>, count: usize, kind: &str,
     }
 }
 
-fn known<'a, T>(all: &'a mut BTreeMap<String, T>, kind: &str, name: &str) -> Result<&'a mut T> {
+fn existing<'a, T>(all: &'a mut BTreeMap<String, T>, kind: &str, name: &str) -> Result<&'a mut T> {
     all.get_mut(name).ok_or_else(|| unknown(kind, name))
 }
 

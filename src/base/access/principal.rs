@@ -107,7 +107,7 @@ impl Principal<'_> {
 
     /// Like [`Principal::meets`], but returns `PERMISSION_DENIED` with the missing right.
     pub fn require(&self, need: Need<'_>) -> Result<()> {
-        if self.meets(need) { Ok(()) } else { Err(Error::new(Reason::PermissionDenied, self.lack(need))) }
+        if self.meets(need) { Ok(()) } else { Err(Error::new(Reason::PermissionDenied, self.explain_refusal(need))) }
     }
 
     /// The name with its kind, such as `user:ana` or `token:shop`.
@@ -132,7 +132,7 @@ impl Principal<'_> {
     }
 
     #[cold]
-    fn lack(&self, need: Need<'_>) -> String {
+    fn explain_refusal(&self, need: Need<'_>) -> String {
         const ASK: &str = "ask an administrator for a role that allows it";
         let name = self.name;
         // The name of the table has not been checked yet.

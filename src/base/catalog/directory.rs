@@ -21,30 +21,30 @@ use crate::types::{
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Directory {
     revision: Timestamp,
-    cluster: Option<Stored<ClusterRow>>,
-    nodes: BTreeMap<NodeId, Stored<NodeRow>>,
-    left: BTreeMap<NodeId, Stored<LeftRow>>,
-    balancing: Option<Stored<BalancingRow>>,
-    zones: Option<Stored<ZonesRow>>,
-    mirror: Option<Stored<MirrorRow>>,
-    takeovers: Option<Stored<Takeovers>>,
-    recovery: Option<Stored<RecoveryRow>>,
-    level: Option<Stored<LevelRow>>,
-    holds: BTreeMap<String, Stored<HoldRow>>,
-    links: BTreeMap<String, Stored<LinkRow>>,
-    rules: BTreeMap<String, Stored<Rule>>,
-    settings: BTreeMap<String, Stored<String>>,
+    cluster: Option<VersionedRow<ClusterRow>>,
+    nodes: BTreeMap<NodeId, VersionedRow<NodeRow>>,
+    left: BTreeMap<NodeId, VersionedRow<LeftRow>>,
+    balancing: Option<VersionedRow<BalancingRow>>,
+    zones: Option<VersionedRow<ZonesRow>>,
+    mirror: Option<VersionedRow<MirrorRow>>,
+    takeovers: Option<VersionedRow<Takeovers>>,
+    recovery: Option<VersionedRow<RecoveryRow>>,
+    level: Option<VersionedRow<LevelRow>>,
+    holds: BTreeMap<String, VersionedRow<HoldRow>>,
+    links: BTreeMap<String, VersionedRow<LinkRow>>,
+    rules: BTreeMap<String, VersionedRow<Rule>>,
+    settings: BTreeMap<String, VersionedRow<String>>,
     policy: Policy,
     approvals: Approvals,
     /// The versions of the policy's rows.
     access: BTreeMap<String, Timestamp>,
-    descriptors: BTreeMap<TableId, Stored<TableDescriptor>>,
-    names: BTreeMap<String, Stored<TableId>>,
-    histories: BTreeMap<TableId, Stored<HistoryRow>>,
+    descriptors: BTreeMap<TableId, VersionedRow<TableDescriptor>>,
+    names: BTreeMap<String, VersionedRow<TableId>>,
+    histories: BTreeMap<TableId, VersionedRow<HistoryRow>>,
     fences: BTreeMap<TableId, Timestamp>,
-    former_requests: BTreeMap<String, Stored<Arc<SeenRequests>>>,
-    shards: BTreeMap<ShardId, Stored<Arc<ShardDescriptor>>>,
-    counters: BTreeMap<Counter, Stored<u64>>,
+    former_requests: BTreeMap<String, VersionedRow<Arc<SeenRequests>>>,
+    shards: BTreeMap<ShardId, VersionedRow<Arc<ShardDescriptor>>>,
+    counters: BTreeMap<Counter, VersionedRow<u64>>,
     /// Derived from the rows above: the tables that serve requests.
     tables: BTreeMap<TableId, Arc<TableEntry>>,
     by_name: HashMap<String, Arc<TableEntry>>,
@@ -75,7 +75,7 @@ pub struct Load {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Stored<T> {
+struct VersionedRow<T> {
     version: Timestamp,
     row: T,
 }
@@ -124,7 +124,7 @@ impl Directory {
             }
         }
 
-        next.lend_replicas(&mut touched);
+        next.copy_carrier_replicas(&mut touched);
         next.refresh(&touched);
         Ok(next)
     }
@@ -178,7 +178,7 @@ impl Directory {
 
     /// A copy with other evacuations and another preference, for a dry run.
     pub fn with_zones(&self, row: ZonesRow) -> Directory {
-        Directory { zones: Some(Stored { version: self.revision, row }), ..self.clone() }
+        Directory { zones: Some(VersionedRow { version: self.revision, row }), ..self.clone() }
     }
 
     /// The last recovery from a lost quorum, if there was one.
@@ -366,8 +366,8 @@ impl Directory {
     /// shard that has no row yet does not count as dropped: it may be newer than this directory, or the child of a
     /// split that is not recorded yet.
     pub fn was_dropped(&self, shard: ShardId) -> bool {
-        let coming = |parent: &Arc<ShardDescriptor>| parent.split.as_ref().is_some_and(|split| split.child == shard);
-        shard.0 < self.next_id(Counter::Shard) && !self.shards.contains_key(&shard) && !self.shards().any(coming)
+        let is_parent = |parent: &Arc<ShardDescriptor>| parent.split.as_ref().is_some_and(|split| split.child == shard);
+        shard.0 < self.next_id(Counter::Shard) && !self.shards.contains_key(&shard) && !self.shards().any(is_parent)
     }
 
     /// The replicas that the catalog places on a node's data directory, each with its shard. Guests have none of
@@ -386,10 +386,10 @@ impl Directory {
     /// Replicas placed on data directories that no longer exist, because the node now has a different one or was
     /// removed. Shards of tables that are being dropped are left out, because their replicas need no replacement.
     pub fn stale_replicas(&self) -> impl Iterator<Item = (&Arc<ShardDescriptor>, ReplicaDescriptor)> {
-        let wanted = |shard: &&Arc<ShardDescriptor>| {
+        let is_kept = |shard: &&Arc<ShardDescriptor>| {
             self.descriptor(shard.table).is_none_or(|table| table.state != TableState::Dropping)
         };
-        self.groups().filter(wanted).flat_map(|shard| {
+        self.groups().filter(is_kept).flat_map(|shard| {
             let stale = |replica: &&ReplicaDescriptor| {
                 self.node(replica.node).is_none_or(|node| node.incarnation != replica.incarnation)
             };
@@ -468,7 +468,7 @@ impl Directory {
             RowKey::Cluster => self.cluster = read(key, version, value)?,
             RowKey::Node(id) => {
                 let row = read(key, version, value)?;
-                check(key, row.as_ref().is_none_or(|stored: &Stored<NodeRow>| stored.row.id == *id))?;
+                check_id(key, row.as_ref().is_none_or(|stored: &VersionedRow<NodeRow>| stored.row.id == *id))?;
                 replace(&mut self.nodes, *id, row);
             }
             RowKey::Left(id) => replace(&mut self.left, *id, read(key, version, value)?),
@@ -496,27 +496,27 @@ impl Directory {
             }
             RowKey::Table(id) => {
                 let row = read(key, version, value)?;
-                check(key, row.as_ref().is_none_or(|stored: &Stored<TableDescriptor>| stored.row.id == *id))?;
+                check_id(key, row.as_ref().is_none_or(|stored: &VersionedRow<TableDescriptor>| stored.row.id == *id))?;
                 replace(&mut self.descriptors, *id, row);
                 touched.insert(*id);
             }
             RowKey::TableName(name) => {
                 touched.extend(self.named(name));
                 let row = read(key, version, value)?;
-                touched.extend(row.as_ref().map(|stored: &Stored<TableId>| stored.row));
+                touched.extend(row.as_ref().map(|stored: &VersionedRow<TableId>| stored.row));
                 replace(&mut self.names, name.clone(), row);
             }
             RowKey::Fence(id) => replace(&mut self.fences, *id, value.map(|_| version)),
             RowKey::FormerRequests(name) => {
-                let row = read(key, version, value)?.map(|stored| Stored { version, row: Arc::new(stored.row) });
+                let row = read(key, version, value)?.map(|stored| VersionedRow { version, row: Arc::new(stored.row) });
                 replace(&mut self.former_requests, name.clone(), row);
             }
             RowKey::History(id) => replace(&mut self.histories, *id, read(key, version, value)?),
             RowKey::Shard(table, id) => {
                 let row = read(key, version, value)?;
-                let fits = |stored: &Stored<ShardDescriptor>| stored.row.id == *id && stored.row.table == *table;
-                check(key, row.as_ref().is_none_or(fits))?;
-                let row = row.map(|stored| Stored { version: stored.version, row: Arc::new(stored.row) });
+                let fits = |stored: &VersionedRow<ShardDescriptor>| stored.row.id == *id && stored.row.table == *table;
+                check_id(key, row.as_ref().is_none_or(fits))?;
+                let row = row.map(|stored| VersionedRow { version: stored.version, row: Arc::new(stored.row) });
                 replace(&mut self.shards, *id, row);
                 touched.insert(*table);
             }
@@ -529,9 +529,9 @@ impl Directory {
     }
 
     /// Gives each guest the replicas of its carrier. The stored row of a guest lists none.
-    fn lend_replicas(&mut self, touched: &mut BTreeSet<TableId>) {
+    fn copy_carrier_replicas(&mut self, touched: &mut BTreeSet<TableId>) {
         let carriers: BTreeMap<ShardId, _> = self.carriers().map(|carrier| (carrier.id, carrier.clone())).collect();
-        for Stored { row, .. } in self.shards.values_mut() {
+        for VersionedRow { row, .. } in self.shards.values_mut() {
             if let Some(carrier) = row.carrier.and_then(|carrier| carriers.get(&carrier))
                 && row.replicas != carrier.replicas
             {
@@ -570,7 +570,8 @@ impl Directory {
             };
         }
 
-        let named = |(name, stored): (&String, &Stored<TableId>)| Some((name.clone(), self.table(stored.row)?.clone()));
+        let named =
+            |(name, stored): (&String, &VersionedRow<TableId>)| Some((name.clone(), self.table(stored.row)?.clone()));
         self.by_name = self.names.iter().filter_map(named).collect();
     }
 }
@@ -579,8 +580,8 @@ fn read<T: serde::de::DeserializeOwned>(
     key: &RowKey,
     version: Timestamp,
     value: Option<&[u8]>,
-) -> Result<Option<Stored<T>>> {
-    value.map(|value| Ok(Stored { version, row: decode_row(key, value)? })).transpose()
+) -> Result<Option<VersionedRow<T>>> {
+    value.map(|value| Ok(VersionedRow { version, row: decode_row(key, value)? })).transpose()
 }
 
 fn replace<K: Ord, T>(rows: &mut BTreeMap<K, T>, key: K, row: Option<T>) {
@@ -590,7 +591,7 @@ fn replace<K: Ord, T>(rows: &mut BTreeMap<K, T>, key: K, row: Option<T>) {
     };
 }
 
-fn check(key: &RowKey, fits: bool) -> Result<()> {
+fn check_id(key: &RowKey, fits: bool) -> Result<()> {
     if fits { Ok(()) } else { Err(corrupt(key, "its id differs from the id in its key")) }
 }
 

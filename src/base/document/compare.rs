@@ -6,8 +6,8 @@ use std::rc::Rc;
 use bytes::Bytes;
 
 use super::number::{EXPONENT_MAX, Number};
-use super::tree::Node;
-use super::wanted::{Wanted, WantedPath};
+use super::path_tree::{PathTree, RemainingPath};
+use super::tree::JsonNode;
 use super::{path, scan};
 use crate::types::{Comparison, Error, FieldTest, Result};
 
@@ -41,7 +41,7 @@ pub enum TestedField {
 /// Finds the field of each test, in one scan of the document.
 pub fn tested_fields(tests: &[&FieldTest], document: &Bytes) -> Vec<TestedField> {
     let paths: Vec<_> = tests.iter().map(|test| path::steps(&test.path).unwrap_or_default()).collect();
-    fields_at(&paths, &wanted_of(&paths), document)
+    fields_at(&paths, &path_tree_of(&paths), document)
 }
 
 /// Maps a text to the text by which it is compared. `None` compares the text itself.
@@ -55,29 +55,29 @@ pub fn pass_all(tests: &[FieldTest], documents: &[Bytes], sort_text: SortText) -
         return vec![false; documents.len()];
     };
     let paths: Vec<_> = tests.iter().map(|test| path::steps(&test.path).unwrap_or_default()).collect();
-    let wanted = wanted_of(&paths);
+    let path_tree = path_tree_of(&paths);
 
     let mut verdicts = Vec::with_capacity(documents.len());
     for document in documents {
-        let mut cases = tests.iter().zip(&operands).zip(fields_at(&paths, &wanted, document));
+        let mut cases = tests.iter().zip(&operands).zip(fields_at(&paths, &path_tree, document));
         verdicts.push(cases.all(|((test, operand), field)| satisfies(&field, test.comparison, operand, sort_text)));
     }
     verdicts
 }
 
-fn wanted_of(paths: &[Vec<String>]) -> Rc<Wanted<'_>> {
-    let wanted = paths.iter().enumerate().map(|(number, steps)| WantedPath { number, steps, removes: false });
-    Wanted::new(wanted.collect())
+fn path_tree_of(paths: &[Vec<String>]) -> Rc<PathTree<'_>> {
+    let remaining = paths.iter().enumerate().map(|(number, steps)| RemainingPath { number, steps, removes: false });
+    PathTree::new(remaining.collect())
 }
 
-fn fields_at<'a>(paths: &'a [Vec<String>], wanted: &Rc<Wanted<'a>>, document: &'a Bytes) -> Vec<TestedField> {
-    let Some(mut root) = Node::document(document, wanted) else {
+fn fields_at<'a>(paths: &'a [Vec<String>], path_tree: &Rc<PathTree<'a>>, document: &'a Bytes) -> Vec<TestedField> {
+    let Some(mut root) = JsonNode::document(document, path_tree) else {
         return vec![TestedField::NoDocument; paths.len()];
     };
 
     let field = |steps: &Vec<String>| match root.find(steps) {
         None => TestedField::Absent,
-        Some(Node::Written(json)) if !matches!(json.first(), Some(b'{' | b'[')) => {
+        Some(JsonNode::Written(json)) if !matches!(json.first(), Some(b'{' | b'[')) => {
             TestedField::Scalar(document.slice_ref(json))
         }
         Some(_) => TestedField::Container,

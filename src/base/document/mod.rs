@@ -17,13 +17,14 @@ mod compare;
 mod number;
 mod patch;
 mod path;
+mod path_tree;
 mod scan;
 #[cfg(test)]
 mod tests;
 mod tree;
-mod wanted;
 
 pub use compare::{TestedField, check_test, holds, pass_all, passes, tested_fields};
+pub use number::Number;
 pub use patch::{check_change, check_changes, patched};
 
 /// Maximum number of changes in one patch.

@@ -5,19 +5,19 @@ use std::borrow::Cow;
 use bytes::Bytes;
 
 use super::number::Number;
-use super::tree::{Member, Node};
-use super::wanted::{Wanted, WantedPath};
+use super::path_tree::{PathTree, RemainingPath};
+use super::tree::{JsonMember, JsonNode};
 use super::{CHANGES_MAX, DEPTH_MAX, DIGITS_MAX, path, scan};
 use crate::types::{Error, FieldChange, FieldEdit, Reason, Result};
 
 /// A change whose path and operand are valid.
-struct Change<'a> {
+struct ParsedChange<'a> {
     steps: Vec<String>,
-    edit: Edit<'a>,
+    edit: ParsedEdit<'a>,
 }
 
 #[derive(Clone, Copy)]
-enum Edit<'a> {
+enum ParsedEdit<'a> {
     Set(&'a [u8]),
     Remove,
     Add(Number<'a>),
@@ -30,7 +30,7 @@ pub fn check_changes(changes: &[FieldChange]) -> Result<()> {
 
 /// Like [`check_changes`], for one change. The message does not number it.
 pub fn check_change(change: &FieldChange) -> Result<()> {
-    Change::parse(change).map(drop).map_err(Error::invalid)
+    ParsedChange::parse(change).map(drop).map_err(Error::invalid)
 }
 
 /// The document after all changes, which are applied in order.
@@ -43,8 +43,8 @@ pub fn check_change(change: &FieldChange) -> Result<()> {
 pub fn patched(document: &[u8], changes: &[FieldChange], bytes_max: usize) -> Result<Bytes> {
     let added_bytes: usize = changes.iter().map(FieldChange::bytes).sum();
     let changes = parse(changes)?;
-    let wanted = Wanted::new(changes.iter().enumerate().map(|(number, change)| change.path(number)).collect());
-    let Some(mut root) = Node::document(document, &wanted) else {
+    let path_tree = PathTree::new(changes.iter().enumerate().map(|(number, change)| change.path(number)).collect());
+    let Some(mut root) = JsonNode::document(document, &path_tree) else {
         let text = format!("the value is not a JSON object of at most {DEPTH_MAX} levels: replace it with a put");
         return Err(Error::new(Reason::NotADocument, text));
     };
@@ -70,11 +70,11 @@ pub fn patched(document: &[u8], changes: &[FieldChange], bytes_max: usize) -> Re
     Ok(out.into())
 }
 
-fn parse(changes: &[FieldChange]) -> Result<Vec<Change<'_>>> {
+fn parse(changes: &[FieldChange]) -> Result<Vec<ParsedChange<'_>>> {
     if changes.is_empty() || changes.len() > CHANGES_MAX {
         return Err(Error::invalid(format!("a patch has 1 to {CHANGES_MAX} changes, not {}", changes.len())));
     }
-    let parsed = changes.iter().map(Change::parse).enumerate();
+    let parsed = changes.iter().map(ParsedChange::parse).enumerate();
     parsed.map(|(index, change)| change.map_err(|cause| failure(Reason::InvalidRequest, index, &cause))).collect()
 }
 
@@ -82,50 +82,52 @@ fn failure(reason: Reason, index: usize, cause: &str) -> Error {
     Error::new(reason, format!("change {} of the patch: {cause}", index + 1))
 }
 
-impl<'a> Change<'a> {
-    fn parse(change: &'a FieldChange) -> Result<Change<'a>, String> {
+impl<'a> ParsedChange<'a> {
+    fn parse(change: &'a FieldChange) -> Result<ParsedChange<'a>, String> {
         let steps = path::steps(&change.path).map_err(|cause| format!("the path {cause}"))?;
         let edit = match &change.edit {
-            FieldEdit::Set(json) => Edit::Set(scan::single_value(json, DEPTH_MAX - steps.len()).ok_or_else(|| {
-                format!("the value is not JSON, or nests the document over {DEPTH_MAX} levels; a text needs quotes")
-            })?),
-            FieldEdit::Remove => Edit::Remove,
+            FieldEdit::Set(json) => {
+                ParsedEdit::Set(scan::single_value(json, DEPTH_MAX - steps.len()).ok_or_else(|| {
+                    format!("the value is not JSON, or nests the document over {DEPTH_MAX} levels; a text needs quotes")
+                })?)
+            }
+            FieldEdit::Remove => ParsedEdit::Remove,
             FieldEdit::Add(number) => {
                 let number = Number::parse(number.as_bytes()).filter(|&number| number.plus(Number::ZERO).is_some());
-                Edit::Add(number.ok_or_else(|| {
+                ParsedEdit::Add(number.ok_or_else(|| {
                     format!("the amount is not a JSON number of at most {DIGITS_MAX} digits, such as 5 or -0.25")
                 })?)
             }
         };
-        Ok(Change { steps, edit })
+        Ok(ParsedChange { steps, edit })
     }
 
-    fn path(&self, number: usize) -> WantedPath<'_> {
-        WantedPath { number, steps: &self.steps, removes: matches!(self.edit, Edit::Remove) }
+    fn path(&self, number: usize) -> RemainingPath<'_> {
+        RemainingPath { number, steps: &self.steps, removes: matches!(self.edit, ParsedEdit::Remove) }
     }
 
     /// Applies the change, which has this index in its patch.
-    fn apply(&'a self, index: usize, root: &mut Node<'a>) -> Result<(), String> {
+    fn apply(&'a self, index: usize, root: &mut JsonNode<'a>) -> Result<(), String> {
         let (name, parents) = self.steps.split_last().expect("a path has a step");
         match self.edit {
-            Edit::Set(json) => field(root, parents, name, index)?.set(json, index),
-            Edit::Remove => {
-                if let Some(parent) = root.find(parents).and_then(Node::open) {
+            ParsedEdit::Set(json) => field(root, parents, name, index)?.set(json, index),
+            ParsedEdit::Remove => {
+                if let Some(parent) = root.find(parents).and_then(JsonNode::open) {
                     parent.remove(name);
                 }
             }
-            Edit::Add(amount) => {
+            ParsedEdit::Add(amount) => {
                 let field = &mut field(root, parents, name, index)?.value;
                 let number = match &*field {
-                    Node::Written(json) => Number::parse(json),
-                    Node::Open(_) => None,
+                    JsonNode::Written(json) => Number::parse(json),
+                    JsonNode::Open(_) => None,
                 };
                 let number = number.ok_or("the field is not a number: set it instead of adding to it")?;
 
                 let sum = number.plus(amount).ok_or_else(|| {
                     format!("the exact sum needs more than {DIGITS_MAX} digits: set the field instead of adding to it")
                 })?;
-                *field = Node::Written(Cow::Owned(sum.into_bytes()));
+                *field = JsonNode::Written(Cow::Owned(sum.into_bytes()));
             }
         }
         Ok(())
@@ -134,11 +136,11 @@ impl<'a> Change<'a> {
 
 /// The field of the change with this index. If it is absent, it is created with the value 0.
 fn field<'n, 'a>(
-    mut node: &'n mut Node<'a>,
+    mut node: &'n mut JsonNode<'a>,
     parents: &[String],
     name: &str,
     index: usize,
-) -> Result<&'n mut Member<'a>, &'static str> {
+) -> Result<&'n mut JsonMember<'a>, &'static str> {
     for step in parents {
         node = &mut enter(node, step, index, b"{}")?.value;
     }
@@ -146,11 +148,11 @@ fn field<'n, 'a>(
 }
 
 fn enter<'n, 'a>(
-    node: &'n mut Node<'a>,
+    node: &'n mut JsonNode<'a>,
     step: &str,
     index: usize,
     initial: &'static [u8],
-) -> Result<&'n mut Member<'a>, &'static str> {
+) -> Result<&'n mut JsonMember<'a>, &'static str> {
     let container = node.open().ok_or("the path leads into a value that is no object or list: set that value first")?;
     container
         .member_or(step, index, initial)

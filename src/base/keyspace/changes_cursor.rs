@@ -89,9 +89,9 @@ impl ChangesCursor {
     pub fn join(&mut self) {
         let mut joined: Vec<Part> = Vec::with_capacity(self.parts.len());
         for part in self.parts.drain(..) {
-            let still = |part: &Part| part.position.as_ref().is_none_or(|position| position.step.is_none());
+            let has_no_search = |part: &Part| part.position.as_ref().is_none_or(|position| position.step.is_none());
             match joined.last_mut() {
-                Some(last) if last.end == part.start && last.position == part.position && still(&part) => {
+                Some(last) if last.end == part.start && last.position == part.position && has_no_search(&part) => {
                     last.end = part.end;
                 }
                 _ => joined.push(part),
@@ -111,14 +111,14 @@ impl ChangesCursor {
         for part in &self.parts {
             // Parts are nearly always adjacent. If so, the start of a part is the end of the previous one, and is left
             // out.
-            let beside = before == &part.start[..];
+            let is_adjacent = before == &part.start[..];
             let kind = match &part.position {
                 None => NO_POSITION,
                 Some(Position { step: None, .. }) => POSITION,
                 Some(Position { step: Some(_), .. }) => POSITION_IN_SEARCH,
             };
-            out.put_u8(kind | if beside { ADJACENT } else { 0 });
-            if !beside {
+            out.put_u8(kind | if is_adjacent { ADJACENT } else { 0 });
+            if !is_adjacent {
                 put_bytes(&mut out, &part.start);
             }
             put_bytes(&mut out, &part.end);
@@ -154,8 +154,8 @@ impl ChangesCursor {
         if rest.try_get_u8().ok() != Some(FORMAT) {
             return Err(refuse("is of another version"));
         }
-        let whose = rest.try_get_u32().map_err(|_| refuse("is too short"))?;
-        if whose != fingerprint(layout, bounds, false) {
+        let stored_fingerprint = rest.try_get_u32().map_err(|_| refuse("is too short"))?;
+        if stored_fingerprint != fingerprint(layout, bounds, false) {
             let text = "the cursor belongs to other bounds, to another cluster, or to a table that was emptied, \
                         restored or replaced since: discard it or its checkpoint, and follow after version 0, which \
                         returns all rows of a new table";

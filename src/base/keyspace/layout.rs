@@ -106,7 +106,7 @@ impl Layout {
                 if shards == 0 || shards > SLOTS {
                     return Err(Error::invalid(format!("a hash table has 1 to {SLOTS} shards, not {shards}")));
                 }
-                (1..shards).map(|shard| self.slot_start(equal_cut(shard, shards))).collect()
+                (1..shards).map(|shard| self.slot_start(first_slot_of_shard(shard, shards))).collect()
             }
             Partitioning::Range { .. } => {
                 if shards != 0 && shards as usize != split_points.len() + 1 {
@@ -226,7 +226,7 @@ impl Layout {
 }
 
 /// The first slot of shard number `shard` of `shards` when the slots are divided into equal parts.
-fn equal_cut(shard: u32, shards: u32) -> Slot {
+fn first_slot_of_shard(shard: u32, shards: u32) -> Slot {
     let first = u64::from(shard) * u64::from(SLOTS) / u64::from(shards);
     Slot(u16::try_from(first).expect("a cut before the last shard is a slot"))
 }

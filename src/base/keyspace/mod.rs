@@ -34,13 +34,13 @@
 
 mod changes_cursor;
 mod cursor;
-mod cut;
 mod escape;
 mod former_names;
 mod layout;
 mod scan;
 mod shard_map;
 pub mod side;
+mod split_points;
 mod tag;
 pub mod version;
 mod view;

@@ -88,9 +88,11 @@ impl Watermark {
 
         // Join adjacent parts at the same position, unless a search of the stored versions is in progress there.
         for part in parts {
-            let still = part.position.as_ref().is_some_and(|position| position.step.is_none());
+            let has_no_search = part.position.as_ref().is_some_and(|position| position.step.is_none());
             match self.parts.last_mut() {
-                Some(last) if still && last.end == part.start && last.position == part.position => last.end = part.end,
+                Some(last) if has_no_search && last.end == part.start && last.position == part.position => {
+                    last.end = part.end
+                }
                 _ => self.parts.push(part),
             }
         }

@@ -51,10 +51,10 @@ pub struct Admission {
     completed: AtomicU32,
     /// The shortest wait in this window, in microseconds. `u64::MAX` if none was measured.
     shortest_us: AtomicU64,
-    control: Mutex<Control>,
+    state: Mutex<AdmissionState>,
 }
 
-struct Control {
+struct AdmissionState {
     /// When this window began.
     since: Instant,
     /// Calls per window, by rank, smoothed over the last windows.
@@ -76,7 +76,7 @@ impl Admission {
             arrived: (0..RANKS).map(|_| AtomicU32::new(0)).collect(),
             completed: AtomicU32::new(0),
             shortest_us: AtomicU64::new(u64::MAX),
-            control: Mutex::new(Control {
+            state: Mutex::new(AdmissionState {
                 since: now.into(),
                 demand: vec![0.0; RANKS].into(),
                 capacity: 0.0,
@@ -94,7 +94,7 @@ impl Admission {
         }
 
         // If all calls are refused, nothing waits in the queue, and no wait is measured.
-        self.turn(now().into(), UNMEASURED);
+        self.end_window_after(now().into(), UNMEASURED);
         self.still_admits(rank)
     }
 
@@ -111,19 +111,19 @@ impl Admission {
     /// Notes how long a call has waited in the queue. At the end of a window, returns its shortest wait.
     pub fn note_wait(&self, wait: Duration, now: impl Into<Instant>) -> Option<Duration> {
         self.shortest_us.fetch_min(u64::try_from(wait.as_micros()).unwrap_or(u64::MAX), Ordering::Relaxed);
-        self.turn(now.into(), WINDOW)
+        self.end_window_after(now.into(), WINDOW)
     }
 
     /// Ends the window if it has lasted for `least`.
-    fn turn(&self, now: Instant, least: Duration) -> Option<Duration> {
+    fn end_window_after(&self, now: Instant, least: Duration) -> Option<Duration> {
         // If another thread holds the lock, it ends the window.
-        let mut control = self.control.try_lock()?;
-        let passed = now.saturating_duration_since(control.since);
+        let mut state = self.state.try_lock()?;
+        let passed = now.saturating_duration_since(state.since);
         if passed < least {
             return None;
         }
 
-        control.since = now;
+        state.since = now;
         let shortest = match self.shortest_us.swap(u64::MAX, Ordering::Relaxed) {
             u64::MAX => Duration::ZERO,
             micros => Duration::from_micros(micros),
@@ -135,16 +135,16 @@ impl Admission {
         let arrived = self.arrived.iter().map(|count| f64::from(count.swap(0, Ordering::Relaxed)) * per_window);
 
         let refused_below = if passed >= FORGOTTEN_AFTER {
-            control.forget()
+            state.forget()
         } else {
-            control.decide(shortest.as_secs_f64() / self.wait_max, completed, arrived)
+            state.decide(shortest.as_secs_f64() / self.wait_max, completed, arrived)
         };
         self.refused_below.store(refused_below, Ordering::Relaxed);
         Some(shortest)
     }
 }
 
-impl Control {
+impl AdmissionState {
     fn forget(&mut self) -> u16 {
         self.demand.fill(0.0);
         self.capacity = 0.0;

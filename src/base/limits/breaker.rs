@@ -54,7 +54,7 @@ impl Health {
 
 /// Who decides the state of a switch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Phase {
+enum BreakerPhase {
     /// The switch is on, and may turn off.
     Armed,
     /// The switch has turned itself off, and needs a healthy table for this many milliseconds.
@@ -69,7 +69,7 @@ enum Phase {
 #[derive(Clone, Debug, Default)]
 pub struct Breaker {
     /// The phase, whether the table is healthy, and since when both are as they are.
-    steady: Option<(Phase, bool, Duration)>,
+    steady: Option<(BreakerPhase, bool, Duration)>,
     /// When the switch last turned itself on, and after which pause in milliseconds.
     recovered: Option<(Duration, u64)>,
 }
@@ -79,10 +79,10 @@ impl Breaker {
     pub fn observe(&mut self, rule: &Rule, health: Health, now: Duration, wall_ms: u64) -> Option<Rule> {
         let auto = rule.auto_off.as_ref()?;
         let phase = match &rule.tripped {
-            Some(tripped) => Phase::Tripped(tripped.pause_ms),
-            None if rule.overruled => Phase::Overruled,
-            None if rule.is_on(wall_ms) && rule.planned.is_none() => Phase::Armed,
-            None => Phase::Idle,
+            Some(tripped) => BreakerPhase::Tripped(tripped.pause_ms),
+            None if rule.overruled => BreakerPhase::Overruled,
+            None if rule.is_on(wall_ms) && rule.planned.is_none() => BreakerPhase::Armed,
+            None => BreakerPhase::Idle,
         };
 
         let complaint = health.complaint(auto);
@@ -93,17 +93,19 @@ impl Breaker {
         let has_lasted = |ms: u64| now.saturating_sub(since) >= Duration::from_millis(ms);
 
         let changed = match (phase, complaint) {
-            (Phase::Armed, Some(reason)) if has_lasted(auto.after_ms) => {
+            (BreakerPhase::Armed, Some(reason)) if has_lasted(auto.after_ms) => {
                 let relapse = self.recovered.filter(|(at, _)| now.saturating_sub(*at) < RELAPSE_WITHIN);
                 let doubled = relapse.map_or(0, |(_, pause_ms)| pause_ms.saturating_mul(2));
                 let pause_ms = doubled.clamp(auto.pause_ms, auto.pause_ms.saturating_mul(PAUSE_FACTOR_MAX));
                 Some(Rule { on: false, tripped: Some(Tripped { reason, since_ms: wall_ms, pause_ms }), ..rule.clone() })
             }
-            (Phase::Tripped(pause_ms), None) if has_lasted(pause_ms) => {
+            (BreakerPhase::Tripped(pause_ms), None) if has_lasted(pause_ms) => {
                 self.recovered = Some((now, pause_ms));
                 Some(Rule { on: true, tripped: None, ..rule.clone() })
             }
-            (Phase::Overruled, None) if has_lasted(auto.pause_ms) => Some(Rule { overruled: false, ..rule.clone() }),
+            (BreakerPhase::Overruled, None) if has_lasted(auto.pause_ms) => {
+                Some(Rule { overruled: false, ..rule.clone() })
+            }
             _ => None,
         };
 

@@ -35,13 +35,13 @@ impl Sliding {
 
     /// The number of events within the last `period`.
     pub fn count(&mut self, period: Duration, now: impl Into<Instant>) -> f64 {
-        let passed = self.turn(period, now.into());
+        let passed = self.advance_period(period, now.into());
         f64::from(self.before) * (1.0 - passed) + f64::from(self.now)
     }
 
     /// How long it takes until the number of events is below `allowed`, if no further event happens.
     pub fn wait(&mut self, allowed: f64, period: Duration, now: impl Into<Instant>) -> Duration {
-        let passed = self.turn(period, now.into());
+        let passed = self.advance_period(period, now.into());
         // The part of a period after which a number of events has shrunk to `wanted`.
         let shrinks = |events: u32, wanted: f64| 1.0 - (wanted / f64::from(events.max(1))).clamp(0.0, 1.0);
         let rest = allowed - f64::from(self.now);
@@ -50,7 +50,7 @@ impl Sliding {
     }
 
     /// Begins a new period if the current one is over. Returns the part of the current period that has passed.
-    fn turn(&mut self, period: Duration, now: Instant) -> f64 {
+    fn advance_period(&mut self, period: Duration, now: Instant) -> f64 {
         let mut passed = now.saturating_duration_since(self.since);
         if passed >= 2 * period {
             *self = Sliding::new(now);

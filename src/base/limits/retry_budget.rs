@@ -40,14 +40,14 @@ impl RetryBudget {
     pub fn earn(&mut self, now: impl Into<Instant>) {
         // The budget is nearly always full.
         if self.saved < self.burst {
-            self.pay(now.into());
+            self.refill(now.into());
             self.saved = (self.saved + self.ratio).min(self.burst);
         }
     }
 
     /// Spends one retry. Returns false if the budget is empty.
     pub fn try_spend(&mut self, now: impl Into<Instant>) -> bool {
-        self.pay(now.into());
+        self.refill(now.into());
         let affordable = self.saved >= 1.0;
         if affordable {
             self.saved -= 1.0;
@@ -60,7 +60,7 @@ impl RetryBudget {
         self.saved = (self.saved + 1.0).min(self.burst);
     }
 
-    fn pay(&mut self, now: Instant) {
+    fn refill(&mut self, now: Instant) {
         // Threads may pass times slightly out of order. The time up to `paid` has already been counted.
         if let Some(passed) = now.checked_duration_since(self.paid) {
             self.saved = (self.saved + passed.as_secs_f64() * self.gain).min(self.burst);

@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use tokio::time::Instant;
 
-use super::seen::{Seen, is_near};
+use super::seen::{SeenVersion, is_near};
 use super::simulation;
 use super::suspension::suspended;
 use super::timekeeper::Timekeeper;
@@ -17,7 +17,7 @@ use crate::types::Timestamp;
 pub struct Clock {
     manual: Option<Arc<ManualClock>>,
     keeper: Option<Arc<Timekeeper>>,
-    seen: Option<Arc<Seen>>,
+    seen: Option<Arc<SeenVersion>>,
 }
 
 /// A wall clock whose time a test sets. Monotonic time still comes from tokio, where tests can pause it.

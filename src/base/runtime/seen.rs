@@ -18,9 +18,9 @@ pub const SEEN_AHEAD_MAX_MS: u64 = 1_000;
 
 /// The newest version seen.
 #[derive(Debug, Default)]
-pub(super) struct Seen(AtomicU64);
+pub(super) struct SeenVersion(AtomicU64);
 
-impl Seen {
+impl SeenVersion {
     /// The greatest version that was noted.
     pub fn newest(&self) -> Timestamp {
         Timestamp(self.0.load(Ordering::Relaxed))
@@ -54,7 +54,7 @@ mod tests {
 
     #[test]
     fn a_node_stamps_later_versions_than_it_has_seen_unless_they_are_far_ahead() {
-        let seen = Seen::default();
+        let seen = SeenVersion::default();
         let at = Timestamp::from_millis;
         assert_eq!((seen.next(5_000), seen.next(5_000)), (at(5_000), at(5_000).next()));
         seen.note(at(5_300));

@@ -55,11 +55,11 @@ struct World {
     random: u64,
     settings: Settings,
     began: Instant,
-    scopes: Vec<State>,
+    scopes: Vec<ScopeState>,
 }
 
 #[derive(Default)]
-struct State {
+struct ScopeState {
     skew_ms: i64,
     paused: bool,
     ended: bool,
@@ -84,7 +84,7 @@ impl Drop for Entered {
 
 /// Starts a simulation on this thread. Call it inside a current-thread runtime whose time is paused.
 pub fn enter(settings: Settings) -> Entered {
-    let world = World { random: settings.seed, settings, began: now(), scopes: vec![State::default()] };
+    let world = World { random: settings.seed, settings, began: now(), scopes: vec![ScopeState::default()] };
     WORLD.with(|cell| {
         let before = cell.borrow_mut().replace(world);
         assert!(before.is_none(), "a thread runs one simulation at a time");
@@ -106,8 +106,8 @@ pub fn active() -> bool {
     ACTIVE.get()
 }
 
-fn with<T>(look: impl FnOnce(&mut World) -> T) -> T {
-    WORLD.with(|world| look(world.borrow_mut().as_mut().expect("a simulation runs on this thread")))
+fn with<T>(access: impl FnOnce(&mut World) -> T) -> T {
+    WORLD.with(|world| access(world.borrow_mut().as_mut().expect("a simulation runs on this thread")))
 }
 
 impl World {
@@ -181,7 +181,7 @@ impl Scope {
     /// Starts a new simulated process.
     pub fn start() -> Scope {
         with(|world| {
-            world.scopes.push(State::default());
+            world.scopes.push(ScopeState::default());
             Scope(world.scopes.len() - 1)
         })
     }
@@ -257,7 +257,7 @@ impl Scope {
     }
 }
 
-impl State {
+impl ScopeState {
     fn note(&mut self, task: AbortHandle) {
         if self.tasks.len() >= self.noted.max(TASKS_NOTED) {
             self.tasks.retain(|task| !task.is_finished());

@@ -31,7 +31,7 @@ pub fn create_carrier(directory: &Directory, like: ShardId, leader: NodeId) -> R
 
     let mut draft = Draft::new(directory);
     let id = ShardId(draft.take(Counter::Shard));
-    let mut replicas = beside(&mut draft, &like.replicas);
+    let mut replicas = replicas_on_same_nodes(&mut draft, &like.replicas);
     // The first voter of the list bootstraps the group.
     replicas.sort_by_key(|replica| (replica.role != ReplicaRole::Voter, replica.node != leader));
     replicas.iter().for_each(|replica| draft.rely_on(&RowKey::Node(replica.node)));
@@ -49,7 +49,7 @@ pub fn create_carrier(directory: &Directory, like: ShardId, leader: NodeId) -> R
 ///
 /// Errors: `UNKNOWN_SHARD`; `CONFLICT` if the guests of the carrier are changing.
 pub fn begin_joining(directory: &Directory, carrier: ShardId, shards: &[ShardId]) -> Result<Option<Write>> {
-    let row = at_rest(directory, carrier)?;
+    let row = changeable_carrier(directory, carrier)?;
 
     let is_beside = |one: &ReplicaDescriptor| {
         row.replica_on(one.node).is_some_and(|there| (there.incarnation, there.role) == (one.incarnation, one.role))
@@ -81,10 +81,11 @@ pub fn begin_joining(directory: &Directory, carrier: ShardId, shards: &[ShardId]
 ///
 /// Errors: `UNKNOWN_SHARD`; `CONFLICT` if the guests of the carrier are changing, or if it is being recovered.
 pub fn begin_leaving(directory: &Directory, carrier: ShardId, shards: &[ShardId]) -> Result<Option<Write>> {
-    let row = at_rest(directory, carrier)?;
+    let row = changeable_carrier(directory, carrier)?;
     let guests = shards.iter().filter_map(|&shard| directory.serving(shard)).filter(|one| one.carrier == Some(carrier));
     let mut draft = Draft::new(directory);
-    let leaving: Vec<_> = guests.take(LEAVING_MAX).map(|guest| (guest.id, beside(&mut draft, &row.replicas))).collect();
+    let leaving: Vec<_> =
+        guests.take(LEAVING_MAX).map(|guest| (guest.id, replicas_on_same_nodes(&mut draft, &row.replicas))).collect();
     if leaving.is_empty() {
         return Ok(None);
     }
@@ -145,7 +146,7 @@ pub fn remove_carrier(directory: &Directory, carrier: ShardId, epoch: Epoch) -> 
 }
 
 /// The row of a carrier whose guests may change now.
-fn at_rest(directory: &Directory, carrier: ShardId) -> Result<&ShardDescriptor> {
+fn changeable_carrier(directory: &Directory, carrier: ShardId) -> Result<&ShardDescriptor> {
     let row = directory.shard(carrier).filter(|row| row.is_carrier()).ok_or_else(|| unknown_shard(carrier))?;
     if row.exchange.is_some() || directory.recovery().is_some_and(|recovery| recovery.concerns(carrier)) {
         return Err(Error::new(Reason::Conflict, format!("the carrier {carrier} is changing; try again in a moment")));
@@ -154,7 +155,7 @@ fn at_rest(directory: &Directory, carrier: ShardId) -> Result<&ShardDescriptor> 
 }
 
 /// New replicas on the same nodes, with the same roles.
-fn beside(draft: &mut Draft<'_>, replicas: &[ReplicaDescriptor]) -> Vec<ReplicaDescriptor> {
+fn replicas_on_same_nodes(draft: &mut Draft<'_>, replicas: &[ReplicaDescriptor]) -> Vec<ReplicaDescriptor> {
     replicas.iter().map(|&one| ReplicaDescriptor { id: ReplicaId(draft.take(Counter::Replica)), ..one }).collect()
 }
 

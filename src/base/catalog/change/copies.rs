@@ -7,7 +7,7 @@
 //!
 //! Older builds did not store the desired number in the rows. [`note_desired`] adds it.
 
-use super::replicas::known;
+use super::replicas::existing_node;
 use super::{Draft, Write, refuse_carrier, refuse_guest, unknown_shard};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{Counter, NodeState, RowKey};
@@ -29,25 +29,25 @@ const NOTED_MAX: usize = super::CHANGE_MAX / 4;
 /// Errors: `UNKNOWN_NODE`, `UNKNOWN_SHARD`; `UNKNOWN_TABLE` if the table is being dropped; `INVALID_REQUEST` if the
 /// node has a replica of the shard; `CONFLICT` while the shard is being split or merged.
 pub fn add_replica(directory: &Directory, shard: ShardId, to: NodeId, role: ReplicaRole) -> Result<Option<Write>> {
-    let row = known(directory, to)?;
-    let (table, mut wanted) = changeable(directory, shard)?;
+    let row = existing_node(directory, to)?;
+    let (table, mut changed) = changeable_shard(directory, shard)?;
 
     let desired = match role {
         ReplicaRole::Voter => table.desired_voters(),
         ReplicaRole::Learner => table.read_replicas,
     };
-    if count(&wanted, role) >= desired {
+    if count(&changed, role) >= desired {
         return Ok(None);
     }
-    if wanted.replica_on(to).is_some() {
+    if changed.replica_on(to).is_some() {
         return Err(Error::invalid(format!("{shard} has a replica on {to} already")));
     }
 
     let mut draft = Draft::new(directory);
     let id = ReplicaId(draft.take(Counter::Replica));
-    wanted.replicas.push(ReplicaDescriptor { id, node: to, incarnation: row.incarnation, role });
+    changed.replicas.push(ReplicaDescriptor { id, node: to, incarnation: row.incarnation, role });
     draft.rely_on(&RowKey::Node(to));
-    draft.put_shard(&wanted);
+    draft.put_shard(&changed);
     draft.finish().map(Some)
 }
 
@@ -56,29 +56,29 @@ pub fn add_replica(directory: &Directory, shard: ShardId, to: NodeId, role: Repl
 ///
 /// Errors: as [`add_replica`].
 pub fn remove_replica(directory: &Directory, shard: ShardId, replica: ReplicaId) -> Result<Option<Write>> {
-    let (table, mut wanted) = changeable(directory, shard)?;
-    let Some(at) = wanted.replicas.iter().position(|member| member.id == replica) else { return Ok(None) };
-    let role = wanted.replicas.remove(at).role;
+    let (table, mut changed) = changeable_shard(directory, shard)?;
+    let Some(at) = changed.replicas.iter().position(|member| member.id == replica) else { return Ok(None) };
+    let role = changed.replicas.remove(at).role;
 
     let least = match role {
         ReplicaRole::Voter => table.replication,
         ReplicaRole::Learner => table.read_replicas,
     };
-    if count(&wanted, role) < least {
+    if count(&changed, role) < least {
         return Ok(None);
     }
 
     let mut draft = Draft::new(directory);
-    draft.put_shard(&wanted);
+    draft.put_shard(&changed);
     draft.finish().map(Some)
 }
 
 /// Adds the desired number of voters to the rows of tables that do not store it. `None` if all of them do.
 pub fn note_desired(directory: &Directory) -> Result<Option<Write>> {
     let mut draft = Draft::new(directory);
-    let silent = directory.tables().map(|entry| &entry.descriptor);
-    let silent = silent.filter(|table| table.id != TableId::SYSTEM && table.desired_replication.is_none());
-    for table in silent.take(NOTED_MAX) {
+    let lacking = directory.tables().map(|entry| &entry.descriptor);
+    let lacking = lacking.filter(|table| table.id != TableId::SYSTEM && table.desired_replication.is_none());
+    for table in lacking.take(NOTED_MAX) {
         let desired_replication = Some(guess_desired(directory, table));
         draft.put(&RowKey::Table(table.id), &TableDescriptor { desired_replication, ..table.clone() });
     }
@@ -109,7 +109,7 @@ fn guess_desired(directory: &Directory, table: &TableDescriptor) -> u32 {
 
 /// Returns the table of a shard, and a copy of the shard's row for the caller to change. The copy is marked as
 /// bootstrapped.
-fn changeable(directory: &Directory, shard: ShardId) -> Result<(&TableDescriptor, ShardDescriptor)> {
+fn changeable_shard(directory: &Directory, shard: ShardId) -> Result<(&TableDescriptor, ShardDescriptor)> {
     let row = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     refuse_carrier(row)?;
     refuse_guest(row)?;

@@ -1,6 +1,6 @@
 //! Bootstraps a cluster; adds, changes and removes nodes.
 
-use super::replicas::{known, relieve_system_into, replace_stale_into, system_replica_into};
+use super::replicas::{add_system_replica_into, existing_node, remove_system_replica_into, replace_stale_into};
 use super::votes::SYSTEM_VOTERS_MAX;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
@@ -150,7 +150,7 @@ pub fn join_node(directory: &Directory, row: &NodeRow) -> Result<Option<Write>> 
     if directory.node(row.id) != Some(&row) {
         draft.put(&RowKey::Node(row.id), &row);
     }
-    system_replica_into(&mut draft, &row)?;
+    add_system_replica_into(&mut draft, &row)?;
     draft.finish_if_changed()
 }
 
@@ -182,13 +182,13 @@ pub fn replace_incarnation(directory: &Directory, row: &NodeRow) -> Result<Write
     draft.rely_on(&RowKey::Level);
     draft.put(&RowKey::Node(row.id), row);
     replace_stale_into(&mut draft, row);
-    system_replica_into(&mut draft, row)?;
+    add_system_replica_into(&mut draft, row)?;
     draft.finish()
 }
 
 /// Changes the desired state of a node. `None` if it has that state already.
 pub fn set_node_state(directory: &Directory, node: NodeId, state: NodeState) -> Result<Option<Write>> {
-    let known = known(directory, node)?;
+    let known = existing_node(directory, node)?;
     if known.standing == state {
         return Ok(None);
     }
@@ -211,14 +211,14 @@ pub fn remove_node(
     if directory.node(node).is_none() && directory.left(node).is_some() {
         return Ok(None);
     }
-    let row = known(directory, node)?;
+    let row = existing_node(directory, node)?;
 
-    let on_it = |shard: &ShardDescriptor| {
+    let has_replica_on_node = |shard: &ShardDescriptor| {
         let child = shard.split.as_ref().is_some_and(|split| split.replicas.iter().any(|child| child.node == node));
         shard.replica_on(node).is_some() || child
     };
-    let held = directory.shards().filter(|shard| shard.id != ShardId::SYSTEM && on_it(shard)).count();
-    if held == 0 && directory.carriers().any(|carrier| on_it(carrier)) {
+    let held = directory.shards().filter(|shard| shard.id != ShardId::SYSTEM && has_replica_on_node(shard)).count();
+    if held == 0 && directory.carriers().any(|carrier| has_replica_on_node(carrier)) {
         let why = format!("{node} still has the replica of a carrier that is being removed; try again in a moment");
         return Err(Error::new(Reason::Conflict, why));
     }
@@ -231,7 +231,7 @@ pub fn remove_node(
     }
 
     let mut draft = Draft::new(directory);
-    relieve_system_into(&mut draft, node, is_alive)?;
+    remove_system_replica_into(&mut draft, node, is_alive)?;
     draft.delete(&RowKey::Node(node));
     draft.put(&RowKey::Left(node), &LeftRow { incarnation: row.incarnation, left_ms });
     draft.finish().map(Some)

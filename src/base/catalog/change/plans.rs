@@ -109,14 +109,14 @@ pub fn change_plans(directory: &Directory, change: &PlanChange, now_ms: u64) -> 
                 objects.filter_map(|object| Some((object.clone(), directory.state_of_object(object)?))).collect();
             let expires_ms = now_ms + PLAN_LASTS_MS;
             let plan = Plan { proposer: proposer.clone(), expires_ms, hash: hash.clone(), steps: steps.clone(), seen };
-            outcome = PlanOutcome::Stored(store(&mut draft, &mut plans, id, &plan)?);
+            outcome = PlanOutcome::Stored(store_plan(&mut draft, &mut plans, id, &plan)?);
         }
         PlanChange::Approve { id, user } => {
             directory.plan(id, now_ms)?;
             plans.iter_mut().filter(|current| current.id == id).try_for_each(|current| approve(current, user))?;
         }
         PlanChange::Withdraw(id) => plans.retain(|current| current.id != id),
-        PlanChange::Start(proposer, step) => outcome = start(&mut plans, proposer, step)?,
+        PlanChange::Start(proposer, step) => outcome = start_step(&mut plans, proposer, step)?,
         PlanChange::Finish { id, at, succeeded } => match plans.iter_mut().find(|current| current.id == id) {
             Some(current) if *succeeded => current.use_step(*at),
             Some(current) => current.progress.started.retain(|started| started != at),
@@ -157,7 +157,7 @@ fn check_two_can_approve(directory: &Directory, now_ms: u64) -> Result<()> {
 }
 
 /// Stores a plan, and returns its id. The oldest used and stale plans make space for it.
-fn store(draft: &mut Draft<'_>, plans: &mut Vec<CurrentPlan<'_>>, id: &str, plan: &Plan) -> Result<String> {
+fn store_plan(draft: &mut Draft<'_>, plans: &mut Vec<CurrentPlan<'_>>, id: &str, plan: &Plan) -> Result<String> {
     let is_own = |current: &&CurrentPlan<'_>| current.plan.proposer == plan.proposer && current.state().is_open();
     let own: Vec<_> = plans.iter().filter(is_own).collect();
     if let Some(equal) = own.iter().find(|own| own.plan.steps == plan.steps && own.progress.used.is_empty()) {
@@ -205,7 +205,7 @@ fn approve(current: &mut CurrentPlan<'_>, user: &str) -> Result<()> {
 }
 
 /// Starts the step in the first plan of this proposer that lets it run now.
-fn start(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) -> Result<PlanOutcome> {
+fn start_step(plans: &mut [CurrentPlan<'_>], proposer: &Proposer, step: &PlanStep) -> Result<PlanOutcome> {
     let mut cause = "this change needs approval".to_owned();
     let mut refusal = None;
     for current in plans.iter_mut().filter(|one| one.plan.proposer == *proposer && one.plan.steps.contains(step)) {

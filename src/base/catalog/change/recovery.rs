@@ -90,13 +90,13 @@ pub fn adopt_survivor(directory: &Directory, shard: ShardId, epoch: Epoch) -> Re
 
         // If a merge has ended since `epoch` was reported, the row has a later epoch.
         let epoch = epoch.max(known.epoch);
-        let mut wanted = ShardDescriptor { epoch, founded: true, split: None, ..ShardDescriptor::clone(known) };
+        let mut changed = ShardDescriptor { epoch, founded: true, split: None, ..ShardDescriptor::clone(known) };
         if shard == ShardId::SYSTEM {
-            wanted.replicas = system_replicas(recovered);
+            changed.replicas = system_replicas(recovered);
         } else {
-            around_survivor(&mut draft, &mut wanted.replicas, recovered.heir);
+            rebuild_around_survivor(&mut draft, &mut changed.replicas, recovered.heir);
         }
-        draft.put_shard(&wanted);
+        draft.put_shard(&changed);
     } else if !directory.was_dropped(shard) {
         // The shard is the child of a split, and the split is not recorded yet.
         return Ok(None);
@@ -123,7 +123,7 @@ fn system_replicas(recovered: &RecoveredShard) -> Vec<ReplicaDescriptor> {
 /// Updates the list of replicas in the row of a recovered shard. The surviving replica becomes a voter, at the position
 /// of the replica that the row lists on its node. Every other replica is replaced by a new one on the same node with
 /// the same role.
-fn around_survivor(draft: &mut Draft<'_>, replicas: &mut Vec<ReplicaDescriptor>, survivor: RecoveredReplica) {
+fn rebuild_around_survivor(draft: &mut Draft<'_>, replicas: &mut Vec<ReplicaDescriptor>, survivor: RecoveredReplica) {
     let directory = draft.directory;
     let lost = |replica: &ReplicaDescriptor| {
         directory.recovery().is_some_and(|row| row.has_lost(replica.node, replica.incarnation))

@@ -19,9 +19,9 @@ pub const REPLACEMENTS_MAX: usize = super::CHANGE_MAX / 4;
 /// [`SYSTEM_VOTERS_MAX`](super::SYSTEM_VOTERS_MAX) and the zones allow it, else a learner. `None` if the node has a
 /// replica of shard 0 already.
 pub fn add_system_replica(directory: &Directory, node: NodeId) -> Result<Option<Write>> {
-    let row = known(directory, node)?;
+    let row = existing_node(directory, node)?;
     let mut draft = Draft::new(directory);
-    system_replica_into(&mut draft, row)?;
+    add_system_replica_into(&mut draft, row)?;
     if draft.is_empty() {
         return Ok(None);
     }
@@ -33,7 +33,7 @@ pub fn add_system_replica(directory: &Directory, node: NodeId) -> Result<Option<
 /// directory. One write covers at most [`REPLACEMENTS_MAX`] shards, shard 0 first. `None` if there is nothing to
 /// replace.
 pub fn replace_stale_replicas(directory: &Directory, node: NodeId) -> Result<Option<Write>> {
-    let row = known(directory, node)?;
+    let row = existing_node(directory, node)?;
     let mut draft = Draft::new(directory);
     replace_stale_into(&mut draft, row);
     if draft.is_empty() {
@@ -56,7 +56,7 @@ pub fn move_replica(
     replica: ReplicaId,
     to: NodeId,
 ) -> Result<(ReplicaId, Write)> {
-    let node = known(directory, to)?;
+    let node = existing_node(directory, to)?;
     let known = directory.shard(shard).ok_or_else(|| unknown_shard(shard))?;
     refuse_carrier(known)?;
     if shard == ShardId::SYSTEM {
@@ -70,12 +70,12 @@ pub fn move_replica(
         return Err(Error::new(Reason::Conflict, why));
     }
 
-    let mut wanted = ShardDescriptor::clone(known);
-    wanted.founded = true;
-    if let Some(there) = wanted.replica_on(to).filter(|there| there.id != replica) {
+    let mut changed = ShardDescriptor::clone(known);
+    changed.founded = true;
+    if let Some(there) = changed.replica_on(to).filter(|there| there.id != replica) {
         return Err(Error::invalid(format!("{shard} has a replica on {to} already ({})", there.id)));
     }
-    let Some(old) = wanted.replicas.iter_mut().find(|member| member.id == replica) else {
+    let Some(old) = changed.replicas.iter_mut().find(|member| member.id == replica) else {
         return Err(Error::invalid(format!("{shard} has no replica {replica}")));
     };
     refuse_guest(known)?;
@@ -87,14 +87,14 @@ pub fn move_replica(
 
     // The child of a split is created on the nodes of the parent's members, so the child's replica moves too.
     if let Some(child) =
-        wanted.split.as_mut().and_then(|split| split.replicas.iter_mut().find(|child| child.node == from))
+        changed.split.as_mut().and_then(|split| split.replicas.iter_mut().find(|child| child.node == from))
     {
         let id = ReplicaId(draft.take(Counter::Replica));
         *child = ReplicaDescriptor { id, node: to, incarnation: node.incarnation, role: child.role };
     }
 
     // The replica of the merge's right shard on the same node moves too, because the moved replica will absorb it.
-    if let Some(right) = wanted.merge.and_then(|intent| directory.shard(intent.right)) {
+    if let Some(right) = changed.merge.and_then(|intent| directory.shard(intent.right)) {
         let mut right = ShardDescriptor::clone(right);
         if let Some(beside) = right.replicas.iter_mut().find(|beside| beside.node == from) {
             let id = ReplicaId(draft.take(Counter::Replica));
@@ -104,7 +104,7 @@ pub fn move_replica(
     }
 
     draft.rely_on(&RowKey::Node(to));
-    draft.put_shard(&wanted);
+    draft.put_shard(&changed);
     Ok((id, draft.finish()?))
 }
 
@@ -113,24 +113,24 @@ pub fn move_replica(
 pub(super) fn replace_stale_into(draft: &mut Draft<'_>, row: &NodeRow) {
     let directory = draft.directory;
     let is_stale = |replica: &ReplicaDescriptor| replica.node == row.id && replica.incarnation != row.incarnation;
-    let going = |shard: &ShardDescriptor| {
+    let is_dropping = |shard: &ShardDescriptor| {
         directory.descriptor(shard.table).is_some_and(|table| table.state == TableState::Dropping)
     };
 
-    let torn = directory.groups().filter(|shard| shard.replicas.iter().any(is_stale) && !going(shard));
-    for shard in torn.take(REPLACEMENTS_MAX) {
-        let mut wanted = ShardDescriptor::clone(shard);
-        for replica in wanted.replicas.iter_mut().filter(|replica| is_stale(replica)) {
+    let affected = directory.groups().filter(|shard| shard.replicas.iter().any(is_stale) && !is_dropping(shard));
+    for shard in affected.take(REPLACEMENTS_MAX) {
+        let mut changed = ShardDescriptor::clone(shard);
+        for replica in changed.replicas.iter_mut().filter(|replica| is_stale(replica)) {
             let id = ReplicaId(draft.take(Counter::Replica));
             *replica = ReplicaDescriptor { id, incarnation: row.incarnation, ..*replica };
         }
-        draft.put_shard(&wanted);
+        draft.put_shard(&changed);
     }
 }
 
 /// Extends `draft` so that it adds a replica of shard 0 on a node. Does nothing if the catalog lists one on the node
 /// already, even on a former data directory.
-pub(super) fn system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Result<()> {
+pub(super) fn add_system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Result<()> {
     let Some(system) = draft.directory.shard(ShardId::SYSTEM) else {
         return Err(Error::new(Reason::NotReady, "the cluster is still being bootstrapped; try again in a moment"));
     };
@@ -140,14 +140,14 @@ pub(super) fn system_replica_into(draft: &mut Draft<'_>, row: &NodeRow) -> Resul
 
     let role = role_of_newcomer(draft.directory, system, row);
     let id = ReplicaId(draft.take(Counter::Replica));
-    let mut wanted = ShardDescriptor::clone(system);
-    wanted.replicas.push(ReplicaDescriptor { id, node: row.id, incarnation: row.incarnation, role });
-    draft.put_shard(&wanted);
+    let mut changed = ShardDescriptor::clone(system);
+    changed.replicas.push(ReplicaDescriptor { id, node: row.id, incarnation: row.incarnation, role });
+    draft.put_shard(&changed);
     Ok(())
 }
 
 /// Extends `draft` so that it removes a node's replica of shard 0, and gives the votes to the other nodes.
-pub(super) fn relieve_system_into(
+pub(super) fn remove_system_replica_into(
     draft: &mut Draft<'_>,
     node: NodeId,
     is_alive: impl Fn(NodeId) -> bool,
@@ -156,25 +156,25 @@ pub(super) fn relieve_system_into(
         return Err(Error::new(Reason::NotReady, "the cluster is still being bootstrapped; try again in a moment"));
     };
 
-    let mut wanted = ShardDescriptor::clone(system);
-    wanted.founded = true;
-    wanted.replicas.retain(|replica| replica.node != node);
+    let mut changed = ShardDescriptor::clone(system);
+    changed.founded = true;
+    changed.replicas.retain(|replica| replica.node != node);
     if draft.directory.level().level >= Level::CATALOG_VOTES {
-        spread_votes(draft.directory, &mut wanted, &BTreeSet::new(), &is_alive);
+        spread_votes(draft.directory, &mut changed, &BTreeSet::new(), &is_alive);
     } else {
-        give_votes(&mut wanted, &is_alive, 0);
+        give_votes(&mut changed, &is_alive, 0);
     }
 
     let alive = |replica: &ReplicaDescriptor| replica.role == ReplicaRole::Voter && is_alive(replica.node);
-    if !wanted.replicas.iter().any(alive) {
+    if !changed.replicas.iter().any(alive) {
         return Err(Error::invalid(format!(
             "no other voter of the catalog can be reached, so {node} must stay: start another node first"
         )));
     }
 
     // The removal of a silent node costs no vote, and a recovery removes its lost nodes one by one.
-    let silent: Vec<NodeId> = wanted.voter_nodes().filter(|&voter| !is_alive(voter)).collect();
-    if is_alive(node) && 2 * silent.len() >= wanted.voter_nodes().count() {
+    let silent: Vec<NodeId> = changed.voter_nodes().filter(|&voter| !is_alive(voter)).collect();
+    if is_alive(node) && 2 * silent.len() >= changed.voter_nodes().count() {
         return Err(Error::invalid(format!(
             "the catalog would have no majority without node {}, because {}: first start or decommission the nodes that \
              are down, or add a node",
@@ -183,11 +183,11 @@ pub(super) fn relieve_system_into(
         )));
     }
 
-    draft.put_shard(&wanted);
+    draft.put_shard(&changed);
     Ok(())
 }
 
-pub(super) fn known(directory: &Directory, node: NodeId) -> Result<&NodeRow> {
+pub(super) fn existing_node(directory: &Directory, node: NodeId) -> Result<&NodeRow> {
     directory.node(node).ok_or_else(|| {
         Error::new(Reason::UnknownNode, format!("there is no node {node}; `trivet node list` shows them"))
     })

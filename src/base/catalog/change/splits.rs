@@ -45,8 +45,8 @@ pub fn begin_split(
     let replicas = parent.replicas.iter().map(|replica| beside(replica, draft.take(Counter::Replica))).collect();
     let intent = SplitIntent { at: at.to_vec(), child, replicas, unasked: automatic };
 
-    let wanted = ShardDescriptor { split: Some(intent.clone()), ..ShardDescriptor::clone(parent) };
-    draft.put_shard(&wanted);
+    let changed = ShardDescriptor { split: Some(intent.clone()), ..ShardDescriptor::clone(parent) };
+    draft.put_shard(&changed);
     Ok((intent, Some(draft.finish()?)))
 }
 
@@ -63,10 +63,11 @@ pub fn finish_split(directory: &Directory, shard: ShardId, epoch: Epoch) -> Resu
         unasked: intent.unasked,
         ..ShardDescriptor::new(intent.child, parent.table, range, intent.replicas.clone())
     };
-    let wanted = ShardDescriptor { end: intent.at.clone(), epoch: next, split: None, ..ShardDescriptor::clone(parent) };
+    let changed =
+        ShardDescriptor { end: intent.at.clone(), epoch: next, split: None, ..ShardDescriptor::clone(parent) };
 
     let mut draft = Draft::new(directory);
-    draft.put_shard(&wanted);
+    draft.put_shard(&changed);
     draft.put_shard(&child);
     draft.finish().map(Some)
 }

@@ -139,7 +139,7 @@ pub fn create_table(
 
     let mut shards = Vec::with_capacity(ids.len());
     for ((id, (start, end)), nodes) in ids.into_iter().zip(ranges).zip(placed) {
-        let replicas = found_replicas(&mut draft, &nodes, request)?;
+        let replicas = initial_replicas(&mut draft, &nodes, request)?;
         let voters = replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter);
         let founders = voters.map(|replica| replica.id).collect();
         let range = (start.to_vec(), end.to_vec());
@@ -265,17 +265,17 @@ pub fn replace_former_view(directory: &Directory, next: TableId) -> Result<(Stri
 
     // The view takes the name only from the view that it replaces, or if the name is free.
     let mut draft = Draft::new(directory);
-    let wanted = descriptor.name.strip_suffix(NEXT).unwrap_or(&descriptor.name).to_owned();
-    let holder = directory.named(&wanted);
+    let final_name = descriptor.name.strip_suffix(NEXT).unwrap_or(&descriptor.name).to_owned();
+    let holder = directory.named(&final_name);
     if holder.is_none() || holder == former {
         if let Some(former) = former.and_then(|former| directory.descriptor(former)).filter(|_| holder.is_some()) {
-            let going = TableDescriptor { state: TableState::Dropping, ..former.clone() };
-            draft.put(&RowKey::Table(going.id), &going);
+            let dropping = TableDescriptor { state: TableState::Dropping, ..former.clone() };
+            draft.put(&RowKey::Table(dropping.id), &dropping);
         }
         draft.delete(&RowKey::TableName(descriptor.name.clone()));
-        draft.put(&RowKey::TableName(wanted.clone()), &next);
+        draft.put(&RowKey::TableName(final_name.clone()), &next);
         restart_history(&mut draft, next);
-        descriptor.name = wanted;
+        descriptor.name = final_name;
     }
 
     draft.put(&RowKey::Table(next), &descriptor);
@@ -324,7 +324,7 @@ pub fn change_view(
 
 /// Creates the replicas of a new shard on these nodes, voters first. The list keeps this order, because a replacement
 /// takes the position of the replica that it replaces.
-fn found_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], request: &NewTable) -> Result<Vec<ReplicaDescriptor>> {
+fn initial_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], request: &NewTable) -> Result<Vec<ReplicaDescriptor>> {
     let voters = request.replication as usize;
     let learners = request.read_replicas as usize;
     if nodes.len() != voters + learners {
@@ -382,10 +382,10 @@ fn droppable<'a>(directory: &'a Directory, name: &str) -> Result<&'a TableDescri
 pub fn drop_table(directory: &Directory, name: &str) -> Result<(TableId, Write)> {
     let descriptor = droppable(directory, name)?;
     let mut draft = Draft::new(directory);
-    let going = TableDescriptor { state: TableState::Dropping, ..descriptor.clone() };
-    draft.put(&RowKey::Table(going.id), &going);
+    let dropping = TableDescriptor { state: TableState::Dropping, ..descriptor.clone() };
+    draft.put(&RowKey::Table(dropping.id), &dropping);
     draft.delete(&RowKey::TableName(name.to_owned()));
-    Ok((going.id, draft.finish()?))
+    Ok((dropping.id, draft.finish()?))
 }
 
 /// Deletes the rows of a table that is being dropped: up to [`REMOVALS_MAX`] shard rows at a time, and the table's row

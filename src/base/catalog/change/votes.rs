@@ -109,24 +109,24 @@ pub fn relieve_lost(
 
 /// Promotes learners of shard 0 on living nodes to voters, until there are [`SYSTEM_VOTERS_MAX`] voters. `lost` is the
 /// number of voters that are not counted, because their nodes are lost.
-pub(super) fn give_votes(wanted: &mut ShardDescriptor, is_alive: &impl Fn(NodeId) -> bool, lost: usize) {
-    let voters = wanted.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).count();
+pub(super) fn give_votes(changed: &mut ShardDescriptor, is_alive: &impl Fn(NodeId) -> bool, lost: usize) {
+    let voters = changed.replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter).count();
     let missing = SYSTEM_VOTERS_MAX.saturating_sub(voters.saturating_sub(lost));
-    let idle =
-        wanted.replicas.iter_mut().filter(|replica| replica.role == ReplicaRole::Learner && is_alive(replica.node));
-    idle.take(missing).for_each(|replica| replica.role = ReplicaRole::Voter);
+    let learners =
+        changed.replicas.iter_mut().filter(|replica| replica.role == ReplicaRole::Learner && is_alive(replica.node));
+    learners.take(missing).for_each(|replica| replica.role = ReplicaRole::Voter);
 }
 
 /// The write that stores the catalog's row after `edit`. `None` if nothing changes.
 fn change_roles(directory: &Directory, edit: impl FnOnce(&mut ShardDescriptor)) -> Result<Option<Write>> {
     let Some(system) = directory.shard(ShardId::SYSTEM) else { return Ok(None) };
-    let mut wanted = ShardDescriptor::clone(system);
-    edit(&mut wanted);
-    if wanted == **system {
+    let mut changed = ShardDescriptor::clone(system);
+    edit(&mut changed);
+    if changed == **system {
         return Ok(None);
     }
 
     let mut draft = Draft::new(directory);
-    draft.put_shard(&wanted);
+    draft.put_shard(&changed);
     draft.finish().map(Some)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::replicas::known;
+use super::replicas::existing_node;
 use super::{Draft, Write};
 use crate::catalog::directory::Directory;
 use crate::catalog::rows::{NodeRow, RowKey};
@@ -149,7 +149,7 @@ fn check_exists(directory: &Directory, site: &Site) -> Result<()> {
     let zones: BTreeSet<&str> =
         directory.nodes().map(|row| row.zone.as_str()).filter(|zone| !zone.is_empty()).collect();
     match site {
-        Site::Node(node) => known(directory, *node).map(drop),
+        Site::Node(node) => existing_node(directory, *node).map(drop),
         Site::Zone(name) if zones.contains(name.as_str()) => Ok(()),
         Site::Zone(_) if zones.is_empty() => {
             Err(Error::invalid("no node has a zone: start the nodes with --zone NAME"))

@@ -24,33 +24,36 @@ const LAG_MS: RangeInclusive<u64> = 5_000..=86_400_000;
 const SWEEP_EVERY_MS: RangeInclusive<u64> = 1_000..=30 * 86_400_000;
 
 /// The fields of one sort of link, besides `from.table` or `from.connections`.
-struct Form {
+struct LinkForm {
     name: &'static str,
     /// The fields that must be set, each with an example for the error message.
     required: &'static [(&'static str, &'static str)],
     optional: &'static [&'static str],
 }
 
-const FROM_DATABASE: Form = Form {
+const FROM_DATABASE: LinkForm = LinkForm {
     name: "from a database",
     required: &[("from.tables", "shop.orders"), ("to.table", "orders"), ("to.key", "{order_id}")],
     optional: &["from.cascades", "from.publication", "from.sweep_every", "to.exclude"],
 };
-const FROM_SCHEMA: Form =
-    Form { name: "with `tables`", required: &[], optional: &["from.cascades", "from.publication", "from.sweep_every"] };
-const FROM_TOPIC: Form = Form {
+const FROM_SCHEMA: LinkForm = LinkForm {
+    name: "with `tables`",
+    required: &[],
+    optional: &["from.cascades", "from.publication", "from.sweep_every"],
+};
+const FROM_TOPIC: LinkForm = LinkForm {
     name: "from a topic",
     required: &[("from.topic", "orders"), ("to.table", "orders")],
     optional: &["from.format", "from.types", "to.key", "to.exclude"],
 };
-const TO_DATABASE: Form = Form {
+const TO_DATABASE: LinkForm = LinkForm {
     name: "to a database",
     required: &[("to.connection", "db0"), ("to.table", "shop.orders"), ("to.key", "{order_id}")],
     optional: &["to.exclude", "to.batch_rows"],
 };
-const TO_TOPIC: Form =
-    Form { name: "to a topic", required: &[("to.connection", "bus"), ("to.topic", "orders")], optional: &[] };
-const TO_OTHER: Form = Form {
+const TO_TOPIC: LinkForm =
+    LinkForm { name: "to a topic", required: &[("to.connection", "bus"), ("to.topic", "orders")], optional: &[] };
+const TO_OTHER: LinkForm = LinkForm {
     name: "without `to.table`",
     required: &[("to.connection", "search")],
     optional: &["to.path", "to.interval", "to.batch_rows"],
@@ -123,7 +126,7 @@ impl Link {
         check_name(name, "a connection").map_err(|_| Error::invalid(text))
     }
 
-    fn form(&self) -> Result<&'static Form> {
+    fn form(&self) -> Result<&'static LinkForm> {
         match (self.is_source(), self.from.table.is_empty()) {
             (false, true) => Err(Error::invalid(
                 "set `from.table` to send one of Trivet's tables, or `from.connections` to feed one from another system",
@@ -147,7 +150,7 @@ impl Link {
 
     /// Checks that the link has the fields of its sort, and no others.
     fn check_form(&self) -> Result<()> {
-        let Form { name, required, optional } = self.form()?;
+        let LinkForm { name, required, optional } = self.form()?;
         let Link { from, to, .. } = self;
 
         for (field, is_set) in [

@@ -168,12 +168,12 @@ impl MirrorChange {
             (Self::Cancel, HandingOver) => next.role = Primary,
             // The peer has stored the cut after this role began, and accepts writes only after that.
             (Self::Yield(cut), HandingOver) => {
-                next = begin(row, Mirror, row.term + 1, Some(cut.reversed(row.since_ms)))?;
+                next = begin_term(row, Mirror, row.term + 1, Some(cut.reversed(row.since_ms)))?;
             }
             (Self::TakeOver(peer), Mirror) => {
                 let has_yielded = peer.role == Mirror && peer.term == row.term + 1;
                 require(has_yielded && peer.cut.is_some(), "the primary has not handed over: request a switch")?;
-                next = begin(row, Primary, peer.term, peer.cut.as_ref().map(|cut| cut.reversed(facts.now_ms)))?;
+                next = begin_term(row, Primary, peer.term, peer.cut.as_ref().map(|cut| cut.reversed(facts.now_ms)))?;
             }
 
             // A promotion, and the return of the old primary.
@@ -184,7 +184,7 @@ impl MirrorChange {
                 next.role = Promoting;
             }
             (Self::FinishPromotion(cut), Promoting) => {
-                next = MirrorRow { peer_may_write: true, ..begin(row, Primary, row.term + 1, Some(cut.clone()))? };
+                next = MirrorRow { peer_may_write: true, ..begin_term(row, Primary, row.term + 1, Some(cut.clone()))? };
             }
             (Self::Fence, Primary | HandingOver) => next.role = Fenced,
             (Self::Unfence, Fenced) if !row.superseded => next.role = Primary,
@@ -193,7 +193,7 @@ impl MirrorChange {
                 let is_later = (row.term + 1..=row.term + 2).contains(&peer.term);
                 require(is_later && leads_term(peer), "the peer was not promoted: check `trivet mirror status` there")?;
                 let cut = peer.cut.as_ref().map(|cut| cut.reversed(cut.source.millis().min(facts.now_ms)));
-                next = MirrorRow { superseded: true, ..begin(row, Fenced, peer.term, cut)? };
+                next = MirrorRow { superseded: true, ..begin_term(row, Fenced, peer.term, cut)? };
             }
             (Self::ConfirmFence(peer), _) => {
                 let knows = peer.term == row.term && !leads_term(peer);
@@ -201,7 +201,9 @@ impl MirrorChange {
                 next.peer_may_write = false;
             }
             (Self::BeginRejoin, Fenced) if row.superseded => next.rejoining = true,
-            (Self::FinishRejoin(cut), Fenced) if row.rejoining => next = begin(row, Mirror, row.term, cut.clone())?,
+            (Self::FinishRejoin(cut), Fenced) if row.rejoining => {
+                next = begin_term(row, Mirror, row.term, cut.clone())?
+            }
 
             (Self::Discard, _) if !leads_term(row) => {
                 next.role = Fenced;
@@ -219,7 +221,7 @@ fn leads_term(row: &MirrorRow) -> bool {
 }
 
 /// The row with which a cluster begins its part in a term. It has no requests.
-fn begin(row: &MirrorRow, role: MirrorRole, term: u64, cut: Option<MirrorCut>) -> Result<MirrorRow> {
+fn begin_term(row: &MirrorRow, role: MirrorRole, term: u64, cut: Option<MirrorCut>) -> Result<MirrorRow> {
     if cut.as_ref().is_some_and(|cut| cut.tables.len() > CUT_TABLES_MAX) {
         return Err(Error::invalid(format!("a cut has at most {CUT_TABLES_MAX} tables: drop some first")));
     }

@@ -295,7 +295,7 @@ impl Rule {
             return self;
         }
         if let Some(Planned { plans, .. }) = &old.planned {
-            self.planned = Some(Planned { plans: plans.clone(), ..Planned::of(&self) });
+            self.planned = Some(Planned { plans: plans.clone(), ..Planned::from_own_state(&self) });
         } else if self.on && self.auto_off.is_some() {
             self.on = old.tripped.is_none();
             self.tripped = old.tripped.clone();

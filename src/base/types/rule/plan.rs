@@ -51,7 +51,7 @@ pub struct Planned {
 impl Planned {
     /// The state of a rule before any plan changes it. A tripped switch counts as on, because `auto_off` decides again
     /// after the plan.
-    pub(super) fn of(rule: &Rule) -> Planned {
+    pub(super) fn from_own_state(rule: &Rule) -> Planned {
         Planned { plans: Vec::new(), was_on: rule.on || rule.tripped.is_some(), was_off_until_ms: rule.off_until_ms }
     }
 }
@@ -91,7 +91,7 @@ pub fn settle_plans(before: &BTreeMap<String, Rule>, rules: &mut BTreeMap<String
     let in_force = begin_and_end_plans(rules, now_ms);
     for (name, rule) in rules.iter_mut().filter(|(_, rule)| rule.plan.is_none()) {
         let was_planned = rule.planned.is_some();
-        let mut planned = rule.planned.take().unwrap_or_else(|| Planned::of(rule));
+        let mut planned = rule.planned.take().unwrap_or_else(|| Planned::from_own_state(rule));
         planned.plans.retain(|plan| in_force.get(plan).is_some_and(|(plan, _)| plan.names(name)));
         for (plan, (_, begins)) in in_force.iter().filter(|(_, (plan, _))| plan.names(name)) {
             let is_added = before.get(plan).and_then(|old| old.plan.as_ref()).is_some_and(|old| !old.names(name));

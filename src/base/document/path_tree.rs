@@ -8,7 +8,7 @@ use super::path;
 
 /// The rest of one path.
 #[derive(Clone, Copy)]
-pub struct WantedPath<'a> {
+pub struct RemainingPath<'a> {
     /// The index of its change or test.
     pub number: usize,
     /// The steps that are left.
@@ -22,34 +22,34 @@ pub struct WantedPath<'a> {
 /// A step means a name in an object and an index in a list. So the paths are divided only when the kind of the value is
 /// known, and only once, however often the document repeats the value's name.
 #[derive(Default)]
-pub struct Wanted<'a> {
-    paths: Vec<WantedPath<'a>>,
+pub struct PathTree<'a> {
+    paths: Vec<RemainingPath<'a>>,
     /// Whether a path continues inside the value.
     pub is_entered: bool,
-    fields: OnceCell<BTreeMap<&'a [u8], Rc<Wanted<'a>>>>,
-    elements: OnceCell<BTreeMap<usize, Rc<Wanted<'a>>>>,
+    fields: OnceCell<BTreeMap<&'a [u8], Rc<PathTree<'a>>>>,
+    elements: OnceCell<BTreeMap<usize, Rc<PathTree<'a>>>>,
 }
 
-impl<'a> Wanted<'a> {
+impl<'a> PathTree<'a> {
     /// The root of these paths.
-    pub fn new(paths: Vec<WantedPath<'a>>) -> Rc<Wanted<'a>> {
+    pub fn new(paths: Vec<RemainingPath<'a>>) -> Rc<PathTree<'a>> {
         let is_entered = paths.iter().any(|path| !path.steps.is_empty());
-        Rc::new(Wanted { paths, is_entered, ..Wanted::default() })
+        Rc::new(PathTree { paths, is_entered, ..PathTree::default() })
     }
 
     /// The paths into a new value: from the change `number` on, until a change replaces or removes the value.
-    pub fn since(&self, number: usize) -> Rc<Wanted<'a>> {
+    pub fn since(&self, number: usize) -> Rc<PathTree<'a>> {
         let later = self.paths.iter().skip_while(|path| path.number < number);
-        Wanted::new(later.take_while(|path| !path.steps.is_empty()).copied().collect())
+        PathTree::new(later.take_while(|path| !path.steps.is_empty()).copied().collect())
     }
 
     /// The paths that reach a field of an object.
-    pub fn field(&self, name: &[u8]) -> Option<&Rc<Wanted<'a>>> {
+    pub fn field(&self, name: &[u8]) -> Option<&Rc<PathTree<'a>>> {
         self.fields.get_or_init(|| self.divide(|step, _| Some(step.as_bytes()))).get(name)
     }
 
     /// The paths that reach the element which has this index before all removals.
-    pub fn element(&self, index: usize) -> Option<&Rc<Wanted<'a>>> {
+    pub fn element(&self, index: usize) -> Option<&Rc<PathTree<'a>>> {
         let divide = || {
             let mut removals = Removals::default();
             self.divide(|step, removes| if removes { removals.remove(step) } else { removals.original_index(step) })
@@ -58,16 +58,16 @@ impl<'a> Wanted<'a> {
     }
 
     /// Groups the paths by their next step. `member` gets that step, and whether the change removes this member.
-    fn divide<K: Ord>(&self, mut member: impl FnMut(&'a str, bool) -> Option<K>) -> BTreeMap<K, Rc<Wanted<'a>>> {
-        let mut groups: BTreeMap<K, Vec<WantedPath<'a>>> = BTreeMap::new();
+    fn divide<K: Ord>(&self, mut member: impl FnMut(&'a str, bool) -> Option<K>) -> BTreeMap<K, Rc<PathTree<'a>>> {
+        let mut groups: BTreeMap<K, Vec<RemainingPath<'a>>> = BTreeMap::new();
         for path in &self.paths {
             if let Some((step, steps)) = path.steps.split_first()
                 && let Some(key) = member(step, path.removes && steps.is_empty())
             {
-                groups.entry(key).or_default().push(WantedPath { steps, ..*path });
+                groups.entry(key).or_default().push(RemainingPath { steps, ..*path });
             }
         }
-        groups.into_iter().map(|(key, paths)| (key, Wanted::new(paths))).collect()
+        groups.into_iter().map(|(key, paths)| (key, PathTree::new(paths))).collect()
     }
 }
 
