@@ -35,7 +35,7 @@ use super::mvcc;
 
 /// Whether compaction keeps or drops an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum TrimDecision {
     Keep,
     Drop,
 }
@@ -55,10 +55,10 @@ impl Trimmer {
         Trimmer { trimmable, whole, settled: Vec::new(), any_settled: false }
     }
 
-    pub(super) fn judge(&mut self, key: &[u8], value: &[u8]) -> Fate {
+    pub(super) fn judge(&mut self, key: &[u8], value: &[u8]) -> TrimDecision {
         match self.drops(key, value) {
-            Some(true) => Fate::Drop,
-            _ => Fate::Keep,
+            Some(true) => TrimDecision::Drop,
+            _ => TrimDecision::Keep,
         }
     }
 
@@ -93,21 +93,21 @@ impl Trimmer {
 }
 
 /// Creates one filter per compaction, with the horizons in effect when the compaction starts.
-pub(super) struct Factory {
+pub(super) struct TrimFilterFactory {
     horizons: Arc<Horizons>,
 }
 
-impl Factory {
-    pub(super) fn new(horizons: Arc<Horizons>) -> Factory {
-        Factory { horizons }
+impl TrimFilterFactory {
+    pub(super) fn new(horizons: Arc<Horizons>) -> TrimFilterFactory {
+        TrimFilterFactory { horizons }
     }
 }
 
-impl CompactionFilterFactory for Factory {
-    type Filter = Filter;
+impl CompactionFilterFactory for TrimFilterFactory {
+    type Filter = TrimFilter;
 
-    fn create(&mut self, context: CompactionFilterContext) -> Filter {
-        Filter(Trimmer::new(self.horizons.trimmable(), context.is_full_compaction))
+    fn create(&mut self, context: CompactionFilterContext) -> TrimFilter {
+        TrimFilter(Trimmer::new(self.horizons.trimmable(), context.is_full_compaction))
     }
 
     fn name(&self) -> &CStr {
@@ -116,13 +116,13 @@ impl CompactionFilterFactory for Factory {
 }
 
 /// Adapts [`Trimmer`] to RocksDB's filter interface.
-pub(super) struct Filter(Trimmer);
+pub(super) struct TrimFilter(Trimmer);
 
-impl CompactionFilter for Filter {
+impl CompactionFilter for TrimFilter {
     fn filter(&mut self, _level: u32, key: &[u8], value: &[u8]) -> CompactionDecision {
         match self.0.judge(key, value) {
-            Fate::Keep => CompactionDecision::Keep,
-            Fate::Drop => CompactionDecision::Remove,
+            TrimDecision::Keep => CompactionDecision::Keep,
+            TrimDecision::Drop => CompactionDecision::Remove,
         }
     }
 

@@ -87,12 +87,12 @@ pub struct Horizons {
 }
 
 /// Keeps compaction from trimming beyond the horizons that were in effect when the pin was made; see [`Horizons::pin`].
-pub(super) struct Pin {
+pub(super) struct HorizonPin {
     horizons: Arc<Horizons>,
     spans: Arc<Spans>,
 }
 
-impl Drop for Pin {
+impl Drop for HorizonPin {
     fn drop(&mut self) {
         let mut pinned = self.horizons.pinned.lock();
         let at = pinned.iter().position(|(spans, _)| Arc::ptr_eq(spans, &self.spans));
@@ -136,7 +136,7 @@ struct RangeHorizons {
 }
 
 /// The horizons that take effect when a sync succeeds.
-pub(super) struct Pending {
+pub(super) struct PendingHorizons {
     number: u64,
     spans: Spans,
 }
@@ -168,7 +168,7 @@ impl Horizons {
                 return;
             }
         } else {
-            carve(&mut latest.ranges, start, end);
+            remove_range(&mut latest.ranges, start, end);
         }
 
         latest.ranges.insert(Bytes::copy_from_slice(start), (Bytes::copy_from_slice(end), horizon));
@@ -183,14 +183,14 @@ impl Horizons {
         }
 
         let mut latest = self.latest.lock();
-        carve(&mut latest.ranges, start, end);
+        remove_range(&mut latest.ranges, start, end);
 
         // Start from the list in effect, because `latest` also holds horizons that must not take effect before the next
         // sync.
         let mut effective: Ranges =
             self.effective.load().iter().map(|span| (span.start.clone(), (span.end.clone(), span.horizon))).collect();
-        carve(&mut effective, start, end);
-        self.effective.store(Arc::new(picture(&effective)));
+        remove_range(&mut effective, start, end);
+        self.effective.store(Arc::new(to_spans(&effective)));
         self.changed.store(true, Ordering::Release);
     }
 
@@ -200,7 +200,7 @@ impl Horizons {
     }
 
     /// Keeps compaction from trimming beyond the current horizons until the pin is dropped.
-    pub(super) fn pin(self: &Arc<Horizons>) -> Pin {
+    pub(super) fn pin(self: &Arc<Horizons>) -> HorizonPin {
         let mut pinned = self.pinned.lock();
         // Load the list under the lock. So a concurrent `trimmable` sees either the pin, or a list no newer than the
         // pinned one.
@@ -210,7 +210,7 @@ impl Horizons {
             None => pinned.push((spans.clone(), 1)),
         }
         drop(pinned);
-        Pin { horizons: self.clone(), spans }
+        HorizonPin { horizons: self.clone(), spans }
     }
 
     /// The horizons that compaction may use now.
@@ -218,13 +218,13 @@ impl Horizons {
         let pinned = self.pinned.lock();
         let current = self.effective();
         let older = pinned.iter().map(|(spans, _)| spans).filter(|spans| !Arc::ptr_eq(spans, &current));
-        let mut pictures: Vec<_> = older.map(|spans| (spans.clone(), 0)).collect();
-        pictures.push((current, 0));
-        Trimmable(pictures)
+        let mut lists: Vec<_> = older.map(|spans| (spans.clone(), 0)).collect();
+        lists.push((current, 0));
+        Trimmable(lists)
     }
 
     /// Called before a sync. Returns the horizons that the sync will bring into effect, if any changed.
-    pub(super) fn before_sync(&self) -> Option<Pending> {
+    pub(super) fn before_sync(&self) -> Option<PendingHorizons> {
         if !self.changed.load(Ordering::Acquire) {
             return None;
         }
@@ -232,12 +232,12 @@ impl Horizons {
         let mut latest = self.latest.lock();
         self.changed.store(false, Ordering::Release);
         latest.taken += 1;
-        Some(Pending { number: latest.taken, spans: picture(&latest.ranges) })
+        Some(PendingHorizons { number: latest.taken, spans: to_spans(&latest.ranges) })
     }
 
     /// Called after the sync has succeeded, with the result of [`Horizons::before_sync`].
-    pub(super) fn after_sync(&self, pending: Option<Pending>) {
-        let Some(Pending { number, spans }) = pending else { return };
+    pub(super) fn after_sync(&self, pending: Option<PendingHorizons>) {
+        let Some(PendingHorizons { number, spans }) = pending else { return };
         let mut latest = self.latest.lock();
         assert!(
             number <= latest.taken && number != latest.in_effect,
@@ -251,13 +251,13 @@ impl Horizons {
 
         latest.in_effect = number;
         // Skip ranges that were cleared or reassigned during the sync, so that their old horizons do not return.
-        let still =
+        let unchanged =
             spans.0.into_iter().filter(|span| latest.ranges.get(&span.start).is_some_and(|(end, _)| *end == span.end));
-        self.effective.store(Arc::new(Spans(still.collect())));
+        self.effective.store(Arc::new(Spans(unchanged.collect())));
     }
 }
 
-fn picture(ranges: &Ranges) -> Spans {
+fn to_spans(ranges: &Ranges) -> Spans {
     let mut spans: Vec<Span> = Vec::with_capacity(ranges.len());
     for (start, (end, horizon)) in ranges {
         // With an overlap, compaction could trim a key by the horizon of another shard.
@@ -273,7 +273,7 @@ fn picture(ranges: &Ranges) -> Spans {
 }
 
 /// Removes `[start, end)` from the ranges.
-fn carve(ranges: &mut Ranges, start: &[u8], end: &[u8]) {
+fn remove_range(ranges: &mut Ranges, start: &[u8], end: &[u8]) {
     let overlapping: Vec<Bytes> = ranges
         .range::<[u8], _>((std::ops::Bound::Unbounded, std::ops::Bound::Excluded(end)))
         .rev()

@@ -79,7 +79,7 @@ pub struct LogOp {
 }
 
 /// An operation in the queue, with what the writer publishes once the operation is written.
-pub(super) struct Queued {
+pub(super) struct QueuedOp {
     pub(super) op: LogOp,
     pub(super) written: Arc<Written>,
     pub(super) generation: u64,
@@ -90,8 +90,8 @@ pub(super) struct Queued {
 
 /// The queue, protected by the log writer's lock.
 #[derive(Default)]
-pub(super) struct Queue {
-    pub(super) ops: VecDeque<Queued>,
+pub(super) struct LogQueue {
+    pub(super) ops: VecDeque<QueuedOp>,
     /// The newest committed index of each group, a hint for the next start. The next batch that empties the queue
     /// writes them.
     pub(super) hints: HashMap<ShardId, Bytes>,
@@ -105,9 +105,9 @@ pub(super) struct Queue {
     pub(super) closed: bool,
 }
 
-impl Queue {
+impl LogQueue {
     /// Takes everything queued, up to [`BATCH_BYTES_MAX`].
-    pub(super) fn take_batch(&mut self) -> (Vec<Queued>, HashMap<ShardId, Bytes>) {
+    pub(super) fn take_batch(&mut self) -> (Vec<QueuedOp>, HashMap<ShardId, Bytes>) {
         let mut bytes = 0;
         let mut count = 0;
         while count < self.ops.len() && bytes < BATCH_BYTES_MAX {

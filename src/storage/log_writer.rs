@@ -26,19 +26,19 @@ use trivet_base::runtime::{Clock, Instant, simulation, spawn};
 use trivet_base::types::ShardId;
 
 use super::delays::Delays;
-use super::log_queue::{BATCH_BYTES_MAX, LogChange, LogOp, Queue, Queued};
+use super::log_queue::{BATCH_BYTES_MAX, LogChange, LogOp, LogQueue, QueuedOp};
 use super::metrics::LogMetrics;
-use super::pace::{Crowd, Pace};
+use super::pace::{BatchPacer, WritesPerAppend};
 use super::written::Written;
 use super::{Batch, Engine, Error, Family, FatalHook, Mutation, Result, abort_on_fatal, log_keys};
 
 /// Interval at which an idle log writer checks whether a sync has failed in another thread.
 const IDLE_CHECK_EVERY: Duration = Duration::from_secs(1);
 
-struct Shared {
+struct WriterState {
     engine: Arc<dyn Engine>,
-    crowd: Crowd,
-    queue: Mutex<Queue>,
+    writes_per_append: WritesPerAppend,
+    queue: Mutex<LogQueue>,
     wake: Condvar,
     /// Wakes the task that replaces the thread in a simulation.
     woken: Notify,
@@ -48,9 +48,9 @@ struct Shared {
     delays: Mutex<Delays>,
 }
 
-impl Shared {
+impl WriterState {
     /// Marks the writer as idle. Call it with the lock of the empty queue, between two batches.
-    fn fall_asleep(&self, queue: &mut Queue) {
+    fn fall_asleep(&self, queue: &mut LogQueue) {
         // Bytes that are counted but not queued would cause back-pressure forever.
         let bytes = self.bytes.load(Ordering::Relaxed);
         assert!(bytes == 0, "the log writer's queue is empty, but {bytes} bytes count as queued");
@@ -75,12 +75,12 @@ impl Shared {
 }
 
 /// Ends the thread when the last [`LogWriter`] handle is dropped.
-struct Life {
-    shared: Arc<Shared>,
+struct ThreadGuard {
+    shared: Arc<WriterState>,
     thread: Mutex<Option<std::thread::JoinHandle<()>>>,
 }
 
-impl Drop for Life {
+impl Drop for ThreadGuard {
     fn drop(&mut self) {
         self.shared.stop();
     }
@@ -89,8 +89,8 @@ impl Drop for Life {
 /// A handle to the log writer; cheap to clone.
 #[derive(Clone)]
 pub struct LogWriter {
-    shared: Arc<Shared>,
-    life: Arc<Life>,
+    shared: Arc<WriterState>,
+    thread_guard: Arc<ThreadGuard>,
 }
 
 impl LogWriter {
@@ -102,9 +102,9 @@ impl LogWriter {
     /// Like [`LogWriter::start`], but calls the given hook after a failed write or sync. If the hook returns, the
     /// writer closes: all queued and later operations fail.
     pub fn start_with(engine: Arc<dyn Engine>, fatal: FatalHook) -> Result<LogWriter> {
-        let shared = Arc::new(Shared {
+        let shared = Arc::new(WriterState {
             engine,
-            crowd: Crowd::default(),
+            writes_per_append: WritesPerAppend::default(),
             queue: Mutex::default(),
             wake: Condvar::new(),
             woken: Notify::new(),
@@ -112,19 +112,22 @@ impl LogWriter {
             outstanding: Mutex::new(None),
             delays: Mutex::default(),
         });
-        let worker = Worker { shared: shared.clone(), fatal, metrics: LogMetrics::new(), clock: Clock::system() };
+        let worker = WriterThread { shared: shared.clone(), fatal, metrics: LogMetrics::new(), clock: Clock::system() };
 
         if simulation::active() {
             spawn(worker.run_as_task());
-            return Ok(LogWriter { life: Arc::new(Life { shared: shared.clone(), thread: Mutex::default() }), shared });
+            return Ok(LogWriter {
+                thread_guard: Arc::new(ThreadGuard { shared: shared.clone(), thread: Mutex::default() }),
+                shared,
+            });
         }
 
         let thread = std::thread::Builder::new()
             .name("log-writer".to_owned())
             .spawn(move || worker.run())
             .map_err(|error| Error::Io(format!("cannot start the log writer's thread: {error}")))?;
-        let life = Arc::new(Life { shared: shared.clone(), thread: Mutex::new(Some(thread)) });
-        Ok(LogWriter { shared, life })
+        let thread_guard = Arc::new(ThreadGuard { shared: shared.clone(), thread: Mutex::new(Some(thread)) });
+        Ok(LogWriter { shared, thread_guard })
     }
 
     /// Queues an operation without waiting for the disk. Only a group's first operation reads the disk, to find the end
@@ -174,7 +177,7 @@ impl LogWriter {
             queue.asleep |= queue.awaited.is_empty();
         }
 
-        queue.ops.push_back(Queued { op, written, generation, reaches, bytes });
+        queue.ops.push_back(QueuedOp { op, written, generation, reaches, bytes });
         if queue.asleep {
             queue.asleep = false;
             drop(queue);
@@ -185,7 +188,7 @@ impl LogWriter {
     /// Registers an append with this number of writes. The more writes an append has on average, the longer a batch
     /// waits for other groups.
     pub fn note_crowd(&self, writes: usize) {
-        self.shared.crowd.note(writes);
+        self.shared.writes_per_append.note(writes);
     }
 
     /// The written index of a group's log. The returned value stays up to date.
@@ -232,7 +235,7 @@ impl LogWriter {
     /// batch is done.
     pub fn stop(&self) {
         self.shared.stop();
-        if let Some(thread) = self.life.thread.lock().take() {
+        if let Some(thread) = self.thread_guard.thread.lock().take() {
             // If the thread panicked, it has already called the fatal hook.
             let _ = thread.join();
         }
@@ -255,17 +258,17 @@ fn last_index(engine: &dyn Engine, group: ShardId) -> u64 {
     cursor.entry().and_then(|(key, _)| log_keys::entry_split(key)).map_or(0, |(_, index)| index)
 }
 
-struct Worker {
-    shared: Arc<Shared>,
+struct WriterThread {
+    shared: Arc<WriterState>,
     fatal: FatalHook,
     metrics: LogMetrics,
     clock: Clock,
 }
 
-impl Worker {
+impl WriterThread {
     fn run(self) {
         let alarm = PanicAlarm(&self);
-        let mut pace = Pace::new(self.clock.now());
+        let mut pace = BatchPacer::new(self.clock.now());
         while let Some((ops, hints)) = self.take(&mut pace) {
             if let Err((error, ops)) = self.process(ops, hints) {
                 (self.fatal)(&error);
@@ -320,7 +323,7 @@ impl Worker {
 
     /// Takes everything queued, up to the limit. `None` when the writer must stop and nothing is left, or when the
     /// store is broken.
-    fn take(&self, pace: &mut Pace) -> Option<(Vec<Queued>, HashMap<ShardId, Bytes>)> {
+    fn take(&self, pace: &mut BatchPacer) -> Option<(Vec<QueuedOp>, HashMap<ShardId, Bytes>)> {
         let mut queue = self.shared.queue.lock();
         while queue.ops.is_empty() {
             if queue.stopping {
@@ -344,14 +347,14 @@ impl Worker {
         self.wait_for_busy_groups(&mut queue, pace);
         let (ops, hints) = queue.take_batch();
         drop(queue);
-        pace.took(ops.iter().map(|queued| queued.op.group), self.clock.now(), &self.shared.crowd);
+        pace.took(ops.iter().map(|queued| queued.op.group), self.clock.now(), &self.shared.writes_per_append);
         Some((ops, hints))
     }
 
     /// Under load, delays the next batch for a moment, so that the other busy groups share its sync.
-    fn wait_for_busy_groups(&self, queue: &mut MutexGuard<'_, Queue>, pace: &Pace) {
+    fn wait_for_busy_groups(&self, queue: &mut MutexGuard<'_, LogQueue>, pace: &BatchPacer) {
         let now = self.clock.now();
-        let Some(due) = pace.due(&self.shared.crowd).filter(|&due| due > now) else { return };
+        let Some(due) = pace.due(&self.shared.writes_per_append).filter(|&due| due > now) else { return };
         let is_full = queue.ops.iter().map(|queued| queued.bytes).sum::<usize>() >= BATCH_BYTES_MAX;
         if is_full || queue.ops.iter().any(|queued| queued.op.change.is_urgent()) {
             return;
@@ -367,7 +370,7 @@ impl Worker {
         queue.awaited.clear();
     }
 
-    fn process(&self, ops: Vec<Queued>, hints: HashMap<ShardId, Bytes>) -> Result<(), (Error, Vec<Queued>)> {
+    fn process(&self, ops: Vec<QueuedOp>, hints: HashMap<ShardId, Bytes>) -> Result<(), (Error, Vec<QueuedOp>)> {
         self.shared.begin_batch(self.clock.now());
         let written = self.write(ops, hints)?;
         self.finish(written)?;
@@ -381,14 +384,18 @@ impl Worker {
     }
 
     /// Writes a batch. Afterwards readers see its changes, but they are not durable yet.
-    fn write(&self, ops: Vec<Queued>, hints: HashMap<ShardId, Bytes>) -> Result<WrittenBatch, (Error, Vec<Queued>)> {
+    fn write(
+        &self,
+        ops: Vec<QueuedOp>,
+        hints: HashMap<ShardId, Bytes>,
+    ) -> Result<WrittenBatch, (Error, Vec<QueuedOp>)> {
         let bytes: usize = ops.iter().map(|queued| queued.bytes).sum();
         let needs_sync = ops.iter().any(|queued| queued.op.change.needs_sync());
         self.metrics.batch_operations.record(ops.len() as f64);
         self.metrics.batch_bytes.record(bytes as f64);
 
         let begun = self.clock.now();
-        if let Err(error) = self.shared.engine.write(gather(&ops, hints)) {
+        if let Err(error) = self.shared.engine.write(combine_into_batch(&ops, hints)) {
             return Err((error, ops));
         }
         let left = self.shared.bytes.fetch_sub(bytes, Ordering::Relaxed) - bytes;
@@ -407,7 +414,7 @@ impl Worker {
     }
 
     /// Makes a written batch durable and completes its operations in order.
-    fn finish(&self, batch: WrittenBatch) -> Result<(), (Error, Vec<Queued>)> {
+    fn finish(&self, batch: WrittenBatch) -> Result<(), (Error, Vec<QueuedOp>)> {
         let WrittenBatch { mut ops, needs_sync, written } = batch;
         if needs_sync {
             if let Err(error) = self.shared.engine.sync() {
@@ -420,7 +427,7 @@ impl Worker {
     }
 
     /// Closes the queue: the `taken` and the queued operations fail with `error`, and later ones are rejected.
-    fn close(&self, taken: Vec<Queued>, error: &Error) {
+    fn close(&self, taken: Vec<QueuedOp>, error: &Error) {
         let left = {
             let mut queue = self.shared.queue.lock();
             queue.closed = true;
@@ -439,13 +446,13 @@ impl Worker {
 
 /// A batch that is written but not durable yet.
 struct WrittenBatch {
-    ops: Vec<Queued>,
+    ops: Vec<QueuedOp>,
     needs_sync: bool,
     written: Instant,
 }
 
 /// Reports success to the callers, in order.
-fn complete(ops: &mut [Queued]) {
+fn complete(ops: &mut [QueuedOp]) {
     for queued in ops {
         if let Some(done) = queued.op.done.take() {
             done(Ok(()));
@@ -455,7 +462,7 @@ fn complete(ops: &mut [Queued]) {
 
 /// Two planted faults, which test builds can enable to check that the tests find them. Both report success before the
 /// sync.
-fn complete_early(ops: &mut [Queued]) {
+fn complete_early(ops: &mut [QueuedOp]) {
     if planted::is(Bug::AckBeforeSync) {
         complete(ops);
     } else if planted::is(Bug::CallbacksOutOfOrder)
@@ -466,7 +473,7 @@ fn complete_early(ops: &mut [Queued]) {
 }
 
 /// Closes the writer if its thread panics. Otherwise all groups would wait forever.
-struct PanicAlarm<'a>(&'a Worker);
+struct PanicAlarm<'a>(&'a WriterThread);
 
 impl Drop for PanicAlarm<'_> {
     fn drop(&mut self) {
@@ -479,7 +486,7 @@ impl Drop for PanicAlarm<'_> {
 }
 
 /// Combines the operations into one batch, in order. The values are shared, not copied.
-fn gather(ops: &[Queued], hints: HashMap<ShardId, Bytes>) -> Batch {
+fn combine_into_batch(ops: &[QueuedOp], hints: HashMap<ShardId, Bytes>) -> Batch {
     let entries: usize = ops
         .iter()
         .map(|queued| match &queued.op.change {
@@ -491,7 +498,7 @@ fn gather(ops: &[Queued], hints: HashMap<ShardId, Bytes>) -> Batch {
 
     // All entry keys share one allocation.
     let mut keys = BytesMut::with_capacity(entries * log_keys::ENTRY_BYTES);
-    for Queued { op, .. } in ops {
+    for QueuedOp { op, .. } in ops {
         match &op.change {
             LogChange::Append(entries) => {
                 for (index, entry) in entries {

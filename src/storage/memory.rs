@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::{Buf, BufMut, Bytes};
 use parking_lot::RwLock;
 
-use super::filter::{Fate, Trimmer};
+use super::filter::{TrimDecision, Trimmer};
 use super::{
     Batch, Cursor, Engine, Error, Family, Horizons, Lookup, Mutation, Ranges, Reader, Result, TableWriter, Tier,
 };
@@ -26,19 +26,19 @@ type Map = BTreeMap<Bytes, Bytes>;
 struct Families([Arc<Map>; 3]);
 
 impl Families {
-    fn of(&self, family: Family) -> &Arc<Map> {
+    fn family(&self, family: Family) -> &Arc<Map> {
         &self.0[family as usize]
     }
 
-    fn of_mut(&mut self, family: Family) -> &mut Map {
+    fn family_mut(&mut self, family: Family) -> &mut Map {
         Arc::make_mut(&mut self.0[family as usize])
     }
 
     fn delete_range(&mut self, family: Family, start: &[u8], end: &[u8]) {
         if start < end {
-            let doomed: Vec<Bytes> = range(self.of(family), start, end).map(|(key, _)| key.clone()).collect();
-            let map = self.of_mut(family);
-            for key in doomed {
+            let to_delete: Vec<Bytes> = range(self.family(family), start, end).map(|(key, _)| key.clone()).collect();
+            let map = self.family_mut(family);
+            for key in to_delete {
                 map.remove(&key);
             }
         }
@@ -47,10 +47,10 @@ impl Families {
     fn apply(&mut self, change: Mutation) {
         match change {
             Mutation::Put(family, key, value) => {
-                self.of_mut(family).insert(key, value);
+                self.family_mut(family).insert(key, value);
             }
             Mutation::Delete(family, key) => {
-                self.of_mut(family).remove(&key);
+                self.family_mut(family).remove(&key);
             }
             Mutation::DeleteRange(family, start, end) => self.delete_range(family, &start, &end),
         }
@@ -62,14 +62,14 @@ fn range<'a>(map: &'a Map, start: &[u8], end: &[u8]) -> std::collections::btree_
 }
 
 #[derive(Debug, Default)]
-struct State {
+struct MemoryState {
     current: Families,
     synced: Families,
     /// Batches since the last sync. A sync replays them onto `synced`, which avoids copying maps.
     unsynced: Vec<Batch>,
 }
 
-impl State {
+impl MemoryState {
     fn write(&mut self, batch: Batch) {
         for change in &batch.changes {
             self.current.apply(change.clone());
@@ -86,7 +86,7 @@ impl State {
 
 /// An in-memory engine. Its contents are lost when it is dropped.
 pub struct Memory {
-    state: RwLock<State>,
+    state: RwLock<MemoryState>,
     horizons: Horizons,
     staging: tempfile::TempDir,
     free_bytes: AtomicU64,
@@ -151,12 +151,12 @@ impl Memory {
 struct MemorySnapshot(Families);
 
 fn get(families: &Families, family: Family, key: &[u8]) -> Lookup<Bytes> {
-    families.of(family).get(key).cloned().map_or(Lookup::Missing, Lookup::Found)
+    families.family(family).get(key).cloned().map_or(Lookup::Missing, Lookup::Found)
 }
 
 fn first_version(families: &Families, prefix: &[u8], from: &[u8]) -> Lookup<(Bytes, Bytes)> {
     families
-        .of(Family::Data)
+        .family(Family::Data)
         .range::<[u8], _>((Bound::Included(from), Bound::Unbounded))
         .take_while(|(key, _)| key.starts_with(prefix))
         .find(|(key, _)| key.len() == prefix.len() + 8)
@@ -165,7 +165,7 @@ fn first_version(families: &Families, prefix: &[u8], from: &[u8]) -> Lookup<(Byt
 
 fn cursor(families: &Families, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor> {
     Box::new(MemoryCursor {
-        map: families.of(family).clone(),
+        map: families.family(family).clone(),
         start: Bytes::copy_from_slice(start),
         end: Bytes::copy_from_slice(end),
         entry: None,
@@ -231,12 +231,12 @@ impl Engine for Memory {
         self.sync()?;
         let mut state = self.state.write();
         state.sync();
-        let State { current, synced, .. } = &mut *state;
+        let MemoryState { current, synced, .. } = &mut *state;
         for families in [current, synced] {
             for (start, end) in ranges {
                 families.delete_range(Family::Data, start, end);
             }
-            families.of_mut(Family::Data).extend(entries.iter().cloned());
+            families.family_mut(Family::Data).extend(entries.iter().cloned());
         }
         drop(state);
 
@@ -259,12 +259,12 @@ impl Engine for Memory {
         self.sync()?;
         let mut state = self.state.write();
         let mut trimmer = Trimmer::new(self.horizons.trimmable(), true);
-        let doomed: Vec<Bytes> = range(state.current.of(Family::Data), start, end)
-            .filter(|(key, value)| trimmer.judge(key, value) == Fate::Drop)
+        let to_delete: Vec<Bytes> = range(state.current.family(Family::Data), start, end)
+            .filter(|(key, value)| trimmer.judge(key, value) == TrimDecision::Drop)
             .map(|(key, _)| key.clone())
             .collect();
 
-        state.write(Batch { changes: doomed.into_iter().map(|key| Mutation::Delete(Family::Data, key)).collect() });
+        state.write(Batch { changes: to_delete.into_iter().map(|key| Mutation::Delete(Family::Data, key)).collect() });
         Ok(())
     }
 
@@ -274,7 +274,9 @@ impl Engine for Memory {
 
     fn bytes_in(&self, start: &[u8], end: &[u8]) -> Result<u64> {
         let state = self.state.read();
-        Ok(range(state.current.of(Family::Data), start, end).map(|(key, value)| (key.len() + value.len()) as u64).sum())
+        Ok(range(state.current.family(Family::Data), start, end)
+            .map(|(key, value)| (key.len() + value.len()) as u64)
+            .sum())
     }
 
     fn gauges(&self) -> Vec<(&'static str, f64)> {

@@ -36,23 +36,23 @@ const BATCH_TIME_MAX: Duration = Duration::from_millis(4);
 const AVERAGED_KEYS: u64 = 32;
 
 /// The newest version of a key, if it has one.
-type Answer = Result<Option<Version>>;
+type ReadResult = Result<Option<Version>>;
 
 /// A reader that waits for a key.
 struct Miss {
     wanted: (Bytes, Timestamp),
     /// Gets `None` if the batch has ended before this key.
-    answer: oneshot::Sender<Option<Answer>>,
+    answer: oneshot::Sender<Option<ReadResult>>,
     _place: OwnedSemaphorePermit,
 }
 
 /// The readers of a batch; `None` once it is closed.
-type Waiting = Mutex<Option<Vec<Miss>>>;
+type MissBatch = Mutex<Option<Vec<Miss>>>;
 
 /// The reads that wait for the disk of one engine.
 pub struct Misses {
     /// The newest batch. Its task owns it, so the readers get an error if the runtime drops that task.
-    newest: Mutex<Weak<Waiting>>,
+    newest: Mutex<Weak<MissBatch>>,
     places: Arc<Semaphore>,
     /// Estimated time to read a key.
     key_ns: AtomicU64,
@@ -73,7 +73,11 @@ pub async fn read(engine: &Arc<dyn Engine>, keys: &[Bytes], at: Timestamp) -> Op
 }
 
 /// Reads keys until their values are too large, or until `is_late`, which is called after each key.
-fn read_batch(engine: &dyn Engine, wanted: &[(Bytes, Timestamp)], mut is_late: impl FnMut() -> bool) -> Vec<Answer> {
+fn read_batch(
+    engine: &dyn Engine,
+    wanted: &[(Bytes, Timestamp)],
+    mut is_late: impl FnMut() -> bool,
+) -> Vec<ReadResult> {
     let mut answers = Vec::with_capacity(wanted.len());
     let mut bytes = 0;
     engine.newest_versions(wanted, &mut |answer| {
@@ -92,7 +96,7 @@ impl Misses {
         Arc::new(Misses { newest: Mutex::default(), places, key_ns: AtomicU64::new(0), clock: Clock::system() })
     }
 
-    async fn read(self: &Arc<Self>, engine: &Arc<dyn Engine>, key: &Bytes, at: Timestamp) -> Option<Answer> {
+    async fn read(self: &Arc<Self>, engine: &Arc<dyn Engine>, key: &Bytes, at: Timestamp) -> Option<ReadResult> {
         loop {
             let _place = self.places.clone().acquire_owned().await.ok()?;
             let (answer, answered) = oneshot::channel();
@@ -106,7 +110,7 @@ impl Misses {
     }
 
     /// Adds a reader to the newest batch, or returns a new batch for the caller to start.
-    fn join(&self, miss: Miss) -> Option<Arc<Waiting>> {
+    fn join(&self, miss: Miss) -> Option<Arc<MissBatch>> {
         let fitting = BATCH_TIME.as_nanos() as u64 / self.key_ns.load(Ordering::Relaxed).max(1);
         let mut newest = self.newest.lock();
         if let Some(batch) = newest.upgrade()
@@ -123,7 +127,7 @@ impl Misses {
     }
 
     /// Reads a batch. This task hands out the answers, so that the reading thread wakes the runtime only once.
-    async fn serve(self: Arc<Self>, engine: Arc<dyn Engine>, batch: Arc<Waiting>) {
+    async fn serve(self: Arc<Self>, engine: Arc<dyn Engine>, batch: Arc<MissBatch>) {
         // One confirmation of leadership releases many readers. Let them all join.
         yield_now().await;
 
@@ -142,7 +146,7 @@ impl Misses {
         }
     }
 
-    fn read_timed(&self, engine: &dyn Engine, wanted: &[(Bytes, Timestamp)]) -> Vec<Answer> {
+    fn read_timed(&self, engine: &dyn Engine, wanted: &[(Bytes, Timestamp)]) -> Vec<ReadResult> {
         let began = self.clock.now();
         let mut last = began;
         read_batch(engine, wanted, || {

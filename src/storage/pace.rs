@@ -5,10 +5,11 @@
 //! alone. If a batch waits for the other groups instead, all of them are acknowledged together. Their clients then send
 //! their next writes together, and the groups stay in step without further waiting.
 //!
-//! The delay must not slow down a lone writer. So it depends on the average number of writes per append ([`Crowd`]). If
-//! appends contain several writes, these writes have waited for the previous sync anyway, so the delay may grow with
-//! their number. With one write per append there is no delay, and a lone writer waits for the sync only. The delay also
-//! ends as soon as every group of the last two batches has queued an operation, so a single busy group never waits.
+//! The delay must not slow down a lone writer. So it depends on the average number of writes per append
+//! ([`WritesPerAppend`]). If appends contain several writes, these writes have waited for the previous sync anyway, so
+//! the delay may grow with their number. With one write per append there is no delay, and a lone writer waits for the
+//! sync only. The delay also ends as soon as every group of the last two batches has queued an operation, so a single
+//! busy group never waits.
 //!
 //! Measured on two cores with 8 groups and 64 writers, compared with no delay: one sixth more writes per second, a
 //! little more than half the p99 latency, and two fifths more writes per CPU-second.
@@ -33,9 +34,9 @@ const FADING: u32 = 7;
 
 /// Moving average of the writes per append, over the appends of this node's leaders.
 #[derive(Debug, Default)]
-pub(super) struct Crowd(AtomicU32);
+pub(super) struct WritesPerAppend(AtomicU32);
 
-impl Crowd {
+impl WritesPerAppend {
     /// Adds an append with this number of writes to the average. If two calls are concurrent, one may be lost, which
     /// does no harm to an average.
     pub(super) fn note(&self, writes: usize) {
@@ -57,22 +58,22 @@ impl Crowd {
 
 /// Decides how long the next batch waits.
 #[derive(Debug)]
-pub(super) struct Pace {
+pub(super) struct BatchPacer {
     /// Time at which the last batch was taken.
     last: Instant,
     /// Groups with operations in the last two batches.
     groups: [HashSet<ShardId>; 2],
 }
 
-impl Pace {
+impl BatchPacer {
     /// The state before the first batch.
-    pub(super) fn new(now: Instant) -> Pace {
-        Pace { last: now, groups: Default::default() }
+    pub(super) fn new(now: Instant) -> BatchPacer {
+        BatchPacer { last: now, groups: Default::default() }
     }
 
     /// Latest time at which the next batch must be written. `None` if it must not wait at all.
-    pub(super) fn due(&self, crowd: &Crowd) -> Option<Instant> {
-        let interval = crowd.interval();
+    pub(super) fn due(&self, writes_per_append: &WritesPerAppend) -> Option<Instant> {
+        let interval = writes_per_append.interval();
         (!interval.is_zero()).then(|| self.last + interval)
     }
 
@@ -86,12 +87,17 @@ impl Pace {
     }
 
     /// Records that the log writer has taken a batch with operations of these groups.
-    pub(super) fn took(&mut self, groups: impl Iterator<Item = ShardId>, now: Instant, crowd: &Crowd) {
+    pub(super) fn took(
+        &mut self,
+        groups: impl Iterator<Item = ShardId>,
+        now: Instant,
+        writes_per_append: &WritesPerAppend,
+    ) {
         self.last = now;
         self.groups.swap(0, 1);
         self.groups[0].clear();
         self.groups[0].extend(groups);
-        crowd.fade();
+        writes_per_append.fade();
     }
 }
 
@@ -107,43 +113,43 @@ mod tests {
 
     #[test]
     fn a_single_writer_is_never_delayed_for_batching() {
-        let crowd = Crowd::default();
+        let writes_per_append = WritesPerAppend::default();
         let now = Clock::system().now();
-        assert_eq!(Pace::new(now).due(&crowd), None);
+        assert_eq!(BatchPacer::new(now).due(&writes_per_append), None);
         for _ in 0..1_000 {
-            crowd.note(1);
+            writes_per_append.note(1);
         }
-        assert_eq!(Pace::new(now).due(&crowd), None);
+        assert_eq!(BatchPacer::new(now).due(&writes_per_append), None);
     }
 
     #[test]
     fn the_log_writer_delays_batches_only_under_load_and_up_to_a_limit() {
-        let crowd = Crowd::default();
+        let writes_per_append = WritesPerAppend::default();
         let now = Clock::system().now();
-        let mut pace = Pace::new(now);
+        let mut pace = BatchPacer::new(now);
         let mut before = Duration::ZERO;
         for writes in [2, 4, 6] {
-            (0..200).for_each(|_| crowd.note(writes));
-            let wait = pace.due(&crowd).expect("a wait") - now;
+            (0..200).for_each(|_| writes_per_append.note(writes));
+            let wait = pace.due(&writes_per_append).expect("a wait") - now;
             assert!(wait > before, "{writes} writes: {wait:?} is no longer than {before:?}");
             before = wait;
         }
-        (0..200).for_each(|_| crowd.note(usize::MAX));
-        assert_eq!(pace.due(&crowd), Some(now + INTERVAL_MAX));
-        (0..3_000).for_each(|_| pace.took(groups(&[1]), now, &crowd));
-        assert_eq!(pace.due(&crowd), None);
+        (0..200).for_each(|_| writes_per_append.note(usize::MAX));
+        assert_eq!(pace.due(&writes_per_append), Some(now + INTERVAL_MAX));
+        (0..3_000).for_each(|_| pace.took(groups(&[1]), now, &writes_per_append));
+        assert_eq!(pace.due(&writes_per_append), None);
     }
 
     #[test]
     fn a_log_batch_waits_for_the_raft_groups_of_the_last_two_batches() {
-        let crowd = Crowd::default();
+        let writes_per_append = WritesPerAppend::default();
         let now = Clock::system().now();
-        let mut pace = Pace::new(now);
+        let mut pace = BatchPacer::new(now);
         assert!(pace.expected(groups(&[1])).is_empty());
-        pace.took(groups(&[1, 2]), now, &crowd);
-        pace.took(groups(&[3, 3]), now, &crowd);
+        pace.took(groups(&[1, 2]), now, &writes_per_append);
+        pace.took(groups(&[3, 3]), now, &writes_per_append);
         assert_eq!(pace.expected(groups(&[3])), groups(&[1, 2]).collect());
-        pace.took(groups(&[4]), now, &crowd);
+        pace.took(groups(&[4]), now, &writes_per_append);
         assert_eq!(pace.expected(groups(&[4])), groups(&[3]).collect());
     }
 }

@@ -27,7 +27,7 @@ const FILE_BYTES: usize = 64 << 20;
 const RELEASE_EVERY_BYTES: usize = 8 << 20;
 
 /// All mappings of this process. The lock of a transaction keeps its value after the end of its [`Spill`].
-static MAPPINGS: Mutex<Vec<Weak<Mapping>>> = Mutex::new(Vec::new());
+static MAPPINGS: Mutex<Vec<Weak<FileMapping>>> = Mutex::new(Vec::new());
 
 /// Holds the values of one piece of work: the first ones in memory, and the others in files.
 pub struct Spill<'a> {
@@ -105,7 +105,7 @@ impl PageRelease {
 /// The file that receives the next values.
 struct SpillFile {
     file: File,
-    mapping: Arc<Mapping>,
+    mapping: Arc<FileMapping>,
     used: usize,
 }
 
@@ -120,7 +120,7 @@ impl SpillFile {
             return Err(io::Error::last_os_error());
         }
 
-        let mapping = Arc::new(Mapping { address, length });
+        let mapping = Arc::new(FileMapping { address, length });
         let mut all = MAPPINGS.lock();
         all.retain(|known| known.strong_count() > 0);
         all.push(Arc::downgrade(&mapping));
@@ -129,17 +129,17 @@ impl SpillFile {
 }
 
 /// A read-only mapping of a whole file.
-struct Mapping {
+struct FileMapping {
     address: *mut libc::c_void,
     length: usize,
 }
 
 // SAFETY: a mapping belongs to the process, so any thread may remove it.
-unsafe impl Send for Mapping {}
+unsafe impl Send for FileMapping {}
 // SAFETY: threads only read through the mapping.
-unsafe impl Sync for Mapping {}
+unsafe impl Sync for FileMapping {}
 
-impl Drop for Mapping {
+impl Drop for FileMapping {
     fn drop(&mut self) {
         // SAFETY: `mmap` has returned this range, and no value refers to it any more.
         unsafe { libc::munmap(self.address, self.length) };
@@ -147,7 +147,7 @@ impl Drop for Mapping {
 }
 
 struct SpilledValue {
-    mapping: Arc<Mapping>,
+    mapping: Arc<FileMapping>,
     start: usize,
     length: usize,
 }

@@ -29,19 +29,19 @@ impl Survey {
         let mut survey = Survey::default();
         let mut seen = 0;
         // The current key, and whether its newest version at or before the horizon has been seen.
-        let mut key_in_hand: Option<Vec<u8>> = None;
+        let mut current_key: Option<Vec<u8>> = None;
         let mut settled = false;
 
         let mut cursor = reader.bulk_cursor(Family::Data, start, end);
         cursor.seek_first();
         while let Some((key, stored)) = cursor.entry() {
             let (encoded, timestamp) = mvcc::split(key)?;
-            if key_in_hand.as_deref() != Some(encoded) {
+            if current_key.as_deref() != Some(encoded) {
                 if seen >= versions_max {
                     survey.next = Some(Bytes::copy_from_slice(encoded));
                     break;
                 }
-                key_in_hand = Some(encoded.to_vec());
+                current_key = Some(encoded.to_vec());
                 settled = false;
             }
 

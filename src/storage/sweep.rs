@@ -36,19 +36,19 @@ pub(super) fn sweep(engine: &dyn Engine, horizons: &Horizons, start: &[u8], end:
 fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: &[u8]) -> Result<u64> {
     let mut removed = 0;
     let mut batch = Batch::new();
-    // The last key that has versions at or below the horizon. `doomed` holds the versions of this key that must be
+    // The last key that has versions at or below the horizon. `to_delete` holds the versions of this key that must be
     // deleted.
-    let mut key_in_hand: Option<Vec<u8>> = None;
-    let mut doomed: Vec<Bytes> = Vec::new();
+    let mut current_key: Option<Vec<u8>> = None;
+    let mut to_delete: Vec<Bytes> = Vec::new();
 
     let mut cursor = engine.bulk_cursor(Family::Data, start, end);
     cursor.seek_first();
     while let Some((key, stored)) = cursor.entry() {
         let (encoded, timestamp) = mvcc::split(key)?;
-        let is_older = key_in_hand.as_deref() == Some(encoded);
+        let is_older = current_key.as_deref() == Some(encoded);
         if !is_older {
             // A batch may end only here, between two keys.
-            removed += u64::from(delete(&mut batch, &mut doomed));
+            removed += u64::from(delete(&mut batch, &mut to_delete));
             if batch.changes.len() >= BATCH_CHANGES_MAX {
                 engine.write(std::mem::take(&mut batch))?;
             }
@@ -57,16 +57,20 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
         if let Some(horizon) = trimmable.horizon(encoded)
             && timestamp <= horizon.history
         {
-            let dies = if is_older {
-                !doomed.is_empty()
+            let is_garbage = if is_older {
+                !to_delete.is_empty()
             } else {
                 // A range deletion over versions of two keys would remove the live versions between them.
-                assert!(doomed.is_empty(), "the sweep begins a key with {} versions of another one left", doomed.len());
-                key_in_hand = Some(encoded.to_vec());
+                assert!(
+                    to_delete.is_empty(),
+                    "the sweep begins a key with {} versions of another one left",
+                    to_delete.len()
+                );
+                current_key = Some(encoded.to_vec());
                 mvcc::lives_at(stored, horizon.expired_at()) == Some(false)
             };
-            if dies {
-                doomed.push(Bytes::copy_from_slice(key));
+            if is_garbage {
+                to_delete.push(Bytes::copy_from_slice(key));
             }
         }
         cursor.next();
@@ -74,7 +78,7 @@ fn sweep_span(engine: &dyn Engine, mut trimmable: Trimmable, start: &[u8], end: 
     cursor.status()?;
     drop(cursor);
 
-    removed += u64::from(delete(&mut batch, &mut doomed));
+    removed += u64::from(delete(&mut batch, &mut to_delete));
     engine.write(batch)?;
     Ok(removed)
 }

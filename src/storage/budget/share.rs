@@ -32,7 +32,7 @@ pub struct Share {
     used: AtomicUsize,
     /// The bytes added since the last eviction. They space out evictions that cannot free enough.
     grown: AtomicUsize,
-    caches: Mutex<Vec<Weak<Counted<dyn Evict>>>>,
+    caches: Mutex<Vec<Weak<CountedCache<dyn Evict>>>>,
 }
 
 impl Share {
@@ -143,13 +143,13 @@ impl Drop for Reserved {
 }
 
 /// A cache, and the size with which it counts in its share.
-struct Counted<T: ?Sized> {
+struct CountedCache<T: ?Sized> {
     share: &'static Share,
     bytes: AtomicUsize,
     cache: Mutex<T>,
 }
 
-impl<T: ?Sized> Counted<T> {
+impl<T: ?Sized> CountedCache<T> {
     /// Records the size of the locked cache. Returns by how much it has grown.
     fn record(&self, bytes: usize) -> usize {
         let before = self.bytes.load(Relaxed);
@@ -161,20 +161,20 @@ impl<T: ?Sized> Counted<T> {
     }
 }
 
-impl<T: ?Sized> Drop for Counted<T> {
+impl<T: ?Sized> Drop for CountedCache<T> {
     fn drop(&mut self) {
         self.record(0);
     }
 }
 
 /// A mutex around a cache that counts against a [`Share`].
-pub struct Budgeted<T>(Arc<Counted<T>>);
+pub struct Budgeted<T>(Arc<CountedCache<T>>);
 
 impl<T: Evict> Budgeted<T> {
     /// Adds an empty cache to a share.
     pub fn new(share: &'static Share, cache: T) -> Budgeted<T> {
-        let counted = Arc::new(Counted { share, bytes: AtomicUsize::new(0), cache: Mutex::new(cache) });
-        let weak: Weak<Counted<T>> = Arc::downgrade(&counted);
+        let counted = Arc::new(CountedCache { share, bytes: AtomicUsize::new(0), cache: Mutex::new(cache) });
+        let weak: Weak<CountedCache<T>> = Arc::downgrade(&counted);
 
         let mut registered = share.caches.lock();
         if registered.len() == registered.capacity() {
@@ -194,7 +194,7 @@ impl<T: Evict> Budgeted<T> {
 /// The lock of a [`Budgeted`] cache.
 pub struct BudgetedGuard<'a, T: Evict> {
     cache: MutexGuard<'a, T>,
-    counted: &'a Counted<T>,
+    counted: &'a CountedCache<T>,
     /// This field is dropped after `cache`, so its eviction can shrink this cache too.
     growth: Growth,
 }

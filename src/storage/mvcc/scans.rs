@@ -53,7 +53,7 @@ pub fn scan(
 ) -> Result<ScanResult> {
     // No encoded key is a prefix of another. So `[start, end)` contains all versions of the encoded keys in it, and
     // nothing else.
-    Page::new(now_ms, limits).fill(&mut *reader.cursor(Family::Data, start, end), at, reverse)
+    PageBuilder::new(now_ms, limits).fill(&mut *reader.cursor(Family::Data, start, end), at, reverse)
 }
 
 /// Like [`scan`], without blocking. Returns `None` if the page is long, or needs the disk: then call [`scan`].
@@ -73,7 +73,7 @@ pub fn scan_cached(
 
     let limits = ScanLimits { bytes_max: limits.bytes_max.min(CACHED_BYTES_MAX), ..limits };
     let buffer = BytesMut::with_capacity(CACHED_BUFFER_BYTES);
-    let mut page = Page { steps_max: CACHED_STEPS_MAX, buffer, ..Page::new(now_ms, limits) };
+    let mut page = PageBuilder { steps_max: CACHED_STEPS_MAX, buffer, ..PageBuilder::new(now_ms, limits) };
     page.result.rows.reserve(limits.rows_max);
 
     // `scan` meets any real error again, and reports it.
@@ -95,7 +95,7 @@ pub fn scan_ascending(
     scan(reader, start, end, at, now_ms, reverse, limits)
 }
 
-struct Page {
+struct PageBuilder {
     result: ScanResult,
     bytes: usize,
     steps: u64,
@@ -105,17 +105,17 @@ struct Page {
     limits: ScanLimits,
 }
 
-impl Page {
-    fn new(now_ms: u64, limits: ScanLimits) -> Page {
+impl PageBuilder {
+    fn new(now_ms: u64, limits: ScanLimits) -> PageBuilder {
         let result = ScanResult::default();
-        Page { result, bytes: 0, steps: 0, steps_max: SCAN_STEPS_MAX, buffer: BytesMut::new(), now_ms, limits }
+        PageBuilder { result, bytes: 0, steps: 0, steps_max: SCAN_STEPS_MAX, buffer: BytesMut::new(), now_ms, limits }
     }
 
     fn fill(mut self, cursor: &mut dyn Cursor, at: Timestamp, reverse: bool) -> Result<ScanResult> {
         if reverse {
-            descend(cursor, at, &mut self)?
+            fill_descending(cursor, at, &mut self)?
         } else {
-            ascend(cursor, at, &mut self)?
+            fill_ascending(cursor, at, &mut self)?
         }
         cursor.status()?;
 
@@ -140,7 +140,7 @@ impl Page {
     }
 
     /// Adds the visible version of a key to the page, unless it is a deletion or has expired.
-    fn take(&mut self, encoded: &[u8], timestamp: Timestamp, stored: &[u8]) -> Result<()> {
+    fn add_visible(&mut self, encoded: &[u8], timestamp: Timestamp, stored: &[u8]) -> Result<()> {
         if self.limits.count_only {
             let now = Timestamp::from_millis(self.now_ms);
             let alive = lives_at(stored, now)
@@ -164,7 +164,7 @@ impl Page {
     }
 }
 
-fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()> {
+fn fill_ascending(cursor: &mut dyn Cursor, at: Timestamp, page: &mut PageBuilder) -> Result<()> {
     // The last key whose visible version was found. Its older versions are skipped.
     let mut decided: Vec<u8> = Vec::new();
     let mut any_decided = false;
@@ -198,7 +198,7 @@ fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()>
             match cursor.entry() {
                 Some((key, stored)) if split(key)?.0 == &from[..from.len() - 8] => {
                     let (encoded, timestamp) = split(key)?;
-                    page.take(encoded, timestamp, stored)?;
+                    page.add_visible(encoded, timestamp, stored)?;
                 }
                 _ => {
                     page.steps += 1;
@@ -208,7 +208,7 @@ fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()>
             decided.clear();
             decided.extend_from_slice(&from[..from.len() - 8]);
         } else {
-            page.take(encoded, timestamp, stored)?;
+            page.add_visible(encoded, timestamp, stored)?;
             decided.clear();
             decided.extend_from_slice(encoded);
         }
@@ -220,8 +220,8 @@ fn ascend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()>
     Ok(())
 }
 
-fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()> {
-    let mut key_in_hand: Vec<u8> = Vec::new();
+fn fill_descending(cursor: &mut dyn Cursor, at: Timestamp, page: &mut PageBuilder) -> Result<()> {
+    let mut current_key: Vec<u8> = Vec::new();
     let mut best: Vec<u8> = Vec::new();
 
     cursor.seek_last();
@@ -230,24 +230,24 @@ fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()
         let Some((key, _)) = cursor.entry() else { return Ok(()) };
         let (encoded, _) = split(key)?;
         if page.is_full() {
-            page.result.next = Some(Bytes::copy_from_slice(&key_in_hand));
+            page.result.next = Some(Bytes::copy_from_slice(&current_key));
             return Ok(());
         }
-        key_in_hand.clear();
-        key_in_hand.extend_from_slice(encoded);
+        current_key.clear();
+        current_key.extend_from_slice(encoded);
 
         // Go from old to new, and keep the newest version at or before `at`.
         let mut found: Option<Timestamp> = None;
         let mut passed = 0;
         while let Some((key, stored)) = cursor.entry() {
             let (encoded, timestamp) = split(key)?;
-            if encoded != key_in_hand || timestamp > at {
+            if encoded != current_key || timestamp > at {
                 break;
             }
             page.steps += 1;
             passed += 1;
             if passed > STEPS_BEFORE_SEEK {
-                let newest = version::key(&key_in_hand, at);
+                let newest = version::key(&current_key, at);
                 cursor.seek(&newest);
                 if let Some((key, stored)) = cursor.entry() {
                     found = Some(split(key)?.1);
@@ -262,13 +262,13 @@ fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()
             cursor.previous();
         }
         if let Some(timestamp) = found {
-            page.take(&key_in_hand, timestamp, &best)?;
+            page.add_visible(&current_key, timestamp, &best)?;
         }
 
         // Go to the previous key: step over the remaining versions of this one, or seek if there are many.
         let mut passed = 0;
         while let Some((key, _)) = cursor.entry() {
-            if split(key)?.0 != key_in_hand {
+            if split(key)?.0 != current_key {
                 break;
             }
             page.steps += 1;
@@ -276,7 +276,7 @@ fn descend(cursor: &mut dyn Cursor, at: Timestamp, page: &mut Page) -> Result<()
             if passed < STEPS_BEFORE_SEEK {
                 cursor.previous();
             } else {
-                cursor.seek_back(&key_in_hand);
+                cursor.seek_back(&current_key);
             }
         }
     }

@@ -42,11 +42,11 @@ thread_local! {
 pub(super) struct Pacer {
     /// Bytes that may still be written before the pauses end. 0 while threads do not pause.
     spare_bytes: AtomicUsize,
-    state: Mutex<State>,
+    state: Mutex<PacerState>,
     ended: Condvar,
 }
 
-struct State {
+struct PacerState {
     /// Monotonic time at which the pauses end.
     until: Duration,
     /// Processor time of the process at which the threads may continue.
@@ -66,7 +66,7 @@ impl Drop for Hurry<'_> {
 
 impl Pacer {
     const fn new() -> Pacer {
-        let state = State { until: Duration::ZERO, resume_at: Duration::ZERO, hurrying: 0 };
+        let state = PacerState { until: Duration::ZERO, resume_at: Duration::ZERO, hurrying: 0 };
         Pacer { spare_bytes: AtomicUsize::new(0), state: Mutex::new(state), ended: Condvar::new() }
     }
 
@@ -131,7 +131,7 @@ impl Pacer {
     }
 }
 
-impl State {
+impl PacerState {
     /// Counts processor time that a thread has used, and returns the process's time at which the thread may continue.
     fn charge(&mut self, used: Duration, process: Duration) -> Duration {
         // A thread that woke up late keeps its claim to one slice. Debts from pauses that ended early are limited.

@@ -18,7 +18,7 @@ use trivet_base::runtime::files::{Survives, replace_file};
 use trivet_base::types::Level;
 
 use super::super::{Error, Result};
-use super::mark::Mark;
+use super::mark::SyncMark;
 
 /// Content of the file `FORMAT` for a feature level. A build refuses a store whose number it does not know.
 fn format_of(level: Level) -> String {
@@ -31,19 +31,19 @@ fn level_of(format: &str) -> Option<Level> {
 }
 
 /// A store's directory, locked for this process.
-pub(super) struct Directory {
+pub(super) struct StoreDirectory {
     path: PathBuf,
     _lock: Lock,
     /// Whether the store is being created.
     pub(super) is_new: bool,
     /// The feature level that a build must know to open the store.
     pub(super) level: Level,
-    pub(super) mark: Mark,
+    pub(super) mark: SyncMark,
 }
 
-impl Directory {
+impl StoreDirectory {
     /// Locks and checks the directory. The error says exactly why the directory cannot be used.
-    pub(super) fn open(path: &Path) -> Result<Directory> {
+    pub(super) fn open(path: &Path) -> Result<StoreDirectory> {
         fs::create_dir_all(path).map_err(|error| Error::io("cannot create", path, error))?;
         let lock = lock(path)?;
 
@@ -52,7 +52,7 @@ impl Directory {
         let mark = if is_new { create_mark(path)? } else { open_mark(path)? };
 
         let level = level.unwrap_or(Level::FIRST);
-        let directory = Directory { path: path.to_owned(), _lock: lock, is_new, level, mark };
+        let directory = StoreDirectory { path: path.to_owned(), _lock: lock, is_new, level, mark };
         directory.empty_staging()?;
         Ok(directory)
     }
@@ -130,26 +130,26 @@ fn read_format(path: &Path) -> Result<Option<Level>> {
 }
 
 /// Creates the mark of a new store, unless the directory holds data that the store would overwrite.
-fn create_mark(path: &Path) -> Result<Mark> {
-    if Mark::exists(path) && Mark::open(path)?.sequence() > 0 {
+fn create_mark(path: &Path) -> Result<SyncMark> {
+    if SyncMark::exists(path) && SyncMark::open(path)?.sequence() > 0 {
         return Err(Error::Corruption(format!("{} was written to but has lost its FORMAT file", path.display())));
     }
     // `db` and `staging` may be overwritten and emptied only if a Trivet store created them.
-    if !Mark::exists(path) && (path.join("db").exists() || path.join("staging").exists()) {
+    if !SyncMark::exists(path) && (path.join("db").exists() || path.join("staging").exists()) {
         return Err(foreign(path, "it holds files that are not part of a Trivet store; use an empty directory"));
     }
-    Mark::create(path)
+    SyncMark::create(path)
 }
 
 /// Opens the mark of an existing store, unless the store has lost files.
-fn open_mark(path: &Path) -> Result<Mark> {
-    if !Mark::exists(path) {
+fn open_mark(path: &Path) -> Result<SyncMark> {
+    if !SyncMark::exists(path) {
         return Err(Error::Corruption(format!("{} has lost its SYNCED file", path.display())));
     }
     if !path.join("db").join("CURRENT").exists() {
         return Err(Error::Corruption(format!("{} has lost its database", path.display())));
     }
-    Mark::open(path)
+    SyncMark::open(path)
 }
 
 fn foreign(path: &Path, why: &str) -> Error {
@@ -233,7 +233,7 @@ mod tests {
         let root = root.path().canonicalize().unwrap();
         let store = root.join("data/store");
         let create = || {
-            let mut directory = Directory::open(&store).unwrap();
+            let mut directory = StoreDirectory::open(&store).unwrap();
             fs::create_dir_all(directory.database()).unwrap();
             fs::write(directory.database().join("CURRENT"), "").unwrap();
             directory.finish_creation().unwrap();

@@ -20,7 +20,7 @@ pub(super) struct LargeBatch<'a>(BTreeMap<&'a Bytes, Option<&'a Bytes>>);
 
 impl<'a> LargeBatch<'a> {
     /// `None` unless the batch is large and changes only single keys of family `Data`.
-    pub fn of(batch: &'a Batch) -> Option<LargeBatch<'a>> {
+    pub fn if_large(batch: &'a Batch) -> Option<LargeBatch<'a>> {
         let changes = batch.changes.iter().map(|change| match change {
             Mutation::Put(Family::Data, key, value) => Some((key, Some(value))),
             Mutation::Delete(Family::Data, key) => Some((key, None)),

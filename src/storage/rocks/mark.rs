@@ -29,7 +29,7 @@ const SLOT_BYTES: usize = 512;
 const UPDATES_PER_SYNC: u32 = 512;
 
 /// The mark of an open store.
-pub(super) struct Mark {
+pub(super) struct SyncMark {
     path: PathBuf,
     file: File,
     sequence: u64,
@@ -37,22 +37,22 @@ pub(super) struct Mark {
     updates: u32,
 }
 
-impl Mark {
+impl SyncMark {
     /// Whether the directory holds a mark.
     pub(super) fn exists(directory: &Path) -> bool {
         directory.join(NAME).exists()
     }
 
     /// Creates the mark of a new store, durable at sequence 0.
-    pub(super) fn create(directory: &Path) -> Result<Mark> {
+    pub(super) fn create(directory: &Path) -> Result<SyncMark> {
         let path = directory.join(NAME);
         let slots = [slot_of(0), slot_of(0)].concat();
         replace_file(&path, &slots, Survives::PowerLoss).map_err(|error| Error::io("cannot create", &path, error))?;
-        Mark::open(directory)
+        SyncMark::open(directory)
     }
 
     /// Opens the mark of an existing store.
-    pub(super) fn open(directory: &Path) -> Result<Mark> {
+    pub(super) fn open(directory: &Path) -> Result<SyncMark> {
         let path = directory.join(NAME);
         let file = File::options()
             .read(true)
@@ -64,7 +64,7 @@ impl Mark {
         let Some((sequence, slot)) = newest else {
             return Err(Error::Corruption(format!("{} holds no valid sequence number", path.display())));
         };
-        Ok(Mark { path, file, sequence, slot: 1 - slot, updates: 0 })
+        Ok(SyncMark { path, file, sequence, slot: 1 - slot, updates: 0 })
     }
 
     /// The newest sequence number known to be durable.
@@ -127,13 +127,13 @@ mod tests {
     #[test]
     fn the_stored_sync_position_falls_back_to_the_previous_one_if_it_is_damaged() {
         let directory = tempfile::tempdir().unwrap();
-        assert!(!Mark::exists(directory.path()));
-        let mut mark = Mark::create(directory.path()).unwrap();
+        assert!(!SyncMark::exists(directory.path()));
+        let mut mark = SyncMark::create(directory.path()).unwrap();
         for sequence in [3, 9, 4, 9, 12] {
             mark.raise(sequence).unwrap();
         }
         drop(mark);
-        assert_eq!(Mark::open(directory.path()).unwrap().sequence(), 12);
+        assert_eq!(SyncMark::open(directory.path()).unwrap().sequence(), 12);
 
         // If the newest slot is damaged, the older one is used. The sequence 12 was the third write, so it is in the
         // first slot.
@@ -141,12 +141,12 @@ mod tests {
         let mut bytes = std::fs::read(&path).unwrap();
         bytes[10] ^= 1;
         std::fs::write(&path, &bytes).unwrap();
-        let mut mark = Mark::open(directory.path()).unwrap();
+        let mut mark = SyncMark::open(directory.path()).unwrap();
         assert_eq!(mark.sequence(), 9);
         mark.raise(20).unwrap();
-        assert_eq!(Mark::open(directory.path()).unwrap().sequence(), 20);
+        assert_eq!(SyncMark::open(directory.path()).unwrap().sequence(), 20);
 
         std::fs::write(&path, vec![0; 1024]).unwrap();
-        assert!(matches!(Mark::open(directory.path()), Err(Error::Corruption(_))));
+        assert!(matches!(SyncMark::open(directory.path()), Err(Error::Corruption(_))));
     }
 }

@@ -43,16 +43,16 @@ use rocksdb::{
 };
 
 use self::background::PACER;
-use self::directory::Directory;
+use self::directory::StoreDirectory;
 pub use self::options::Options;
 use trivet_base::keyspace::{side, version};
 use trivet_base::types::{Level, Timestamp};
 
 use self::large_batch::{LARGE_BATCH_BYTES, LargeBatch};
 use self::probes::Probes;
-use self::reader::{Blocks, PointReads, RocksSnapshot};
-use self::rows::Rows;
-use self::table::Table;
+use self::reader::{BlockCaching, PointReads, RocksSnapshot};
+use self::rows::RowCache;
+use self::table::TableFile;
 use super::misses::Misses;
 use super::mvcc::{self, Version};
 use super::{
@@ -72,7 +72,7 @@ const NEW_FILES_URGENT: u64 = 12;
 struct Database {
     // Declared first, so that the database closes before the directory's lock is released.
     db: DB,
-    directory: Mutex<Directory>,
+    directory: Mutex<StoreDirectory>,
     cache: Cache,
     horizons: Arc<Horizons>,
 }
@@ -87,7 +87,7 @@ impl Database {
 pub struct Rocks {
     reads: PointReads,
     writes: WriteOptions,
-    rows: Rows,
+    rows: RowCache,
     probes: Probes,
     misses: Arc<Misses>,
     database: Arc<Database>,
@@ -112,7 +112,7 @@ impl Rocks {
     /// [`Error::LogShrank`] if the log lost durable records, and [`Error::Corruption`] if files are missing or damaged.
     pub fn open(options: &Options) -> Result<Arc<Rocks>> {
         let path = options.directory.clone();
-        let mut directory = Directory::open(&path)?;
+        let mut directory = StoreDirectory::open(&path)?;
 
         let horizons = Arc::new(Horizons::new());
         let cache = Cache::new_lru_cache(options.block_cache_capacity());
@@ -134,7 +134,7 @@ impl Rocks {
         Ok(Arc::new(Rocks {
             reads: PointReads::new(None),
             writes,
-            rows: Rows::new(options.row_cache_bytes),
+            rows: RowCache::new(options.row_cache_bytes),
             probes: Probes::default(),
             misses: Misses::new(),
             database: Arc::new(Database { db, directory: Mutex::new(directory), cache, horizons }),
@@ -285,15 +285,15 @@ impl Reader for Rocks {
     }
 
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
-        reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::Keep)
+        reader::cursor(self.db(), self.database.family(family), None, start, end, BlockCaching::Keep)
     }
 
     fn bulk_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
-        reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::Discard)
+        reader::cursor(self.db(), self.database.family(family), None, start, end, BlockCaching::Discard)
     }
 
     fn cached_cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Option<Box<dyn Cursor + 'a>> {
-        Some(reader::cursor(self.db(), self.database.family(family), None, start, end, Blocks::OnlyCached))
+        Some(reader::cursor(self.db(), self.database.family(family), None, start, end, BlockCaching::OnlyCached))
     }
 
     fn spill_directory(&self) -> Option<PathBuf> {
@@ -311,7 +311,7 @@ impl Engine for Rocks {
         let families = [Family::Log, Family::Raft, Family::Data].map(|family| self.database.family(family));
         let bytes: usize = batch.changes.iter().map(|change| change.bytes() + CHANGE_OVERHEAD_BYTES).sum();
         if bytes > LARGE_BATCH_BYTES
-            && let Some(large) = LargeBatch::of(&batch)
+            && let Some(large) = LargeBatch::if_large(&batch)
         {
             return large.install(self, &self.table_options());
         }
@@ -384,7 +384,7 @@ impl Engine for Rocks {
     }
 
     fn table_writer(&self, path: &Path) -> Result<Box<dyn TableWriter>> {
-        Ok(Box::new(Table::create(self.table_options(), path)?))
+        Ok(Box::new(TableFile::create(self.table_options(), path)?))
     }
 
     fn install(&self, name: &str, ranges: &Ranges, files: &[PathBuf]) -> Result<()> {

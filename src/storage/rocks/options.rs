@@ -11,7 +11,7 @@ use rocksdb::{
 use trivet_base::keyspace::version::TIMESTAMP_BYTES;
 use trivet_base::types::Level;
 
-use super::super::filter::Factory;
+use super::super::filter::TrimFilterFactory;
 use super::super::{Family, Horizons};
 use super::background::PACER;
 
@@ -159,7 +159,7 @@ pub(super) fn families(
     let mut data = data_tables(cache);
     data.set_write_buffer_size(memtable);
     data.set_memtable_prefix_bloom_ratio(MEMTABLE_BLOOM);
-    data.set_compaction_filter_factory(Factory::new(horizons.clone()));
+    data.set_compaction_filter_factory(TrimFilterFactory::new(horizons.clone()));
     data.set_level_zero_file_num_compaction_trigger(DATA_FILES_BEFORE_COMPACTION);
     data.set_periodic_compaction_seconds(PERIODIC_COMPACTION_SECONDS);
 

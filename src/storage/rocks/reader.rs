@@ -6,7 +6,7 @@ use bytes::{BufMut, Bytes, BytesMut};
 use rocksdb::{ColumnFamily, DB, DBRawIterator, ErrorKind, ReadOptions, ReadTier, Snapshot};
 use trivet_base::keyspace::version::TIMESTAMP_BYTES;
 
-use super::super::horizons::Pin;
+use super::super::horizons::HorizonPin;
 use super::super::{Cursor, Family, Lookup, Reader, Result, Tier};
 use super::Database;
 
@@ -112,7 +112,7 @@ const CACHED_SKIPS_MAX: u64 = 64;
 
 /// How a cursor uses the block cache.
 #[derive(PartialEq, Eq)]
-pub(super) enum Blocks {
+pub(super) enum BlockCaching {
     Keep,
     Discard,
     OnlyCached,
@@ -124,13 +124,13 @@ pub(super) fn cursor<'a>(
     snapshot: Option<&Snapshot<'_>>,
     start: &[u8],
     end: &[u8],
-    blocks: Blocks,
+    blocks: BlockCaching,
 ) -> Box<dyn Cursor + 'a> {
     let is_empty = start >= end;
     let mut options = ReadOptions::default();
     options.set_total_order_seek(true);
-    options.fill_cache(blocks == Blocks::Keep);
-    if blocks == Blocks::OnlyCached {
+    options.fill_cache(blocks == BlockCaching::Keep);
+    if blocks == BlockCaching::OnlyCached {
         options.set_read_tier(ReadTier::BlockCache);
         options.set_max_skippable_internal_keys(CACHED_SKIPS_MAX);
     }
@@ -204,7 +204,7 @@ pub(super) struct RocksSnapshot {
     reads: PointReads,
     snapshot: Snapshot<'static>,
     /// Keeps compaction from trimming the history that the snapshot still needs.
-    _pin: Pin,
+    _pin: HorizonPin,
     database: Arc<Database>,
 }
 
@@ -232,7 +232,7 @@ impl Reader for RocksSnapshot {
 
     fn cursor<'a>(&'a self, family: Family, start: &[u8], end: &[u8]) -> Box<dyn Cursor + 'a> {
         // Checksums and transfers read a whole shard once.
-        cursor(&self.database.db, self.database.family(family), Some(&self.snapshot), start, end, Blocks::Discard)
+        cursor(&self.database.db, self.database.family(family), Some(&self.snapshot), start, end, BlockCaching::Discard)
     }
 }
 

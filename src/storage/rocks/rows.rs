@@ -43,19 +43,19 @@ pub(super) enum Cached {
 }
 
 /// The row cache. It finds a row by its encoded key.
-pub(super) struct Rows {
+pub(super) struct RowCache {
     segments: Box<[Mutex<Segment>]>,
     hasher: DefaultHashBuilder,
     /// The number of the last write of any key.
     writes: AtomicU64,
 }
 
-impl Rows {
+impl RowCache {
     /// Creates a cache that uses at most `bytes` bytes of memory. With 0 it stores nothing.
-    pub(super) fn new(bytes: usize) -> Rows {
+    pub(super) fn new(bytes: usize) -> RowCache {
         let count = (bytes / SEGMENT_BYTES_MIN).clamp(1, SEGMENTS_MAX);
         let segments = (0..count).map(|_| Mutex::new(Segment::new(bytes / count))).collect();
-        Rows { segments, hasher: DefaultHashBuilder::default(), writes: AtomicU64::new(0) }
+        RowCache { segments, hasher: DefaultHashBuilder::default(), writes: AtomicU64::new(0) }
     }
 
     /// Locks the segment of an encoded key. Also returns the index of the key's write counter.
@@ -92,7 +92,7 @@ impl Rows {
         }
     }
 
-    /// Finishes a lookup, and caches the newest version. `read` must see a state of RocksDB from after [`Rows::begin`].
+    /// Finishes a lookup, and caches the newest version. `read` must see a state of RocksDB from after [`RowCache::begin`].
     pub(super) fn finish(
         &self,
         cached: Cached,
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn a_cached_row_is_read_from_storage_once_and_updated_by_writes() {
-        let rows = Rows::new(1 << 20);
+        let rows = RowCache::new(1 << 20);
         let old = row(9, "old");
         let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();
@@ -226,9 +226,9 @@ mod tests {
         let old = row(9, "old");
         let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();
-        let changes: [&dyn Fn(&Rows); 2] = [&|rows| rows.written(&put(&new)), &Rows::clear];
+        let changes: [&dyn Fn(&RowCache); 2] = [&|rows| rows.written(&put(&new)), &RowCache::clear];
         for change in changes {
-            let rows = Rows::new(1 << 20);
+            let rows = RowCache::new(1 << 20);
             let stale = rows.first_version(KEY, &from, Tier::Cache, |_| {
                 change(&rows);
                 Ok(Lookup::Found(old.clone()))
@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_read_at_an_older_timestamp_does_not_return_the_cached_newest_version() {
-        let rows = Rows::new(1 << 20);
+        let rows = RowCache::new(1 << 20);
         let old = row(9, "old");
         let new = row(8, "new");
         let read = |from: &[u8]| Ok(Lookup::Found(if new.0 >= from { new.clone() } else { old.clone() }));
@@ -252,7 +252,7 @@ mod tests {
     }
 
     /// Reads rows with encoded keys of 32 bytes. Returns the number of misses.
-    fn read_all(rows: &Rows, numbers: std::ops::Range<u64>, stored_bytes: usize) -> usize {
+    fn read_all(rows: &RowCache, numbers: std::ops::Range<u64>, stored_bytes: usize) -> usize {
         let stored = Bytes::from(vec![7; stored_bytes]);
         let mut misses = 0;
         for key in numbers.map(|number| format!("{number:032}")) {
@@ -267,7 +267,7 @@ mod tests {
 
     #[test]
     fn rows_and_index_stay_within_the_memory_limit_when_the_size_of_rows_changes() {
-        let rows = Rows::new(1 << 20);
+        let rows = RowCache::new(1 << 20);
         for (numbers, stored_bytes) in [(0..10_000, 1), (10_000..20_000, 4_100)] {
             read_all(&rows, numbers, stored_bytes);
             assert!((900 << 10..=1 << 20).contains(&rows.bytes()), "{} bytes", rows.bytes());
@@ -276,7 +276,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_mebibyte_holds_1500_usual_rows_until_the_cache_is_cleared() {
-        let rows = Rows::new(8 << 20);
+        let rows = RowCache::new(8 << 20);
         // A value of 256 bytes with its origin.
         let misses = || read_all(&rows, 0..12_000, 285);
         assert_eq!([misses(), misses()], [12_000, 0]);
@@ -287,7 +287,7 @@ mod tests {
 
     #[test]
     fn a_write_that_is_too_large_for_the_cache_removes_the_cached_row() {
-        let rows = Rows::new(1 << 20);
+        let rows = RowCache::new(1 << 20);
         rows.first_version(KEY, KEY, Tier::Cache, |_| Ok(Lookup::Found(row(9, "old")))).unwrap();
         rows.written(&put(&(row(8, "").0, vec![0; 20_000].into())));
         assert!(matches!(rows.begin(KEY), Cached::Miss(_)));
@@ -295,7 +295,7 @@ mod tests {
 
     #[test]
     fn the_lookup_of_a_condition_caches_its_row_but_a_lookup_of_history_does_not() {
-        let rows = Rows::new(1 << 20);
+        let rows = RowCache::new(1 << 20);
         for (from, is_cached) in [(row(9, "").0, false), (version::key(KEY, Timestamp::MAX), true)] {
             rows.first_version(KEY, &from, Tier::Disk, |_| Ok(Lookup::Found(row(9, "old")))).unwrap();
             assert_eq!(matches!(rows.begin(KEY), Cached::Hit(_)), is_cached);
@@ -304,7 +304,7 @@ mod tests {
 
     #[test]
     fn a_row_cache_of_size_zero_stores_nothing() {
-        let rows = Rows::new(0);
+        let rows = RowCache::new(0);
         let old = row(9, "old");
         let new = row(8, "new");
         let from = [KEY, &[0; 8]].concat();

@@ -74,7 +74,7 @@ impl Rocks {
         }
 
         if self.log_bytes() >= LOG_BYTES_MIN {
-            self.cut_log_files()?;
+            self.truncate_log_files()?;
         }
 
         // `&` runs the second rewrite even if the first one lacks the disk space.
@@ -92,7 +92,7 @@ impl Rocks {
     /// Shrinks the files of the write-ahead log. RocksDB keeps old files at full size and overwrites them. When it
     /// switches to the next file, it truncates the previous one after its last record. So this function makes RocksDB
     /// switch files until every file has been truncated.
-    fn cut_log_files(&self) -> Result<()> {
+    fn truncate_log_files(&self) -> Result<()> {
         for _ in 0..=options::RECYCLED_LOG_FILES {
             let mut nothing = Batch::new();
             // No key is empty, so this deletes nothing. But RocksDB switches to another file only after a write.
@@ -109,7 +109,7 @@ impl Rocks {
     fn rewrite_log(&self, urgent: bool) -> Result<bool> {
         let total = self.property(Family::Log, "rocksdb.total-sst-files-size");
         let alive = self.file_bytes(Family::Log, &self.groups()?);
-        if !is_worth(total.saturating_sub(alive), total, urgent) {
+        if !is_worth_rewriting(total.saturating_sub(alive), total, urgent) {
             return Ok(true);
         }
 
@@ -127,7 +127,7 @@ impl Rocks {
         let ranges: Ranges = stored.filter(|(start, end)| start < end).collect();
         let garbage = self.file_bytes(Family::Data, &ranges);
         let files = self.files_rewritten(&ranges)?;
-        if !is_worth(garbage, files, urgent) {
+        if !is_worth_rewriting(garbage, files, urgent) {
             return Ok(true);
         }
         if !self.fits(Family::Data, ReadTier::All, files.saturating_sub(garbage))? {
@@ -227,6 +227,6 @@ impl Rocks {
     }
 }
 
-fn is_worth(garbage: u64, files: u64, urgent: bool) -> bool {
+fn is_worth_rewriting(garbage: u64, files: u64, urgent: bool) -> bool {
     garbage >= GARBAGE_BYTES_MIN && (urgent || garbage >= files / GARBAGE_PART)
 }

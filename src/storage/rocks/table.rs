@@ -7,21 +7,21 @@ use rocksdb::SstFileWriter;
 use super::super::{Result, TableWriter};
 
 /// A table file that is being written.
-pub(super) struct Table {
+pub(super) struct TableFile {
     // Declared first, so that the writer is dropped before the options that it was made with.
     writer: SstFileWriter<'static>,
     path: PathBuf,
     _options: Box<rocksdb::Options>,
 }
 
-impl Table {
-    pub(super) fn create(options: rocksdb::Options, path: &Path) -> Result<Table> {
+impl TableFile {
+    pub(super) fn create(options: rocksdb::Options, path: &Path) -> Result<TableFile> {
         let options = Box::new(options);
         let writer = SstFileWriter::create(&options);
         // SAFETY: the writer borrows the boxed options. These do not move when the box does, and the order of the
         // fields drops them after the writer. The longer lifetime never leaves this struct.
         let writer = unsafe { std::mem::transmute::<SstFileWriter<'_>, SstFileWriter<'static>>(writer) };
-        let table = Table { writer, path: path.to_owned(), _options: options };
+        let table = TableFile { writer, path: path.to_owned(), _options: options };
         table.open()?;
         Ok(table)
     }
@@ -34,7 +34,7 @@ impl Table {
     }
 }
 
-impl TableWriter for Table {
+impl TableWriter for TableFile {
     fn add(&mut self, key: &[u8], value: &[u8]) -> Result<()> {
         self.writer.put(key, value).map_err(Into::into)
     }
