@@ -28,7 +28,7 @@ use super::tls::{AccessToken, Credentials, Distrust, Tls};
 pub use super::names::awaits_name_server;
 
 /// A response in flight.
-type Answering = Pin<Box<dyn Future<Output = Result<http::Response<Body>, StdError>> + Send>>;
+type ResponseFuture = Pin<Box<dyn Future<Output = Result<http::Response<Body>, StdError>> + Send>>;
 
 /// A connection in a simulation.
 pub type Simulated = BoxCloneSyncService<http::Request<Body>, http::Response<Body>, StdError>;
@@ -69,13 +69,13 @@ pub type Meant = Arc<OnceLock<ClusterId>>;
 /// A connection to a server. Clones share it.
 #[derive(Clone)]
 pub struct Channel {
-    way: Way,
+    transport: Transport,
     meant: Meant,
     token: Option<AccessToken>,
 }
 
 #[derive(Clone)]
-enum Way {
+enum Transport {
     /// Over TCP.
     Tcp(tonic::transport::Channel),
     /// In a simulation.
@@ -89,12 +89,12 @@ pub async fn resolve(address: &str) -> io::Result<Vec<String>> {
     if simulated || address.parse::<SocketAddr>().is_ok() {
         return Ok(vec![address.to_owned()]);
     }
-    Ok(behind(address, names::resolve(address).await?))
+    Ok(choose_addresses(address, names::resolve(address).await?))
 }
 
 /// Decides which addresses to use for `name`, which resolves to `found`. If these seem to belong to one machine,
 /// returns only the name.
-fn behind(name: &str, mut found: Vec<SocketAddr>) -> Vec<String> {
+fn choose_addresses(name: &str, mut found: Vec<SocketAddr>) -> Vec<String> {
     found.sort_unstable();
     found.dedup();
 
@@ -155,12 +155,12 @@ impl Channel {
         endpoint: &Endpoint,
     ) -> Result<Channel, StdError> {
         let dialling = DIAL.with(|dial| dial.borrow().as_ref().map(|dial| dial(address)));
-        let way = match (dialling, credentials.tls.clone()) {
-            (Some(dialling), _) => Way::Simulated(dialling.await?),
-            (None, None) if address.parse::<SocketAddr>().is_ok() => Way::Tcp(endpoint.connect().await?),
-            (None, tls) => Way::Tcp(over_tcp(tls, address.into(), endpoint.clone()).await?),
+        let transport = match (dialling, credentials.tls.clone()) {
+            (Some(dialling), _) => Transport::Simulated(dialling.await?),
+            (None, None) if address.parse::<SocketAddr>().is_ok() => Transport::Tcp(endpoint.connect().await?),
+            (None, tls) => Transport::Tcp(over_tcp(tls, address.into(), endpoint.clone()).await?),
         };
-        Ok(Channel { way, meant: Meant::default(), token: credentials.token.clone() })
+        Ok(Channel { transport, meant: Meant::default(), token: credentials.token.clone() })
     }
 
     /// Returns the same connection for calls to the cluster in `meant`. Nodes of other clusters refuse these calls.
@@ -197,16 +197,16 @@ impl std::fmt::Debug for Channel {
 impl Service<http::Request<Body>> for Channel {
     type Response = http::Response<Body>;
     type Error = StdError;
-    type Future = Answering;
+    type Future = ResponseFuture;
 
     fn poll_ready(&mut self, context: &mut Context<'_>) -> Poll<Result<(), StdError>> {
-        match &mut self.way {
-            Way::Tcp(channel) => channel.poll_ready(context).map_err(StdError::from),
-            Way::Simulated(channel) => channel.poll_ready(context),
+        match &mut self.transport {
+            Transport::Tcp(channel) => channel.poll_ready(context).map_err(StdError::from),
+            Transport::Simulated(channel) => channel.poll_ready(context),
         }
     }
 
-    fn call(&mut self, mut request: http::Request<Body>) -> Answering {
+    fn call(&mut self, mut request: http::Request<Body>) -> ResponseFuture {
         let meant = self.meant.get().and_then(|cluster| http::HeaderValue::from_str(&cluster.to_string()).ok());
         if let Some(meant) = meant {
             request.headers_mut().insert(CLUSTER_HEADER, meant);
@@ -215,12 +215,12 @@ impl Service<http::Request<Body>> for Channel {
             request.headers_mut().insert(http::header::AUTHORIZATION, token.0.clone());
         }
 
-        match &mut self.way {
-            Way::Tcp(channel) => {
+        match &mut self.transport {
+            Transport::Tcp(channel) => {
                 let answering = channel.call(request);
                 Box::pin(async move { Ok(answering.await?) })
             }
-            Way::Simulated(channel) => channel.call(request),
+            Transport::Simulated(channel) => channel.call(request),
         }
     }
 }
@@ -258,7 +258,7 @@ mod tests {
     fn a_host_name_of_several_machines_is_replaced_by_all_their_addresses() {
         let found = |all: &[&str]| all.iter().map(|address| address.parse().expect("an address")).collect();
         let several = found(&["10.0.0.2:1", "10.0.0.1:1", "10.0.0.2:1", "[fd00::1]:1"]);
-        assert_eq!(behind("nodes:1", several), ["10.0.0.1:1", "10.0.0.2:1", "[fd00::1]:1"]);
-        assert_eq!(behind("one:1", found(&["10.0.0.1:1", "[fd00::1]:1"])), ["one:1"]);
+        assert_eq!(choose_addresses("nodes:1", several), ["10.0.0.1:1", "10.0.0.2:1", "[fd00::1]:1"]);
+        assert_eq!(choose_addresses("one:1", found(&["10.0.0.1:1", "[fd00::1]:1"])), ["one:1"]);
     }
 }

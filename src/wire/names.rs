@@ -26,7 +26,7 @@ const ADDRESSES_MAX: usize = 64;
 /// How long an address may be silent before the next one is tried beside it.
 const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
 
-static NAMES: LazyLock<Names> = LazyLock::new(|| Names::new(|name| Ok(name.to_socket_addrs()?.collect())));
+static RESOLVER: LazyLock<Resolver> = LazyLock::new(|| Resolver::new(|name| Ok(name.to_socket_addrs()?.collect())));
 
 /// A name has no address.
 #[derive(Debug, thiserror::Error)]
@@ -36,13 +36,13 @@ pub(crate) struct Unresolved(String);
 type LookUp = dyn Fn(&str) -> io::Result<Vec<SocketAddr>> + Send + Sync;
 
 /// The results of lookups. At most one lookup runs for each name.
-struct Names {
+struct Resolver {
     look_up: Arc<LookUp>,
-    known: Mutex<HashMap<String, Arc<Mutex<Name>>>>,
+    known: Mutex<HashMap<String, Arc<Mutex<ResolvedName>>>>,
 }
 
 #[derive(Default)]
-struct Name {
+struct ResolvedName {
     /// The result of the last successful lookup.
     addresses: Vec<SocketAddr>,
     /// Why the last lookup failed.
@@ -53,18 +53,18 @@ struct Name {
     lookup: Option<watch::Receiver<()>>,
 }
 
-impl Name {
+impl ResolvedName {
     fn running(&self) -> Option<watch::Receiver<()>> {
         self.lookup.clone().filter(|lookup| lookup.has_changed().is_ok())
     }
 }
 
-impl Names {
-    fn new(look_up: impl Fn(&str) -> io::Result<Vec<SocketAddr>> + Send + Sync + 'static) -> Names {
-        Names { look_up: Arc::new(look_up), known: Mutex::default() }
+impl Resolver {
+    fn new(look_up: impl Fn(&str) -> io::Result<Vec<SocketAddr>> + Send + Sync + 'static) -> Resolver {
+        Resolver { look_up: Arc::new(look_up), known: Mutex::default() }
     }
 
-    fn entry(&self, name: &str) -> Arc<Mutex<Name>> {
+    fn entry(&self, name: &str) -> Arc<Mutex<ResolvedName>> {
         let mut known = self.known.lock();
         if known.len() >= NAMES_MAX && !known.contains_key(name) {
             known.clear();
@@ -72,7 +72,7 @@ impl Names {
         known.entry(name.to_owned()).or_default().clone()
     }
 
-    fn start(&self, name: &str, entry: Arc<Mutex<Name>>) -> watch::Receiver<()> {
+    fn start(&self, name: &str, entry: Arc<Mutex<ResolvedName>>) -> watch::Receiver<()> {
         let (running, lookup) = watch::channel(());
         let look_up = self.look_up.clone();
         let name = name.to_owned();
@@ -130,13 +130,13 @@ impl Names {
 pub(crate) async fn resolve(address: &str) -> io::Result<Vec<SocketAddr>> {
     match address.parse() {
         Ok(address) => Ok(vec![address]),
-        Err(_) => NAMES.resolve(address).await,
+        Err(_) => RESOLVER.resolve(address).await,
     }
 }
 
 /// Whether connections to `host:port` wait for a name server, because no lookup has found an address yet.
 pub fn awaits_name_server(address: &str) -> bool {
-    NAMES.is_pending(address)
+    RESOLVER.is_pending(address)
 }
 
 /// Connects to `host:port`.
@@ -173,7 +173,7 @@ mod tests {
     }
 
     /// Waits until no lookup of the name runs.
-    async fn settle(names: &Names) {
+    async fn settle(names: &Resolver) {
         let running = names.entry("db:1").lock().running();
         if let Some(mut lookup) = running {
             let _ = lookup.changed().await;
@@ -184,7 +184,7 @@ mod tests {
     async fn a_slow_or_failing_name_server_does_not_prevent_connections() {
         let (answer, answers) = mpsc::channel();
         let answers = Mutex::new(answers);
-        let names = Names::new(move |_| answers.lock().recv().map_err(io::Error::other)?);
+        let names = Resolver::new(move |_| answers.lock().recv().map_err(io::Error::other)?);
         for _ in 0..3 {
             assert!(timeout(Duration::from_millis(1), names.resolve("db:1")).await.is_none());
         }

@@ -98,7 +98,7 @@ impl Question for v1::CompareAndSwapRequest {
             Some(Expected::Version(version)) => Test::Version(Timestamp(version)),
             Some(Expected::Value(value)) => Test::Value(value),
             Some(Expected::Absent(true)) => Test::Absent,
-            Some(Expected::Absent(false)) => return Err(said_false("expected.absent")),
+            Some(Expected::Absent(false)) => return Err(false_is_invalid("expected.absent")),
             None => return Err(Error::invalid("expected is missing: set a version, a value or absent")),
         };
         let action = match (self.new_value, self.ttl_ms) {
@@ -127,7 +127,7 @@ impl Question for v1::ScanRequest {
                 Some(scan_request::Bounds::Prefix(prefix)) => ScanBounds::Prefix(prefix),
                 Some(scan_request::Bounds::Range(range)) => ScanBounds::Range(range.from, range.to),
                 Some(scan_request::Bounds::Stored(true)) => ScanBounds::Stored,
-                Some(scan_request::Bounds::Stored(false)) => return Err(said_false("stored")),
+                Some(scan_request::Bounds::Stored(false)) => return Err(false_is_invalid("stored")),
             },
             reverse: self.reverse,
             rows_max: rows(self.limit),
@@ -187,7 +187,7 @@ fn single(request: Option<v1::RequestId>, key: Bytes, action: Action) -> Request
     Request::Write(Write { request: request.map(request_id), conditions: Vec::new(), operations })
 }
 
-pub(super) fn said_false(field: &str) -> Error {
+pub(super) fn false_is_invalid(field: &str) -> Error {
     Error::invalid(format!("{field} is false, which has no meaning: set it to true or leave it out"))
 }
 
@@ -220,11 +220,11 @@ pub fn read_level(level: Option<v1::ReadLevel>) -> Result<ReadLevel> {
     let Some(level) = level.and_then(|level| level.level) else { return Ok(ReadLevel::Linearizable) };
     match level {
         read_level::Level::Linearizable(true) => Ok(ReadLevel::Linearizable),
-        read_level::Level::Linearizable(false) => Err(said_false("level.linearizable")),
+        read_level::Level::Linearizable(false) => Err(false_is_invalid("level.linearizable")),
         read_level::Level::AtLeast(version) => Ok(ReadLevel::AtLeast(Token { timestamp: Timestamp(version) })),
         read_level::Level::MaxAgeMs(millis) => Ok(ReadLevel::MaxAge(Duration::from_millis(millis))),
         read_level::Level::Any(true) => Ok(ReadLevel::Any),
-        read_level::Level::Any(false) => Err(said_false("level.any")),
+        read_level::Level::Any(false) => Err(false_is_invalid("level.any")),
         read_level::Level::AsOf(version) => Ok(ReadLevel::AsOf(Timestamp(version))),
     }
 }

@@ -28,9 +28,9 @@ pub const NODE_NAME: &str = "node.trivet";
 ///
 /// Each new connection reads the files again, so a program needs no restart after a renewal.
 #[derive(Clone)]
-pub struct Tls(Arc<Shared>);
+pub struct Tls(Arc<TlsState>);
 
-struct Shared {
+struct TlsState {
     name: ServerName<'static>,
     /// The file of the authorities and the directory of the caller's certificate. `None` for a node, which checks new
     /// files before it uses them.
@@ -63,19 +63,19 @@ impl Tls {
     ///
     /// Errors: `INVALID_REQUEST` if a file cannot be used.
     pub fn new(ca: &Path, own: Option<&Path>, node_name: &str) -> Result<Tls> {
-        Tls::of(Pem::read(ca, own)?, node_name, Some((ca.to_owned(), own.map(Path::to_owned))))
+        Tls::from_pem(Pem::read(ca, own)?, node_name, Some((ca.to_owned(), own.map(Path::to_owned))))
     }
 
     /// The TLS of a node. It changes only through [`Tls::replace`].
     #[doc(hidden)]
     pub fn of_node(pem: Pem, node_name: &str) -> Result<Tls> {
-        Tls::of(pem, node_name, None)
+        Tls::from_pem(pem, node_name, None)
     }
 
-    fn of(pem: Pem, node_name: &str, files: Option<(PathBuf, Option<PathBuf>)>) -> Result<Tls> {
+    fn from_pem(pem: Pem, node_name: &str, files: Option<(PathBuf, Option<PathBuf>)>) -> Result<Tls> {
         let name = dns_name(node_name)?;
         let connector = connector(&pem);
-        Ok(Tls(Arc::new(Shared {
+        Ok(Tls(Arc::new(TlsState {
             name,
             files,
             current: Mutex::new((pem, connector)),

@@ -10,7 +10,7 @@ use trivet_base::types::{
 };
 
 use super::proto::v1::{self, condition, field_change, field_test, operation};
-use super::questions::{Question, request_id, said_false};
+use super::questions::{Question, false_is_invalid, request_id};
 
 /// In all releases, these words end the error for a call, a test or an action that the node does not know.
 const NOT_KNOWN: &str = "or one this server does not know";
@@ -49,9 +49,9 @@ fn condition(condition: v1::Condition) -> Result<Condition> {
     let test = match condition.test {
         Some(condition::Test::IfVersion(version)) => Test::Version(Timestamp(version)),
         Some(condition::Test::IfAbsent(true)) => Test::Absent,
-        Some(condition::Test::IfAbsent(false)) => return Err(said_false("if_absent")),
+        Some(condition::Test::IfAbsent(false)) => return Err(false_is_invalid("if_absent")),
         Some(condition::Test::IfPresent(true)) => Test::Present,
-        Some(condition::Test::IfPresent(false)) => return Err(said_false("if_present")),
+        Some(condition::Test::IfPresent(false)) => return Err(false_is_invalid("if_present")),
         Some(condition::Test::IfValue(value)) => Test::Value(value),
         Some(condition::Test::IfField(test)) => Test::Field(Box::new(field_test(test)?)),
         None => return Err(Error::invalid(format!("a condition has no test, {NOT_KNOWN}"))),
@@ -78,7 +78,7 @@ fn operation(operation: v1::Operation) -> Result<Operation> {
     let action = match operation.action {
         Some(operation::Action::Put(put)) => Action::Put { value: put.value, ttl_ms: put.ttl_ms },
         Some(operation::Action::Delete(true)) => Action::Delete,
-        Some(operation::Action::Delete(false)) => return Err(said_false("delete")),
+        Some(operation::Action::Delete(false)) => return Err(false_is_invalid("delete")),
         Some(operation::Action::Increment(delta)) => Action::Increment { delta },
         Some(operation::Action::RollbackTo(version)) => Action::Rollback { to: Timestamp(version) },
         Some(operation::Action::Add(v1::Add { delta, min, max, ttl_ms })) => Action::Add { delta, min, max, ttl_ms },
@@ -96,7 +96,7 @@ fn field_change(change: v1::FieldChange) -> Result<FieldChange> {
     let edit = match change.edit {
         Some(field_change::Edit::Set(json)) => FieldEdit::Set(json.into()),
         Some(field_change::Edit::Remove(true)) => FieldEdit::Remove,
-        Some(field_change::Edit::Remove(false)) => return Err(said_false("remove")),
+        Some(field_change::Edit::Remove(false)) => return Err(false_is_invalid("remove")),
         Some(field_change::Edit::Add(number)) => FieldEdit::Add(number),
         None => return Err(Error::invalid(format!("a change of a field has no edit, {NOT_KNOWN}"))),
     };
