@@ -10,7 +10,7 @@ use trivet_wire::proto::internal::AskRequest;
 use trivet_wire::{self as wire, Channel};
 
 use super::ask::{self, ASK_TIMEOUT, IdentityAnswer, Introduction, Question};
-use super::links::{Peers, endpoint, peer_client, root_cause};
+use super::connections::{Peers, endpoint, peer_client, root_cause};
 
 /// The intended receiver of a request; any other node refuses it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,12 +69,12 @@ impl Peers {
             .ok_or_else(|| Error::new(Reason::UnknownNode, format!("{node} has no known address")))?;
         let request = self.request(To::Node(node), Q::KIND, ask::encode(question));
 
-        let asked = async {
+        let call = async {
             let answer = peer_client(self.kept_channel(node, &address).await?).ask(request).await;
             answer.map_err(|status| wire::error_of_status(&status, false))
         };
 
-        match runtime::timeout(timeout, asked).await.unwrap_or_else(|| Err(silent(&address))) {
+        match runtime::timeout(timeout, call).await.unwrap_or_else(|| Err(no_answer_in_time(&address))) {
             Ok(answer) => ask::decode(&answer.into_inner().body),
             Err(error) => {
                 self.kept.lock().remove(&node);
@@ -143,7 +143,7 @@ impl Peers {
         // Keep the connection only with TLS, whose handshake costs more than most requests.
         let kept = if let (To::Node(node), true) = (to, self.credentials.is_node()) { Some(node) } else { None };
 
-        let asked = async {
+        let call = async {
             let channel = match kept {
                 Some(node) => self.kept_channel(node, address).await?,
                 None => self.connect(address).await?,
@@ -170,7 +170,7 @@ impl Peers {
         };
 
         // A kept connection that has failed may be half-open, so the next request opens a new one.
-        let answer = runtime::timeout(within, asked).await.unwrap_or_else(|| Err(silent(address)));
+        let answer = runtime::timeout(within, call).await.unwrap_or_else(|| Err(no_answer_in_time(address)));
         if let (Some(node), Err(Error { reason: Reason::NotReady | Reason::DeadlineExceeded, .. })) = (kept, &answer) {
             self.kept.lock().remove(&node);
         }
@@ -179,7 +179,7 @@ impl Peers {
 }
 
 /// The error for a node that did not respond in time.
-fn silent(address: &str) -> Error {
+fn no_answer_in_time(address: &str) -> Error {
     Error::new(Reason::DeadlineExceeded, format!("the node at {address} did not answer in time"))
 }
 

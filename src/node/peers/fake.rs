@@ -19,13 +19,13 @@ const TLS_HANDSHAKE: u8 = 0x16;
 
 type Reply<T> = Result<Response<T>, Status>;
 
-struct Other {
+struct FakePeer {
     node: NodeId,
     answer: Box<dyn Fn() -> Bytes + Send + Sync>,
 }
 
 #[tonic::async_trait]
-impl Peer for Other {
+impl Peer for FakePeer {
     type FramesStream = futures::stream::Empty<Result<FrameBatch, Status>>;
 
     async fn frames(&self, _: Request<Streaming<FrameBatch>>) -> Reply<Self::FramesStream> {
@@ -64,7 +64,7 @@ pub async fn start(node: NodeId, answer: impl Fn() -> Bytes + Send + Sync + 'sta
 
     spawn(
         tonic::transport::Server::builder()
-            .add_service(PeerServer::new(Other { node, answer: Box::new(answer) }))
+            .add_service(PeerServer::new(FakePeer { node, answer: Box::new(answer) }))
             .serve_with_incoming(plaintext),
     );
     (address, handshakes)

@@ -1,6 +1,6 @@
 //! Names of release 0.3.0 that have changed since. Programs that use them keep compiling.
 
-use super::links::{Peers, Sign};
+use super::connections::{Peers, Sign};
 
 impl Peers {
     /// The former name of [`Peers::report_sign`].

@@ -1,6 +1,6 @@
 //! Sends messages to the other nodes, and knows their addresses.
 //!
-//! - `links`: sends the messages of all Raft groups to each peer as frames on one multiplexed stream.
+//! - `connections`: sends the messages of all Raft groups to each peer as frames on one multiplexed stream.
 //! - `snapshots`: transfers of snapshots, on connections of their own, so that they delay no heartbeat.
 //! - [`ask`]: infrequent requests, as unary calls; `calls` sends them.
 //! - `addresses`: the addresses at which a node can be reached.
@@ -21,13 +21,13 @@
 mod addresses;
 pub mod ask;
 mod calls;
+mod connections;
 #[cfg(test)]
 pub(crate) mod fake;
 mod former_names;
-mod links;
 pub mod metrics;
 mod snapshots;
 
 pub use calls::To;
-pub use links::{MESSAGE_BYTES_MAX, PeerTransport, Peers, STEP_FRAME, Sign, endpoint};
+pub use connections::{MESSAGE_BYTES_MAX, PeerTransport, Peers, STEP_FRAME, Sign, endpoint};
 pub use snapshots::{SNAPSHOT_BYTES_PER_SECOND, receive_header, stage};

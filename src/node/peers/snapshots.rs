@@ -16,7 +16,7 @@ use trivet_wire::proto::internal::snapshot_chunk::Part;
 use trivet_wire::proto::internal::{SnapshotChunk, SnapshotData, SnapshotHeader, Vote};
 use trivet_wire::{Channel, Credentials};
 
-use super::links::{endpoint, peer_client};
+use super::connections::{endpoint, peer_client};
 use super::metrics;
 
 /// Size of one chunk in bytes.
@@ -37,7 +37,7 @@ pub async fn send(
     credentials: &Credentials,
     address: &str,
     header: SnapshotHeader,
-    cut: Box<dyn Cut>,
+    snapshot: Box<dyn Cut>,
     rate: Live<u64>,
 ) -> Result<Vote, TransportError> {
     let unreachable = |error: &dyn std::fmt::Display| TransportError::Unreachable(error.to_string());
@@ -45,18 +45,18 @@ pub async fn send(
     let channel = Channel::connect_as(credentials, address, &endpoint).await.map_err(|error| unreachable(&error))?;
 
     let (chunks, outgoing) = mpsc::channel(CHUNKS_AHEAD_MAX);
-    let feeder = spawn(feed(header, cut, rate, chunks));
-    let _abandon = AbortOnDrop(feeder.abort_handle());
+    let sending = spawn(send_chunks(header, snapshot, rate, chunks));
+    let _abandon = AbortOnDrop(sending.abort_handle());
 
     let mut client = peer_client(channel);
     let call = client.snapshot(ReceiverStream::new(outgoing));
     let answered = async {
         tokio::pin!(call);
-        // The call ends when the receiver has installed the snapshot or refuses it. If the transfer stalls, `feed` ends
+        // The call ends when the receiver has installed the snapshot or refuses it. If the transfer stalls, `send_chunks` ends
         // with an error.
         tokio::select! {
             answer = &mut call => answer,
-            fed = feeder => match fed {
+            fed = sending => match fed {
                 Ok(Ok(())) => timeout(INSTALL_TIMEOUT, call).await
                     .unwrap_or_else(|| Err(Status::deadline_exceeded("the receiver did not finish in time"))),
                 Ok(Err(why)) => Err(Status::aborted(why)),
@@ -87,22 +87,22 @@ impl Drop for AbortOnDrop {
 }
 
 /// Sends the header, the files and the end mark. Only one file at a time takes disk space.
-async fn feed(
+async fn send_chunks(
     header: SnapshotHeader,
-    cut: Box<dyn Cut>,
+    snapshot: Box<dyn Cut>,
     rate: Live<u64>,
     chunks: mpsc::Sender<SnapshotChunk>,
 ) -> Result<(), String> {
     push(&chunks, Part::Header(header)).await?;
 
-    let mut cut = Some(cut);
+    let mut snapshot = Some(snapshot);
     let mut file = 0;
     loop {
-        let mut taken = cut.take().expect("the cut is put back after each file");
+        let mut taken = snapshot.take().expect("the cut is put back after each file");
         let (next, back) = spawn_blocking(move || (taken.next_file(), taken))
             .await
             .map_err(|_| "cutting a file was cancelled".to_owned())?;
-        cut = Some(back);
+        snapshot = Some(back);
         let Some(path) = next.map_err(|error| error.to_string())? else { break };
 
         // Remove the file even if its transfer has failed.

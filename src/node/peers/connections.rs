@@ -76,7 +76,7 @@ pub struct Peers {
     /// The cluster that every message names; 0 until this node is a member.
     cluster: AtomicU64,
     addresses: RwLock<HashMap<NodeId, Addresses>>,
-    links: RwLock<HashMap<NodeId, Arc<Link>>>,
+    connections: RwLock<HashMap<NodeId, Arc<PeerConnection>>>,
     /// When each node last answered the request that all nodes send regularly. Followers exchange no frames.
     answered: Mutex<HashMap<NodeId, Instant>>,
     /// Connections for frequent requests, each with its address.
@@ -90,7 +90,7 @@ pub struct Peers {
 }
 
 trivet_base::thread_safe!(
-    Peers: me, address, clock, credentials, cluster, addresses, links, answered, kept, signs, own_answers, snapshot_rate
+    Peers: me, address, clock, credentials, cluster, addresses, connections, answered, kept, signs, own_answers, snapshot_rate
 );
 
 /// A reason to check whether a node is gone.
@@ -105,16 +105,16 @@ pub enum Sign {
 /// The response to a frame, once it arrives.
 type FrameAnswer = oneshot::Receiver<Result<Bytes, TransportError>>;
 
-type Pending = HashMap<u64, oneshot::Sender<Result<Bytes, TransportError>>>;
+type PendingAnswers = HashMap<u64, oneshot::Sender<Result<Bytes, TransportError>>>;
 
 /// The handle of the task that connects to one peer and sends it frames.
-struct Link {
-    queue: mpsc::Sender<Question>,
+struct PeerConnection {
+    queue: mpsc::Sender<QueuedFrame>,
     last_received: Arc<LastReceived>,
 }
 
 /// A request frame, with the channel for its response.
-type Question = (Frame, oneshot::Sender<Result<Bytes, TransportError>>);
+type QueuedFrame = (Frame, oneshot::Sender<Result<Bytes, TransportError>>);
 
 /// When something was last received from a peer.
 type LastReceived = Mutex<Option<Instant>>;
@@ -138,7 +138,7 @@ impl Peers {
             credentials,
             cluster: AtomicU64::new(0),
             addresses: RwLock::new(HashMap::from([(me, own)])),
-            links: RwLock::default(),
+            connections: RwLock::default(),
             answered: Mutex::default(),
             kept: Mutex::default(),
             signs,
@@ -220,7 +220,7 @@ impl Peers {
             return true;
         }
 
-        let last_received = self.links.read().get(&node).and_then(|link| *link.last_received.lock());
+        let last_received = self.connections.read().get(&node).and_then(|connection| *connection.last_received.lock());
         let is_recent = |at: Instant| self.clock.now().saturating_duration_since(at) < ALIVE_WITHIN;
         last_received.is_some_and(is_recent) || self.answered.lock().get(&node).is_some_and(|at| is_recent(*at))
     }
@@ -238,15 +238,15 @@ impl Peers {
     /// Records that a node was gone at time `at`. If something was received from the node after `at`, it still counts
     /// as alive; otherwise it counts as gone until its next message.
     pub fn silence(&self, node: NodeId, at: Instant) {
-        if let Some(link) = self.links.read().get(&node) {
-            link.last_received.lock().take_if(|last_received| *last_received <= at);
+        if let Some(connection) = self.connections.read().get(&node) {
+            connection.last_received.lock().take_if(|last_received| *last_received <= at);
         }
         self.answered.lock().retain(|other, answered| *other != node || *answered > at);
     }
 
     /// Closes all connections.
     pub fn close(&self) {
-        self.links.write().clear();
+        self.connections.write().clear();
         self.kept.lock().clear();
     }
 
@@ -257,7 +257,7 @@ impl Peers {
 
     fn send(self: &Arc<Peers>, to: NodeId, frame: Frame) -> FrameAnswer {
         let (answer, answered) = oneshot::channel();
-        if let Err(error) = self.link(to).queue.try_send((frame, answer)) {
+        if let Err(error) = self.connection(to).queue.try_send((frame, answer)) {
             let (_, answer) = error.into_inner();
             let _ = answer.send(Err(TransportError::Unreachable(
                 "too many messages wait to be sent to this node; it may be overloaded or unreachable".to_owned(),
@@ -266,19 +266,19 @@ impl Peers {
         answered
     }
 
-    fn link(self: &Arc<Peers>, to: NodeId) -> Arc<Link> {
-        if let Some(link) = self.links.read().get(&to) {
-            return link.clone();
+    fn connection(self: &Arc<Peers>, to: NodeId) -> Arc<PeerConnection> {
+        if let Some(connection) = self.connections.read().get(&to) {
+            return connection.clone();
         }
 
-        let mut links = self.links.write();
-        links
+        let mut connections = self.connections.write();
+        connections
             .entry(to)
             .or_insert_with(|| {
                 let (queue, queued) = mpsc::channel(QUEUE_FRAMES_MAX);
                 let last_received = Arc::new(LastReceived::new(None));
-                spawn(run(Arc::downgrade(self), to, last_received.clone(), queued));
-                Arc::new(Link { queue, last_received })
+                spawn(maintain_connection(Arc::downgrade(self), to, last_received.clone(), queued));
+                Arc::new(PeerConnection { queue, last_received })
             })
             .clone()
     }
@@ -315,7 +315,7 @@ impl Transport for PeerTransport {
         &self,
         to: NodeId,
         mut header: SnapshotHeader,
-        cut: Box<dyn Cut>,
+        snapshot: Box<dyn Cut>,
     ) -> BoxFuture<'static, Result<Vote, TransportError>> {
         header.cluster = self.0.cluster.load(Ordering::Relaxed);
         let address = self.0.address(to);
@@ -323,13 +323,18 @@ impl Transport for PeerTransport {
         let rate = self.0.snapshot_rate.clone();
         Box::pin(async move {
             let address = address.ok_or_else(|| TransportError::Unreachable(format!("{to} has no known address")))?;
-            snapshots::send(&credentials, &address, header, cut, rate).await
+            snapshots::send(&credentials, &address, header, snapshot, rate).await
         })
     }
 }
 
 /// Maintains one connection: connects when there is a frame to send, and reconnects with increasing waits.
-async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, mut queue: mpsc::Receiver<Question>) {
+async fn maintain_connection(
+    peers: Weak<Peers>,
+    to: NodeId,
+    last_received: Arc<LastReceived>,
+    mut queue: mpsc::Receiver<QueuedFrame>,
+) {
     let mut wait = RECONNECT_WAIT.0;
     let mut first = None;
     loop {
@@ -342,10 +347,10 @@ async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, m
             Some(address) => {
                 let connected = connect(&peers, to, &address).await;
                 match connected {
-                    Ok(connection) => {
+                    Ok(stream) => {
                         wait = RECONNECT_WAIT.0;
-                        let taken = first.take();
-                        converse(&peers, to, &last_received, connection, taken, &mut queue).await;
+                        let unsent = first.take();
+                        exchange_frames(&peers, to, &last_received, stream, unsent, &mut queue).await;
                         ::metrics::counter!(metrics::LINKS_BROKEN).increment(1);
                         peers.report_sign(Sign::LinkBroke(to));
                         Ok(())
@@ -374,7 +379,7 @@ async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, m
         loop {
             tokio::select! {
                 () = &mut pause => break,
-                asked = queue.recv() => match asked {
+                queued_frame = queue.recv() => match queued_frame {
                     Some((_, answer)) => refuse(answer),
                     None => return,
                 },
@@ -384,12 +389,12 @@ async fn run(peers: Weak<Peers>, to: NodeId, last_received: Arc<LastReceived>, m
     }
 }
 
-struct Connection {
+struct FrameStream {
     flushes: mpsc::Sender<FrameBatch>,
     answers: tonic::Streaming<FrameBatch>,
 }
 
-async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection, String> {
+async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<FrameStream, String> {
     let endpoint = endpoint(address).map_err(|error| error.message)?;
     let attempt = async {
         let channel =
@@ -410,29 +415,29 @@ async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<Connection,
             .await
             .map_err(|status| status.message().to_owned())?
             .into_inner();
-        Ok(Connection { flushes, answers })
+        Ok(FrameStream { flushes, answers })
     };
 
     timeout(2 * CONNECT_TIMEOUT, attempt).await.unwrap_or_else(|| Err(format!("{address} did not answer in time")))
 }
 
 /// Exchanges frames over an open connection until it breaks.
-async fn converse(
+async fn exchange_frames(
     peers: &Peers,
     to: NodeId,
     last_received: &LastReceived,
-    connection: Connection,
-    first: Option<Question>,
-    queue: &mut mpsc::Receiver<Question>,
+    stream: FrameStream,
+    first: Option<QueuedFrame>,
+    queue: &mut mpsc::Receiver<QueuedFrame>,
 ) {
-    let Connection { flushes, mut answers } = connection;
-    let mut pending: Pending = HashMap::new();
-    let mut next = 1u64;
-    let mut taken: Vec<_> = first.into_iter().collect();
+    let FrameStream { flushes, mut answers } = stream;
+    let mut pending: PendingAnswers = HashMap::new();
+    let mut next_correlation = 1u64;
+    let mut unsent: Vec<_> = first.into_iter().collect();
     *last_received.lock() = Some(peers.clock.now());
 
     loop {
-        if !taken.is_empty() {
+        if !unsent.is_empty() {
             // Other groups may be about to send frames that could join this flush. So wait for one turn of the
             // scheduler, and until HTTP/2 can take another flush.
             yield_now().await;
@@ -445,18 +450,18 @@ async fn converse(
             };
             let Ok(permit) = permit else { break };
 
-            let mut bytes: usize = taken.iter().map(|(frame, _)| frame.payload.len()).sum();
-            while taken.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
-                let Ok(asked) = queue.try_recv() else { break };
-                bytes += asked.0.payload.len();
-                taken.push(asked);
+            let mut bytes: usize = unsent.iter().map(|(frame, _)| frame.payload.len()).sum();
+            while unsent.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
+                let Ok(queued_frame) = queue.try_recv() else { break };
+                bytes += queued_frame.0.payload.len();
+                unsent.push(queued_frame);
             }
 
-            let mut frames = Vec::with_capacity(taken.len());
-            for (mut frame, answer) in taken.drain(..) {
-                frame.correlation = next;
-                pending.insert(next, answer);
-                next += 1;
+            let mut frames = Vec::with_capacity(unsent.len());
+            for (mut frame, answer) in unsent.drain(..) {
+                frame.correlation = next_correlation;
+                pending.insert(next_correlation, answer);
+                next_correlation += 1;
                 frames.push(frame);
             }
 
@@ -475,15 +480,15 @@ async fn converse(
             answered = answers.message() => {
                 if !take_answers(answered, &mut pending, last_received, &peers.clock) { break }
             }
-            asked = queue.recv() => match asked {
-                Some(asked) => taken.push(asked),
+            queued_frame = queue.recv() => match queued_frame {
+                Some(queued_frame) => unsent.push(queued_frame),
                 None => break,
             },
         }
     }
 
     // Frames that were not sent had no effect. The peer may have received the pending ones.
-    for (_, answer) in taken {
+    for (_, answer) in unsent {
         let _ = answer.send(Err(TransportError::Unreachable("the connection broke".to_owned())));
     }
     for (_, answer) in pending {
@@ -494,7 +499,7 @@ async fn converse(
 /// Passes responses to the callers; returns false if the connection is broken.
 fn take_answers(
     answered: Result<Option<FrameBatch>, tonic::Status>,
-    pending: &mut Pending,
+    pending: &mut PendingAnswers,
     last_received: &LastReceived,
     clock: &Clock,
 ) -> bool {
@@ -525,15 +530,15 @@ mod tests {
     async fn an_outdated_probe_does_not_mark_a_live_node_as_gone() {
         let clock = Clock::system();
         let (signs, _seen) = mpsc::channel(1);
-        let links = Peers::new(NodeId(1), "one:1", Credentials::default(), clock.clone(), signs);
-        let link = links.link(NodeId(2));
+        let connections = Peers::new(NodeId(1), "one:1", Credentials::default(), clock.clone(), signs);
+        let connection = connections.connection(NodeId(2));
         let refused = clock.now();
         let last_received = refused + Duration::from_millis(1);
-        *link.last_received.lock() = Some(last_received);
-        links.silence(NodeId(2), refused);
-        assert!(links.is_alive(NodeId(2)), "it came back since");
-        links.silence(NodeId(2), last_received);
-        assert!(!links.is_alive(NodeId(2)));
-        links.silence(NodeId(3), last_received);
+        *connection.last_received.lock() = Some(last_received);
+        connections.silence(NodeId(2), refused);
+        assert!(connections.is_alive(NodeId(2)), "it came back since");
+        connections.silence(NodeId(2), last_received);
+        assert!(!connections.is_alive(NodeId(2)));
+        connections.silence(NodeId(3), last_received);
     }
 }
