@@ -50,7 +50,7 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(10);
 const FIRST_REPLICA: ReplicaId = ReplicaId(1);
 
 /// The result of one attempt to become a member.
-enum Round {
+enum JoinProgress {
     /// This node is a member now.
     Done,
     /// No node has admitted this node yet. Try again.
@@ -111,14 +111,14 @@ async fn run(node: Newcomer) {
                 log_at = member.clock().now() + WAITING_LOGGED_EVERY;
             }
             match become_member(&node).await {
-                Ok(Round::Done) => break,
-                Ok(Round::Again) => sleep(ROUND_WAIT).await,
+                Ok(JoinProgress::Done) => break,
+                Ok(JoinProgress::Again) => sleep(ROUND_WAIT).await,
                 Err(error) => return member.life().fail(error),
             }
         }
 
         reach.set_missing(None);
-        found_system(member).await;
+        bootstrap_catalog_group(member).await;
         membership::keep_looking_for_others(member, reach);
         announce(member).await;
     };
@@ -126,13 +126,13 @@ async fn run(node: Newcomer) {
 }
 
 /// One attempt of a node without a cluster to become a member.
-async fn become_member(node: &Newcomer) -> Result<Round> {
+async fn become_member(node: &Newcomer) -> Result<JoinProgress> {
     let around = node.member.look_around().await;
     for (given, who) in &around.given {
         if matches!(who, Who::Member(_))
-            && let Round::Done = try_join(node, &given.address).await?
+            && let JoinProgress::Done = try_join(node, &given.address).await?
         {
-            return Ok(Round::Done);
+            return Ok(JoinProgress::Done);
         }
     }
 
@@ -142,17 +142,17 @@ async fn become_member(node: &Newcomer) -> Result<Round> {
         let newcomers: BTreeSet<Option<NodeId>> = newcomers.map(|(given, _)| given.node).collect();
         let lowest = peers.keys().next().is_none_or(|&lowest| lowest == node.member.id());
         if lowest && newcomers.len() + 1 > peers.len() / 2 {
-            found(node).await?;
-            return Ok(Round::Done);
+            bootstrap_cluster(node).await?;
+            return Ok(JoinProgress::Done);
         }
     }
 
-    node.reach.set_missing(Some(awaited(node.member.id(), &node.member.options().bootstrap, &around)));
-    Ok(Round::Again)
+    node.reach.set_missing(Some(describe_wait(node.member.id(), &node.member.options().bootstrap, &around)));
+    Ok(JoinProgress::Again)
 }
 
 /// What a node that could not become a member waits for, and what the operator can do.
-fn awaited(me: NodeId, bootstrap: &Bootstrap, around: &Around) -> String {
+fn describe_wait(me: NodeId, bootstrap: &Bootstrap, around: &Around) -> String {
     if let Some((given, _)) = around.given.iter().find(|(_, who)| matches!(who, Who::Member(_))) {
         return format!(
             "the node at {} is a member, but cannot admit this node yet: check with `trivet cluster status` that a \
@@ -189,7 +189,7 @@ fn awaited(me: NodeId, bootstrap: &Bootstrap, around: &Around) -> String {
 }
 
 /// Asks a member to admit this node. An error is a permanent refusal.
-async fn try_join(node: &Newcomer, address: &str) -> Result<Round> {
+async fn try_join(node: &Newcomer, address: &str) -> Result<JoinProgress> {
     let member = &node.member;
     let row = NodeRow { standing: node.join_as, ..member.row() };
     let question = ask::encode(&JoinAsk { cluster: None, row, passed_on: false, level: Level::NEWEST });
@@ -199,19 +199,19 @@ async fn try_join(node: &Newcomer, address: &str) -> Result<Round> {
         Err(error) if is_final(&error) => Err(error),
         Err(error) => {
             tracing::debug!(address, %error, "cannot join through this node yet");
-            Ok(Round::Again)
+            Ok(JoinProgress::Again)
         }
-        Ok(JoinAnswer::Empty { .. }) => Ok(Round::Again),
+        Ok(JoinAnswer::Empty { .. }) => Ok(JoinProgress::Again),
         Ok(JoinAnswer::Member { cluster, system, nodes, level }) => {
             let mine = system.replica_on(member.id()).filter(|replica| replica.incarnation == member.incarnation());
-            let Some(mine) = mine else { return Ok(Round::Again) };
+            let Some(mine) = mine else { return Ok(JoinProgress::Again) };
 
             for row in &nodes {
                 member.peers().set_address(row.id, &row.address);
             }
             tracing::info!(%cluster, node = %member.id(), "joined the cluster");
             join(node, cluster, &Record::of(&system, mine.id), level).await?;
-            Ok(Round::Done)
+            Ok(JoinProgress::Done)
         }
     }
 }
@@ -221,7 +221,7 @@ fn is_final(error: &Error) -> bool {
 }
 
 /// Bootstraps a cluster that consists of this node; the others join it.
-async fn found(node: &Newcomer) -> Result<()> {
+async fn bootstrap_cluster(node: &Newcomer) -> Result<()> {
     let cluster = ClusterId(random_u64().max(1));
     let (start, end) = Layout::system().table_range();
     let record = Record {
@@ -241,7 +241,7 @@ async fn found(node: &Newcomer) -> Result<()> {
 
 /// Bootstraps the group of shard 0 with the first replica as its only member. Runs at every start, because a crash may
 /// have interrupted the bootstrap after the identity was stored. An existing group is not changed.
-async fn found_system(member: &Member) {
+async fn bootstrap_catalog_group(member: &Member) {
     let Ok(system) = member.system_shard() else { return };
     if system.replica() == FIRST_REPLICA
         && let Err(error) = system.group().found(BTreeMap::from([(FIRST_REPLICA, member.id())])).await
@@ -302,7 +302,7 @@ mod tests {
             (Given { address: address.clone(), node: Some(node) }, who)
         });
         let around = Around { given: given.collect(), ..Around::default() };
-        awaited(NodeId(me), &Bootstrap::Found { peers }, &around)
+        describe_wait(NodeId(me), &Bootstrap::Found { peers }, &around)
     }
 
     #[test]
@@ -315,6 +315,6 @@ mod tests {
         }
         assert!(awaited_by(2, &[1, 3]).contains("the same --found list"));
         let joining = Bootstrap::Join { addresses: vec!["host1:1".to_owned()] };
-        assert!(awaited(NodeId(6), &joining, &Around::default()).starts_with("no member answers at host1:1"));
+        assert!(describe_wait(NodeId(6), &joining, &Around::default()).starts_with("no member answers at host1:1"));
     }
 }

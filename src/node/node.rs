@@ -21,7 +21,7 @@ use crate::monitor::{Monitor, Notices};
 use crate::peers::ask::Answers;
 use crate::replicas::{self, DiskSpace, Fitness, Handover, Host, SIGNS_MAX, Takeover};
 use crate::router::{CUT_RENEWAL_INTERVAL, Context, Freshness, Router, Routing};
-use crate::rules::{Rows, Rules};
+use crate::rules::{CounterTable, Rules};
 use crate::security::Gatekeeper;
 use crate::views::Views;
 
@@ -140,7 +140,7 @@ impl Node {
         // The parts refer to the node only weakly, because it owns them.
         let own: Arc<dyn Answers> = node.clone();
         node.member.peers().set_own_answers(Arc::downgrade(&own));
-        let rows: Arc<dyn Rows> = node.clone();
+        let rows: Arc<dyn CounterTable> = node.clone();
         node.rules.connect(Arc::downgrade(&rows));
         spawn(renew_cuts(node.member.clone(), Arc::downgrade(&node)));
         Ok(node)
@@ -311,7 +311,7 @@ impl Node {
     }
 }
 
-impl Rows for Node {
+impl CounterTable for Node {
     fn execute(&self, request: Request, rank: Rank, deadline: Instant) -> BoxFuture<'_, Result<Response>> {
         Box::pin(self.router.execute(QUOTAS_TABLE, request, Context::new(deadline, rank)))
     }

@@ -31,7 +31,7 @@ const FLUSH_ANSWERS_MAX: usize = 1_024;
 const FLUSHES_IN_FLIGHT_MAX: usize = 2;
 /// Maximum number of frames of one connection that are processed at the same time. At this limit the connection is not
 /// read any further, and the sender's queue fills up.
-const FRAMES_IN_HAND_MAX: usize = 16_384;
+const FRAMES_IN_PROGRESS_MAX: usize = 16_384;
 
 /// The gRPC service that other nodes call.
 #[derive(Clone)]
@@ -108,22 +108,22 @@ impl Peer for PeerService {
     }
 
     async fn ask(&self, request: Request<AskRequest>) -> Result<Response<AskResponse>, Status> {
-        let asked = request.into_inner();
+        let question = request.into_inner();
 
         // Cluster 0 means that the sender is a new node, which does not know its cluster yet. It may only send identity
         // and join requests.
-        if asked.cluster != 0 {
-            self.check(asked.cluster, None).map_err(|error| wire::to_status(&error))?;
-            if asked.to_node != 0 && asked.to_node != self.node.id().0 {
+        if question.cluster != 0 {
+            self.check(question.cluster, None).map_err(|error| wire::to_status(&error))?;
+            if question.to_node != 0 && question.to_node != self.node.id().0 {
                 let text =
                     format!("this is {}, not the requested node, whose address must have changed", self.node.id());
                 return Err(wire::to_status(&Error::new(Reason::NotReady, text)));
             }
-        } else if !open_to_strangers(&asked.kind) {
+        } else if !open_to_strangers(&question.kind) {
             return Err(wire::to_status(&Error::new(Reason::WrongCluster, "the request names no cluster")));
         }
 
-        let body = self.node.answer(&asked.kind, asked.body).await.map_err(|error| wire::to_status(&error))?;
+        let body = self.node.answer(&question.kind, question.body).await.map_err(|error| wire::to_status(&error))?;
         Ok(Response::new(AskResponse { body }))
     }
 }
@@ -154,7 +154,7 @@ impl PeerService {
         mut incoming: Streaming<FrameBatch>,
         flushes: mpsc::Sender<Result<FrameBatch, Status>>,
     ) {
-        let mut in_hand = FuturesUnordered::new();
+        let mut in_progress = FuturesUnordered::new();
         let mut ready: Vec<Frame> = Vec::new();
 
         // The responses travel in the opposite direction.
@@ -175,7 +175,7 @@ impl PeerService {
                 let permit = flushes.reserve().await;
                 let Ok(permit) = permit else { return };
                 while ready.len() < FLUSH_ANSWERS_MAX {
-                    let Some(frame) = poll_ready(&mut in_hand).await else { break };
+                    let Some(frame) = poll_ready(&mut in_progress).await else { break };
                     ready.push(frame);
                 }
                 let frames = std::mem::take(&mut ready);
@@ -183,21 +183,21 @@ impl PeerService {
                 permit.send(Ok(FrameBatch { cluster, from_node, to_node, frames, seen }));
             }
 
-            if !open && in_hand.is_empty() {
+            if !open && in_progress.is_empty() {
                 return;
             }
 
             tokio::select! {
                 biased;
-                Some(frame) = in_hand.next(), if !in_hand.is_empty() => ready.push(frame),
-                batch = incoming.message(), if open && in_hand.len() < FRAMES_IN_HAND_MAX => match batch {
+                Some(frame) = in_progress.next(), if !in_progress.is_empty() => ready.push(frame),
+                batch = incoming.message(), if open && in_progress.len() < FRAMES_IN_PROGRESS_MAX => match batch {
                     Ok(Some(batch)) => {
                         if self.check(batch.cluster, Some(NodeId(batch.to_node))).is_err() {
                             return;
                         }
                         clock.observe(Timestamp(batch.seen));
                         for frame in batch.frames {
-                            in_hand.push(self.dispatch(frame));
+                            in_progress.push(self.dispatch(frame));
                         }
                     }
                     Ok(None) | Err(_) => {
@@ -277,8 +277,8 @@ impl PeerService {
 }
 
 /// The next response, if one is ready now.
-async fn poll_ready<F: Future>(in_hand: &mut FuturesUnordered<F>) -> Option<F::Output> {
-    std::future::poll_fn(|context| match std::pin::Pin::new(&mut *in_hand).poll_next(context) {
+async fn poll_ready<F: Future>(in_progress: &mut FuturesUnordered<F>) -> Option<F::Output> {
+    std::future::poll_fn(|context| match std::pin::Pin::new(&mut *in_progress).poll_next(context) {
         std::task::Poll::Ready(frame) => std::task::Poll::Ready(frame),
         std::task::Poll::Pending => std::task::Poll::Ready(None),
     })

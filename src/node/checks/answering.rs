@@ -72,7 +72,7 @@ impl Checks {
         }
 
         let now = self.member.clock().now();
-        self.schedule.lock().of(ask.shard, now).follow(shard.epoch(), ask.until.clone(), now);
+        self.schedule.lock().progress_of(ask.shard, now).follow(shard.epoch(), ask.until.clone(), now);
         // This replica may have more versions than the leader, because each node compacts at its own time.
         self.read_piece(ask, 2 * PIECE_WEIGHT_MAX, deadline).await.map(Some)
     }
@@ -118,6 +118,6 @@ impl Checks {
         if !shard.is_leader() {
             return Err(shard.not_leader());
         }
-        Ok(self.schedule.lock().of(id, now).request_agreement(shard.epoch(), now))
+        Ok(self.schedule.lock().progress_of(id, now).request_agreement(shard.epoch(), now))
     }
 }

@@ -15,7 +15,7 @@ use trivet_shard::Shard;
 
 use super::answering::{DiffersAsk, PieceAnswer, PieceAsk};
 use super::pace::PIECE_WEIGHT_MAX;
-use super::verdict::{Ballot, Verdict, judge};
+use super::verdict::{PieceVerdict, ReplicaChecksum, judge};
 use super::{CheckOptions, Checks, IDLE_WAIT, metrics};
 use crate::peers::ask::ASK_TIMEOUT;
 
@@ -25,18 +25,18 @@ const TRIES_MAX: usize = 4;
 /// Compares pieces without end.
 pub(super) async fn run(checks: &Checks) {
     loop {
-        if let Some(shard) = choose(checks) {
+        if let Some(shard) = next_due_shard(checks) {
             let Err(error) = check_piece(checks, &shard).await else { continue };
             tracing::debug!(shard = %shard.id(), %error, "cannot compare the replicas now");
             let now = checks.member.clock().now();
-            checks.schedule.lock().of(shard.id(), now).postpone(now);
+            checks.schedule.lock().progress_of(shard.id(), now).postpone(now);
         }
         checks.pause(IDLE_WAIT).await;
     }
 }
 
 /// The shard whose turn it is, if one is due.
-fn choose(checks: &Checks) -> Option<Arc<Shard>> {
+fn next_due_shard(checks: &Checks) -> Option<Arc<Shard>> {
     let member = &checks.member;
     let CheckOptions { percent, every } = checks.options();
     let directory = member.directory();
@@ -60,11 +60,11 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
     let status = shard.group().status();
     let clock = checks.member.clock();
 
-    let from = checks.schedule.lock().of(id, clock.now()).from.clone();
+    let from = checks.schedule.lock().progress_of(id, clock.now()).from.clone();
     let mut ask = PieceAsk { shard: id, name: 0, from, until: None };
     let mut suspected = None;
     for _ in 0..TRIES_MAX {
-        let answers = gather(checks, shard, &status, &mut ask).await?;
+        let answers = collect_checksums(checks, shard, &status, &mut ask).await?;
         checks.pause(answers.iter().map(|answer| answer.pause).max().unwrap_or(Duration::ZERO)).await;
 
         // The verdict needs one stable set of voters.
@@ -79,13 +79,13 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
             continue;
         }
 
-        let ballot = |&PieceAnswer { replica, sum, .. }: &PieceAnswer| Ballot {
+        let ballot = |&PieceAnswer { replica, sum, .. }: &PieceAnswer| ReplicaChecksum {
             replica,
             is_voter: status.voters.contains_key(&replica),
             sum,
         };
         let verdict = judge(status.voters.len(), &answers.iter().map(ballot).collect::<Vec<_>>());
-        if matches!(verdict, Verdict::Outvoted(_) | Verdict::Disputed) {
+        if matches!(verdict, PieceVerdict::Outvoted(_) | PieceVerdict::Disputed) {
             ::metrics::counter!(metrics::DIFFERENCES).increment(1);
 
             // A difference counts only if the next comparison confirms it.
@@ -96,7 +96,7 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
         }
 
         let mut notified = Ok(());
-        if let Verdict::Outvoted(replicas) = &verdict {
+        if let PieceVerdict::Outvoted(replicas) = &verdict {
             for &replica in replicas {
                 let Some(node) = status.node_of(replica) else { continue };
                 notified =
@@ -106,7 +106,7 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
 
         // If a notification is lost, the pass repeats this piece.
         let next = if notified.is_ok() { ask.until } else { Some(ask.from) };
-        checks.schedule.lock().of(id, clock.now()).advance(&verdict, epoch, next, clock.now());
+        checks.schedule.lock().progress_of(id, clock.now()).advance(&verdict, epoch, next, clock.now());
         return notified;
     }
 
@@ -115,7 +115,12 @@ async fn check_piece(checks: &Checks, shard: &Shard) -> Result<()> {
 
 /// Marks a log position, and returns the checksums of the members that answer. First shortens the piece to what the
 /// leader reads at once.
-async fn gather(checks: &Checks, shard: &Shard, status: &Status, ask: &mut PieceAsk) -> Result<Vec<PieceAnswer>> {
+async fn collect_checksums(
+    checks: &Checks,
+    shard: &Shard,
+    status: &Status,
+    ask: &mut PieceAsk,
+) -> Result<Vec<PieceAnswer>> {
     let member = &checks.member;
     let deadline = member.clock().now() + ASK_TIMEOUT;
     ask.name = random_u64();

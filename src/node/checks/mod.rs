@@ -29,9 +29,9 @@ use trivet_base::runtime::{spawn, timeout};
 use trivet_base::types::{Problem, ProblemCode, ShardId, in_words};
 
 pub(crate) use self::answering::{AgreedAsk, DiffersAsk, PieceAsk};
-use self::pace::Pace;
+use self::pace::CheckPace;
 pub use self::repair::{NewReplicaAsk, NewStoreAsk};
-use self::schedule::Schedule;
+use self::schedule::CheckSchedule;
 use crate::membership::Member;
 use crate::replicas::{Fitness, Handover};
 
@@ -56,8 +56,8 @@ pub struct Checks {
     handover: Arc<Handover>,
     options: watch::Sender<CheckOptions>,
     started: Once,
-    pace: Mutex<Pace>,
-    schedule: Mutex<Schedule>,
+    pace: Mutex<CheckPace>,
+    schedule: Mutex<CheckSchedule>,
     /// Why the damage on this node cannot be repaired yet.
     obstacle: Mutex<Option<String>>,
 }
@@ -76,7 +76,7 @@ impl Checks {
         }
 
         if options != self.options() {
-            *self.pace.lock() = Pace::default();
+            *self.pace.lock() = CheckPace::default();
             self.options.send_replace(options);
         }
 

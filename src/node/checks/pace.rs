@@ -16,11 +16,11 @@ const READING_MAX: Duration = Duration::from_secs(1);
 
 /// The account of one node.
 #[derive(Debug, Default)]
-pub(super) struct Pace {
+pub(super) struct CheckPace {
     balanced_at: Option<Instant>,
 }
 
-impl Pace {
+impl CheckPace {
     /// Accounts for a piece whose reading took this long. Returns the time until the account is balanced.
     pub fn charge(&mut self, reading: Duration, percent: u32, now: Instant) -> Duration {
         ::metrics::counter!(super::metrics::PIECES).increment(1);
@@ -40,7 +40,7 @@ mod tests {
     #[test]
     fn any_number_of_leaders_together_use_the_share_of_a_node() {
         for (leaders, reading_ms, percent) in [(1, 0, 1), (9, 0, 1), (3, 20, 1), (30, 5, 10)] {
-            let mut pace = Pace::default();
+            let mut pace = CheckPace::default();
             let start = Clock::system().now();
             let reading = Duration::from_millis(reading_ms);
             let end = start + Duration::from_secs(1_000);

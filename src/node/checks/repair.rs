@@ -96,14 +96,14 @@ async fn replace(checks: &Checks) {
         let mut obstacle = None;
         for shard in checks.member.replicas().all() {
             if shard.is_damaged() && shard.id() != ShardId::SYSTEM {
-                obstacle = obstacle.or(request(checks, &shard).await.err());
+                obstacle = obstacle.or(request_replacement(checks, &shard).await.err());
             }
         }
         checks.set_obstacle(obstacle.map(|error| error.message));
     }
 }
 
-async fn request(checks: &Checks, shard: &Shard) -> Result<()> {
+async fn request_replacement(checks: &Checks, shard: &Shard) -> Result<()> {
     let member = &checks.member;
     let id = shard.id();
     let replica = shard.replica();

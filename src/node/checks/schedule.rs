@@ -9,7 +9,7 @@ use std::time::Duration;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Epoch, ShardId};
 
-use super::verdict::Verdict;
+use super::verdict::PieceVerdict;
 
 /// Time between two passes over a shard that waits for a repair.
 const URGENT_EVERY: Duration = Duration::from_secs(5);
@@ -18,7 +18,7 @@ const AGREEMENT_LASTS: Duration = Duration::from_secs(60);
 
 /// The progress of one shard.
 #[derive(Debug)]
-pub(super) struct Progress {
+pub(super) struct PassProgress {
     /// The first storage key of the next piece. Empty at the start of a pass.
     pub from: Vec<u8>,
     /// When the last pass has ended or was interrupted.
@@ -31,13 +31,13 @@ pub(super) struct Progress {
     is_disputed: bool,
 }
 
-impl Progress {
+impl PassProgress {
     /// Records the verdict on a piece. `next` begins the next piece, or is `None` after the last one.
-    pub fn advance(&mut self, verdict: &Verdict, epoch: Epoch, next: Option<Vec<u8>>, now: Instant) {
-        let agrees = *verdict == Verdict::Agreed && (self.from.is_empty() || self.agreeing == Some(epoch));
+    pub fn advance(&mut self, verdict: &PieceVerdict, epoch: Epoch, next: Option<Vec<u8>>, now: Instant) {
+        let agrees = *verdict == PieceVerdict::Agreed && (self.from.is_empty() || self.agreeing == Some(epoch));
         self.agreeing = agrees.then_some(epoch);
         self.agreed.take_if(|_| !agrees);
-        self.is_disputed |= *verdict == Verdict::Disputed;
+        self.is_disputed |= *verdict == PieceVerdict::Disputed;
 
         if next.is_none() {
             self.waits_since = now;
@@ -53,7 +53,7 @@ impl Progress {
 
     /// Records that another node compares a piece. That node also reports disputes from now on.
     pub fn follow(&mut self, epoch: Epoch, next: Option<Vec<u8>>, now: Instant) {
-        self.advance(&Verdict::Incomplete, epoch, next, now);
+        self.advance(&PieceVerdict::Incomplete, epoch, next, now);
         self.is_disputed = false;
     }
 
@@ -71,15 +71,15 @@ impl Progress {
 
 /// The progress of the shards on this node.
 #[derive(Debug, Default)]
-pub(super) struct Schedule {
-    shards: BTreeMap<ShardId, Progress>,
+pub(super) struct CheckSchedule {
+    shards: BTreeMap<ShardId, PassProgress>,
     prefers_urgent: bool,
 }
 
-impl Schedule {
+impl CheckSchedule {
     /// The progress of a shard. An unknown shard begins to wait for its first pass.
-    pub fn of(&mut self, shard: ShardId, now: Instant) -> &mut Progress {
-        self.shards.entry(shard).or_insert(Progress {
+    pub fn progress_of(&mut self, shard: ShardId, now: Instant) -> &mut PassProgress {
+        self.shards.entry(shard).or_insert(PassProgress {
             from: Vec::new(),
             waits_since: now,
             agreeing: None,
@@ -96,7 +96,7 @@ impl Schedule {
         let prefers_urgent = self.prefers_urgent;
 
         let due = hosted.iter().filter_map(|(&shard, &can)| {
-            let Progress { waits_since, is_urgent, .. } = *self.of(shard, now);
+            let PassProgress { waits_since, is_urgent, .. } = *self.progress_of(shard, now);
             let wait = if is_urgent { every.min(URGENT_EVERY) } else { every };
             (can && waits_since + wait <= now).then_some((is_urgent != prefers_urgent, waits_since, shard))
         });
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn a_shard_waits_between_passes_unless_a_repair_needs_one() {
-        let mut schedule = Schedule::default();
+        let mut schedule = CheckSchedule::default();
         let start = Clock::system().now();
         let every = Duration::from_secs(600);
         let led = ShardId(2);
@@ -126,27 +126,27 @@ mod tests {
         assert_eq!(schedule.next(&hosted, every, start), None);
         for next in [Some(vec![5]), None] {
             assert_eq!(schedule.next(&hosted, every, now), Some(led));
-            schedule.of(led, now).advance(&Verdict::Incomplete, Epoch(1), next, now);
+            schedule.progress_of(led, now).advance(&PieceVerdict::Incomplete, Epoch(1), next, now);
         }
         assert_eq!(schedule.next(&hosted, every, now + URGENT_EVERY), None);
-        assert!(!schedule.of(led, now).request_agreement(Epoch(1), now));
+        assert!(!schedule.progress_of(led, now).request_agreement(Epoch(1), now));
         assert_eq!(schedule.next(&hosted, every, now + URGENT_EVERY), Some(led));
     }
 
     #[test]
     fn a_repair_needs_a_recent_agreement_on_every_piece_in_one_epoch() {
         let now = Clock::system().now();
-        let permits = |first: Verdict, first_epoch: u64, later: Duration| {
-            let mut schedule = Schedule::default();
-            let progress = schedule.of(ShardId(1), now);
+        let permits = |first: PieceVerdict, first_epoch: u64, later: Duration| {
+            let mut schedule = CheckSchedule::default();
+            let progress = schedule.progress_of(ShardId(1), now);
             progress.advance(&first, Epoch(first_epoch), Some(vec![5]), now);
-            progress.advance(&Verdict::Agreed, Epoch(2), None, now);
+            progress.advance(&PieceVerdict::Agreed, Epoch(2), None, now);
             progress.request_agreement(Epoch(2), now + later)
         };
-        assert!(permits(Verdict::Agreed, 2, Duration::ZERO));
-        assert!(!permits(Verdict::Agreed, 2, AGREEMENT_LASTS));
-        assert!(!permits(Verdict::Agreed, 1, Duration::ZERO));
-        assert!(!permits(Verdict::Incomplete, 2, Duration::ZERO));
-        assert!(!permits(Verdict::Disputed, 2, Duration::ZERO));
+        assert!(permits(PieceVerdict::Agreed, 2, Duration::ZERO));
+        assert!(!permits(PieceVerdict::Agreed, 2, AGREEMENT_LASTS));
+        assert!(!permits(PieceVerdict::Agreed, 1, Duration::ZERO));
+        assert!(!permits(PieceVerdict::Incomplete, 2, Duration::ZERO));
+        assert!(!permits(PieceVerdict::Disputed, 2, Duration::ZERO));
     }
 }

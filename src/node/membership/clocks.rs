@@ -51,12 +51,12 @@ const SETTLE_MAX: Duration = Duration::from_secs(5);
 pub struct MemberClocks {
     member: Arc<Member>,
     judge: Mutex<ClockJudge>,
-    last: ArcSwap<Comparison>,
+    last: ArcSwap<ClockComparison>,
 }
 
 /// The result of one comparison of the clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Comparison {
+pub struct ClockComparison {
     /// Milliseconds by which this machine's clock is ahead of the majority's; `None` without a majority.
     off_ms: Option<i64>,
     /// Milliseconds by which this machine's clock is ahead of the time that this node stamps versions with.
@@ -69,11 +69,11 @@ pub struct Comparison {
     others: BTreeMap<NodeId, i64>,
 }
 
-impl Comparison {
-    fn of(machine: i64, others: &BTreeMap<NodeId, Clocks>, judgement: &Judgement) -> Comparison {
+impl ClockComparison {
+    fn from_judgement(machine: i64, others: &BTreeMap<NodeId, Clocks>, judgement: &Judgement) -> ClockComparison {
         let right = judgement.agreed.unwrap_or(machine);
         let wrong = others.iter().filter(|(_, clocks)| !clocks_agree(clocks.machine, right));
-        Comparison {
+        ClockComparison {
             off_ms: judgement.agreed.map(|agreed| machine.saturating_sub(agreed)),
             set_ms: machine.saturating_sub(judgement.kept),
             disputed: judgement.disputed,
@@ -195,7 +195,7 @@ impl MemberClocks {
             );
         }
 
-        let now = Comparison::of(machine, &answers, &judgement);
+        let now = ClockComparison::from_judgement(machine, &answers, &judgement);
         if let Some(off_ms) = now.off_ms {
             ::metrics::gauge!(metrics::CLOCK_OFFSET).set(off_ms as f64 / 1e3);
         }

@@ -39,7 +39,7 @@ use crate::peers::To;
 use crate::peers::ask::{self, Question};
 
 /// The name under which a member stores its own starts.
-const MINE: &str = "starts";
+const OWN_STARTS_RECORD: &str = "starts";
 /// Number of starts that a member stores. A peer that has missed more starts than this cannot detect an old copy, and
 /// admits the member.
 const KEPT_MAX: usize = 64;
@@ -50,7 +50,7 @@ const ROUND_WAIT: Duration = Duration::from_millis(100);
 /// How long a node waits for the others to agree. Nodes that start at the same time find each other within this time.
 const ENTER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Interval between reports to the nodes that could not be reached.
-const REST_WAIT: Duration = Duration::from_secs(1);
+const REPORT_RETRY_WAIT: Duration = Duration::from_secs(1);
 
 /// One start of a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -84,7 +84,7 @@ impl StartAsk {
 
 /// What a node stores about another member: its last reported start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-struct Known {
+struct LastReportedStart {
     incarnation: Incarnation,
     start: Start,
 }
@@ -98,15 +98,15 @@ fn store<T: Serialize>(engine: &dyn Engine, name: &str, value: &T) -> Result<()>
 }
 
 /// Records a new start of this data directory; returns the latest starts.
-fn begin(engine: &dyn Engine) -> Result<Vec<Start>> {
-    let mut starts: Vec<Start> = records::load(engine, MINE)?.unwrap_or_default();
+fn record_start(engine: &dyn Engine) -> Result<Vec<Start>> {
+    let mut starts: Vec<Start> = records::load(engine, OWN_STARTS_RECORD)?.unwrap_or_default();
     let number = starts.last().map_or(1, |last| last.number + 1);
     starts.push(Start { number, word: random_u64() });
     if starts.len() > KEPT_MAX {
         starts.drain(..starts.len() - KEPT_MAX);
     }
 
-    store(engine, MINE, &starts)?;
+    store(engine, OWN_STARTS_RECORD, &starts)?;
     Ok(starts)
 }
 
@@ -121,7 +121,7 @@ pub fn admit(engine: &dyn Engine, question: &StartAsk) -> Result<bool> {
         ));
     };
 
-    let known: Option<Known> = records::load(engine, &name)?;
+    let known: Option<LastReportedStart> = records::load(engine, &name)?;
     if let Some(known) = known.filter(|known| known.incarnation == question.incarnation) {
         let forgotten = question.starts.first().is_some_and(|oldest| known.start.number < oldest.number);
         if !forgotten && !question.starts.contains(&known.start) {
@@ -140,7 +140,7 @@ pub fn admit(engine: &dyn Engine, question: &StartAsk) -> Result<bool> {
         }
     }
 
-    store(engine, &name, &Known { incarnation: question.incarnation, start: present })?;
+    store(engine, &name, &LastReportedStart { incarnation: question.incarnation, start: present })?;
     Ok(true)
 }
 
@@ -148,7 +148,7 @@ pub fn admit(engine: &dyn Engine, question: &StartAsk) -> Result<bool> {
 /// that the node must not start with this data directory.
 pub async fn enter(member: &Arc<Member>) -> Result<()> {
     let identity = *member.identity().expect("only a member asks for admission");
-    let starts = begin(&**member.engine())?;
+    let starts = record_start(&**member.engine())?;
     let question = ask::encode(&StartAsk { node: member.id(), incarnation: member.incarnation(), starts });
 
     // The catalog as this node last stored it. Unlike the node's options, it includes nodes that have joined later and
@@ -195,7 +195,7 @@ fn are_enough(me: NodeId, catalog: &Directory, around: &Around, agreed: &BTreeSe
 /// Records the first start of a node that has just become a member. The node need not wait until others agree, because
 /// no other node can know of a later start.
 pub fn first(member: &Arc<Member>) -> Result<()> {
-    let starts = begin(&**member.engine())?;
+    let starts = record_start(&**member.engine())?;
     let question = ask::encode(&StartAsk { node: member.id(), incarnation: member.incarnation(), starts });
     spawn(report_to_the_rest(member.clone(), question, BTreeSet::new()));
     Ok(())
@@ -209,10 +209,10 @@ async fn report_start(
     agreed: &mut BTreeSet<NodeId>,
 ) -> Result<()> {
     let left: Vec<(&NodeId, &String)> = members.iter().filter(|(member, _)| !agreed.contains(*member)).collect();
-    let asked = left.iter().map(|&(&member, address)| {
+    let requests = left.iter().map(|&(&member, address)| {
         me.peers().ask_at(address, To::Node(member), StartAsk::KIND, question.clone(), PEER_TIMEOUT)
     });
-    let answers = join_all(asked).await;
+    let answers = join_all(requests).await;
 
     for ((&member, address), answer) in left.into_iter().zip(answers) {
         match answer {
@@ -242,7 +242,7 @@ async fn report_to_the_rest(me: Arc<Member>, question: bytes::Bytes, mut agreed:
             if others.keys().all(|id| agreed.contains(id)) {
                 return;
             }
-            sleep(REST_WAIT).await;
+            sleep(REPORT_RETRY_WAIT).await;
         }
     };
     me.life().run_until_stopping(reporting).await;
@@ -262,33 +262,33 @@ mod tests {
     fn members_refuse_an_old_copy_of_a_data_directory_but_admit_the_original() {
         let peer = Memory::new().expect("a temporary directory");
         let mine = Memory::new().expect("a temporary directory");
-        begin(&*mine).unwrap();
-        let copied: Vec<Start> = records::load(&*mine, MINE).unwrap().expect("just stored");
+        record_start(&*mine).unwrap();
+        let copied: Vec<Start> = records::load(&*mine, OWN_STARTS_RECORD).unwrap().expect("just stored");
         admit(&*peer, &question(1, &copied)).unwrap();
-        let now = begin(&*mine).unwrap();
+        let now = record_start(&*mine).unwrap();
         assert!(admit(&*peer, &question(1, &now)).unwrap(), "a start that was not known");
         assert!(!admit(&*peer, &question(1, &now)).unwrap(), "the same again");
 
         // Start the restored copy. Its second start differs from the second start that the peer knows.
         let copy = Memory::new().expect("a temporary directory");
-        store(&*copy, MINE, &copied).unwrap();
-        let refused = admit(&*peer, &question(1, &begin(&*copy).unwrap())).unwrap_err();
+        store(&*copy, OWN_STARTS_RECORD, &copied).unwrap();
+        let refused = admit(&*peer, &question(1, &record_start(&*copy).unwrap())).unwrap_err();
         assert_eq!(refused.reason, Reason::NodeIdTaken);
         assert!(refused.message.contains("old copy"), "{refused}");
         // The original is still admitted. An empty data directory is admitted too, as a new incarnation.
-        admit(&*peer, &question(1, &begin(&*mine).unwrap())).unwrap();
+        admit(&*peer, &question(1, &record_start(&*mine).unwrap())).unwrap();
         let fresh = Memory::new().expect("a temporary directory");
-        admit(&*peer, &question(2, &begin(&*fresh).unwrap())).unwrap();
+        admit(&*peer, &question(2, &record_start(&*fresh).unwrap())).unwrap();
     }
 
     #[test]
     fn a_peer_that_missed_too_many_restarts_of_a_member_still_accepts_it() {
         let peer = Memory::new().expect("a temporary directory");
         let mine = Memory::new().expect("a temporary directory");
-        admit(&*peer, &question(1, &begin(&*mine).unwrap())).unwrap();
+        admit(&*peer, &question(1, &record_start(&*mine).unwrap())).unwrap();
         let mut starts = Vec::new();
         for _ in 0..2 * KEPT_MAX {
-            starts = begin(&*mine).unwrap();
+            starts = record_start(&*mine).unwrap();
         }
         assert_eq!(starts.len(), KEPT_MAX);
         admit(&*peer, &question(1, &starts)).unwrap();

@@ -30,9 +30,9 @@ const ADDRESSES_MAX: usize = 256;
 /// After this long without a leader of the catalog, a node searches for the other members. An election is shorter.
 const LEADERLESS_MAX: Duration = Duration::from_secs(2);
 /// Interval between checks whether the catalog has a leader.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// The log names the missing nodes after this many failed searches in a row.
-const LOOKS_IN_SILENCE: u32 = 3;
+const SEARCHES_BEFORE_LOG: u32 = 3;
 
 /// An address from the node's start options.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -149,7 +149,7 @@ impl Member {
             }
         }
 
-        let members = self.places_of(&found);
+        let members = self.choose_addresses(&found);
         let who = |given: Given| {
             let who = found.get(&given.address).cloned().unwrap_or(Who::Nobody);
             (given, who)
@@ -175,7 +175,7 @@ impl Member {
 
     /// The address of each member. If a member responds at several addresses, the address that the member reports as
     /// its own is preferred, then the one that this node already knows.
-    fn places_of(&self, found: &BTreeMap<String, Who>) -> BTreeMap<NodeId, String> {
+    fn choose_addresses(&self, found: &BTreeMap<String, Who>) -> BTreeMap<NodeId, String> {
         let mut places: BTreeMap<NodeId, (bool, bool, &String)> = BTreeMap::new();
         for (address, who) in found {
             let Who::Member(answer) = who else { continue };
@@ -226,12 +226,12 @@ impl Member {
 /// node stops.
 pub async fn run(member: Arc<Member>, reach: Arc<Reach>) {
     let looking = async {
-        let mut looks = 0;
+        let mut searches = 0;
         let mut logged = None;
         loop {
-            sleep(LOOK_EVERY).await;
+            sleep(CHECK_INTERVAL).await;
             let Some(since) = reach.catalog_unled_since() else {
-                looks = 0;
+                searches = 0;
                 logged = None;
                 reach.set_missing(None);
                 continue;
@@ -241,8 +241,8 @@ pub async fn run(member: Arc<Member>, reach: Arc<Reach>) {
             }
 
             let missing = member.name_missing(&member.look_around().await);
-            looks += 1;
-            if looks >= LOOKS_IN_SILENCE && missing != logged {
+            searches += 1;
+            if searches >= SEARCHES_BEFORE_LOG && missing != logged {
                 if let Some(missing) = &missing {
                     tracing::warn!("the catalog has no leader: {missing}");
                 }

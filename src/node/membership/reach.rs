@@ -19,7 +19,7 @@ use trivet_base::types::{Error, Reason, Result, ShardId};
 use super::member::Member;
 
 /// Interval between checks of the replicas.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// How long a group may be unled while the node stays ready. This is longer than an election takes.
 const UNLED_MAX: Duration = Duration::from_secs(3);
 /// Maximum number of shards that an error names.
@@ -28,13 +28,13 @@ const NAMED_MAX: usize = 5;
 /// Which groups have a leader, updated by each check.
 pub struct Reach {
     member: Arc<Member>,
-    groups: Mutex<Groups>,
+    groups: Mutex<LeaderlessGroups>,
     /// An error text that names the nodes that the last search for the other members did not find.
     missing: Mutex<Option<String>>,
 }
 
 #[derive(Debug, Default)]
-struct Groups {
+struct LeaderlessGroups {
     /// Since when the catalog has had no leader; `None` while it has one.
     catalog_unled: Option<Instant>,
     /// Whether the catalog has had a leader since this node started.
@@ -47,7 +47,7 @@ struct Groups {
     were_led: bool,
 }
 
-impl Groups {
+impl LeaderlessGroups {
     /// Records the result of one check. `groups` contains each group hosted here, and whether it has a leader.
     fn note(&mut self, groups: &[(ShardId, bool)], now: Instant) {
         let catalog = groups.iter().any(|&(shard, led)| shard == ShardId::SYSTEM && led);
@@ -96,7 +96,7 @@ impl Reach {
     /// Fails if the catalog has no leader that a majority follows and that this node can reach. An election is
     /// tolerated. The error names the missing nodes.
     pub fn check_catalog(&self) -> Result<()> {
-        self.look_while_starting();
+        self.refresh_while_starting();
         if !self.groups.lock().lacks_catalog(self.member.clock().now()) {
             return Ok(());
         }
@@ -111,7 +111,7 @@ impl Reach {
     /// Fails if most of the shards hosted here have no leader that a majority follows and that this node can reach.
     /// Elections are tolerated.
     pub fn check_shards(&self) -> Result<()> {
-        self.look_while_starting();
+        self.refresh_while_starting();
         let (lacking, hosted) = {
             let groups = self.groups.lock();
             (groups.lacking(self.member.clock().now()), groups.hosted)
@@ -135,19 +135,19 @@ impl Reach {
 
     /// Checks the replicas at once while the node starts. It tolerates no election then, so the result of the last
     /// periodic check could report a node as unready that already serves.
-    fn look_while_starting(&self) {
+    fn refresh_while_starting(&self) {
         if !self.groups.lock().were_led {
-            self.look();
+            self.refresh();
         }
     }
 
     /// Checks which groups have a leader.
-    fn look(&self) -> NodeState {
+    fn refresh(&self) -> LeadershipCounts {
         let replicas = self.member.replicas().of_tables();
         let groups: Vec<(ShardId, bool)> = replicas.iter().map(|shard| (shard.id(), shard.group().is_led())).collect();
         self.groups.lock().note(&groups, self.member.clock().now());
 
-        NodeState {
+        LeadershipCounts {
             leads: replicas.iter().filter(|shard| shard.is_leader()).count(),
             unled: groups.iter().filter(|(_, led)| !led).count(),
         }
@@ -161,7 +161,7 @@ impl Reach {
 
 /// Counts for the log: the shards that this node leads, and the groups on this node that have no leader.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct NodeState {
+struct LeadershipCounts {
     leads: usize,
     unled: usize,
 }
@@ -170,10 +170,10 @@ struct NodeState {
 pub async fn run(reach: Arc<Reach>) {
     let member = &reach.member;
     let watch = async {
-        let mut logged = NodeState::default();
-        let mut led = NodeState::default();
+        let mut logged = LeadershipCounts::default();
+        let mut led = LeadershipCounts::default();
         loop {
-            let now = reach.look();
+            let now = reach.refresh();
             // Log only when two checks in a row give the same counts. Otherwise a restart would produce many lines.
             if now == led && now != logged {
                 logged = now;
@@ -181,7 +181,7 @@ pub async fn run(reach: Arc<Reach>) {
                 tracing::info!(leads = now.leads, without_leader = now.unled, of = hosted, "leaderships changed");
             }
             led = now;
-            sleep(LOOK_EVERY).await;
+            sleep(CHECK_INTERVAL).await;
         }
     };
     member.life().run_until_stopping(watch).await;
@@ -197,30 +197,30 @@ mod tests {
     fn a_node_becomes_ready_when_its_shards_have_leaders_and_stays_ready_during_an_election() {
         let began = Clock::system().now();
         let at = |ms: u64| began + Duration::from_millis(ms);
-        let mut groups = Groups::default();
-        let look = |catalog: bool, led: &[bool]| -> Vec<(ShardId, bool)> {
+        let mut groups = LeaderlessGroups::default();
+        let observed = |catalog: bool, led: &[bool]| -> Vec<(ShardId, bool)> {
             let shards = led.iter().enumerate().map(|(at, &led)| (ShardId(at as u64 + 1), led));
             [(ShardId::SYSTEM, catalog)].into_iter().chain(shards).collect()
         };
         assert!(groups.lacks_catalog(at(0)), "nothing has been looked at");
-        groups.note(&look(true, &[false, false, true]), at(10));
+        groups.note(&observed(true, &[false, false, true]), at(10));
         assert!(!groups.lacks_catalog(at(10)));
         assert_eq!(groups.lacking(at(10)), [ShardId(1), ShardId(2)], "it has just started");
-        groups.note(&look(true, &[true, true, true]), at(20));
+        groups.note(&observed(true, &[true, true, true]), at(20));
         assert!(groups.lacking(at(20)).is_empty());
 
-        groups.note(&look(false, &[false, false, true]), at(100));
+        groups.note(&observed(false, &[false, false, true]), at(100));
         assert!(!groups.lacks_catalog(at(3_099)) && groups.lacking(at(3_099)).is_empty(), "an election");
         assert!(groups.lacks_catalog(at(3_100)));
         assert_eq!(groups.lacking(at(3_100)).len(), 2);
-        groups.note(&look(true, &[false, true, true]), at(3_200));
+        groups.note(&observed(true, &[false, true, true]), at(3_200));
         assert!(!groups.lacks_catalog(at(9_000)) && groups.lacking(at(9_000)).is_empty(), "most shards are served");
     }
 
     #[test]
     fn a_node_without_shards_is_ready_once_the_catalog_has_a_leader() {
         let now = Clock::system().now();
-        let mut groups = Groups::default();
+        let mut groups = LeaderlessGroups::default();
         groups.note(&[(ShardId::SYSTEM, true)], now);
         assert!(!groups.lacks_catalog(now) && groups.lacking(now).is_empty());
     }

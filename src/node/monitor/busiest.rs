@@ -15,26 +15,26 @@ const OTHER: &str = "other";
 
 /// The reads or the writes of a table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Counts {
+pub(super) struct CallCounts {
     pub calls: u64,
     pub failures: u64,
     pub micros: u64,
 }
 
 #[derive(Default)]
-pub(super) struct Busiest {
-    named: BTreeMap<String, [Counts; 2]>,
-    other: [Counts; 2],
+pub(super) struct BusiestTables {
+    named: BTreeMap<String, [CallCounts; 2]>,
+    other: [CallCounts; 2],
     /// The calls of each table since the last choice.
     recent: BTreeMap<String, u64>,
     ticks: u64,
 }
 
-impl Busiest {
+impl BusiestTables {
     /// Adds the reads and writes of one tick. A dropped table has no name.
     pub(super) fn tick<'a>(
         &mut self,
-        tables: impl Iterator<Item = (Option<&'a str>, [Counts; 2])>,
+        tables: impl Iterator<Item = (Option<&'a str>, [CallCounts; 2])>,
         exists: impl Fn(&str) -> bool,
     ) {
         for (name, counts) in tables {
@@ -81,7 +81,7 @@ impl Busiest {
         .concat()
     }
 
-    fn counter(&self, metric: &str, help: &str, value: fn(&Counts) -> f64) -> String {
+    fn counter(&self, metric: &str, help: &str, value: fn(&CallCounts) -> f64) -> String {
         let mut text = format!("# HELP {metric} {help}, by table and kind\n# TYPE {metric} counter\n");
         // The names of tables contain no character that a label would have to escape.
         for (table, counts) in self.named.iter().map(|(name, counts)| (&**name, counts)).chain([(OTHER, &self.other)]) {
@@ -101,10 +101,10 @@ mod tests {
     fn the_hundred_busiest_tables_have_their_own_series() {
         let mut tables: Vec<(String, u64)> = (1..=102).map(|number| (format!("t{number}"), number)).collect();
         tables.push((OTHER.to_owned(), 1_000));
-        let mut busiest = Busiest::default();
+        let mut busiest = BusiestTables::default();
         let mut after = |ticks, dropped: &str| {
             for _ in 0..ticks {
-                let reads = |calls| [Counts { calls, ..Counts::default() }, Counts::default()];
+                let reads = |calls| [CallCounts { calls, ..CallCounts::default() }, CallCounts::default()];
                 busiest.tick(tables.iter().map(|(name, calls)| (Some(&**name), reads(*calls))), |name| name != dropped);
             }
             let text = busiest.render();

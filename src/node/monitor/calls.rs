@@ -15,11 +15,11 @@ use trivet_storage::LogWriter;
 use trivet_wire::admin::{SlowCall, SlowEntry};
 
 use super::otlp::{self, Collector};
-use super::rows::Rows;
+use super::rows::RowEstimates;
 use super::samples::Samples;
 use super::slow::{SlowAsk, SlowLog};
 use super::subject::HasSubject;
-use super::tables::{HealthAsk, NodeLoad, Rates, Tables};
+use super::tables::{HealthAsk, NodeLoad, Rates, TableCalls};
 use super::traces::{Trace, Tracer};
 use crate::membership::Member;
 
@@ -69,8 +69,8 @@ pub struct Monitor {
     writer: LogWriter,
     slow_us: AtomicU64,
     slow: SlowLog,
-    tables: Arc<Tables>,
-    rows: Arc<Rows>,
+    tables: Arc<TableCalls>,
+    rows: Arc<RowEstimates>,
     tracer: OnceLock<Tracer>,
     samples: Samples,
 }
@@ -156,7 +156,7 @@ impl Monitor {
         Some(Problem::of_node(ProblemCode::DiskSlow, self.member.id(), &sentence))
     }
 
-    fn finish(&self, call: &mut Call<'_>, failure: Option<&'static str>) {
+    fn finish(&self, call: &mut CallMeasurement<'_>, failure: Option<&'static str>) {
         let took_us = call.watch.took_us();
         let counts = call.usage != Usage::Poll;
 
@@ -171,27 +171,27 @@ impl Monitor {
 
         let slow = counts && took_us >= self.slow_us.load(Ordering::Relaxed);
         if slow || call.trace.is_some() {
-            self.keep(call, failure, slow);
+            self.log_and_export(call, failure, slow);
         }
     }
 
     /// The table of a call that overload has ended before it was routed.
     #[cold]
-    fn shed_table(&self, call: &Call<'_>, failure: &str) -> Option<TableId> {
+    fn shed_table(&self, call: &CallMeasurement<'_>, failure: &str) -> Option<TableId> {
         let is_shed = matches!(Reason::parse(failure), Some(Reason::Overloaded | Reason::DeadlineExceeded));
         let name = call.subject.filter(|_| is_shed)?.counted_table()?;
         self.member.directory().table_by_name(name).map(|entry| entry.descriptor.id)
     }
 
     #[cold]
-    fn keep(&self, call: &mut Call<'_>, failure: Option<&'static str>, slow: bool) {
+    fn log_and_export(&self, call: &mut CallMeasurement<'_>, failure: Option<&'static str>, slow: bool) {
         let now = self.member.clock().now();
         let tracer = self.tracer.get();
         let logged = slow && self.slow.admits(now);
 
         // Each entry of the slow log gets a trace, even if its call was not sampled.
         if logged && tracer.is_some() && call.trace.is_none() {
-            call.trace = Some(Box::new(Traced::new(Trace::root())));
+            call.trace = Some(Box::new(CallTrace::new(Trace::root())));
         }
 
         let span = tracer.zip(call.trace.as_deref().filter(|traced| traced.trace.own.sampled).cloned());
@@ -207,12 +207,18 @@ impl Monitor {
             self.slow.add(SlowEntry::new(record.clone(), subject.into()), now);
         }
 
-        if let Some((tracer, Traced { trace, state })) = span {
+        if let Some((tracer, CallTrace { trace, state })) = span {
             tracer.export(trace, state, record, self.member.clock());
         }
     }
 
-    fn describe(&self, call: &mut Call<'_>, table: &str, failure: Option<&'static str>, now: Instant) -> SlowCall {
+    fn describe(
+        &self,
+        call: &mut CallMeasurement<'_>,
+        table: &str,
+        failure: Option<&'static str>,
+        now: Instant,
+    ) -> SlowCall {
         let watch = &mut call.watch;
         let directory = self.member.directory();
         let took_us = watch.took_us();
@@ -254,26 +260,26 @@ fn is_fault(failure: &str) -> bool {
     })
 }
 
-struct Call<'a> {
+struct CallMeasurement<'a> {
     watch: Stopwatch,
     subject: Option<&'a dyn HasSubject>,
     method: &'static str,
     usage: Usage,
     forwarded: bool,
     /// Boxed, because few calls have a trace and the future of every call has space for this field.
-    trace: Option<Box<Traced>>,
+    trace: Option<Box<CallTrace>>,
 }
 
 #[derive(Clone)]
-struct Traced {
+struct CallTrace {
     trace: Trace,
     /// The caller's `tracestate`.
     state: String,
 }
 
-impl Traced {
-    fn new(trace: Trace) -> Traced {
-        Traced { trace, state: String::new() }
+impl CallTrace {
+    fn new(trace: Trace) -> CallTrace {
+        CallTrace { trace, state: String::new() }
     }
 }
 
@@ -281,7 +287,7 @@ impl Traced {
 pub struct Measured<'a, F> {
     /// `None` once the measurement is recorded.
     monitor: Option<&'a Monitor>,
-    call: Call<'a>,
+    call: CallMeasurement<'a>,
     work: F,
 }
 
@@ -293,8 +299,8 @@ impl<'a, F> Measured<'a, F> {
             Some(tracer) => tracer.begin(parent, !forwarded && usage != Usage::Poll),
             None => parent.map(Trace::passed_on),
         };
-        let trace = trace.map(Traced::new).map(Box::new);
-        let call = Call { watch: Stopwatch::since(at), subject: None, method, usage, forwarded, trace };
+        let trace = trace.map(CallTrace::new).map(Box::new);
+        let call = CallMeasurement { watch: Stopwatch::since(at), subject: None, method, usage, forwarded, trace };
         Measured { monitor, call, work }
     }
 

@@ -15,7 +15,7 @@ use trivet_base::runtime::{Instant, sleep, timeout};
 use trivet_base::types::{ProblemCode, split_target};
 
 use super::metrics;
-use super::traces::Ended;
+use super::traces::EndedCall;
 use crate::membership::Member;
 
 /// Maximum number of spans in one request.
@@ -50,7 +50,7 @@ impl Collector {
 }
 
 /// Exports the queued spans.
-pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut queue: mpsc::Receiver<Ended>) {
+pub(super) async fn run(Collector(endpoint): Collector, member: &Member, mut queue: mpsc::Receiver<EndedCall>) {
     let mut client = TraceServiceClient::new(endpoint.connect_lazy());
     let mut batch = Vec::new();
     let mut dropped = 0;
@@ -103,7 +103,7 @@ fn request(member: &Member, spans: Vec<Span>) -> ExportTraceServiceRequest {
     ExportTraceServiceRequest { resource_spans: vec![ResourceSpans { resource, scope_spans, ..Default::default() }] }
 }
 
-fn span(Ended { trace, state, call, at_us }: Ended) -> Span {
+fn span(EndedCall { trace, state, call, at_us }: EndedCall) -> Span {
     let texts = [
         ("db.system.name", Some("trivet")),
         ("db.operation.name", Some(&call.method)),

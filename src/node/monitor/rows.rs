@@ -25,7 +25,7 @@ const WEIGHED_MAX: usize = 128;
 /// How long a request waits for new counts. Then it gets the old ones, and counting continues.
 const WAIT_MAX: Duration = Duration::from_millis(500);
 /// Pause after counting, as a multiple of the time it took. So counting uses at most 2 % of a thread.
-const REST_FACTOR: u32 = 49;
+const PAUSE_FACTOR: u32 = 49;
 /// A shard without writes is counted again after this time, because values expire.
 const COUNT_KEPT: Duration = Duration::from_secs(60);
 
@@ -39,7 +39,7 @@ pub struct ShardSize {
 }
 
 #[derive(Clone, Copy)]
-struct Count {
+struct RowCount {
     rows: u64,
     /// Mean length of a key with its value.
     row_bytes: u64,
@@ -49,13 +49,13 @@ struct Count {
 }
 
 #[derive(Default)]
-pub(super) struct Rows {
-    counts: Mutex<BTreeMap<ShardId, Count>>,
+pub(super) struct RowEstimates {
+    counts: Mutex<BTreeMap<ShardId, RowCount>>,
     /// Held while a task counts, and during its pause.
     counting: Arc<tokio::sync::Mutex<()>>,
 }
 
-impl Rows {
+impl RowEstimates {
     /// The sizes of the shards that this node leads.
     pub(super) async fn sizes(self: &Arc<Self>, member: &Arc<Member>) -> BTreeMap<ShardId, ShardSize> {
         // One task counts at a time. It keeps the lock during its pause, so that more requests cause no more work.
@@ -67,45 +67,45 @@ impl Rows {
                 let began = member.clock().now();
                 member.life().run_until_stopping(rows.update(&member)).await;
                 drop(done);
-                member.life().run_until_stopping(sleep((member.clock().now() - began) * REST_FACTOR)).await;
+                member.life().run_until_stopping(sleep((member.clock().now() - began) * PAUSE_FACTOR)).await;
                 drop(turn);
             });
             timeout(WAIT_MAX, counted).await;
         }
 
         let size = |shard: &Shard| {
-            let count = self.of(shard);
+            let count = self.last_count(shard);
             let in_files = shard.load().bytes();
             let bytes =
                 count.filter(|_| in_files == 0).map_or(in_files, |count| count.rows.saturating_mul(count.row_bytes));
             ShardSize { bytes, rows: count.map(|count| count.rows) }
         };
-        led(member).map(|shard| (shard.id(), size(&shard))).collect()
+        led_shards(member).map(|shard| (shard.id(), size(&shard))).collect()
     }
 
     /// The last count of a shard's current range.
-    fn of(&self, shard: &Shard) -> Option<Count> {
+    fn last_count(&self, shard: &Shard) -> Option<RowCount> {
         self.counts.lock().get(&shard.id()).copied().filter(|count| count.epoch == shard.state().epoch)
     }
 
     async fn update(&self, member: &Member) {
         self.counts.lock().retain(|shard, _| member.replicas().get(*shard).is_some());
-        for shard in led(member) {
+        for shard in led_shards(member) {
             let state = shard.state();
             let at = member.clock().now();
             let epoch = state.epoch;
             let version = state.last_timestamp;
-            if self.of(&shard).is_none_or(|count| count.version != version || at - count.at >= COUNT_KEPT)
+            if self.last_count(&shard).is_none_or(|count| count.version != version || at - count.at >= COUNT_KEPT)
                 && let Some(rows) = estimate(&shard, member).await
             {
                 let row_bytes = row_bytes(&shard, member.clock().wall_ms()).await.unwrap_or(0);
-                self.counts.lock().insert(shard.id(), Count { rows, row_bytes, epoch, version, at });
+                self.counts.lock().insert(shard.id(), RowCount { rows, row_bytes, epoch, version, at });
             }
         }
     }
 }
 
-fn led(member: &Member) -> impl Iterator<Item = Arc<Shard>> + use<> {
+fn led_shards(member: &Member) -> impl Iterator<Item = Arc<Shard>> + use<> {
     member.replicas().of_tables().into_iter().filter(|shard| shard.is_leader() && shard.id() != ShardId::SYSTEM)
 }
 

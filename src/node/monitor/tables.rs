@@ -14,7 +14,7 @@ use trivet_base::limits::Health;
 use trivet_base::runtime::sleep;
 use trivet_base::types::{ShardId, TableId};
 
-use super::busiest::{Busiest, Counts};
+use super::busiest::{BusiestTables, CallCounts};
 use super::calls::Usage;
 use super::rows::ShardSize;
 use crate::membership::Member;
@@ -63,7 +63,7 @@ pub struct Rates {
 
 /// Reads or writes of one table since the last tick.
 #[derive(Default)]
-struct Counters {
+struct CallCounters {
     calls: AtomicU64,
     failures: AtomicU64,
     micros: AtomicU64,
@@ -71,30 +71,30 @@ struct Counters {
     faults: AtomicU64,
 }
 
-impl Counters {
-    fn take(&self) -> Counts {
+impl CallCounters {
+    fn take(&self) -> CallCounts {
         let [calls, failures, micros] = [&self.calls, &self.failures, &self.micros].map(|count| count.swap(0, Relaxed));
-        Counts { calls, failures, micros }
+        CallCounts { calls, failures, micros }
     }
 }
 
 struct Tick {
     lasted: Duration,
-    tables: Vec<(TableId, [Counts; 2])>,
+    tables: Vec<(TableId, [CallCounts; 2])>,
     faults: Vec<(TableId, u64)>,
 }
 
 #[derive(Default)]
-pub(super) struct Tables {
+pub(super) struct TableCalls {
     /// Reads and writes. Only tables of the catalog have an entry.
-    counters: ArcSwap<BTreeMap<TableId, Arc<[Counters; 2]>>>,
+    counters: ArcSwap<BTreeMap<TableId, Arc<[CallCounters; 2]>>>,
     ticks: Mutex<VecDeque<Tick>>,
-    busiest: Mutex<Busiest>,
+    busiest: Mutex<BusiestTables>,
     /// The sum of all ticks. A tick holds the lock while it empties the counters, so no reader misses a call.
     collected: Mutex<Health>,
 }
 
-impl Tables {
+impl TableCalls {
     pub(super) fn count(&self, table: TableId, usage: Usage, failed: bool, took_us: u64) {
         if let Some(counters) = self.counters.load().get(&table) {
             let counters = &counters[usize::from(usage == Usage::Write)];
@@ -177,8 +177,8 @@ impl Tables {
         let counters = self.counters.load_full();
 
         let mut collected = self.collected.lock();
-        let taken = counters.iter().map(|(table, counters)| (*table, counters.each_ref().map(Counters::take)));
-        let tables: Vec<_> = taken.filter(|(_, counts)| *counts != [Counts::default(); 2]).collect();
+        let taken = counters.iter().map(|(table, counters)| (*table, counters.each_ref().map(CallCounters::take)));
+        let tables: Vec<_> = taken.filter(|(_, counts)| *counts != [CallCounts::default(); 2]).collect();
         let faults = counters.iter().map(|(table, counters)| (*table, counters[0].faults.swap(0, Relaxed)));
         let faults: Vec<_> = faults.filter(|(_, faults)| *faults > 0).collect();
         for counts in tables.iter().flat_map(|(_, both)| both) {
@@ -213,7 +213,7 @@ mod tests {
 
     #[test]
     fn rates_cover_the_last_five_ticks_and_dropped_tables_are_forgotten() {
-        let tables = Tables::default();
+        let tables = TableCalls::default();
         let table = TableId(7);
         (0..10).for_each(|_| tables.count(table, Usage::Write, false, 1));
         (0..20).for_each(|_| tables.count(table, Usage::Read, false, 1));

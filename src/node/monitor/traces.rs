@@ -39,7 +39,7 @@ fn span_id() -> [u8; 8] {
 }
 
 /// A call that has ended and waits for the exporter.
-pub(super) struct Ended {
+pub(super) struct EndedCall {
     pub trace: Trace,
     /// The caller's `tracestate`.
     pub state: String,
@@ -51,11 +51,11 @@ pub(super) struct Ended {
 pub(super) struct Tracer {
     pub(super) sample_one_in: AtomicU64,
     calls: AtomicU64,
-    queue: mpsc::Sender<Ended>,
+    queue: mpsc::Sender<EndedCall>,
 }
 
 impl Tracer {
-    pub(super) fn new(sample_one_in: u64) -> (Tracer, mpsc::Receiver<Ended>) {
+    pub(super) fn new(sample_one_in: u64) -> (Tracer, mpsc::Receiver<EndedCall>) {
         let (queue, spans) = mpsc::channel(QUEUE_SPANS_MAX);
         (Tracer { sample_one_in: AtomicU64::new(sample_one_in), calls: AtomicU64::new(1), queue }, spans)
     }
@@ -74,7 +74,7 @@ impl Tracer {
     }
 
     pub(super) fn export(&self, trace: Trace, state: String, call: SlowCall, clock: &Clock) {
-        if self.queue.try_send(Ended { trace, state, call, at_us: clock.machine_us() }).is_err() {
+        if self.queue.try_send(EndedCall { trace, state, call, at_us: clock.machine_us() }).is_err() {
             ::metrics::counter!(metrics::SPANS_DROPPED).increment(1);
         }
     }

@@ -12,7 +12,7 @@ use trivet_base::types::ShardId;
 
 /// A kind of long-running step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Step {
+pub enum ReconcileStep {
     /// Change the members of a group towards the desired ones.
     Align,
     /// Remove a replica that the catalog no longer lists, if its group has removed it too.
@@ -29,25 +29,25 @@ pub enum Step {
 
 /// The steps in progress.
 #[derive(Clone, Default)]
-pub struct Busy {
-    steps: Arc<Mutex<HashSet<(Step, ShardId)>>>,
+pub struct RunningSteps {
+    steps: Arc<Mutex<HashSet<(ReconcileStep, ShardId)>>>,
 }
 
 /// Marks a step as in progress until this value is dropped.
-pub struct Begun {
-    busy: Busy,
-    step: (Step, ShardId),
+pub struct StepGuard {
+    busy: RunningSteps,
+    step: (ReconcileStep, ShardId),
 }
 
-impl Busy {
+impl RunningSteps {
     /// Marks a step of a shard as in progress; `None` if it already is.
-    pub fn begin(&self, step: Step, shard: ShardId) -> Option<Begun> {
+    pub fn begin(&self, step: ReconcileStep, shard: ShardId) -> Option<StepGuard> {
         let step = (step, shard);
-        self.steps.lock().insert(step).then(|| Begun { busy: self.clone(), step })
+        self.steps.lock().insert(step).then(|| StepGuard { busy: self.clone(), step })
     }
 }
 
-impl Drop for Begun {
+impl Drop for StepGuard {
     fn drop(&mut self) {
         self.busy.steps.lock().remove(&self.step);
     }
@@ -59,12 +59,12 @@ mod tests {
 
     #[test]
     fn the_reconciler_does_not_start_a_step_for_a_shard_while_it_is_still_running() {
-        let busy = Busy::default();
-        let begun = busy.begin(Step::Align, ShardId(1)).expect("nothing is under way");
-        assert!(busy.begin(Step::Align, ShardId(1)).is_none());
-        let others = [busy.begin(Step::Align, ShardId(2)), busy.begin(Step::Split, ShardId(1))];
+        let busy = RunningSteps::default();
+        let begun = busy.begin(ReconcileStep::Align, ShardId(1)).expect("nothing is under way");
+        assert!(busy.begin(ReconcileStep::Align, ShardId(1)).is_none());
+        let others = [busy.begin(ReconcileStep::Align, ShardId(2)), busy.begin(ReconcileStep::Split, ShardId(1))];
         assert!(others.iter().all(Option::is_some));
         drop(begun);
-        assert!(busy.begin(Step::Align, ShardId(1)).is_some());
+        assert!(busy.begin(ReconcileStep::Align, ShardId(1)).is_some());
     }
 }

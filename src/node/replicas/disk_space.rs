@@ -2,7 +2,7 @@
 //! also stops accepting data.
 //!
 //! If the disk were full, the node would have to stop, because it must not acknowledge what it cannot write. So the
-//! node checks the free space every [`LOOK_EVERY`] and reacts earlier, at two thresholds.
+//! node checks the free space every [`CHECK_INTERVAL`] and reacts earlier, at two thresholds.
 //! - *Little* space (less than the engine's reserve): the node transfers its leaderships to nodes with enough space,
 //!   and refuses writes with `DISK_FULL` where it still leads.
 //! - *None* (less than half the reserve): the node also refuses log entries and snapshots, if the other voters have a
@@ -37,7 +37,7 @@ use crate::peers::ask::Question;
 
 /// Interval between checks of the disk. It is this short because a fast disk can write a few hundred MiB in this time,
 /// about as much as the whole reserve.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between reports to the other nodes while there is little space.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 /// Timeout of one such report.
@@ -77,21 +77,21 @@ pub struct DiskSpace {
     handover: Arc<Handover>,
     reserve: Reserve,
     reserve_bytes: u64,
-    mine: AtomicU8,
+    own_level: AtomicU8,
     free: AtomicU64,
     /// The last report of each node. While this node leads no shard, only these reports show which nodes are alive.
-    others: Mutex<HashMap<NodeId, Report>>,
+    others: Mutex<HashMap<NodeId, FreeSpaceReport>>,
     /// Whether another node has reported little space, so that a write need not take the lock.
-    any_other: AtomicBool,
+    any_other_lacks: AtomicBool,
 }
 
 /// A report of another node about its free disk space.
-struct Report {
+struct FreeSpaceReport {
     enough: bool,
     at: Instant,
 }
 
-impl Report {
+impl FreeSpaceReport {
     fn is_valid(&self, now: Instant) -> bool {
         now.saturating_duration_since(self.at) < REPORT_VALID_FOR
     }
@@ -107,33 +107,33 @@ impl DiskSpace {
             handover,
             reserve: Reserve::new(reserve_bytes),
             reserve_bytes,
-            mine: AtomicU8::new(FreeSpace::Enough as u8),
+            own_level: AtomicU8::new(FreeSpace::Enough as u8),
             free: AtomicU64::new(u64::MAX),
             others: Mutex::default(),
-            any_other: AtomicBool::new(false),
+            any_other_lacks: AtomicBool::new(false),
         }
     }
 
     /// The free disk space of this node, as a level.
     pub fn level(&self) -> FreeSpace {
-        FreeSpace::from_number(self.mine.load(Ordering::Relaxed))
+        FreeSpace::from_number(self.own_level.load(Ordering::Relaxed))
     }
 
     fn note(&self, node: NodeId, enough: bool, now: Instant) {
         let mut others = self.others.lock();
-        others.insert(node, Report { enough, at: now });
-        self.any_other.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
+        others.insert(node, FreeSpaceReport { enough, at: now });
+        self.any_other_lacks.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
     }
 
     /// Whether another node has recently reported little free disk space.
     fn lacks(&self, node: NodeId, now: Instant) -> bool {
-        if !self.any_other.load(Ordering::Relaxed) {
+        if !self.any_other_lacks.load(Ordering::Relaxed) {
             return false;
         }
 
         let mut others = self.others.lock();
         others.retain(|_, report| report.is_valid(now));
-        self.any_other.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
+        self.any_other_lacks.store(others.values().any(|report| !report.enough), Ordering::Relaxed);
         others.get(&node).is_some_and(|report| !report.enough)
     }
 
@@ -178,7 +178,7 @@ impl DiskSpace {
             return refused(error);
         }
 
-        if !self.any_other.load(Ordering::Relaxed) {
+        if !self.any_other_lacks.load(Ordering::Relaxed) {
             return Ok(());
         }
         let (with_space, voters) = self.voters_with_space(shard);
@@ -237,14 +237,14 @@ pub async fn run(space: Arc<DiskSpace>) {
     let watch = async {
         let mut last_report = None;
         loop {
-            look(&space, &mut last_report).await;
-            sleep(LOOK_EVERY).await;
+            check_free_space(&space, &mut last_report).await;
+            sleep(CHECK_INTERVAL).await;
         }
     };
     space.member.life().run_until_stopping(watch).await;
 }
 
-async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
+async fn check_free_space(space: &DiskSpace, last_report: &mut Option<Instant>) {
     let engine = space.member.engine().clone();
     // Run on a thread that may block, because this calls the file system.
     let Ok(Ok(free)) = spawn_blocking(move || engine.free_bytes()).await else { return };
@@ -252,7 +252,7 @@ async fn look(space: &DiskSpace, last_report: &mut Option<Instant>) {
     let before = space.level();
     let free_space = space.reserve.judge(before, free);
     space.free.store(free, Ordering::Relaxed);
-    space.mine.store(free_space as u8, Ordering::Relaxed);
+    space.own_level.store(free_space as u8, Ordering::Relaxed);
     ::metrics::gauge!(metrics::DISK_ROOM).set(f64::from(free_space as u8));
 
     if free_space != before {

@@ -25,9 +25,9 @@ use trivet_base::types::{
 use trivet_raft::Status;
 use trivet_shard::{Abandon, ChildReplica, Exchange, Leaver, Shard};
 
-use super::busy::Step;
+use super::busy::ReconcileStep;
 use super::hosting::Host;
-use super::merges::{self, MEMBER_TIMEOUT, PROPOSAL_TIMEOUT, SealedAsk, Stage};
+use super::merges::{self, MEMBER_TIMEOUT, MergeStage, PROPOSAL_TIMEOUT, SealedAsk};
 use crate::peers::ask::Question;
 
 /// Notifies the leader of shard 0 that a change of guests is complete, or that it was aborted.
@@ -73,12 +73,12 @@ impl Question for StoredAsk {
 
 /// Takes the next step of the change of guests that the catalog wants, if any. Only the carrier's leader calls this.
 /// Returns at once.
-pub fn further(host: &Arc<Host>, carrier: &Arc<Shard>, directory: &Arc<Directory>) {
+pub fn advance(host: &Arc<Host>, carrier: &Arc<Shard>, directory: &Arc<Directory>) {
     if directory.shard(carrier.id()).is_none_or(|row| row.exchange.is_none()) {
         return;
     }
 
-    let Some(begun) = host.busy.begin(Step::Exchange, carrier.id()) else { return };
+    let Some(begun) = host.busy.begin(ReconcileStep::Exchange, carrier.id()) else { return };
     let host = host.clone();
     let carrier = carrier.clone();
     let directory = directory.clone();
@@ -94,9 +94,9 @@ async fn carry_out(host: &Host, carrier: &Shard, directory: &Directory) -> Resul
     let Some(row) = directory.shard(carrier.id()) else { return Ok(()) };
     let Some(intent) = &row.exchange else { return Ok(()) };
     let deadline = || host.member.clock().now() + PROPOSAL_TIMEOUT;
-    let stage = || Stage::of(carrier.state().epoch, row.epoch, intent.sealed);
+    let stage = || MergeStage::from_epochs(carrier.state().epoch, row.epoch, intent.sealed);
 
-    if stage() == Stage::Open {
+    if stage() == MergeStage::Open {
         let status = carrier.group().status();
         let exchange = Exchange {
             epoch: row.epoch,
@@ -125,9 +125,9 @@ async fn carry_out(host: &Host, carrier: &Shard, directory: &Directory) -> Resul
 
     // Only the carrier's log decides the result: a proposal that has timed out may still have committed.
     let done = match stage() {
-        Stage::Unknown | Stage::Open => return Ok(()),
-        Stage::Merged => true,
-        Stage::Abandoned => {
+        MergeStage::Unknown | MergeStage::Open => return Ok(()),
+        MergeStage::Merged => true,
+        MergeStage::Abandoned => {
             let serving = intent.joining.iter().filter_map(|&shard| directory.serving(shard));
             let released = serving.map(|shard| merges::release(host, shard, intent.sealed, directory.recovery()));
             // One shard without a leader must not keep the others sealed.

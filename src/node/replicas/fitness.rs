@@ -40,7 +40,7 @@ use super::metrics;
 use crate::membership::{Member, MemberClocks};
 
 /// Interval between checks of the log writer and the clock.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// A disk counts as stalled when a batch has been in flight to it for this long. A sync on a busy disk takes far less.
 /// If a working disk counts as stalled by mistake, this costs an election, which delays writes by about the same time.
 const STALLED_AFTER: Duration = Duration::from_secs(1);
@@ -49,17 +49,17 @@ const WELL_AFTER: Duration = Duration::from_secs(5);
 
 /// The state of one fault, updated by each check.
 #[derive(Debug, Default)]
-struct Verdict {
+struct FaultState {
     /// Whether the fault is present, or was until recently.
     lately: bool,
     /// Since when the fault has been over.
     well_since: Option<Instant>,
 }
 
-impl Verdict {
+impl FaultState {
     /// Records whether the fault is present at `now`. Returns whether it is present or was until recently.
-    fn judge(&mut self, there: bool, now: Instant) -> bool {
-        if there {
+    fn judge(&mut self, is_present: bool, now: Instant) -> bool {
+        if is_present {
             self.lately = true;
             self.well_since = None;
         } else if self.lately {
@@ -167,11 +167,11 @@ impl Fitness {
 pub async fn run(fitness: Arc<Fitness>) {
     let member = &fitness.member;
     let watch = async {
-        let mut disk = Verdict::default();
-        let mut clock = Verdict::default();
+        let mut disk = FaultState::default();
+        let mut clock = FaultState::default();
         let mut handing_over: Option<Task<()>> = None;
         loop {
-            sleep(LOOK_EVERY).await;
+            sleep(CHECK_INTERVAL).await;
 
             let now = member.clock().now();
             let stalled = is_stalled(fitness.writer.outstanding_since(), now);
@@ -179,7 +179,7 @@ pub async fn run(fitness: Arc<Fitness>) {
             fitness.disk_stalled_lately.store(disk.judge(stalled, now), Ordering::Relaxed);
             fitness.clock_wrong_lately.store(clock_wrong_lately, Ordering::Relaxed);
             if fitness.disk_stalled.swap(stalled, Ordering::Relaxed) != stalled {
-                turn(member, stalled);
+                on_stall_change(member, stalled);
             }
 
             // Transfer the leaderships in a task of its own, because a transfer may have to wait for the stalled disk.
@@ -195,7 +195,7 @@ pub async fn run(fitness: Arc<Fitness>) {
     member.life().run_until_stopping(watch).await;
 }
 
-fn turn(member: &Member, stalled: bool) {
+fn on_stall_change(member: &Member, stalled: bool) {
     if stalled {
         tracing::warn!("the disk is stalled: transferring leaderships");
     } else {
@@ -218,7 +218,7 @@ mod tests {
     fn a_disk_counts_as_stalled_after_1_s_and_as_recovered_after_5_s() {
         let began = Clock::system().now();
         let at = |ms: u64| began + Duration::from_millis(ms);
-        let mut verdict = Verdict::default();
+        let mut verdict = FaultState::default();
         let mut judge = |since: Option<u64>, now: u64| {
             let stalled = is_stalled(since.map(at), at(now));
             (stalled, verdict.judge(stalled, at(now)))

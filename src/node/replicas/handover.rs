@@ -89,15 +89,15 @@ impl Question for TransferAsk {
 
 /// The other nodes that are stopping, each with the time of its notification.
 #[derive(Debug)]
-struct Leaving(watch::Sender<BTreeMap<NodeId, Instant>>);
+struct StoppingNodes(watch::Sender<BTreeMap<NodeId, Instant>>);
 
-impl Default for Leaving {
-    fn default() -> Leaving {
-        Leaving(watch::Sender::new(BTreeMap::new()))
+impl Default for StoppingNodes {
+    fn default() -> StoppingNodes {
+        StoppingNodes(watch::Sender::new(BTreeMap::new()))
     }
 }
 
-impl Leaving {
+impl StoppingNodes {
     fn note(&self, node: NodeId, now: Instant) {
         self.0.send_modify(|leaving| {
             leaving.insert(node, now);
@@ -118,7 +118,7 @@ impl Leaving {
 pub struct Handover {
     member: Arc<Member>,
     clocks: Arc<MemberClocks>,
-    leaving: Leaving,
+    leaving: StoppingNodes,
     /// Whether this node has a replica that is known to be damaged.
     pub(super) damaged: AtomicBool,
 }
@@ -126,7 +126,7 @@ pub struct Handover {
 impl Handover {
     /// Creates a `Handover` that knows of no stopping node yet.
     pub fn new(member: Arc<Member>, clocks: Arc<MemberClocks>) -> Handover {
-        Handover { member, clocks, leaving: Leaving::default(), damaged: AtomicBool::new(false) }
+        Handover { member, clocks, leaving: StoppingNodes::default(), damaged: AtomicBool::new(false) }
     }
 
     /// Records that another node is stopping; returns whether this one is stopping too.
@@ -227,7 +227,7 @@ impl Handover {
         let present = |other: NodeId| other == self.member.id() || self.member.peers().is_alive(other);
         let replicas = self.member.replicas().groups();
         let statuses = replicas.iter().map(|shard| shard.group().status()).filter(Status::is_leader);
-        statuses.filter(|status| needs(status, node, gone, present)).count() as u32
+        statuses.filter(|status| needs_for_majority(status, node, gone, present)).count() as u32
     }
 
     /// Waits until no shard needs this node any more, but only for a short time.
@@ -239,9 +239,9 @@ impl Handover {
         while self.member.clock().now() < deadline {
             let others = peers.known().into_iter().filter(|&node| node != self.member.id() && peers.is_alive(node));
             // Nodes of older releases do not know the question.
-            let asked =
+            let requests =
                 others.map(|node| async move { peers.ask_for(node, &question, NOTIFY_TIMEOUT).await.unwrap_or(0) });
-            let needed = self.needed(question) + join_all(asked).await.into_iter().sum::<u32>();
+            let needed = self.needed(question) + join_all(requests).await.into_iter().sum::<u32>();
             if needed == 0 {
                 return;
             }
@@ -259,8 +259,8 @@ impl Handover {
             self.member.peers().known().into_iter().filter(|&node| node != self.member.id()).collect();
         let question = StoppingAsk::from(self.member.id());
         let peers = self.member.peers();
-        let asked = others.iter().map(|&node| peers.ask_for(node, &question, NOTIFY_TIMEOUT));
-        for (&node, answer) in others.iter().zip(join_all(asked).await) {
+        let requests = others.iter().map(|&node| peers.ask_for(node, &question, NOTIFY_TIMEOUT));
+        for (&node, answer) in others.iter().zip(join_all(requests).await) {
             if answer == Ok(true) {
                 self.leaving.note(node, self.member.clock().now());
             }
@@ -317,7 +317,12 @@ impl Handover {
 
 /// Whether a shard would have no up-to-date majority without `node`, but will have one soon: enough voters run on nodes
 /// that are `present` and not `gone`, and some of these voters are still catching up. `status` is that of the leader.
-fn needs(status: &Status, node: NodeId, gone: impl Fn(NodeId) -> bool, present: impl Fn(NodeId) -> bool) -> bool {
+fn needs_for_majority(
+    status: &Status,
+    node: NodeId,
+    gone: impl Fn(NodeId) -> bool,
+    present: impl Fn(NodeId) -> bool,
+) -> bool {
     if !status.voters.values().any(|&voter| voter == node) {
         return false;
     }
@@ -361,7 +366,7 @@ mod tests {
             failure: None,
         };
         let stops = |status: &Status, node: u64, down: &[u64]| {
-            needs(status, NodeId(node), |other| other == NodeId(node), |other| !down.contains(&other.0))
+            needs_for_majority(status, NodeId(node), |other| other == NodeId(node), |other| !down.contains(&other.0))
         };
         assert!(stops(&status(20), 2, &[]), "replica 3 is catching up");
         assert!(!stops(&status(9_900), 2, &[]), "it has caught up");
@@ -374,7 +379,7 @@ mod tests {
     #[test]
     fn a_node_counts_as_stopping_until_it_restarts_or_30_s_have_passed() {
         let now = Clock::system().now();
-        let leaving = Leaving::default();
+        let leaving = StoppingNodes::default();
         leaving.note(NodeId(2), now);
         leaving.note(NodeId(3), now);
         leaving.forget(NodeId(3));

@@ -10,7 +10,7 @@ use trivet_shard::{EVENTS_MAX, Home, Record, Registry, ReplicaEvent, Shard, Shar
 use trivet_storage::LogWriter;
 use trivet_wire::proto::internal::{SnapshotHeader, Vote};
 
-use super::busy::Busy;
+use super::busy::RunningSteps;
 use super::fitness::Fitness;
 use super::transport::ReplicaTransport;
 use crate::membership::Member;
@@ -26,7 +26,7 @@ pub struct Host {
     /// Channel for reports that a split has created a replica here, or that a merge has absorbed one.
     events: mpsc::Sender<ReplicaEvent>,
     /// The long-running steps in progress.
-    pub(super) busy: Busy,
+    pub(super) busy: RunningSteps,
     /// Wakes the reconciler, so that it does not wait for its next regular round.
     pub(super) nudge: Notify,
     /// Notified when a replica was removed, so that its disk space can be reclaimed.
@@ -60,7 +60,7 @@ impl Host {
             timers,
             log,
             events,
-            busy: Busy::default(),
+            busy: RunningSteps::default(),
             nudge: Notify::new(),
             garbage: Notify::new(),
             ranges: RwLock::default(),

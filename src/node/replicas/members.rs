@@ -35,7 +35,7 @@ use trivet_base::types::{
 use trivet_raft::{ChangeError, Status};
 use trivet_shard::Shard;
 
-use super::busy::Step;
+use super::busy::ReconcileStep;
 use super::hosting::Host;
 use super::removal;
 use crate::peers::ask::Question;
@@ -73,21 +73,24 @@ pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescrip
 
     // Add no member while the log still contains entries from before a split: the new replica would receive them, but
     // could not apply them.
-    if matches!(next, Next::Add(..)) && shard.has_log_of_the_past() {
+    if matches!(next, MembershipStep::Add(..)) && shard.has_log_of_the_past() {
         return;
     }
     // The same holds while a change of a carrier's guests may be in the log, but not in a snapshot yet.
-    if matches!(next, Next::Add(..)) && descriptor.exchange.is_some() && shard.state().epoch <= descriptor.epoch {
+    if matches!(next, MembershipStep::Add(..))
+        && descriptor.exchange.is_some()
+        && shard.state().epoch <= descriptor.epoch
+    {
         return;
     }
 
-    let Some(begun) = host.busy.begin(Step::Align, shard.id()) else { return };
+    let Some(begun) = host.busy.begin(ReconcileStep::Align, shard.id()) else { return };
     let host = host.clone();
     let shard = shard.clone();
     spawn(async move {
         tracing::info!(shard = %shard.id(), step = ?next, "changing members");
         let deadline = host.member.clock().now() + STEP_TIMEOUT;
-        let done = timeout_at(deadline, take(&shard, &next)).await;
+        let done = timeout_at(deadline, apply_step(&shard, &next)).await;
         drop(begun);
         match done {
             // The next step may be possible at once.
@@ -100,7 +103,7 @@ pub fn align(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescrip
 
 /// A step towards the desired members of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Next {
+enum MembershipStep {
     /// Complete a joint configuration that was started.
     Finish,
     /// Remove learners that are not wanted.
@@ -113,14 +116,14 @@ enum Next {
     HandOver(ReplicaId),
 }
 
-async fn take(shard: &Shard, next: &Next) -> Result<()> {
+async fn apply_step(shard: &Shard, next: &MembershipStep) -> Result<()> {
     let group = shard.group();
     let changed = match next.clone() {
-        Next::Finish => group.finish_change().await,
-        Next::Remove(replicas) => group.remove_learners(replicas).await,
-        Next::Add(replica, node) => group.add_learner(replica, node).await,
-        Next::Vote(voters) => group.change_voters(voters).await,
-        Next::HandOver(to) => {
+        MembershipStep::Finish => group.finish_change().await,
+        MembershipStep::Remove(replicas) => group.remove_learners(replicas).await,
+        MembershipStep::Add(replica, node) => group.add_learner(replica, node).await,
+        MembershipStep::Vote(voters) => group.change_voters(voters).await,
+        MembershipStep::HandOver(to) => {
             return group.transfer_leader(to).await.map_err(|error| Error::new(Reason::Conflict, error.to_string()));
         }
     };
@@ -129,19 +132,23 @@ async fn take(shard: &Shard, next: &Next) -> Result<()> {
 
 /// The next step towards the desired members. `None` if the members are as desired, or if the leader has to wait.
 /// `is_alive` returns whether a node is alive.
-fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(NodeId) -> bool) -> Option<Next> {
+fn next_step(
+    descriptor: &ShardDescriptor,
+    status: &Status,
+    is_alive: impl Fn(NodeId) -> bool,
+) -> Option<MembershipStep> {
     if status.joint {
-        return Some(Next::Finish);
+        return Some(MembershipStep::Finish);
     }
 
     let is_wanted = |replica: &ReplicaId| descriptor.replicas.iter().any(|wanted| wanted.id == *replica);
     let unwanted: BTreeSet<ReplicaId> = status.learners.keys().copied().filter(|learner| !is_wanted(learner)).collect();
     if !unwanted.is_empty() {
-        return Some(Next::Remove(unwanted));
+        return Some(MembershipStep::Remove(unwanted));
     }
     let is_member = |replica: &ReplicaId| status.node_of(*replica).is_some();
     if let Some(missing) = descriptor.replicas.iter().find(|wanted| !is_member(&wanted.id)) {
-        return Some(Next::Add(missing.id, missing.node));
+        return Some(MembershipStep::Add(missing.id, missing.node));
     }
 
     let caught_up = |replica: &ReplicaId| has_caught_up(*replica, status);
@@ -180,7 +187,7 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
         let stays = current.iter().filter(|&voter| target.contains(voter) && caught_up(voter));
         let alive = stays.filter(|voter| status.node_of(**voter).is_some_and(&is_alive));
         if let Some(&successor) = alive.max_by_key(|voter| status.matched.get(voter).copied().flatten()) {
-            return Some(Next::HandOver(successor));
+            return Some(MembershipStep::HandOver(successor));
         }
 
         // No replica can take the leadership yet. So this replica keeps its vote until another voter can lead.
@@ -195,13 +202,13 @@ fn next_step(descriptor: &ShardDescriptor, status: &Status, is_alive: impl Fn(No
         losers.all(|voter| !wanted.contains(voter)),
         "a desired voter would lose its vote: {current:?} to {target:?}"
     );
-    Some(Next::Vote(target))
+    Some(MembershipStep::Vote(target))
 }
 
 /// Asks the leader whether the group has removed this replica, which the catalog does not list. If so, destroys the
 /// replica. Returns at once.
 pub fn retire(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
-    let Some(begun) = host.busy.begin(Step::Retire, shard.id()) else { return };
+    let Some(begun) = host.busy.begin(ReconcileStep::Retire, shard.id()) else { return };
     let host = host.clone();
     let shard = shard.clone();
     let descriptor = descriptor.clone();
@@ -319,18 +326,18 @@ pub(super) mod tests {
         ids.iter().copied().map(ReplicaId).collect()
     }
 
-    fn next(descriptor: &ShardDescriptor, status: &Status) -> Option<Next> {
+    fn next(descriptor: &ShardDescriptor, status: &Status) -> Option<MembershipStep> {
         next_step(descriptor, status, |_| true)
     }
 
     #[test]
     fn a_new_replica_replaces_an_old_voter_only_after_it_has_caught_up() {
         let shard = wanted(&[1, 2, 14], &[]);
-        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[], &[])), Some(Next::Add(ReplicaId(14), NodeId(4))));
+        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[], &[])), Some(MembershipStep::Add(ReplicaId(14), NodeId(4))));
         assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[14], &[14])), None, "it catches up");
-        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[14], &[])), Some(Next::Vote(ids(&[1, 2, 14]))));
+        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[14], &[])), Some(MembershipStep::Vote(ids(&[1, 2, 14]))));
         let joint = Status { joint: true, ..real(1, &[1, 2, 3, 14], &[], &[]) };
-        assert_eq!(next(&shard, &joint), Some(Next::Finish));
+        assert_eq!(next(&shard, &joint), Some(MembershipStep::Finish));
         assert_eq!(next(&shard, &real(1, &[1, 2, 14], &[], &[])), None);
     }
 
@@ -338,45 +345,45 @@ pub(super) mod tests {
     fn a_leader_transfers_its_leadership_before_it_is_removed() {
         let shard = wanted(&[1, 2, 14], &[]);
         let leader = real(3, &[1, 2, 3], &[14], &[2]);
-        assert_eq!(next(&shard, &leader), Some(Next::HandOver(ReplicaId(1))), "to one that keeps up");
+        assert_eq!(next(&shard, &leader), Some(MembershipStep::HandOver(ReplicaId(1))), "to one that keeps up");
         let alone = next_step(&shard, &leader, |node| node != NodeId(1));
         assert_eq!(
             alone,
-            Some(Next::Vote(ids(&[1, 2, 3, 14]))),
+            Some(MembershipStep::Vote(ids(&[1, 2, 3, 14]))),
             "no remaining voter can take over the leadership: add votes first"
         );
         // A shard with a single replica: the new one becomes a voter before the old one is removed.
         let shard = wanted(&[14], &[]);
-        assert_eq!(next(&shard, &real(3, &[3], &[14], &[])), Some(Next::Vote(ids(&[3, 14]))));
-        assert_eq!(next(&shard, &real(3, &[3, 14], &[], &[])), Some(Next::HandOver(ReplicaId(14))));
-        assert_eq!(next(&shard, &real(14, &[3, 14], &[], &[])), Some(Next::Vote(ids(&[14]))));
+        assert_eq!(next(&shard, &real(3, &[3], &[14], &[])), Some(MembershipStep::Vote(ids(&[3, 14]))));
+        assert_eq!(next(&shard, &real(3, &[3, 14], &[], &[])), Some(MembershipStep::HandOver(ReplicaId(14))));
+        assert_eq!(next(&shard, &real(14, &[3, 14], &[], &[])), Some(MembershipStep::Vote(ids(&[14]))));
     }
 
     #[test]
     fn no_old_voter_is_removed_before_all_new_voters_have_joined() {
         let shard = wanted(&[1, 14, 15], &[]);
         let status = real(1, &[1, 2, 3], &[14, 15], &[15]);
-        assert_eq!(next(&shard, &status), Some(Next::Vote(ids(&[1, 2, 3, 14]))));
+        assert_eq!(next(&shard, &status), Some(MembershipStep::Vote(ids(&[1, 2, 3, 14]))));
         assert_eq!(next(&shard, &real(1, &[1, 2, 3, 14], &[15], &[15])), None);
-        assert_eq!(next(&shard, &real(1, &[1, 2, 3, 14], &[15], &[])), Some(Next::Vote(ids(&[1, 14, 15]))));
+        assert_eq!(next(&shard, &real(1, &[1, 2, 3, 14], &[15], &[])), Some(MembershipStep::Vote(ids(&[1, 14, 15]))));
     }
 
     #[test]
     fn a_replica_is_removed_before_its_replacement_on_the_same_node_becomes_a_voter() {
         // Replica 13 is to replace replica 3 on node 3.
         let shard = wanted(&[1, 2, 13], &[]);
-        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[13], &[13])), Some(Next::Vote(ids(&[1, 2]))));
+        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[13], &[13])), Some(MembershipStep::Vote(ids(&[1, 2]))));
         assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[13], &[2, 13])), None, "not while another is away");
-        assert_eq!(next(&shard, &real(3, &[1, 2, 3], &[13], &[13])), Some(Next::HandOver(ReplicaId(2))));
-        assert_eq!(next(&shard, &real(1, &[1, 2], &[13], &[])), Some(Next::Vote(ids(&[1, 2, 13]))));
+        assert_eq!(next(&shard, &real(3, &[1, 2, 3], &[13], &[13])), Some(MembershipStep::HandOver(ReplicaId(2))));
+        assert_eq!(next(&shard, &real(1, &[1, 2], &[13], &[])), Some(MembershipStep::Vote(ids(&[1, 2, 13]))));
         assert_eq!(next(&wanted(&[13], &[]), &real(3, &[3], &[13], &[13])), None, "the last one stays");
     }
 
     #[test]
     fn learners_are_added_and_removed() {
         let shard = wanted(&[1, 2, 3], &[4]);
-        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[5, 4], &[])), Some(Next::Remove(ids(&[5]))));
-        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[], &[])), Some(Next::Add(ReplicaId(4), NodeId(4))));
+        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[5, 4], &[])), Some(MembershipStep::Remove(ids(&[5]))));
+        assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[], &[])), Some(MembershipStep::Add(ReplicaId(4), NodeId(4))));
         assert_eq!(next(&shard, &real(1, &[1, 2, 3], &[4], &[])), None, "it stays without a vote");
     }
 }

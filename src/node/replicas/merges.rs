@@ -40,7 +40,7 @@ use trivet_base::types::{
 use trivet_raft::Status;
 use trivet_shard::{Abandon, Absorb, Seal, Shard};
 
-use super::busy::Step;
+use super::busy::ReconcileStep;
 use super::hosting::Host;
 use super::members::{are_as_wanted, has_caught_up};
 use crate::peers::ask::Question;
@@ -123,9 +123,9 @@ impl Question for ReleaseAsk {
 
 /// Takes the next step of the merge that the catalog wants, if any. Only the left shard's leader calls this. Returns at
 /// once.
-pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
+pub fn advance(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
     let Some(intent) = descriptor.merge else { return };
-    let Some(begun) = host.busy.begin(Step::Merge, shard.id()) else { return };
+    let Some(begun) = host.busy.begin(ReconcileStep::Merge, shard.id()) else { return };
 
     let host = host.clone();
     let shard = shard.clone();
@@ -140,7 +140,7 @@ pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescr
 
 /// The progress of a merge, according to the left shard's log alone. A carrier's change of guests has the same stages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Stage {
+pub(super) enum MergeStage {
     /// Not known yet: a leader that was just elected has not applied everything that the catalog already reflects.
     Unknown,
     /// The merge has neither happened nor been aborted.
@@ -149,13 +149,13 @@ pub(super) enum Stage {
     Merged,
 }
 
-impl Stage {
-    pub(super) fn of(state: Epoch, wanted: Epoch, sealed: Epoch) -> Stage {
+impl MergeStage {
+    pub(super) fn from_epochs(state: Epoch, wanted: Epoch, sealed: Epoch) -> MergeStage {
         match state {
-            _ if state == wanted => Stage::Open,
-            _ if state == sealed => Stage::Abandoned,
-            _ if state > sealed => Stage::Merged,
-            _ => Stage::Unknown,
+            _ if state == wanted => MergeStage::Open,
+            _ if state == sealed => MergeStage::Abandoned,
+            _ if state > sealed => MergeStage::Merged,
+            _ => MergeStage::Unknown,
         }
     }
 }
@@ -169,9 +169,9 @@ async fn carry_out(
     let directory = host.member.directory();
     let Some(right) = directory.shard(intent.right) else { return Ok(()) };
     let recovery = directory.recovery();
-    let stage = || Stage::of(shard.state().epoch, descriptor.epoch, intent.sealed);
+    let stage = || MergeStage::from_epochs(shard.state().epoch, descriptor.epoch, intent.sealed);
 
-    if stage() == Stage::Open {
+    if stage() == MergeStage::Open {
         let concerned = recovery.is_some_and(|row| row.concerns(shard.id()) || row.concerns(right.id));
         let done = if concerned { Err(recovered()) } else { merge(host, shard, descriptor, right, intent).await };
         match done {
@@ -187,9 +187,9 @@ async fn carry_out(
 
     // Only the shard's log decides the result: a proposal that has timed out may still have committed.
     let merged = match stage() {
-        Stage::Unknown | Stage::Open => return Ok(()),
-        Stage::Merged => true,
-        Stage::Abandoned => {
+        MergeStage::Unknown | MergeStage::Open => return Ok(()),
+        MergeStage::Merged => true,
+        MergeStage::Abandoned => {
             release(host, right, intent.sealed, recovery).await?;
             false
         }
@@ -397,9 +397,9 @@ mod tests {
     #[test]
     fn the_epoch_of_the_left_shard_shows_the_stage_of_a_merge() {
         let intent = MergeIntent { right: ShardId(9), sealed: Epoch(6) };
-        let stage = |state: u64| Stage::of(Epoch(state), Epoch(4), intent.sealed);
-        assert_eq!([stage(4), stage(6), stage(7)], [Stage::Open, Stage::Abandoned, Stage::Merged]);
+        let stage = |state: u64| MergeStage::from_epochs(Epoch(state), Epoch(4), intent.sealed);
+        assert_eq!([stage(4), stage(6), stage(7)], [MergeStage::Open, MergeStage::Abandoned, MergeStage::Merged]);
         // An epoch older than the catalog's does not show whether the merge has happened or was aborted.
-        assert_eq!([stage(3), stage(1)], [Stage::Unknown, Stage::Unknown]);
+        assert_eq!([stage(3), stage(1)], [MergeStage::Unknown, MergeStage::Unknown]);
     }
 }

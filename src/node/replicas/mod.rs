@@ -80,7 +80,7 @@ pub fn start(
     spawn(reclaim::run(host.clone()));
     spawn(disk_space::run(host.fitness.space().clone()));
     spawn(sweeper::run(host.clone()));
-    spawn(splits::welcome(host.clone(), events));
+    spawn(splits::handle_replica_events(host.clone(), events));
     spawn(takeover::run(takeover.clone(), signs));
 }
 

@@ -38,7 +38,7 @@ fn decommissioned() -> Error {
 /// Interval between rounds when nothing wakes the reconciler.
 const ROUND_WAIT: Duration = Duration::from_millis(250);
 /// How long the other initial members wait for the preferred one to bootstrap a group, before they do so themselves.
-const FOUND_AFTER: Duration = Duration::from_secs(5);
+const BOOTSTRAP_AFTER: Duration = Duration::from_secs(5);
 /// Interval between the maintenance rounds in which shards trim their history (`Shard::maintain`).
 const MAINTENANCE_EVERY: Duration = Duration::from_secs(5);
 /// How long maintenance waits for the log entries that it proposes.
@@ -79,7 +79,7 @@ pub async fn recover(host: &Arc<Host>) -> Result<()> {
 /// reconciler creates a replica, it checks that no running replica owns a part of the range; it does not check stored
 /// ones.
 pub async fn run(host: Arc<Host>) {
-    let mut memory = ReconcilerState::default();
+    let mut reconciler = ReconcilerState::default();
     let mut catalog = host.member.directory_changes();
     loop {
         tokio::select! {
@@ -88,11 +88,11 @@ pub async fn run(host: Arc<Host>) {
             _ = catalog.changed() => {}
             () = host.member.life().stopping() => return,
         }
-        round(&host, &mut memory).await;
+        round(&host, &mut reconciler).await;
     }
 }
 
-async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
+async fn round(host: &Arc<Host>, reconciler: &mut ReconcilerState) {
     let Some(identity) = host.member.identity().copied() else { return };
     let directory = host.member.directory();
 
@@ -100,7 +100,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     if directory.left(host.member.id()).is_some_and(|left| left.incarnation == identity.incarnation) && !leads() {
         // The catalog's group may need this node's vote to remove it.
         let now = host.member.clock().now();
-        let waited = now.saturating_duration_since(*memory.decommissioned.get_or_insert(now));
+        let waited = now.saturating_duration_since(*reconciler.decommissioned.get_or_insert(now));
         if waited >= LEAVE_TIMEOUT || !members::may_vote_in_catalog(host, &directory).await {
             sleep(LEAVE_GRACE).await;
             host.member.life().fail(decommissioned());
@@ -109,8 +109,8 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     }
 
     for (descriptor, _) in directory.shards_on(host.member.id(), identity.incarnation) {
-        let going = |table: &TableDescriptor| table.state == TableState::Dropping;
-        if directory.descriptor(descriptor.table).is_some_and(going) {
+        let is_dropping = |table: &TableDescriptor| table.state == TableState::Dropping;
+        if directory.descriptor(descriptor.table).is_some_and(is_dropping) {
             continue;
         }
         if let Err(error) = create(host, descriptor).await {
@@ -119,10 +119,10 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
     }
 
     let now = host.member.clock().now();
-    let maintains = memory.maintained.is_none_or(|last| now.saturating_duration_since(last) >= MAINTENANCE_EVERY);
-    if memory.guests_checked.replace(directory.revision()) != Some(directory.revision()) || maintains {
+    let maintains = reconciler.maintained.is_none_or(|last| now.saturating_duration_since(last) >= MAINTENANCE_EVERY);
+    if reconciler.guests_checked.replace(directory.revision()) != Some(directory.revision()) || maintains {
         let are_gone = check_guests(host, &directory).await;
-        memory.guests_checked.take_if(|_| !are_gone);
+        reconciler.guests_checked.take_if(|_| !are_gone);
     }
     if host.guests_changed.load(Ordering::Relaxed) || maintains {
         guests::settle(host).await;
@@ -150,7 +150,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
             if let Some(table) = directory.table(descriptor.table) {
                 shard.set_history_ms(table.descriptor.history_ms);
             }
-            found(host, shard, descriptor, &status, memory).await;
+            bootstrap_if_due(host, shard, descriptor, &status, reconciler).await;
 
             let mine = host.member.recovery();
             let noted = directory.recovery();
@@ -161,9 +161,9 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
                 if adopted {
                     members::align(host, shard, descriptor, &status);
                 }
-                splits::further(host, shard, descriptor);
-                merges::further(host, shard, descriptor);
-                exchanges::further(host, shard, &directory);
+                splits::advance(host, shard, descriptor);
+                merges::advance(host, shard, descriptor);
+                exchanges::advance(host, shard, &directory);
             }
 
             // Check even a replica that believes that it leads. If the group removed it while it was transferring its
@@ -186,7 +186,7 @@ async fn round(host: &Arc<Host>, memory: &mut ReconcilerState) {
 
     let now = host.member.clock().now();
     if maintains {
-        memory.maintained = Some(now);
+        reconciler.maintained = Some(now);
         let tasks =
             replicas.iter().map(|shard| super::history::maintain(host, &directory, shard, now + MAINTENANCE_TIMEOUT));
         futures::future::join_all(tasks).await;
@@ -245,7 +245,7 @@ enum StoredReplica {
 }
 
 impl StoredReplica {
-    fn of(stored: Option<Record>, wanted: ReplicaId) -> StoredReplica {
+    fn from_record(stored: Option<Record>, wanted: ReplicaId) -> StoredReplica {
         match stored {
             Some(record) if record.tombstone && record.replica < wanted => StoredReplica::Free,
             Some(record) if !record.tombstone && record.replica == wanted => StoredReplica::Taken(record),
@@ -265,7 +265,7 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
     }
 
     let stored = Record::load(&**host.member.engine(), descriptor.id)?;
-    let record = match StoredReplica::of(stored, mine.id) {
+    let record = match StoredReplica::from_record(stored, mine.id) {
         StoredReplica::Closed => return Ok(()),
         StoredReplica::Taken(record) => record,
         StoredReplica::Free => {
@@ -306,7 +306,7 @@ async fn create(host: &Arc<Host>, descriptor: &ShardDescriptor) -> Result<()> {
     let hosted = host.start(&record).await?;
     // The preferred initial member bootstraps the group at once, and becomes its leader.
     if preferred_founder(descriptor) == Some(record.replica) {
-        found_group(&hosted, descriptor).await;
+        bootstrap_group(&hosted, descriptor).await;
     }
     Ok(())
 }
@@ -349,34 +349,34 @@ fn first_members(descriptor: &ShardDescriptor) -> Option<BTreeMap<ReplicaId, Nod
 
 /// Bootstraps a group if its preferred initial member has not done so, or completes a bootstrap that a crash has
 /// interrupted.
-async fn found(
+async fn bootstrap_if_due(
     host: &Host,
     shard: &Arc<Shard>,
     descriptor: &ShardDescriptor,
     status: &Status,
-    memory: &mut ReconcilerState,
+    reconciler: &mut ReconcilerState,
 ) {
     let fresh = status.voters.is_empty() && status.learners.is_empty();
     if !fresh || descriptor.founded || !descriptor.founders.contains(&shard.replica()) {
-        memory.leaderless.remove(&shard.id());
+        reconciler.leaderless.remove(&shard.id());
         return;
     }
 
     let now = host.member.clock().now();
-    let since = *memory.leaderless.entry(shard.id()).or_insert(now);
+    let since = *reconciler.leaderless.entry(shard.id()).or_insert(now);
     let preferred = preferred_founder(descriptor) == Some(shard.replica());
-    let overdue = now.saturating_duration_since(since) >= FOUND_AFTER;
+    let overdue = now.saturating_duration_since(since) >= BOOTSTRAP_AFTER;
     if overdue && status.term > 0 {
-        if let Err(error) = found_after_vote(host, shard, descriptor).await {
+        if let Err(error) = bootstrap_after_vote(host, shard, descriptor).await {
             tracing::warn!(shard = %descriptor.id, %error, "cannot bootstrap the group yet");
         }
     } else if preferred || overdue {
-        found_group(shard, descriptor).await;
+        bootstrap_group(shard, descriptor).await;
     }
 }
 
 /// Restarts a replica with the first members in its log. The replica has voted for a candidate that sent no entry.
-async fn found_after_vote(host: &Host, shard: &Arc<Shard>, descriptor: &ShardDescriptor) -> Result<()> {
+async fn bootstrap_after_vote(host: &Host, shard: &Arc<Shard>, descriptor: &ShardDescriptor) -> Result<()> {
     let Some(members) = first_members(descriptor) else { return Ok(()) };
     // A snapshot that is being installed may bring the members. The next round checks again.
     let Ok(_alone) = host.ranges.try_write() else { return Ok(()) };
@@ -401,7 +401,7 @@ async fn found_after_vote(host: &Host, shard: &Arc<Shard>, descriptor: &ShardDes
     host.start(&record).await.map(drop)
 }
 
-async fn found_group(shard: &Arc<Shard>, descriptor: &ShardDescriptor) {
+async fn bootstrap_group(shard: &Arc<Shard>, descriptor: &ShardDescriptor) {
     let Some(members) = first_members(descriptor) else {
         tracing::error!(shard = %descriptor.id, "cannot bootstrap the group, because the catalog does not list its initial members");
         return;
@@ -458,7 +458,7 @@ mod tests {
     #[test]
     fn a_replica_is_created_only_once_and_only_after_the_previous_one_was_removed() {
         let record = |id: u64, tombstone: bool| Record { tombstone, ..Record::of(&shard(&[4, 5, 6]), ReplicaId(id)) };
-        let place = |stored: Option<Record>| StoredReplica::of(stored, ReplicaId(7));
+        let place = |stored: Option<Record>| StoredReplica::from_record(stored, ReplicaId(7));
         assert_eq!(place(None), StoredReplica::Free);
         assert_eq!(place(Some(record(4, true))), StoredReplica::Free, "the one before it has gone");
         assert_eq!(place(Some(record(7, false))), StoredReplica::Taken(record(7, false)));

@@ -41,7 +41,7 @@ pub async fn dissolve(host: &Arc<Host>, shard: &Arc<Shard>, members_at: u64) -> 
     // From here on the replica acknowledges nothing, so its log does not change any more.
     shard.stop().await;
 
-    if was_taken_in_again(&shard.group().status(), members_at) {
+    if was_added_again(&shard.group().status(), members_at) {
         host.start(&record).await?;
         return Ok(());
     }
@@ -65,7 +65,7 @@ fn removable_record(host: &Host, shard: &Arc<Shard>) -> Result<Option<Record>> {
 
 /// Whether the replica's own log contains a configuration that includes the replica and is later than log index
 /// `members_at`.
-fn was_taken_in_again(status: &Status, members_at: u64) -> bool {
+fn was_added_again(status: &Status, members_at: u64) -> bool {
     status.members_at > members_at && status.node_of(status.replica).is_some()
 }
 
@@ -181,9 +181,9 @@ mod tests {
     fn a_replica_keeps_its_data_if_it_was_added_to_its_group_again() {
         let mut status = real(1, &[1, 2, 3], &[], &[]);
         status.replica = ReplicaId(3);
-        assert!(was_taken_in_again(&status, 6));
-        assert!(!was_taken_in_again(&status, 7), "the leader had already applied the configuration that includes it");
+        assert!(was_added_again(&status, 6));
+        assert!(!was_added_again(&status, 7), "the leader had already applied the configuration that includes it");
         status.voters = BTreeMap::from([(ReplicaId(1), NodeId(1))]);
-        assert!(!was_taken_in_again(&status, 6), "the configuration does not include the replica");
+        assert!(!was_added_again(&status, 6), "the configuration does not include the replica");
     }
 }

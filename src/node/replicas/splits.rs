@@ -24,7 +24,7 @@ use trivet_base::types::{Epoch, ReplicaRole, Result, ShardDescriptor, ShardId, S
 use trivet_raft::Status;
 use trivet_shard::{ChildReplica, ReplicaEvent, Shard, Split, State};
 
-use super::busy::Step;
+use super::busy::ReconcileStep;
 use super::hosting::Host;
 use super::removal::remove_absorbed;
 use super::{guests, members};
@@ -49,7 +49,7 @@ impl Question for SplitEvent {
 
 /// Starts the child replicas that splits create on this node, and removes the replicas that a merge has absorbed, until
 /// the node stops.
-pub async fn welcome(host: Arc<Host>, mut events: mpsc::Receiver<ReplicaEvent>) {
+pub async fn handle_replica_events(host: Arc<Host>, mut events: mpsc::Receiver<ReplicaEvent>) {
     loop {
         let event = tokio::select! {
             event = events.recv() => event,
@@ -97,7 +97,7 @@ pub fn forget(host: &Arc<Host>, shard: &Arc<Shard>) {
     if !shard.has_log_of_the_past() {
         return;
     }
-    let Some(begun) = host.busy.begin(Step::Forget, shard.id()) else { return };
+    let Some(begun) = host.busy.begin(ReconcileStep::Forget, shard.id()) else { return };
     let shard = shard.clone();
     spawn(async move {
         let _begun = begun;
@@ -107,9 +107,9 @@ pub fn forget(host: &Arc<Host>, shard: &Arc<Shard>) {
 
 /// Takes the next step of the split that the catalog wants, if any. Only the shard's leader calls this. Returns at
 /// once.
-pub fn further(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
+pub fn advance(host: &Arc<Host>, shard: &Arc<Shard>, descriptor: &Arc<ShardDescriptor>) {
     let Some(intent) = descriptor.split.clone() else { return };
-    let Some(begun) = host.busy.begin(Step::Split, shard.id()) else { return };
+    let Some(begun) = host.busy.begin(ReconcileStep::Split, shard.id()) else { return };
 
     let host = host.clone();
     let shard = shard.clone();

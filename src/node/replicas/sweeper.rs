@@ -23,19 +23,19 @@ use super::hosting::Host;
 use super::metrics;
 
 /// Interval between checks for shards whose horizon has moved.
-const LOOK_EVERY: Duration = Duration::from_secs(10);
+const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// A shard that is still written to is scanned again when its horizon has moved by this much.
 const HORIZON_MOVED_MS: u64 = 10 * 60 * 1_000;
 /// Versions scanned in one step, and the pause after each step. This gives about 20,000 versions per second and uses a
 /// few percent of one core.
 const STEP_VERSIONS: usize = 2_000;
-const STEP_REST: Duration = Duration::from_millis(100);
+const STEP_PAUSE: Duration = Duration::from_millis(100);
 /// A shard is compacted only if at least one byte in this many is garbage.
 const GARBAGE_PART: u64 = 4;
 /// A shard is compacted only if it contains at least this much garbage, in bytes.
 const GARBAGE_BYTES_MIN: u64 = 1 << 20;
 /// Pause after a compaction, as a multiple of the time it took.
-const REST_FACTOR: u32 = 9;
+const PAUSE_FACTOR: u32 = 9;
 
 /// Scans the shards of this node, one after the other, until the node stops.
 pub async fn run(host: Arc<Host>) {
@@ -43,7 +43,7 @@ pub async fn run(host: Arc<Host>) {
         // The horizon that each shard had at its last scan.
         let mut seen: HashMap<ShardId, Timestamp> = HashMap::new();
         loop {
-            sleep(LOOK_EVERY).await;
+            sleep(CHECK_INTERVAL).await;
             let replicas = host.replicas().of_tables();
             seen.retain(|id, _| replicas.iter().any(|shard| shard.id() == *id));
 
@@ -52,7 +52,7 @@ pub async fn run(host: Arc<Host>) {
                     continue;
                 }
                 let horizon = shard.state().horizon;
-                match look_through(&host, &shard, horizon).await {
+                match scan_and_compact(&host, &shard, horizon).await {
                     Ok(()) => {
                         seen.insert(shard.id(), horizon);
                     }
@@ -79,7 +79,7 @@ fn is_due(shard: &Shard, seen: Option<Timestamp>) -> bool {
     state.horizon > seen && (at_rest || state.horizon.millis() >= seen.millis() + HORIZON_MOVED_MS)
 }
 
-async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Result<()> {
+async fn scan_and_compact(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Result<()> {
     let state = shard.state();
     let mut bytes = 0;
     let mut garbage = 0;
@@ -92,7 +92,7 @@ async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Re
         bytes += part.bytes;
         garbage += part.garbage_bytes;
         from = part.next;
-        sleep(STEP_REST).await;
+        sleep(STEP_PAUSE).await;
     }
 
     // A compaction writes new files before it removes old ones, so it needs free disk space.
@@ -110,6 +110,6 @@ async fn look_through(host: &Arc<Host>, shard: &Shard, horizon: Timestamp) -> Re
         .map_err(|_| Error::internal("a compaction was cancelled"))??;
     ::metrics::counter!(metrics::SHARDS_COMPACTED).increment(1);
 
-    sleep((host.member.clock().now() - began) * REST_FACTOR).await;
+    sleep((host.member.clock().now() - began) * PAUSE_FACTOR).await;
     Ok(())
 }

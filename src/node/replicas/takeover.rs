@@ -13,7 +13,7 @@
 //! again: it cannot win, and would only depose the winner.
 //!
 //! If the node is in fact still running, this costs one election and nothing else. The votes of a majority still decide
-//! what is committed and which replica leads, and linearizable reads ask a majority each time. [`Verdicts`] limits how
+//! what is committed and which replica leads, and linearizable reads ask a majority each time. [`TakeoverLimit`] limits how
 //! often a node can be considered gone, and only a few elections run at the same time.
 //!
 //! Out of scope: a machine that has lost power, a network partition and a paused process. They neither refuse
@@ -56,24 +56,24 @@ const ELECTIONS_AT_ONCE_MAX: usize = 16;
 const ELECTION_WAIT_MS: u64 = 100;
 /// Maximum number of campaigns of one candidate per shard. After that, the shard waits for the election timeout.
 const CAMPAIGNS_MAX: u32 = 4;
-/// Limit on how often one node may be considered gone: this many times in a burst, then once per [`VERDICT_EVERY`]. A
+/// Limit on how often one node may be considered gone: this many times in a burst, then once per [`TAKEOVER_INTERVAL`]. A
 /// restart of the node counts once. Only a running node that repeatedly seems gone reaches the limit.
-const VERDICTS_AT_ONCE_MAX: u32 = 4;
-const VERDICT_EVERY: Duration = Duration::from_secs(5);
+const TAKEOVER_BURST_MAX: u32 = 4;
+const TAKEOVER_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Limits how often each node may be considered gone. For each node, the map has a time that moves forward by
-/// [`VERDICT_EVERY`] whenever the node is considered gone. If it is too far in the future, the limit is reached.
+/// [`TAKEOVER_INTERVAL`] whenever the node is considered gone. If it is too far in the future, the limit is reached.
 #[derive(Debug, Default)]
-struct Verdicts(HashMap<NodeId, Instant>);
+struct TakeoverLimit(HashMap<NodeId, Instant>);
 
-impl Verdicts {
+impl TakeoverLimit {
     /// Returns whether `node` may be considered gone once more. If so, this counts towards the limit.
     fn pass(&mut self, node: NodeId, now: Instant) -> bool {
         let due = self.0.entry(node).or_insert(now);
-        if *due > now + VERDICT_EVERY * (VERDICTS_AT_ONCE_MAX - 1) {
+        if *due > now + TAKEOVER_INTERVAL * (TAKEOVER_BURST_MAX - 1) {
             return false;
         }
-        *due = (*due).max(now) + VERDICT_EVERY;
+        *due = (*due).max(now) + TAKEOVER_INTERVAL;
         true
     }
 }
@@ -82,7 +82,7 @@ impl Verdicts {
 pub async fn run(takeover: Arc<Takeover>, mut signs: mpsc::Receiver<Sign>) {
     let member = &takeover.member;
     let watch = async {
-        let mut verdicts = Verdicts::default();
+        let mut limit = TakeoverLimit::default();
         let mut probed = HashSet::new();
         let mut probes = FuturesUnordered::new();
         loop {
@@ -109,7 +109,7 @@ pub async fn run(takeover: Arc<Takeover>, mut signs: mpsc::Receiver<Sign>) {
             // A broken connection and the announcement of a new start may both report the end of the same process. The
             // second report usually finds no shards left to campaign for, and does not count towards the limit.
             let gone = gone.filter(|&gone| !takeover.led_from(gone).is_empty());
-            if let Some(gone) = gone.filter(|&gone| verdicts.pass(gone, member.clock().now())) {
+            if let Some(gone) = gone.filter(|&gone| limit.pass(gone, member.clock().now())) {
                 let takeover = takeover.clone();
                 spawn(async move { takeover.take_over(gone).await });
             }
@@ -215,7 +215,7 @@ impl Takeover {
 
 /// The next step of a voter that has campaigned and still knows of no new leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Undecided {
+enum CampaignStep {
     /// Give up: another voter has a longer log, so this one cannot win.
     Leave,
     /// Wait: another candidate may be about to win.
@@ -232,17 +232,17 @@ struct Campaign {
     waited: bool,
 }
 
-impl Undecided {
+impl CampaignStep {
     /// The next action of a voter in role `part`.
-    fn of(part: GroupRole, Campaign { behind, waited }: Campaign) -> Undecided {
+    fn choose(part: GroupRole, Campaign { behind, waited }: Campaign) -> CampaignStep {
         if behind {
             // This voter cannot win, and another campaign would depose the winner.
-            Undecided::Leave
+            CampaignStep::Leave
         } else if part != GroupRole::Candidate && !waited {
             // This voter has voted for another candidate, whose first message as leader may be in flight.
-            Undecided::Wait
+            CampaignStep::Wait
         } else {
-            Undecided::CampaignAgain
+            CampaignStep::CampaignAgain
         }
     }
 }
@@ -265,11 +265,11 @@ async fn campaign(shard: Arc<Shard>, leader: ReplicaId) {
         }
 
         let part = status.borrow().part;
-        match Undecided::of(part, Campaign { behind: shard.group().is_behind(), waited }) {
-            Undecided::Leave => return,
-            Undecided::Wait => waited = true,
+        match CampaignStep::choose(part, Campaign { behind: shard.group().is_behind(), waited }) {
+            CampaignStep::Leave => return,
+            CampaignStep::Wait => waited = true,
             // Several candidates may have split the votes of this term. The next campaign uses a higher term.
-            Undecided::CampaignAgain => {
+            CampaignStep::CampaignAgain => {
                 if shard.group().campaign().await.is_err() {
                     return;
                 }
@@ -286,16 +286,16 @@ mod tests {
 
     #[test]
     fn early_elections_are_rate_limited_for_each_node() {
-        let mut verdicts = Verdicts::default();
+        let mut limit = TakeoverLimit::default();
         let began = Clock::system().now();
-        let passed = |verdicts: &mut Verdicts, node: u64, every: Duration, signs: u32| {
-            (0..signs).filter(|&sign| verdicts.pass(NodeId(node), began + every * sign)).count()
+        let passed = |limit: &mut TakeoverLimit, node: u64, every: Duration, signs: u32| {
+            (0..signs).filter(|&sign| limit.pass(NodeId(node), began + every * sign)).count()
         };
         // A node seems to be gone ten times a second, for ten minutes.
-        let flapping = passed(&mut verdicts, 1, Duration::from_millis(100), 6_000);
-        assert_eq!(flapping, 600 / VERDICT_EVERY.as_secs() as usize + VERDICTS_AT_ONCE_MAX as usize - 1);
-        assert_eq!(passed(&mut verdicts, 2, VERDICT_EVERY, 100), 100, "every node has its own");
-        assert_eq!(passed(&mut verdicts, 3, Duration::ZERO, 100), VERDICTS_AT_ONCE_MAX as usize);
+        let flapping = passed(&mut limit, 1, Duration::from_millis(100), 6_000);
+        assert_eq!(flapping, 600 / TAKEOVER_INTERVAL.as_secs() as usize + TAKEOVER_BURST_MAX as usize - 1);
+        assert_eq!(passed(&mut limit, 2, TAKEOVER_INTERVAL, 100), 100, "every node has its own");
+        assert_eq!(passed(&mut limit, 3, Duration::ZERO, 100), TAKEOVER_BURST_MAX as usize);
     }
 
     #[test]
@@ -313,21 +313,21 @@ mod tests {
 
     #[test]
     fn a_candidate_campaigns_again_unless_another_voter_has_a_longer_log() {
-        use Undecided::*;
+        use CampaignStep::*;
         assert_eq!(
-            Undecided::of(GroupRole::Candidate, Campaign { behind: false, waited: false }),
+            CampaignStep::choose(GroupRole::Candidate, Campaign { behind: false, waited: false }),
             CampaignAgain,
             "no other voter campaigned"
         );
-        assert_eq!(Undecided::of(GroupRole::Candidate, Campaign { behind: true, waited: false }), Leave);
-        assert_eq!(Undecided::of(GroupRole::Follower, Campaign { behind: true, waited: true }), Leave);
+        assert_eq!(CampaignStep::choose(GroupRole::Candidate, Campaign { behind: true, waited: false }), Leave);
+        assert_eq!(CampaignStep::choose(GroupRole::Follower, Campaign { behind: true, waited: true }), Leave);
         assert_eq!(
-            Undecided::of(GroupRole::Follower, Campaign { behind: false, waited: false }),
+            CampaignStep::choose(GroupRole::Follower, Campaign { behind: false, waited: false }),
             Wait,
             "another has its vote"
         );
         assert_eq!(
-            Undecided::of(GroupRole::Follower, Campaign { behind: false, waited: true }),
+            CampaignStep::choose(GroupRole::Follower, Campaign { behind: false, waited: true }),
             CampaignAgain,
             "and did not win"
         );

@@ -29,14 +29,14 @@ impl Transport for ReplicaTransport {
         &self,
         to: NodeId,
         header: SnapshotHeader,
-        cut: Box<dyn Cut>,
+        snapshot: Box<dyn Cut>,
     ) -> BoxFuture<'static, Result<Vote, TransportError>> {
         let is_damaged = |all: Summary| all.states().any(|state| self.damage.overlaps(&state.start, &state.end));
-        if Summary::decode(cut.summary()).is_ok_and(is_damaged) {
+        if Summary::decode(snapshot.summary()).is_ok_and(is_damaged) {
             let why = "this replica is damaged, so another one must lead and send the snapshot";
             return Box::pin(ready(Err(TransportError::Refused(why.to_owned()))));
         }
-        self.peers.send_snapshot(to, header, cut)
+        self.peers.send_snapshot(to, header, snapshot)
     }
 }
 

@@ -123,7 +123,7 @@ impl Router {
             })
         };
 
-        let mut known = self.cuts.of(row).filter(suffices);
+        let mut known = self.cuts.newest_for(row).filter(suffices);
         if known.is_none() && level == ReadLevel::Any {
             known = Some(Box::pin(self.any_cut(row, deadline)).await?).filter(suffices);
         }
@@ -185,7 +185,7 @@ impl Router {
             if page.body.changes.is_empty() && reached >= until && reached < last {
                 let has_changed = timeout_at(wait_end, self.cuts.changed(&known)).await.is_some();
                 // After a change of the role, the caller continues with the cursor of this page.
-                if let Some(newer) = self.cuts.of(row) {
+                if let Some(newer) = self.cuts.newest_for(row) {
                     known = newer;
                     if has_changed {
                         request.wait = wait_end.saturating_duration_since(clock.now());

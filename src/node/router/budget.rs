@@ -21,36 +21,36 @@ fn node_bytes_max() -> usize {
 }
 
 /// The bytes that one read holds. They count for the node until this is dropped.
-pub(super) struct Budget<'a> {
+pub(super) struct ReadBudget<'a> {
     node: &'a AtomicUsize,
     own: AtomicUsize,
 }
 
 /// The part of a read that goes to one shard.
-pub(super) struct Share<'a> {
-    budget: &'a Budget<'a>,
+pub(super) struct ShardBudget<'a> {
+    budget: &'a ReadBudget<'a>,
     own: AtomicUsize,
 }
 
-impl<'a> Budget<'a> {
+impl<'a> ReadBudget<'a> {
     /// Begins a read. `node` counts the bytes of all reads.
-    pub fn new(node: &'a AtomicUsize) -> Budget<'a> {
-        Budget { node, own: AtomicUsize::new(0) }
+    pub fn new(node: &'a AtomicUsize) -> ReadBudget<'a> {
+        ReadBudget { node, own: AtomicUsize::new(0) }
     }
 
     /// Begins the read of one shard.
-    pub fn share(&'a self) -> Share<'a> {
-        Share { budget: self, own: AtomicUsize::new(0) }
+    pub fn share(&'a self) -> ShardBudget<'a> {
+        ShardBudget { budget: self, own: AtomicUsize::new(0) }
     }
 }
 
-impl Drop for Budget<'_> {
+impl Drop for ReadBudget<'_> {
     fn drop(&mut self) {
         self.node.fetch_sub(*self.own.get_mut(), Ordering::Relaxed);
     }
 }
 
-impl Share<'_> {
+impl ShardBudget<'_> {
     /// Records how many bytes the read of the shard holds now. The number falls when that read starts again.
     ///
     /// Errors: `INVALID_REQUEST` if the response is too long, `OVERLOADED` if all reads together hold too much.
@@ -95,7 +95,7 @@ mod tests {
     fn the_shards_of_a_read_share_its_limit_and_all_reads_share_that_of_the_node() {
         let node = AtomicUsize::new(0);
         let reason = |held: Result<()>| held.err().map(|error| error.reason);
-        let reads: Vec<Budget<'_>> = (0..5).map(|_| Budget::new(&node)).collect();
+        let reads: Vec<ReadBudget<'_>> = (0..5).map(|_| ReadBudget::new(&node)).collect();
         let one = reads[0].share();
         let other = reads[0].share();
         assert_eq!(reason(one.hold(ANSWER_BYTES_MAX - 1).and(other.hold(1))), None);

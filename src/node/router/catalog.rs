@@ -38,7 +38,8 @@ impl Confirmations {
     async fn share(&self, clock: &Clock, age: Duration, request: impl Future<Output = Result<()>>) -> Result<()> {
         let began = clock.now();
         let mut newest = self.newest.subscribe();
-        let is_recent = |asked: &Option<Instant>| asked.is_some_and(|asked| began < asked + age);
+        let is_recent =
+            |requested_at: &Option<Instant>| requested_at.is_some_and(|requested_at| began < requested_at + age);
         let _asking = tokio::select! {
             biased;
             () = newest.wait_for(is_recent).map(drop) => return Ok(()),
@@ -46,9 +47,9 @@ impl Confirmations {
         };
 
         // The answer covers only the changes that were acknowledged before the request began.
-        let asked = clock.now();
+        let requested_at = clock.now();
         request.await?;
-        self.newest.send_replace(Some(asked));
+        self.newest.send_replace(Some(requested_at));
         Ok(())
     }
 }

@@ -46,7 +46,7 @@ pub(super) const HEADROOM: Duration = Duration::from_millis(50);
 /// How long a request forwarded to another node waits there for changes. Shorter than the timeout of an attempt.
 const WAIT_ELSEWHERE_MAX: Duration = Duration::from_secs(1);
 /// A local replica whose newest proof of age is older than this counts as lagging; the leader is asked instead.
-const COPY_AGE_MAX: Duration = Duration::from_secs(3);
+const REPLICA_AGE_MAX: Duration = Duration::from_secs(3);
 /// Approximate limit of the bytes that one shard adds to a page.
 const PIECE_BYTES_MAX: usize = 256 << 10;
 
@@ -54,7 +54,7 @@ const PIECE_BYTES_MAX: usize = 256 << 10;
 struct PieceResponse {
     changes: Vec<Change>,
     /// Whether the shard returned changes, even if the filter removed all of them.
-    got_on: bool,
+    has_advanced: bool,
     /// The piece with its new position; several pieces if another node has split it.
     parts: Vec<Part>,
     header: Header,
@@ -63,14 +63,14 @@ struct PieceResponse {
 }
 
 /// A part of the requested ranges that lies in one shard.
-struct Piece {
+struct ChangesPiece {
     part: Part,
     /// See [`PieceResponse::proven`].
     proven: Option<Instant>,
 }
 
 /// The parameters that all pieces of a page share.
-struct Page<'a> {
+struct ChangesPageBuilder<'a> {
     router: &'a Router,
     request: &'a ChangesRequest,
     filter: Option<Filter>,
@@ -116,24 +116,24 @@ impl Router {
         let now = self.member.clock().now();
         let latest = context.deadline.checked_sub(HEADROOM).map_or(now, |latest| latest.max(now));
         let until = (now + request.wait).min(latest);
-        Page { router: self, request: &request, filter, context, until, latest }.fill(entry, cursor).await
+        ChangesPageBuilder { router: self, request: &request, filter, context, until, latest }.fill(entry, cursor).await
     }
 
     /// Whether this node has a replica of the shard that is known to keep up with its leader.
-    fn copy_keeps_up(&self, entry: &TableEntry, anchor: &[u8]) -> bool {
+    fn replica_keeps_up(&self, entry: &TableEntry, anchor: &[u8]) -> bool {
         let shard = self.member.replicas().get(entry.shards.locate(anchor).id);
-        shard.is_some_and(|shard| shard.keeps_up(COPY_AGE_MAX))
+        shard.is_some_and(|shard| shard.keeps_up(REPLICA_AGE_MAX))
     }
 }
 
-impl Page<'_> {
+impl ChangesPageBuilder<'_> {
     /// Requests all pieces, and collects their responses until the page is due.
     async fn fill(&self, entry: &Arc<TableEntry>, cursor: ChangesCursor) -> Result<Answer<ChangesPage>> {
         let mut entry = entry.clone();
-        let mut pieces: Vec<Option<Piece>> = Vec::new();
-        let mut asked = FuturesUnordered::new();
+        let mut pieces: Vec<Option<ChangesPiece>> = Vec::new();
+        let mut in_flight = FuturesUnordered::new();
         for part in cursor.parts {
-            self.ask(&entry, part, None, &mut pieces, &mut asked);
+            self.ask(&entry, part, None, &mut pieces, &mut in_flight);
         }
 
         let mut changes = Vec::new();
@@ -141,16 +141,16 @@ impl Page<'_> {
         let mut header = None;
         let is_bounded = self.request.until.is_some();
         loop {
-            let unbegun = pieces.iter().flatten().any(|piece| piece.part.position.is_none());
-            let next = if unbegun {
+            let lacks_position = pieces.iter().flatten().any(|piece| piece.part.position.is_none());
+            let next = if lacks_position {
                 // The first cursor must contain a position for every piece, so wait for all of them.
-                timeout_at(self.latest, asked.next()).await.flatten()
+                timeout_at(self.latest, in_flight.next()).await.flatten()
             } else if changes.is_empty() || is_bounded && self.has_space(&changes, bytes) {
                 // This timeout is for pieces whose shard cannot be reached or still searches. The next page gets the
                 // result of such a search.
-                timeout_at(self.until + HEADROOM / 2, asked.next()).await.flatten()
+                timeout_at(self.until + HEADROOM / 2, in_flight.next()).await.flatten()
             } else if self.has_space(&changes, bytes) {
-                asked.next().now_or_never().flatten()
+                in_flight.next().now_or_never().flatten()
             } else {
                 None
             };
@@ -166,25 +166,26 @@ impl Page<'_> {
                     changes.extend(received.changes);
                     header = Some(received.header);
 
-                    let wants_more = quiet && (!late || received.got_on && changes.is_empty()) || is_bounded && !late;
+                    let wants_more =
+                        quiet && (!late || received.has_advanced && changes.is_empty()) || is_bounded && !late;
                     for part in received.parts {
                         if wants_more && !self.context.forwarded {
-                            self.ask(&entry, part, received.proven, &mut pieces, &mut asked);
+                            self.ask(&entry, part, received.proven, &mut pieces, &mut in_flight);
                         } else {
-                            pieces.push(Some(Piece { part, proven: received.proven }));
+                            pieces.push(Some(ChangesPiece { part, proven: received.proven }));
                         }
                     }
                 }
                 Err(error) if self.context.forwarded => return Err(error),
                 Err(error) => {
-                    entry = self.still_there(&entry)?;
-                    let Some(Piece { part, proven }) = pieces[number].take() else { continue };
+                    entry = self.current_entry(&entry)?;
+                    let Some(ChangesPiece { part, proven }) = pieces[number].take() else { continue };
                     match error.kind() {
-                        Kind::Refresh if !late => self.ask(&entry, part, proven, &mut pieces, &mut asked),
+                        Kind::Refresh if !late => self.ask(&entry, part, proven, &mut pieces, &mut in_flight),
                         // The attempts have lasted until the deadline. This piece has no proof, so the page reports no
                         // age.
                         Kind::Redirect | Kind::Refresh | Kind::Unavailable | Kind::Undetermined => {
-                            pieces.push(Some(Piece { part, proven: None }));
+                            pieces.push(Some(ChangesPiece { part, proven: None }));
                         }
                         _ => return Err(error),
                     }
@@ -192,7 +193,7 @@ impl Page<'_> {
             }
         }
 
-        let pieces: Vec<Piece> = pieces.into_iter().flatten().collect();
+        let pieces: Vec<ChangesPiece> = pieces.into_iter().flatten().collect();
         if pieces.iter().any(|piece| piece.part.position.is_none()) {
             let why = "a shard cannot be reached, so its first position is unknown: try again in a moment";
             return Err(Error::new(Reason::NoQuorum, why));
@@ -210,19 +211,19 @@ impl Page<'_> {
         entry: &Arc<TableEntry>,
         part: Part,
         proven: Option<Instant>,
-        pieces: &mut Vec<Option<Piece>>,
-        asked: &mut FuturesUnordered<BoxFuture<'s, (usize, Result<PieceResponse>)>>,
+        pieces: &mut Vec<Option<ChangesPiece>>,
+        in_flight: &mut FuturesUnordered<BoxFuture<'s, (usize, Result<PieceResponse>)>>,
     ) {
-        for part in cut(entry, part) {
+        for part in split_at_shards(entry, part) {
             let shards = entry.shards.overlapping(&part.start, &part.end).len();
             assert!(shards <= 1, "a piece of a page of changes lies in {shards} shards of {}", entry.descriptor.name);
 
             let entry = entry.clone();
             let number = pieces.len();
             let this = part.clone();
-            pieces.push(Some(Piece { part, proven }));
+            pieces.push(Some(ChangesPiece { part, proven }));
             if this.position.as_ref().zip(self.request.until).is_none_or(|(position, last)| !position.covers(last)) {
-                asked.push(async move { (number, self.piece(&entry, this).await) }.boxed());
+                in_flight.push(async move { (number, self.piece(&entry, this).await) }.boxed());
             }
         }
     }
@@ -232,7 +233,7 @@ impl Page<'_> {
         &self,
         entry: &TableEntry,
         changes: Vec<Change>,
-        mut pieces: Vec<Piece>,
+        mut pieces: Vec<ChangesPiece>,
         header: Option<Header>,
     ) -> Answer<ChangesPage> {
         let mut header = header.unwrap_or_else(|| self.router.idle_header(entry));
@@ -248,7 +249,7 @@ impl Page<'_> {
     }
 
     /// The current entry of the table, if the table is still in service.
-    fn still_there(&self, entry: &TableEntry) -> Result<Arc<TableEntry>> {
+    fn current_entry(&self, entry: &TableEntry) -> Result<Arc<TableEntry>> {
         let TableEntry { descriptor, .. } = entry;
         let directory = self.router.member.directory();
         let name = &descriptor.name;
@@ -318,14 +319,14 @@ impl Page<'_> {
             Request::Changes(ChangesRequest { cursor, after: None, wait, ..request.clone() })
         };
 
-        let any_replica = context.forwarded || request.until.is_none() && router.copy_keeps_up(entry, &part.start);
+        let any_replica = context.forwarded || request.until.is_none() && router.replica_keeps_up(entry, &part.start);
         let policy = RoutePolicy { any_replica, repeatable: true, only_anchor: false, at_fence: AtFence::DropAge };
         let routed = router.routing.route_with(entry, &part.start, policy, context, local, remote).await?;
         match routed {
             Routed::Here(served, descriptor) => {
                 let header = router.header(&served, &descriptor);
                 let proven = served.age.and_then(|age| router.member.clock().now().checked_sub(age));
-                let got_on = !served.body.changes.is_empty();
+                let has_advanced = !served.body.changes.is_empty();
 
                 let mut changes = Vec::with_capacity(served.body.changes.len());
                 for change in served.body.changes {
@@ -337,7 +338,7 @@ impl Page<'_> {
                     };
                     let hidden = entry.descriptor.view.is_some() && projection::hides(&key);
                     if wanted && !hidden && self.filter.as_ref().is_none_or(|filter| filter.matches(&key)) {
-                        changes.push(shown(key, change));
+                        changes.push(client_change(key, change));
                     }
                 }
 
@@ -352,7 +353,7 @@ impl Page<'_> {
                     }
                 }
                 let parts = vec![part.at(position)];
-                Ok(PieceResponse { changes, got_on, parts, header, proven })
+                Ok(PieceResponse { changes, has_advanced, parts, header, proven })
             }
             Routed::There(Response::Changes(Answer { header, body })) => {
                 let cursor = ChangesCursor::decode(&body.cursor, layout, &request.bounds)?;
@@ -361,7 +362,7 @@ impl Page<'_> {
                 }
                 // The other node measured the age after `sent`, so `sent` minus the age is a safe lower bound.
                 let proven = header.age.and_then(|age| sent.checked_sub(age));
-                Ok(PieceResponse { changes: body.changes, got_on: false, parts: cursor.parts, header, proven })
+                Ok(PieceResponse { changes: body.changes, has_advanced: false, parts: cursor.parts, header, proven })
             }
             Routed::There(_) => Err(mismatched()),
         }
@@ -369,7 +370,7 @@ impl Page<'_> {
 }
 
 /// Splits a part at the shard boundaries.
-fn cut(entry: &TableEntry, part: Part) -> Vec<Part> {
+fn split_at_shards(entry: &TableEntry, part: Part) -> Vec<Part> {
     let starts: Vec<Bytes> = (entry.shards.overlapping(&part.start, &part.end))
         .map(|shard| Bytes::copy_from_slice(&shard.start))
         .filter(|start| *start > part.start)
@@ -403,7 +404,7 @@ fn size(change: &Change) -> usize {
     change.key.len() + value + change.previous.as_ref().map_or(0, |previous| previous.value.len())
 }
 
-fn shown(key: Bytes, change: storage::changes::ChangedVersion) -> Change {
+fn client_change(key: Bytes, change: storage::changes::ChangedVersion) -> Change {
     let storage::changes::ChangedVersion { version, replaced, .. } = change;
     let previous = replaced.and_then(|replaced| {
         let timestamp: Timestamp = replaced.timestamp;

@@ -60,7 +60,7 @@ impl Router {
     ///
     /// Errors: `CONFLICT` if the role has changed.
     pub(super) async fn confirmed_cut(&self, row: &MirrorRow, since: Instant, deadline: Instant) -> Result<KnownCut> {
-        let recent = || self.cuts.of(row).filter(|known| known.confirmed >= Some(since));
+        let recent = || self.cuts.newest_for(row).filter(|known| known.confirmed >= Some(since));
         if let Some(known) = recent() {
             return Ok(known);
         }
@@ -76,10 +76,10 @@ impl Router {
             return Ok(known);
         }
 
-        let asked = self.member.clock().now();
+        let requested_at = self.member.clock().now();
         let read = self.read_cut(row, ReadLevel::Linearizable, deadline);
         let (cut, ()) = try_join(read, self.confirm_role(row, deadline)).await?;
-        Ok(self.cuts.learn(KnownCut { link: row.link, cut, confirmed: Some(asked) }, self.member.clock().now()))
+        Ok(self.cuts.learn(KnownCut { link: row.link, cut, confirmed: Some(requested_at) }, self.member.clock().now()))
     }
 
     /// Reads the cut from any replica.

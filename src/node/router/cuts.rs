@@ -51,7 +51,7 @@ impl CutTimes {
 
 /// The cuts that a node knows.
 #[derive(Default)]
-pub(super) struct Cuts {
+pub(super) struct KnownCuts {
     /// Notifies only of another cut or role, not of each confirmation.
     newest: watch::Sender<KnownCut>,
     /// The recent cuts of the same role, oldest first.
@@ -60,9 +60,9 @@ pub(super) struct Cuts {
     pub confirming: tokio::sync::Mutex<()>,
 }
 
-impl Cuts {
+impl KnownCuts {
     /// The newest cut that is known for this role.
-    pub fn of(&self, row: &MirrorRow) -> Option<KnownCut> {
+    pub fn newest_for(&self, row: &MirrorRow) -> Option<KnownCut> {
         Some(self.newest.borrow().clone()).filter(|known| known.link == row.link)
     }
 

@@ -37,13 +37,13 @@ use trivet_base::types::{
 };
 use trivet_shard::{Served, Shard, SourceProof};
 
-use super::budget::{Budget, Share, groups_at_once};
+use super::budget::{ReadBudget, ShardBudget, groups_at_once};
 use super::catalog::Confirmations;
-use super::cuts::Cuts;
+use super::cuts::KnownCuts;
 use super::fetch::Fetchers;
-use super::freshness::{Freshness, Reached};
+use super::freshness::{Freshness, ReachedLevel};
 use super::lookup::KeyFormats;
-use super::metrics::Requests;
+use super::metrics::RequestCounters;
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, Routing, copies_may_answer};
 use super::source_age::{is_fed, learn_source_age, source_age};
@@ -66,13 +66,13 @@ pub struct Router {
     pub(super) fetchers: Fetchers,
     pub(super) fitness: Arc<Fitness>,
     pub(super) transactions: Arc<Transactions>,
-    pub(super) requests: Requests,
+    pub(super) requests: RequestCounters,
     /// The bytes of values that reads of many keys hold.
     reading_bytes: AtomicUsize,
     /// When each unknown table name was last looked up.
     unknown_tables: Mutex<HashMap<String, Instant>>,
     pub(super) catalog: Confirmations,
-    pub(super) cuts: Cuts,
+    pub(super) cuts: KnownCuts,
 }
 
 trivet_base::thread_safe!(
@@ -96,13 +96,13 @@ impl Router {
             freshness,
             limits,
             fitness,
-            requests: Requests::look_up(),
+            requests: RequestCounters::look_up(),
             reading_bytes: AtomicUsize::new(0),
             unknown_tables: Mutex::default(),
             catalog: Confirmations::default(),
             key_formats: KeyFormats::default(),
             fetchers: Fetchers::default(),
-            cuts: Cuts::default(),
+            cuts: KnownCuts::default(),
         }
     }
 
@@ -155,7 +155,7 @@ impl Router {
         let is_view = entry.descriptor.view.is_some();
         let stored = || if is_view { of_view(request.clone()) } else { request.clone() };
 
-        self.requests.of(request).increment(1);
+        self.requests.counter_for(request).increment(1);
         let boxed = match request {
             Request::Scan(_) if entry.descriptor.has_cuts() && !context.forwarded => {
                 self.scan_one_cut(entry, stored(), context).boxed()
@@ -277,7 +277,7 @@ impl Router {
             }
         }
 
-        let budget = Budget::new(&self.reading_bytes);
+        let budget = ReadBudget::new(&self.reading_bytes);
         let mut answers: Vec<Option<Answer<Option<Versioned>>>> = vec![None; read.keys.len()];
         let mut left = &groups[..];
         while !left.is_empty() {
@@ -314,7 +314,7 @@ impl Router {
         read: &Read,
         keys: Vec<Bytes>,
         positions: &[usize],
-        share: Option<&Share<'_>>,
+        share: Option<&ShardBudget<'_>>,
         context: Context,
     ) -> Result<Vec<Answer<Option<Versioned>>>> {
         let level = if planted::is(Bug::FollowerRead) { ReadLevel::Any } else { read.level };
@@ -351,8 +351,12 @@ impl Router {
             Request::Read(Read { keys, level, any_replica: read.any_replica })
         };
 
-        let policy =
-            RoutePolicy { any_replica, repeatable: true, only_anchor: keys.len() == 1, at_fence: AtFence::of(level) };
+        let policy = RoutePolicy {
+            any_replica,
+            repeatable: true,
+            only_anchor: keys.len() == 1,
+            at_fence: AtFence::for_level(level),
+        };
         match self.routing.route_with(entry, &keys[0], policy, context, local, remote).await? {
             Routed::Here(served, descriptor) => {
                 // The caller matches values to keys by position.
@@ -419,7 +423,7 @@ impl Router {
 
     /// Replaces the age of a response from a view by the age that the view's sources prove. The age relative to the
     /// view's own leader says nothing about the sources.
-    pub(super) fn aged<T>(&self, served: Served<T>, reached: Reached) -> Served<T> {
+    pub(super) fn aged<T>(&self, served: Served<T>, reached: ReachedLevel) -> Served<T> {
         let now = self.member.clock().now();
         let source = reached.source_time.map_or(SourceProof::None, SourceProof::Time);
         Served { age: reached.proven.map(|asked| now.saturating_duration_since(asked)), source, ..served }

@@ -33,7 +33,7 @@ use trivet_shard::Shard;
 use super::anchor::{WantedCut, wake_driver};
 use super::source_age::is_fed;
 use super::source_versions::SourceVersions;
-use super::view_proofs::{KeptProofs, Proof, Purpose, has_reached, sections};
+use super::view_proofs::{KeptProofs, Proof, ProofPurpose, has_reached, sections};
 use super::view_spans::{SpanCollector, has_quiet_spans};
 use crate::membership::Member;
 use crate::membership::feed_times::ReadSeries;
@@ -47,9 +47,9 @@ const MEASUREMENT_INTERVAL_MIN: Duration = Duration::from_millis(10);
 /// Retry delay for clients that read a view while it is being built.
 const BUILT_RETRY: Duration = Duration::from_secs(1);
 /// How long a read waits for a follower to catch up.
-const COPY_WAIT: Duration = Duration::from_millis(300);
+const FOLLOWER_WAIT: Duration = Duration::from_millis(300);
 /// Pause between two attempts to query the sources.
-const ASK_AGAIN: Duration = Duration::from_millis(50);
+const RETRY_WAIT: Duration = Duration::from_millis(50);
 /// A read is answered, or refused with the reason, this long before the caller's deadline.
 const HEADROOM: Duration = Duration::from_millis(50);
 /// Maximum number of source ranges named in an error.
@@ -57,7 +57,7 @@ const NAMED_MAX: usize = 5;
 
 /// The proofs of one view.
 #[derive(Default)]
-struct Known {
+struct ViewProofs {
     proofs: KeptProofs,
     spans: SpanCollector,
     /// Locked while a request to the sources is in flight.
@@ -71,7 +71,7 @@ struct Known {
 /// The proofs of all views that this node has read.
 pub struct Freshness {
     member: Arc<Member>,
-    views: Mutex<HashMap<TableId, Arc<Known>>>,
+    views: Mutex<HashMap<TableId, Arc<ViewProofs>>>,
 }
 
 /// A source that a view lags behind.
@@ -85,7 +85,7 @@ pub struct SourceLag {
 
 /// How a replica can answer a read of a view.
 #[derive(Clone, Copy, Debug)]
-pub struct Reached {
+pub struct ReachedLevel {
     /// The level at which to read the replica.
     pub level: ReadLevel,
     /// The replica contains every write to the sources acknowledged before this time. `None` if no such time is known.
@@ -111,7 +111,7 @@ impl Freshness {
         shard: &Shard,
         level: ReadLevel,
         deadline: Instant,
-    ) -> Result<Reached> {
+    ) -> Result<ReachedLevel> {
         let predates_recovery = self.predates_recovery(view, shard);
         let ready = (view.ready && !predates_recovery) || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
         if !ready && view.paused {
@@ -123,10 +123,10 @@ impl Freshness {
         }
 
         if matches!(level, ReadLevel::AsOf(_)) || predates_recovery {
-            return Ok(Reached { level, proven: None, source_time: None });
+            return Ok(ReachedLevel { level, proven: None, source_time: None });
         }
 
-        let known = self.of(entry.descriptor.id);
+        let known = self.proofs_of(entry.descriptor.id);
         let is_fed = is_fed(&self.member.directory(), entry);
         if is_fed && level != ReadLevel::Linearizable && view.ready && !view.paused {
             Box::pin(self.renew_source_age(entry, &known, shard, deadline)).await;
@@ -134,7 +134,7 @@ impl Freshness {
 
         let proven = self.reach_level(entry, &known, shard, level, deadline).await?;
         let source_time = proven.filter(|_| is_fed).and_then(|proven| known.proofs.source_time(proven));
-        Ok(Reached { level: ReadLevel::Any, proven, source_time })
+        Ok(ReachedLevel { level: ReadLevel::Any, proven, source_time })
     }
 
     /// Whether a replica may show writes that its sources lost with their quorum.
@@ -152,7 +152,7 @@ impl Freshness {
     async fn renew_source_age(
         self: &Arc<Self>,
         entry: &TableEntry,
-        known: &Arc<Known>,
+        known: &Arc<ViewProofs>,
         shard: &Shard,
         deadline: Instant,
     ) {
@@ -162,22 +162,22 @@ impl Freshness {
         };
 
         let since = now.checked_sub(ANY_AGE_PROVEN).unwrap_or(now);
-        if known.proofs.newest_within(shard).is_some_and(|asked| asked >= since) {
+        if known.proofs.newest_within(shard).is_some_and(|requested_at| requested_at >= since) {
             return;
         }
 
         if let Some(Ok(proof)) =
-            timeout_at(until, self.sources_since(entry, known, since, Purpose::WaitingReader)).await
+            timeout_at(until, self.sources_since(entry, known, since, ProofPurpose::WaitingReader)).await
         {
             timeout_at(until, self.reach_proof(entry, known, &proof, shard, Timestamp::MAX)).await;
         }
     }
 
-    /// Waits until the replica is as fresh as the level requires, and returns [`Reached::proven`].
+    /// Waits until the replica is as fresh as the level requires, and returns [`ReachedLevel::proven`].
     async fn reach_level(
         self: &Arc<Self>,
         entry: &TableEntry,
-        known: &Arc<Known>,
+        known: &Arc<ViewProofs>,
         shard: &Shard,
         level: ReadLevel,
         deadline: Instant,
@@ -187,7 +187,7 @@ impl Freshness {
         // A follower may be cut off from its leader, so do not wait long for it. The leader has the newest rows of the
         // view.
         let leads = shard.is_leader();
-        let deadline = if leads { deadline } else { deadline.min(now + COPY_WAIT) };
+        let deadline = if leads { deadline } else { deadline.min(now + FOLLOWER_WAIT) };
 
         // Most reads end here, because an existing proof suffices.
         let age_max = match level {
@@ -200,13 +200,14 @@ impl Freshness {
                 // Request the next proof when half of the allowed age has passed, so that later reads need not wait.
                 self.prove_in_background(entry, known, age / 2);
                 let proven = known.proofs.newest_within(shard);
-                if proven.is_some_and(|asked| now.saturating_duration_since(asked) <= age) {
+                if proven.is_some_and(|requested_at| now.saturating_duration_since(requested_at) <= age) {
                     return Ok(proven);
                 }
                 age
             }
             ReadLevel::AtLeast(token)
-                if (self.ranges_of_sources(entry)).is_some_and(|ranges| has_taken(shard, &ranges, token.timestamp)) =>
+                if (self.ranges_of_sources(entry))
+                    .is_some_and(|ranges| has_applied(shard, &ranges, token.timestamp)) =>
             {
                 return Ok(known.proofs.newest_within(shard));
             }
@@ -228,7 +229,8 @@ impl Freshness {
             Error::new(Reason::TooStale, text).with_leader(shard.leader().map(|(_, node)| node))
         };
 
-        let Some(proof) = timeout_at(deadline, self.sources_since(entry, known, since, Purpose::WaitingReader)).await
+        let Some(proof) =
+            timeout_at(deadline, self.sources_since(entry, known, since, ProofPurpose::WaitingReader)).await
         else {
             return Err(behind(None));
         };
@@ -244,14 +246,14 @@ impl Freshness {
 
         // If the replica has applied only some of the versions of this proof, this proof does not show the age of the
         // replica, but an older one may.
-        Ok((upto == Timestamp::MAX).then_some(proof.asked).or_else(|| known.proofs.newest_within(shard)))
+        Ok((upto == Timestamp::MAX).then_some(proof.requested_at).or_else(|| known.proofs.newest_within(shard)))
     }
 
     /// Waits until the replica has [reached](Proof::is_reached_by) the proof. False if the replica ends before.
     async fn reach_proof(
         &self,
         entry: &TableEntry,
-        known: &Known,
+        known: &ViewProofs,
         proof: &Proof,
         shard: &Shard,
         upto: Timestamp,
@@ -273,7 +275,7 @@ impl Freshness {
                 self.request_round(entry, proof);
             }
 
-            let collect = || Box::pin(known.spans.complete(&self.member, entry, proof, Purpose::WaitingReader));
+            let collect = || Box::pin(known.spans.complete(&self.member, entry, proof, ProofPurpose::WaitingReader));
             tokio::select! {
                 biased;
                 is_complete = async { collecting.get_or_insert_with(collect).await }, if lacks_spans => {
@@ -298,7 +300,7 @@ impl Freshness {
     /// Requests a new proof with its quiet spans, without hurrying view maintenance.
     #[doc(hidden)]
     pub async fn measure(&self, entry: &TableEntry) -> Result<Proof> {
-        let proof = self.newest_of_sources(entry, Purpose::Measurement).boxed().await?;
+        let proof = self.newest_of_sources(entry, ProofPurpose::Measurement).boxed().await?;
         self.measure_spans(entry, &SpanCollector::default(), &proof).await;
         Ok(proof)
     }
@@ -306,7 +308,7 @@ impl Freshness {
     /// Makes one attempt to give a proof its quiet spans. Without them, it shows a greater age than the real one.
     async fn measure_spans(&self, entry: &TableEntry, collector: &SpanCollector, proof: &Proof) {
         if has_quiet_spans(&self.member.directory(), entry) {
-            collector.complete(&self.member, entry, proof, Purpose::Measurement).await;
+            collector.complete(&self.member, entry, proof, ProofPurpose::Measurement).await;
         }
     }
 
@@ -322,11 +324,11 @@ impl Freshness {
     async fn sources_since(
         &self,
         entry: &TableEntry,
-        known: &Known,
+        known: &ViewProofs,
         since: Instant,
-        purpose: Purpose,
+        purpose: ProofPurpose,
     ) -> Result<Arc<Proof>> {
-        let newest = || known.proofs.newest().filter(|proof| proof.asked >= since);
+        let newest = || known.proofs.newest().filter(|proof| proof.requested_at >= since);
         loop {
             // A read that has waited for the lock usually finds the proof of the read before it.
             let _asking = known.asking.lock().await;
@@ -342,14 +344,14 @@ impl Freshness {
                 Err(error) if error.reason == Reason::UnknownTable => return Err(error),
                 Err(error) => {
                     tracing::debug!(view = entry.descriptor.name, %error, "a source did not report its newest version");
-                    sleep(ASK_AGAIN).await;
+                    sleep(RETRY_WAIT).await;
                 }
             }
         }
     }
 
     /// Requests a proof in the background if the last such proof is older than `age`.
-    fn prove_in_background(self: &Arc<Self>, entry: &TableEntry, known: &Arc<Known>, age: Duration) {
+    fn prove_in_background(self: &Arc<Self>, entry: &TableEntry, known: &Arc<ViewProofs>, age: Duration) {
         let now = self.member.clock().now();
         let mut measured = known.measured.lock();
         if measured.is_some_and(|last| now.saturating_duration_since(last) <= age.max(MEASUREMENT_INTERVAL_MIN)) {
@@ -362,7 +364,7 @@ impl Freshness {
             let freshness = self.clone();
             let known = known.clone();
             spawn(timeout_at(now + ASK_TIMEOUT, async move {
-                if let Ok(proof) = freshness.sources_since(&entry, &known, now, Purpose::Measurement).await {
+                if let Ok(proof) = freshness.sources_since(&entry, &known, now, ProofPurpose::Measurement).await {
                     freshness.measure_spans(&entry, &known.spans, &proof).await;
                 }
             }));
@@ -370,10 +372,10 @@ impl Freshness {
     }
 
     /// Requests the newest versions of all shards of all sources, each confirmed by a quorum.
-    async fn newest_of_sources(&self, entry: &TableEntry, purpose: Purpose) -> Result<Proof> {
-        let asked = self.member.clock().now();
+    async fn newest_of_sources(&self, entry: &TableEntry, purpose: ProofPurpose) -> Result<Proof> {
+        let requested_at = self.member.clock().now();
         let directory = self.member.directory();
-        let hurries_workers = purpose == Purpose::WaitingReader && !entry.descriptor.has_cuts();
+        let hurries_workers = purpose == ProofPurpose::WaitingReader && !entry.descriptor.has_cuts();
         if hurries_workers {
             // The workers of this node can send their updates while the sources are confirmed.
             let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
@@ -384,11 +386,11 @@ impl Freshness {
 
         // This flag hurries all views of a source. A request for quiet spans hurries only its own.
         let awaited = hurries_workers && !has_quiet_spans(&directory, entry);
-        let mut versions = SourceVersions::of(&self.member, entry, awaited).await?;
+        let mut versions = SourceVersions::request(&self.member, entry, awaited).await?;
 
         let source_age = versions.source_age;
         let beyond_cuts = std::mem::take(&mut versions.beyond_cuts);
-        let mut proof = Proof::new(asked, versions.into_ranges(), source_age);
+        let mut proof = Proof::new(requested_at, versions.into_ranges(), source_age);
         proof.beyond_cuts = beyond_cuts;
         Ok(proof)
     }
@@ -397,7 +399,7 @@ impl Freshness {
     fn behind(&self, entry: &TableEntry, shard: &Shard, proof: Option<&Proof>) -> Error {
         let name = &entry.descriptor.name;
         if entry.descriptor.view.as_ref().is_some_and(|view| view.paused) {
-            return paused(name).with_retry_after(ASK_AGAIN);
+            return paused(name).with_retry_after(RETRY_WAIT);
         }
         let Some(proof) = proof else {
             return Error::new(
@@ -422,11 +424,11 @@ impl Freshness {
         if lagging.is_empty() && !proof.beyond_cuts.is_empty() {
             let text =
                 format!("{name} waits for the next cut of a link: see `trivet link list`, or read without a token");
-            return Error::new(Reason::ViewBehind, text).with_retry_after(ASK_AGAIN);
+            return Error::new(Reason::ViewBehind, text).with_retry_after(RETRY_WAIT);
         }
         if lagging.is_empty() {
             let text = format!("{name} was not as fresh as the read requires, but has caught up since; try again");
-            return Error::new(Reason::ViewBehind, text).with_retry_after(ASK_AGAIN);
+            return Error::new(Reason::ViewBehind, text).with_retry_after(RETRY_WAIT);
         }
 
         let more = lagging.len().saturating_sub(NAMED_MAX);
@@ -438,7 +440,7 @@ impl Freshness {
         if entry.descriptor.view.as_ref().is_some_and(|view| stops_at_bad_documents(&view.definition)) {
             text.push_str(&format!("; `trivet view describe {name}` shows whether it has stopped at a bad document"));
         }
-        Error::new(Reason::ViewBehind, text).with_retry_after(ASK_AGAIN)
+        Error::new(Reason::ViewBehind, text).with_retry_after(RETRY_WAIT)
     }
 
     /// Returns the sources that these sections of a view lag behind. A section is a range of the view with its own
@@ -464,7 +466,7 @@ impl Freshness {
         Ok(lags)
     }
 
-    fn of(&self, view: TableId) -> Arc<Known> {
+    fn proofs_of(&self, view: TableId) -> Arc<ViewProofs> {
         let mut views = self.views.lock();
         if !views.contains_key(&view) {
             let directory = self.member.directory();
@@ -475,7 +477,7 @@ impl Freshness {
 }
 
 /// Whether this replica has applied everything up to a version, in all of these ranges of the sources.
-fn has_taken(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool {
+fn has_applied(shard: &Shard, sources: &[(Bytes, Bytes)], upto: Timestamp) -> bool {
     if planted::is(Bug::TokenOfTheView) {
         return shard.state().last_timestamp >= upto;
     }

@@ -15,11 +15,11 @@ pub fn describe() {
     metrics::describe_counter!(FORWARDED, "Requests forwarded to the node that can answer them");
     metrics::describe_counter!(REQUESTS, "Requests for data by kind");
     metrics::describe_counter!(BATCHED_GETS, "Linearizable gets that were answered from memory, in batches");
-    Requests::look_up();
+    RequestCounters::look_up();
 }
 
 /// The handles of [`REQUESTS`]. Looking one up for each request would take about 2 % of the time of a read.
-pub(super) struct Requests {
+pub(super) struct RequestCounters {
     pub(super) write: Counter,
     pub(super) read: Counter,
     pub(super) scan: Counter,
@@ -29,9 +29,9 @@ pub(super) struct Requests {
     pub(super) batched: Counter,
 }
 
-impl Requests {
+impl RequestCounters {
     /// The counter for this kind of request.
-    pub(super) fn of(&self, request: &Request) -> &Counter {
+    pub(super) fn counter_for(&self, request: &Request) -> &Counter {
         match request {
             Request::Write(_) | Request::Transact(_) | Request::Claim(_) | Request::Feed(_) => &self.write,
             Request::Read(_) => &self.read,
@@ -42,9 +42,9 @@ impl Requests {
     }
 
     /// Registers the counters with the installed recorder.
-    pub(super) fn look_up() -> Requests {
+    pub(super) fn look_up() -> RequestCounters {
         let of = |kind: &'static str| metrics::counter!(REQUESTS, "kind" => kind);
-        Requests {
+        RequestCounters {
             write: of("write"),
             read: of("read"),
             scan: of("scan"),

@@ -23,7 +23,7 @@ pub(crate) enum AtFence {
 
 impl AtFence {
     /// The rule for a read at this level.
-    pub(super) fn of(level: ReadLevel) -> AtFence {
+    pub(super) fn for_level(level: ReadLevel) -> AtFence {
         if level == ReadLevel::Any { AtFence::DropAge } else { AtFence::Retry }
     }
 

@@ -68,7 +68,7 @@ pub struct NewestAnswer {
 
 impl NewestAnswer {
     /// The answer of a replica, once it has proven that it is current and its prepared transactions have ended.
-    async fn of(member: &Member, replica: &Shard, awaited: bool, deadline: Instant) -> Result<NewestAnswer> {
+    async fn confirm(member: &Member, replica: &Shard, awaited: bool, deadline: Instant) -> Result<NewestAnswer> {
         let earlier = replica.confirm_state(deadline, awaited).await?;
         if earlier.is_none() {
             replica.await_transactions(deadline).await?;
@@ -81,7 +81,7 @@ impl NewestAnswer {
 
         // Nobody needs to wait for the writes that were applied during the confirmation.
         let covering = earlier.as_ref().filter(|earlier| earlier.epoch == state.epoch).unwrap_or(&state);
-        let source_age = SourceAge::of(member, replica.id(), covering).await;
+        let source_age = SourceAge::measure(member, replica.id(), covering).await;
         let claimed_at = replica.claimant().map(|(_, revision)| revision);
         let link_cut =
             covering.feeds.cut().filter(|cut| *cut >= covering.horizon && has_its_link(member, replica.id(), covering));
@@ -122,7 +122,7 @@ async fn newest_here(member: &Member, shard: ShardId, awaited: bool, deadline: I
     if !replica.is_leader() {
         return Err(replica.not_leader());
     }
-    NewestAnswer::of(member, &replica, awaited, deadline).await
+    NewestAnswer::confirm(member, &replica, awaited, deadline).await
 }
 
 /// Requests the newest versions of these shards with few messages. If this node hosts a replica of a shard, the replica
@@ -151,7 +151,7 @@ pub async fn newest_of_shards(
 
     let deadline = member.clock().now() + HERE_WAIT;
     let proven = here.into_iter().map(|(replica, shard)| async move {
-        (NewestAnswer::of(member, &replica, awaited, deadline).await.ok(), shard)
+        (NewestAnswer::confirm(member, &replica, awaited, deadline).await.ok(), shard)
     });
     let asked = of_nodes.into_iter().map(|(leader, shards)| async move {
         let question = NewestAsk { shards: shards.iter().map(|shard| shard.id).collect(), awaited };

@@ -1,8 +1,8 @@
 //! Serves one page of a scan: selects the next shard, requests its part of the range, and computes the cursor.
 //!
-//! A scan is a list of ranges of encoded keys ([`Rest`]), read from the front. Each page comes from a single shard, so
+//! A scan is a list of ranges of encoded keys ([`UnreadRanges`]), read from the front. Each page comes from a single shard, so
 //! that it shows a single point in time. The cursor names the first key that has not been read yet, and stays valid
-//! when shards split, merge or move. A read that leaves no rows to show is skipped. When the [`Selection`] has used up its
+//! when shards split, merge or move. A read that leaves no rows to show is skipped. When the [`PageSelection`] has used up its
 //! budget, the client receives an empty page with a cursor.
 
 use std::collections::VecDeque;
@@ -22,7 +22,7 @@ use trivet_shard::{PageRequest, Shard};
 use super::entry_point::{Router, mismatched, serves_sealed};
 use super::names::AtFence;
 use super::routing::{Context, RoutePolicy, Routed, copies_may_answer};
-use super::selection::Selection;
+use super::selection::PageSelection;
 use super::source_age::learn_source_age;
 
 impl Router {
@@ -34,7 +34,7 @@ impl Router {
         context: Context,
     ) -> Result<Answer<Page>> {
         let layout = &entry.layout;
-        let plan = match entry.descriptor.view {
+        let scanned = match entry.descriptor.view {
             // Grants on a prefix rely on this: no cursor may reveal a key with another tag.
             Some(_) => layout.scan_range(&trivet_base::keyspace::scanned_in_view(&scan.bounds))?,
             None => layout.scan_range(scan.bounds.unfiltered())?,
@@ -49,8 +49,8 @@ impl Router {
 
         let is_view = entry.descriptor.view.is_some();
         let is_stored = *scan.bounds.unfiltered() == ScanBounds::Stored;
-        let mut selection = Selection::new(&scan, layout, plan.filter, is_view, &self.limits);
-        let mut rest = Rest::new(plan.ranges, scan.reverse, begun);
+        let mut selection = PageSelection::new(&scan, layout, scanned.filter, is_view, &self.limits);
+        let mut unread = UnreadRanges::new(scanned.ranges, scan.reverse, begun);
         let cursor_at = |next: Bytes| ScanCursor { next }.encode(layout, &scan.bounds, scan.reverse);
         let limits = &self.limits;
         let mut page = Page::default();
@@ -59,11 +59,11 @@ impl Router {
         let mut entry = entry.clone();
 
         while selection.has_budget() {
-            let Some((start, end)) = rest.next_range().cloned() else { break };
+            let Some((start, end)) = unread.next_range().cloned() else { break };
             let mut shards = entry.shards.overlapping(&start, &end);
             let descriptor = if scan.reverse { shards.next_back() } else { shards.next() };
             let Some(descriptor) = descriptor else {
-                rest.skip_range();
+                unread.skip_range();
                 continue;
             };
 
@@ -121,14 +121,18 @@ impl Router {
             let remote =
                 || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), level, ..scan.clone() });
             let any_replica = copies_may_answer(level, scan.any_replica);
-            let policy =
-                RoutePolicy { any_replica, repeatable: true, only_anchor: false, at_fence: AtFence::of(scan.level) };
+            let policy = RoutePolicy {
+                any_replica,
+                repeatable: true,
+                only_anchor: false,
+                at_fence: AtFence::for_level(scan.level),
+            };
             let routed = match self.routing.route_with(&entry, &start, policy, context, local, remote).await {
                 // The range of the shard has changed during the request, so select the shard again.
                 Err(error) if error.reason == Reason::WrongEpoch && !context.forwarded => {
                     entry = self.newer(entry, error, context)?;
                     if planted::is(Bug::ScanSkipsAtSplit) {
-                        rest.go_on_at(last.clone());
+                        unread.advance_to(last.clone());
                     }
                     continue;
                 }
@@ -156,13 +160,13 @@ impl Router {
             let next = selection.select(served, &mut page)?;
             // A forwarded request covers only the requested shard, because the next one may be led by another node.
             let is_complete = page.count > 0 || context.forwarded && next.as_ref().is_none_or(|next| next == last);
-            rest.go_on_at(next.unwrap_or_else(|| last.clone()));
+            unread.advance_to(next.unwrap_or_else(|| last.clone()));
             if is_complete {
                 break;
             }
         }
 
-        page.cursor = rest.position().map(cursor_at);
+        page.cursor = unread.position().map(cursor_at);
         if page.count == 0 && planted::is(Bug::EmptyPageEndsScan) {
             page.cursor = None;
         }
@@ -193,31 +197,31 @@ fn after_empty_pages(mut header: Header, skipped: Option<Header>, is_same_cut: b
 }
 
 /// The ranges that a scan has not read yet.
-struct Rest {
+struct UnreadRanges {
     /// Ranges of encoded keys, in the order in which they are read.
     ranges: VecDeque<(Bytes, Bytes)>,
     /// Whether each range is read from its end to its start.
     reverse: bool,
 }
 
-impl Rest {
+impl UnreadRanges {
     /// Creates the list from ranges in key order. Earlier pages have read up to the key `begun`, so the list omits that
     /// part.
-    fn new(ranges: Vec<(Bytes, Bytes)>, reverse: bool, begun: Option<Bytes>) -> Rest {
-        let mut rest = Rest { ranges: ranges.into(), reverse };
+    fn new(ranges: Vec<(Bytes, Bytes)>, reverse: bool, begun: Option<Bytes>) -> UnreadRanges {
+        let mut unread = UnreadRanges { ranges: ranges.into(), reverse };
         if reverse {
-            rest.ranges.make_contiguous().reverse();
+            unread.ranges.make_contiguous().reverse();
         }
 
         if let Some(next) = begun {
-            rest.ranges.retain(|(start, end)| if reverse { *start < next } else { next < *end });
-            match rest.ranges.front_mut() {
+            unread.ranges.retain(|(start, end)| if reverse { *start < next } else { next < *end });
+            match unread.ranges.front_mut() {
                 Some((_, end)) if reverse && next < *end => *end = next,
                 Some((start, _)) if !reverse && *start < next => *start = next,
                 _ => {}
             }
         }
-        rest
+        unread
     }
 
     fn next_range(&self) -> Option<&(Bytes, Bytes)> {
@@ -229,7 +233,7 @@ impl Rest {
     }
 
     /// Marks the first range as read up to this key; in a reverse scan, down to this key.
-    fn go_on_at(&mut self, next: Bytes) {
+    fn advance_to(&mut self, next: Bytes) {
         let Some((start, end)) = self.ranges.front_mut() else { return };
         *(if self.reverse { &mut *end } else { &mut *start }) = next;
         if start >= end {
@@ -247,29 +251,29 @@ impl Rest {
 mod tests {
     use super::*;
 
-    fn rest(reverse: bool, begun: Option<&'static str>) -> Rest {
+    fn unread(reverse: bool, begun: Option<&'static str>) -> UnreadRanges {
         let ranges = [("b", "d"), ("f", "h"), ("k", "m")];
-        Rest::new(ranges.map(|(start, end)| (start.into(), end.into())).into(), reverse, begun.map(Bytes::from))
+        UnreadRanges::new(ranges.map(|(start, end)| (start.into(), end.into())).into(), reverse, begun.map(Bytes::from))
     }
 
     /// Reads everything that is left, one letter at a time.
-    fn letters(mut rest: Rest) -> String {
+    fn letters(mut unread: UnreadRanges) -> String {
         let mut read = String::new();
-        while let Some((start, end)) = rest.next_range().cloned() {
+        while let Some((start, end)) = unread.next_range().cloned() {
             assert!(start < end, "no range is empty");
-            let letter = if rest.reverse { end[0] - 1 } else { start[0] };
+            let letter = if unread.reverse { end[0] - 1 } else { start[0] };
             read.push(letter as char);
-            let next = if rest.reverse { letter } else { letter + 1 };
-            rest.go_on_at(Bytes::copy_from_slice(&[next]));
+            let next = if unread.reverse { letter } else { letter + 1 };
+            unread.advance_to(Bytes::copy_from_slice(&[next]));
         }
-        assert_eq!(rest.position(), None);
+        assert_eq!(unread.position(), None);
         read
     }
 
     #[test]
     fn a_scan_reads_every_key_once_in_either_direction() {
-        assert_eq!(letters(rest(false, None)), "bcfgkl");
-        assert_eq!(letters(rest(true, None)), "lkgfcb");
+        assert_eq!(letters(unread(false, None)), "bcfgkl");
+        assert_eq!(letters(unread(true, None)), "lkgfcb");
     }
 
     #[test]
@@ -279,20 +283,20 @@ mod tests {
         for at in "abcdefghijklmno".chars() {
             let begun: &'static str = Box::leak(at.to_string().into_boxed_str());
             let left: String = "bcfgkl".chars().filter(|&letter| letter >= at).collect();
-            assert_eq!(letters(rest(false, Some(begun))), left, "from {at}");
+            assert_eq!(letters(unread(false, Some(begun))), left, "from {at}");
             let left: String = "lkgfcb".chars().filter(|&letter| letter < at).collect();
-            assert_eq!(letters(rest(true, Some(begun))), left, "back from {at}");
+            assert_eq!(letters(unread(true, Some(begun))), left, "back from {at}");
         }
-        assert_eq!(rest(false, Some("c")).position(), Some("c".into()));
-        assert_eq!(rest(false, Some("e")).position(), Some("f".into()));
-        assert_eq!(rest(true, Some("g")).position(), Some("g".into()));
-        assert_eq!(rest(true, Some("j")).position(), Some("h".into()));
+        assert_eq!(unread(false, Some("c")).position(), Some("c".into()));
+        assert_eq!(unread(false, Some("e")).position(), Some("f".into()));
+        assert_eq!(unread(true, Some("g")).position(), Some("g".into()));
+        assert_eq!(unread(true, Some("j")).position(), Some("h".into()));
     }
 
     #[test]
     fn a_scan_continues_at_the_next_range_after_skipping_one() {
-        let mut rest = rest(false, None);
-        rest.skip_range();
-        assert_eq!(rest.position(), Some("f".into()));
+        let mut unread = unread(false, None);
+        unread.skip_range();
+        assert_eq!(unread.position(), Some("f".into()));
     }
 }

@@ -74,7 +74,7 @@ pub(crate) struct RoutePolicy {
 }
 
 /// Where the next attempt can be made.
-enum Target {
+enum AttemptTarget {
     Here(Arc<Shard>),
     There(NodeId),
     Nowhere,
@@ -97,7 +97,7 @@ pub fn copies_may_answer(level: ReadLevel, any_replica: bool) -> bool {
 
 /// The failed attempts of one call, as far as they decide its final error.
 #[derive(Debug, Default)]
-struct Failures {
+struct RouteFailures {
     attempts: Attempts,
     /// The last refusal by a leader whose disk was full, or whose key was locked.
     cause: Option<Error>,
@@ -106,7 +106,7 @@ struct Failures {
     unanswered: Vec<NodeId>,
 }
 
-impl Failures {
+impl RouteFailures {
     /// Records a failed attempt that is followed by another.
     fn note(&mut self, error: &Error) {
         self.attempts.note(error);
@@ -212,7 +212,7 @@ impl Routing {
         let mut hint: Option<NodeId> = None;
         let mut failed: Option<NodeId> = None;
         // Boxed at the first failure, so that the future of a call stays small.
-        let mut failures: Option<Box<Failures>> = None;
+        let mut failures: Option<Box<RouteFailures>> = None;
         let mut copies = policy.any_replica;
         // The shard for which this call has already waited until a new leader on this node accepts writes.
         let mut leads: Option<ShardId> = None;
@@ -220,8 +220,8 @@ impl Routing {
             let descriptor = entry.shards.locate(anchor).clone();
             Stopwatch::note_place(entry.descriptor.id, descriptor.id);
             let believed = self.member.replicas().get(descriptor.id).and_then(|shard| shard.leader());
-            let error = match self.place(&descriptor, copies, hint.take(), failed.take(), &context) {
-                Target::Here(shard) => 'local: {
+            let error = match self.select_target(&descriptor, copies, hint.take(), failed.take(), &context) {
+                AttemptTarget::Here(shard) => 'local: {
                     let revision = match policy.at_fence.before_read(&self.member, &entry) {
                         Ok(revision) => revision,
                         Err(error) => break 'local error,
@@ -235,7 +235,7 @@ impl Routing {
                         }
                     }
                 }
-                Target::There(node) => {
+                AttemptTarget::There(node) => {
                     // Either case could send a request in circles.
                     assert!(!context.forwarded, "a forwarded request for {} is forwarded to {node}", descriptor.id);
                     assert!(node != self.member.id(), "{node} forwards a request for {} to itself", descriptor.id);
@@ -274,7 +274,7 @@ impl Routing {
                         }
                     }
                 }
-                Target::Nowhere => self.member.no_leader(&descriptor).with_retry_after(RETRY_WAIT),
+                AttemptTarget::Nowhere => self.member.no_leader(&descriptor).with_retry_after(RETRY_WAIT),
             };
             let again = match error.kind() {
                 // `freshness` has already waited for the lagging view until the deadline.
@@ -335,7 +335,7 @@ impl Routing {
 
     /// The final error of a call, in the user's terms. A replica knows neither the name of its table nor which nodes
     /// are down.
-    fn explain(&self, mut error: Error, mut failures: Failures, shard: &ShardDescriptor) -> Error {
+    fn explain(&self, mut error: Error, mut failures: RouteFailures, shard: &ShardDescriptor) -> Error {
         let follows = self.member.replicas().get(shard.id).is_some_and(|replica| !replica.is_leader());
         if error.reason == Reason::NotLeader && error.leader.is_none() && follows {
             error.message = self.member.no_leader(shard).message;
@@ -403,24 +403,24 @@ impl Routing {
         failed: Option<NodeId>,
         context: &Context,
     ) -> Option<NodeId> {
-        match self.place(descriptor, false, hint, failed, context) {
-            Target::Here(_) => Some(self.member.id()),
-            Target::There(node) => Some(node),
-            Target::Nowhere => None,
+        match self.select_target(descriptor, false, hint, failed, context) {
+            AttemptTarget::Here(_) => Some(self.member.id()),
+            AttemptTarget::There(node) => Some(node),
+            AttemptTarget::Nowhere => None,
         }
     }
 
     /// Selects the target of the next attempt.
-    fn place(
+    fn select_target(
         &self,
         descriptor: &ShardDescriptor,
         copies: bool,
         hint: Option<NodeId>,
         failed: Option<NodeId>,
         context: &Context,
-    ) -> Target {
+    ) -> AttemptTarget {
         if context.forwarded {
-            return self.member.replicas().get(descriptor.id).map_or(Target::Nowhere, Target::Here);
+            return self.member.replicas().get(descriptor.id).map_or(AttemptTarget::Nowhere, AttemptTarget::Here);
         }
 
         let hosted = self.member.current_replica(descriptor);
@@ -429,7 +429,7 @@ impl Routing {
         if let Some(shard) = &hosted
             && (copies || (shard.is_leader() && hint.is_none()))
         {
-            return Target::Here(shard.clone());
+            return AttemptTarget::Here(shard.clone());
         }
 
         let elsewhere = |node: &NodeId| *node != self.member.id();
@@ -440,9 +440,9 @@ impl Routing {
             None => others.clone().find(|&node| self.member.is_alive(node)),
         };
         match hint.or(known).filter(elsewhere).filter(|node| Some(*node) != failed) {
-            Some(node) => Target::There(node),
-            None if hosted.is_some() => Target::Nowhere,
-            None => others.find(|node| Some(*node) != failed).map_or(Target::Nowhere, Target::There),
+            Some(node) => AttemptTarget::There(node),
+            None if hosted.is_some() => AttemptTarget::Nowhere,
+            None => others.find(|node| Some(*node) != failed).map_or(AttemptTarget::Nowhere, AttemptTarget::There),
         }
     }
 }
@@ -481,7 +481,7 @@ mod tests {
     use crate::replicas::real;
 
     fn last_word(reasons: &[Reason]) -> Reason {
-        let mut failures = Failures::default();
+        let mut failures = RouteFailures::default();
         let error = |reason: &Reason| Error::new(*reason, "for a test");
         let (last, before) = reasons.split_last().expect("an attempt");
         before.iter().for_each(|reason| failures.note(&error(reason)));

@@ -20,7 +20,7 @@ const EXAMINED_BYTES_MAX: usize = 4 << 20;
 const GROWTH: usize = 8;
 
 /// The filters and the remaining budget of one page.
-pub(super) struct Selection<'a> {
+pub(super) struct PageSelection<'a> {
     scan: &'a ScanRequest,
     layout: &'a Layout,
     keys: Option<Filter>,
@@ -36,7 +36,7 @@ pub(super) struct Selection<'a> {
     bytes_left: usize,
 }
 
-impl<'a> Selection<'a> {
+impl<'a> PageSelection<'a> {
     /// `keys` is the test of keys from the plan of the scan.
     pub(super) fn new(
         scan: &'a ScanRequest,
@@ -44,9 +44,9 @@ impl<'a> Selection<'a> {
         keys: Option<Filter>,
         is_view: bool,
         limits: &Limits,
-    ) -> Selection<'a> {
+    ) -> PageSelection<'a> {
         let shown_max = scan.rows_max.clamp(1, limits.page_rows_max);
-        Selection {
+        PageSelection {
             scan,
             layout,
             keys,
@@ -155,7 +155,7 @@ mod tests {
         let rows_that_fit = limits.page_bytes_max / value.len();
         let row = (layout.encode(key), Version { timestamp: Timestamp(1), value: Some(value), expires_ms: None });
         let scan = ScanRequest { bounds, rows_max: 1, ..ScanRequest::default() };
-        let mut selection = Selection::new(&scan, &layout, None, true, &limits);
+        let mut selection = PageSelection::new(&scan, &layout, None, true, &limits);
 
         let mut page = Page::default();
         let mut reads = Vec::new();

@@ -28,7 +28,7 @@ pub enum SourceAge {
 
 impl SourceAge {
     /// The source age of a state of a local replica.
-    pub(super) async fn of(member: &Member, shard: ShardId, state: &State) -> SourceAge {
+    pub(super) async fn measure(member: &Member, shard: ShardId, state: &State) -> SourceAge {
         let Some(mark) = state.feeds.mark().filter(|_| has_its_link(member, shard, state)) else {
             return SourceAge::Unmarked;
         };

@@ -39,7 +39,7 @@ struct ShardVersion {
 
 impl SourceVersions {
     /// Requests the versions. `awaited` hurries the workers of all views of these tables.
-    pub async fn of(member: &Member, view: &TableEntry, awaited: bool) -> Result<SourceVersions> {
+    pub async fn request(member: &Member, view: &TableEntry, awaited: bool) -> Result<SourceVersions> {
         let directory = member.directory();
         let dropped = || Error::new(Reason::UnknownTable, format!("a source of {} was dropped", view.descriptor.name));
         let ids = view.descriptor.view.iter().flat_map(|view| &view.sources);

@@ -38,7 +38,7 @@ impl Member {
         let requests = shard.seen_requests(deadline).await?;
         let state = shard.state();
 
-        let source_age_ms = match SourceAge::of(self, question.shard, &state).await {
+        let source_age_ms = match SourceAge::measure(self, question.shard, &state).await {
             SourceAge::Known(age) => u64::try_from(age.as_millis() + 1).ok(),
             SourceAge::Forgotten | SourceAge::Unmarked => None,
         };

@@ -25,7 +25,7 @@ pub(super) type SpansBySource = BTreeMap<Bytes, Arc<QuietSpans>>;
 
 /// Why a proof is requested.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Purpose {
+pub(super) enum ProofPurpose {
     /// A reader waits until the view has applied its versions, so view maintenance sends them at once.
     WaitingReader,
     /// The proof only shows how old the view is.
@@ -36,7 +36,7 @@ pub(super) enum Purpose {
 #[derive(Debug)]
 pub struct Proof {
     /// When the versions were requested. They cover every write acknowledged before.
-    pub(super) asked: Instant,
+    pub(super) requested_at: Instant,
     /// Ranges of encoded keys of the sources, each with its newest version.
     pub(super) newest: Vec<(Bytes, Bytes, Timestamp)>,
     /// The ranges with later versions than the cut of their link. Only a read with a token waits for these versions,
@@ -51,9 +51,9 @@ pub struct Proof {
 
 impl Proof {
     /// Creates a proof without quiet spans.
-    pub(super) fn new(asked: Instant, newest: Vec<(Bytes, Bytes, Timestamp)>, source_age: SourceAge) -> Proof {
+    pub(super) fn new(requested_at: Instant, newest: Vec<(Bytes, Bytes, Timestamp)>, source_age: SourceAge) -> Proof {
         Proof {
-            asked,
+            requested_at,
             newest,
             source_age,
             beyond_cuts: Vec::new(),
@@ -169,13 +169,13 @@ impl KeptProofs {
     pub fn keep(&self, proof: Arc<Proof>) {
         let mut proofs = self.proofs.lock();
         if proofs.len() >= PROOFS_MAX
-            && let Some(place) = densest(1..proofs.len() - 1, |place| proofs[place].asked, proof.asked)
+            && let Some(place) = densest(1..proofs.len() - 1, |place| proofs[place].requested_at, proof.requested_at)
         {
             proofs.remove(place);
         }
 
         if proof.source_age.is_unmarked() {
-            *self.unmarked.lock() = Some(proof.asked);
+            *self.unmarked.lock() = Some(proof.requested_at);
         }
         proofs.push_back(proof);
         assert!(proofs.len() <= PROOFS_MAX, "{} proofs of a view are kept, more than {PROOFS_MAX}", proofs.len());
@@ -188,10 +188,11 @@ impl KeptProofs {
         let unmarked = *self.unmarked.lock();
 
         // Of several proofs with the same time, the replica may have reached only the first.
-        let reached = proofs.iter().take(proofs.partition_point(|proof| proof.asked < proven) + 1);
-        let mut valid = reached.rev().filter(|proof| unmarked < Some(proof.asked) && proof.asked <= proven);
+        let reached = proofs.iter().take(proofs.partition_point(|proof| proof.requested_at < proven) + 1);
+        let mut valid =
+            reached.rev().filter(|proof| unmarked < Some(proof.requested_at) && proof.requested_at <= proven);
         valid.find_map(|proof| match proof.source_age {
-            SourceAge::Known(age) => proof.asked.checked_sub(age),
+            SourceAge::Known(age) => proof.requested_at.checked_sub(age),
             SourceAge::Forgotten | SourceAge::Unmarked => None,
         })
     }
@@ -202,7 +203,7 @@ impl KeptProofs {
         let proofs = self.proofs.lock();
         let state = shard.state();
         let sections = sections(&state);
-        proofs.iter().rfind(|proof| proof.is_reached_by(&sections, Timestamp::MAX)).map(|proof| proof.asked)
+        proofs.iter().rfind(|proof| proof.is_reached_by(&sections, Timestamp::MAX)).map(|proof| proof.requested_at)
     }
 }
 
@@ -219,7 +220,8 @@ mod tests {
         let known = KeptProofs::default();
         let began = Clock::system().now();
         let at = |seconds| began + Duration::from_secs(seconds);
-        let keep = |asked, source_age| known.keep(Arc::new(Proof::new(at(asked), Vec::new(), source_age)));
+        let keep =
+            |requested_at, source_age| known.keep(Arc::new(Proof::new(at(requested_at), Vec::new(), source_age)));
         let second = SourceAge::Known(Duration::from_secs(1));
         keep(10, second);
         keep(20, second);
@@ -240,7 +242,7 @@ mod tests {
             known.keep(Arc::new(Proof::new(began + EVERY * round, Vec::new(), SourceAge::Unmarked)));
         }
         let now = began + EVERY * ROUNDS;
-        let ages: Vec<Duration> = known.proofs.lock().iter().rev().map(|proof| now - proof.asked).collect();
+        let ages: Vec<Duration> = known.proofs.lock().iter().rev().map(|proof| now - proof.requested_at).collect();
         assert!(
             ages.len() <= PROOFS_MAX && ages[0] == Duration::ZERO && ages.last() == Some(&(EVERY * ROUNDS)),
             "{ages:?}"

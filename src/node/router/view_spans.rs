@@ -12,7 +12,7 @@ use trivet_base::catalog::{Directory, TableEntry};
 use trivet_base::runtime::{sleep, timeout};
 use trivet_base::types::{Level, NodeId, ReplicaRole, ShardDescriptor, TableId, Timestamp};
 
-use super::view_proofs::{Proof, Purpose, SpansBySource};
+use super::view_proofs::{Proof, ProofPurpose, SpansBySource};
 use crate::membership::Member;
 use crate::membership::quiet_spans::{PROJECTION_WAIT, QuietSpans, QuietSpansAsk};
 
@@ -22,7 +22,7 @@ const REQUEST_TIMEOUT: Duration = PROJECTION_WAIT.saturating_mul(2);
 const RETRY_WAIT: Duration = Duration::from_millis(50);
 
 /// A source shard, and the version that its spans should reach.
-type Wanted = (Arc<ShardDescriptor>, Timestamp);
+type MissingSpans = (Arc<ShardDescriptor>, Timestamp);
 
 /// Whether the workers of this view may publish quiet spans in place of updates.
 pub(crate) fn has_quiet_spans(directory: &Directory, view: &TableEntry) -> bool {
@@ -42,21 +42,21 @@ pub(super) struct SpanCollector {
 
 impl SpanCollector {
     /// Gives a proof the spans that reach its versions. Returns false if some are still missing.
-    pub async fn complete(&self, member: &Member, view: &TableEntry, proof: &Proof, purpose: Purpose) -> bool {
+    pub async fn complete(&self, member: &Member, view: &TableEntry, proof: &Proof, purpose: ProofPurpose) -> bool {
         if self.share_with(proof) {
             return true;
         }
 
         // The request of the lock's holder may bring the missing spans.
         let _asking = match purpose {
-            Purpose::WaitingReader => self.for_readers.lock().await,
-            Purpose::Measurement => self.for_measurements.lock().await,
+            ProofPurpose::WaitingReader => self.for_readers.lock().await,
+            ProofPurpose::Measurement => self.for_measurements.lock().await,
         };
         if self.share_with(proof) {
             return true;
         }
 
-        let awaited = purpose == Purpose::WaitingReader;
+        let awaited = purpose == ProofPurpose::WaitingReader;
         let requests = by_leader(member, view, proof).into_iter().map(|(leader, shards)| async move {
             let answer = timeout(REQUEST_TIMEOUT, request(member, leader, view.descriptor.id, shards, awaited)).await;
             self.keep(answer.unwrap_or_default(), proof);
@@ -92,7 +92,7 @@ impl SpanCollector {
 }
 
 /// The source shards whose spans a proof lacks, by their likely leaders.
-fn by_leader(member: &Member, view: &TableEntry, proof: &Proof) -> BTreeMap<NodeId, Vec<Wanted>> {
+fn by_leader(member: &Member, view: &TableEntry, proof: &Proof) -> BTreeMap<NodeId, Vec<MissingSpans>> {
     let directory = member.directory();
     let shard_at = |key: &Bytes| {
         let sources = view.descriptor.view.iter().flat_map(|view| &view.sources);
@@ -103,7 +103,7 @@ fn by_leader(member: &Member, view: &TableEntry, proof: &Proof) -> BTreeMap<Node
         source.map(|source| source.shards.locate(key).clone())
     };
 
-    let mut by_leader: BTreeMap<NodeId, Vec<Wanted>> = BTreeMap::new();
+    let mut by_leader: BTreeMap<NodeId, Vec<MissingSpans>> = BTreeMap::new();
     for (start, version) in proof.without_spans() {
         let Some(shard) = shard_at(start) else { continue };
         let known = member.current_replica(&shard).and_then(|replica| replica.leader()).map(|(_, node)| node);
@@ -120,7 +120,7 @@ async fn request(
     member: &Member,
     leader: NodeId,
     view: TableId,
-    shards: Vec<Wanted>,
+    shards: Vec<MissingSpans>,
     awaited: bool,
 ) -> Vec<QuietSpans> {
     let versions = shards.iter().map(|(shard, version)| (shard.id, *version)).collect();

@@ -7,11 +7,11 @@ use std::time::Duration;
 use ::metrics::Counter;
 use futures::future::join_all;
 
-use super::call::Call;
+use super::call::RuleCall;
 use super::daily::{DailyClaim, DailyLimits};
 use super::exact::ExactLimits;
-use super::quotas::{Quota, Quotas, Wanted};
-use super::tally::{Claim, Counted, Decision, EXACT_CALLS_MAX};
+use super::quotas::{Quota, QuotaClaim, Quotas};
+use super::tally::{Counted, Decision, EXACT_CALLS_MAX, ExactClaim};
 use super::{Verdict, hash_of, metrics};
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Error, Facts, Period, RateLimit, Reason, Request, Result, Rule, Sharing};
@@ -20,7 +20,7 @@ use trivet_base::types::{Error, Facts, Period, RateLimit, Reason, Request, Resul
 const KEYS_AT_ONCE: usize = 64;
 
 /// The three ways to count calls.
-pub struct Counters {
+pub struct LimitCounters {
     /// For large limits: each node counts its own calls, and compares the counts with the others.
     pub quotas: Quotas,
     /// For small limits: two nodes decide about each call.
@@ -30,7 +30,7 @@ pub struct Counters {
 }
 
 /// A rule that is on, with its counters.
-pub struct Active {
+pub struct ActiveRule {
     pub(super) name: String,
     pub(super) rule: Rule,
     /// Distinguishes the limits of this rule from those of others. It is the same on all nodes.
@@ -41,24 +41,27 @@ pub struct Active {
     hits: Option<[Counter; 2]>,
 }
 
-impl Active {
+impl ActiveRule {
     /// Activates a rule of the catalog. Unlike a trial, it shows in the metrics.
-    pub fn new(name: &str, rule: &Rule) -> Active {
-        Active { hits: Some(metrics::hits(name)), ..Active::with_seed(name, rule.clone(), hash_of(&("rule", name))) }
+    pub fn new(name: &str, rule: &Rule) -> ActiveRule {
+        ActiveRule {
+            hits: Some(metrics::hits(name)),
+            ..ActiveRule::with_seed(name, rule.clone(), hash_of(&("rule", name)))
+        }
     }
 
     /// Observes what a rule would do. It does not share its counts with the active rule of the same name.
-    pub fn trial(name: &str, rule: &Rule, trial: u64) -> Active {
+    pub fn trial(name: &str, rule: &Rule, trial: u64) -> ActiveRule {
         let rule = Rule { observe: true, ..rule.clone() };
-        Active::with_seed(name, rule, hash_of(&(trial, name)))
+        ActiveRule::with_seed(name, rule, hash_of(&(trial, name)))
     }
 
-    fn with_seed(name: &str, rule: Rule, seed: u64) -> Active {
+    fn with_seed(name: &str, rule: Rule, seed: u64) -> ActiveRule {
         // While the rule is active, its times do not matter.
         let rule = Rule { on: true, off_until_ms: None, until_ms: None, ..rule };
         let calls = AtomicU64::new(0);
         let refused = AtomicU64::new(0);
-        Active { name: name.to_owned(), rule, seed, calls, refused, hits: None }
+        ActiveRule { name: name.to_owned(), rule, seed, calls, refused, hits: None }
     }
 
     /// Numbers of calls: all that the rule concerned, and those that it refused or would have refused.
@@ -80,7 +83,7 @@ impl Active {
     }
 
     /// Whether the rule decides before those that count calls: it is a trial, or it is known to refuse this call.
-    pub(super) fn comes_first(&self, call: &Call<'_>, daily: &DailyLimits) -> bool {
+    pub(super) fn comes_first(&self, call: &RuleCall<'_>, daily: &DailyLimits) -> bool {
         let is_used_up =
             |limit: RateLimit| limit.per != Sharing::Key && daily.is_used_up(&self.daily_claim(limit, call, &[]));
         self.turn() <= 1 || self.daily_limit().is_some_and(is_used_up)
@@ -111,12 +114,12 @@ impl Active {
         self.limit().is_some_and(|limit| limit.per == Sharing::Key)
     }
 
-    /// Whether [`Active::count_here`] is not enough, because the rule needs other nodes or the keys of the call.
+    /// Whether [`ActiveRule::count_here`] is not enough, because the rule needs other nodes or the keys of the call.
     pub(super) fn counts_exactly(&self) -> bool {
         self.small_limit().is_some() || self.daily_limit().is_some() || self.counts_keys()
     }
 
-    fn wanted(&self, limit: RateLimit, call: &Call<'_>, key: &[u8]) -> Wanted {
+    fn quota_claim(&self, limit: RateLimit, call: &RuleCall<'_>, key: &[u8]) -> QuotaClaim {
         let key = match limit.per {
             Sharing::User => hash_of(&(self.seed, call.facts.user)),
             Sharing::Address => hash_of(&(self.seed, call.facts.address)),
@@ -127,16 +130,17 @@ impl Active {
         let quota = Quota { key, allowed: limit.calls.into(), period: limit.period.length() };
         let wait_max = Duration::from_millis(self.rule.wait_ms.into());
         let wait_max = Some(wait_max).filter(|wait| !wait.is_zero()).map(|wait| wait.min(call.timeout));
-        Wanted { quota, wait_max, cost: call.cost, dry_run: call.dry_run }
+        QuotaClaim { quota, wait_max, cost: call.cost, dry_run: call.dry_run }
     }
 
-    fn claim(&self, limit: RateLimit, call: &Call<'_>, key: &[u8]) -> Claim {
-        let Wanted { quota: Quota { key, period, .. }, wait_max, cost, dry_run } = self.wanted(limit, call, key);
+    fn claim(&self, limit: RateLimit, call: &RuleCall<'_>, key: &[u8]) -> ExactClaim {
+        let QuotaClaim { quota: Quota { key, period, .. }, wait_max, cost, dry_run } =
+            self.quota_claim(limit, call, key);
         let key = hash_of(&(key, period.as_secs()));
-        Claim { key, call: random_u64(), allowed: limit.calls, period, wait_max, cost, dry_run }
+        ExactClaim { key, call: random_u64(), allowed: limit.calls, period, wait_max, cost, dry_run }
     }
 
-    fn daily_claim(&self, limit: RateLimit, call: &Call<'_>, key: &[u8]) -> DailyClaim<'_> {
+    fn daily_claim(&self, limit: RateLimit, call: &RuleCall<'_>, key: &[u8]) -> DailyClaim<'_> {
         let subject = match limit.per {
             Sharing::User => call.facts.user.unwrap_or_default().into(),
             Sharing::Address => call.facts.address.map(|address| address.to_string()).unwrap_or_default().into(),
@@ -151,15 +155,15 @@ impl Active {
     }
 
     /// Counts a call without keys for the limit, by what this node knows about the calls of the others.
-    pub(super) fn count_here(&self, call: &Call<'_>, quotas: &Quotas) -> Decision {
+    pub(super) fn count_here(&self, call: &RuleCall<'_>, quotas: &Quotas) -> Decision {
         let limit = self.limit().filter(|limit| limit.per != Sharing::Key);
-        limit.map_or(Ok(Duration::ZERO), |limit| quotas.count(&self.wanted(limit, call, &[]), call.now).decision)
+        limit.map_or(Ok(Duration::ZERO), |limit| quotas.count(&self.quota_claim(limit, call, &[]), call.now).decision)
     }
 
     /// Counts a call for the limit, as exactly as the limit allows.
     ///
     /// Errors: those of [`DailyLimits::count`].
-    pub(super) async fn count(&self, call: &Call<'_>, counters: &Counters) -> Result<Counted> {
+    pub(super) async fn count(&self, call: &RuleCall<'_>, counters: &LimitCounters) -> Result<Counted> {
         let Some(limit) = self.limit() else { return Ok(Counted::FREE) };
         if limit.per != Sharing::Key {
             return self.count_once(limit, call, &[], counters).await;
@@ -179,20 +183,32 @@ impl Active {
         Ok(all)
     }
 
-    async fn count_once(&self, limit: RateLimit, call: &Call<'_>, key: &[u8], counters: &Counters) -> Result<Counted> {
-        let hash = self.wanted(limit, call, key).quota.key;
+    async fn count_once(
+        &self,
+        limit: RateLimit,
+        call: &RuleCall<'_>,
+        key: &[u8],
+        counters: &LimitCounters,
+    ) -> Result<Counted> {
+        let hash = self.quota_claim(limit, call, key).quota.key;
         if call.counted.is_some_and(|earlier| earlier.contains(hash)) {
             return Ok(Counted::FREE);
         }
 
-        let counted = self.take_place(limit, call, key, counters).await?;
+        let counted = self.count_in_limit(limit, call, key, counters).await?;
         if let Some(earlier) = call.counted.filter(|_| counted.decision.is_ok()) {
             earlier.insert(hash);
         }
         Ok(counted)
     }
 
-    async fn take_place(&self, limit: RateLimit, call: &Call<'_>, key: &[u8], counters: &Counters) -> Result<Counted> {
+    async fn count_in_limit(
+        &self,
+        limit: RateLimit,
+        call: &RuleCall<'_>,
+        key: &[u8],
+        counters: &LimitCounters,
+    ) -> Result<Counted> {
         if self.daily_limit().is_some() {
             let claim = self.daily_claim(limit, call, key);
             return match Box::pin(counters.daily.count(&claim, call.facts.class, call.now + call.timeout)).await {
@@ -204,7 +220,7 @@ impl Active {
         if self.small_limit().is_some() && counters.exact.are_supported() {
             return Ok(counters.exact.take(self.claim(limit, call, key)).await);
         }
-        Ok(counters.quotas.count(&self.wanted(limit, call, key), call.now))
+        Ok(counters.quotas.count(&self.quota_claim(limit, call, key), call.now))
     }
 
     /// Adds the rule's decision about a call to the verdict. `counted` is the decision of the limit.

@@ -9,7 +9,7 @@ use trivet_base::types::{Facts, Request};
 
 /// The keys of a call. They are listed only if a limit per key needs them.
 #[derive(Clone, Copy, Debug)]
-pub enum Keys<'a> {
+pub enum CallKeys<'a> {
     /// The call names no key.
     None,
     /// The key of an action.
@@ -38,13 +38,13 @@ impl CountedLimits {
     }
 }
 
-/// The node checks this call against the rules. A transaction has one `Call` for each table.
+/// The node checks this call against the rules. A transaction has one `RuleCall` for each table.
 #[derive(Clone, Copy, Debug)]
-pub struct Call<'a> {
+pub struct RuleCall<'a> {
     /// What the conditions of rules test.
     pub facts: Facts<'a>,
     /// The keys by which a limit per key counts the call.
-    pub keys: Keys<'a>,
+    pub keys: CallKeys<'a>,
     /// The number of calls that this one counts as; at least 1.
     pub cost: u32,
     /// Decide, but count nothing.
@@ -57,22 +57,22 @@ pub struct Call<'a> {
     pub now: Instant,
 }
 
-impl<'a> Call<'a> {
+impl<'a> RuleCall<'a> {
     /// A call without keys that counts once.
-    pub fn new(facts: Facts<'a>, timeout: Duration, now: Instant) -> Call<'a> {
-        Call { facts, keys: Keys::None, cost: 1, dry_run: false, counted: None, timeout, now }
+    pub fn new(facts: Facts<'a>, timeout: Duration, now: Instant) -> RuleCall<'a> {
+        RuleCall { facts, keys: CallKeys::None, cost: 1, dry_run: false, counted: None, timeout, now }
     }
 
     /// The keys that the call names in its table, each once. Scans and requests for changes name none.
     pub fn distinct_keys(&self) -> Vec<&'a [u8]> {
         let mut keys: Vec<&[u8]> = match self.keys {
-            Keys::None | Keys::Of(Request::Scan(_) | Request::Changes(_) | Request::Claim(_)) => Vec::new(),
-            Keys::One(key) => vec![key],
-            Keys::Of(Request::History { key, .. }) => vec![&key[..]],
-            Keys::Of(Request::Read(read)) => read.keys.iter().map(|key| &key[..]).collect(),
-            Keys::Of(Request::Write(write)) => write.keys().map(|key| &key[..]).collect(),
-            Keys::Of(Request::Feed(feed)) => feed.rows.iter().map(|(key, _)| &key[..]).collect(),
-            Keys::Of(Request::Transact(transaction)) => {
+            CallKeys::None | CallKeys::Of(Request::Scan(_) | Request::Changes(_) | Request::Claim(_)) => Vec::new(),
+            CallKeys::One(key) => vec![key],
+            CallKeys::Of(Request::History { key, .. }) => vec![&key[..]],
+            CallKeys::Of(Request::Read(read)) => read.keys.iter().map(|key| &key[..]).collect(),
+            CallKeys::Of(Request::Write(write)) => write.keys().map(|key| &key[..]).collect(),
+            CallKeys::Of(Request::Feed(feed)) => feed.rows.iter().map(|(key, _)| &key[..]).collect(),
+            CallKeys::Of(Request::Transact(transaction)) => {
                 transaction.keys().filter(|(table, _)| *table == self.facts.table).map(|(_, key)| &key[..]).collect()
             }
         };

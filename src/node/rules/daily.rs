@@ -33,7 +33,7 @@ const TABLE_WAIT_MAX: Duration = Duration::from_secs(5);
 const TABLE_PAUSE: Duration = Duration::from_millis(100);
 
 /// Executes requests for rows. The router does that, which lies above this module.
-pub(crate) trait Rows: Send + Sync {
+pub(crate) trait CounterTable: Send + Sync {
     /// Executes a request for the table of the counters.
     fn execute(&self, request: Request, rank: Rank, deadline: Instant) -> BoxFuture<'_, Result<Response>>;
 }
@@ -71,7 +71,7 @@ impl DailyClaim<'_> {
 /// The limits per day of a node.
 pub struct DailyLimits {
     clock: Clock,
-    rows: OnceLock<Weak<dyn Rows>>,
+    rows: OnceLock<Weak<dyn CounterTable>>,
     /// When a counter was last seen at its limit, by its key and that limit. This shields the table from a flood.
     used_up: Mutex<Cache<(Bytes, u32), Instant>>,
 }
@@ -83,7 +83,7 @@ impl DailyLimits {
     }
 
     /// Gives access to the counters.
-    pub(crate) fn connect(&self, rows: Weak<dyn Rows>) {
+    pub(crate) fn connect(&self, rows: Weak<dyn CounterTable>) {
         assert!(self.rows.set(rows).is_ok(), "the limits are connected only once");
     }
 

@@ -16,7 +16,7 @@ use quick_cache::unsync::Cache;
 use trivet_base::runtime::{Instant, sleep, spawn};
 use trivet_base::types::{Error, NodeId, Reason, Result};
 
-use super::tally::{Claim, Counted, Tally};
+use super::tally::{Counted, ExactClaim, Tally};
 use crate::membership::Member;
 use crate::peers::ask::Question;
 
@@ -36,9 +36,9 @@ pub(super) const REFUSALS_MAX: usize = 4_096;
 #[serde(rename_all = "snake_case")]
 pub enum CountAsk {
     /// Decide about this call.
-    Take(Claim),
+    Take(ExactClaim),
     /// Forget this call.
-    Release(Claim),
+    Release(ExactClaim),
     /// Only respond.
     Probe,
 }
@@ -50,23 +50,23 @@ impl Question for CountAsk {
 
 /// Why a node is not asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Skipped {
+enum SkipCause {
     /// It does not respond.
     Silent,
     /// Its release does not know the request.
     OlderRelease,
 }
 
-impl Skipped {
-    fn after(error: &Error) -> Skipped {
-        if error.reason == Reason::InvalidRequest { Skipped::OlderRelease } else { Skipped::Silent }
+impl SkipCause {
+    fn after(error: &Error) -> SkipCause {
+        if error.reason == Reason::InvalidRequest { SkipCause::OlderRelease } else { SkipCause::Silent }
     }
 }
 
 /// The last refusal of a limit.
 #[derive(Clone, Copy)]
-struct Refusal {
-    claim: Claim,
+struct RecentRefusal {
+    claim: ExactClaim,
     at: Instant,
     retry_after: Duration,
     remaining: u32,
@@ -77,8 +77,8 @@ pub struct ExactLimits {
     member: Arc<Member>,
     tally: Tally,
     /// Each of these nodes has one task that probes it.
-    skipped: Mutex<BTreeMap<NodeId, Skipped>>,
-    refusals: Mutex<Cache<u64, Refusal>>,
+    skipped: Mutex<BTreeMap<NodeId, SkipCause>>,
+    refusals: Mutex<Cache<u64, RecentRefusal>>,
 }
 
 impl ExactLimits {
@@ -91,7 +91,7 @@ impl ExactLimits {
     /// Whether all nodes count exactly, as far as this one knows. Nodes of older releases only compare their counts,
     /// so all others must do the same.
     pub fn are_supported(&self) -> bool {
-        !self.skipped.lock().values().any(|skipped| *skipped == Skipped::OlderRelease)
+        !self.skipped.lock().values().any(|skipped| *skipped == SkipCause::OlderRelease)
     }
 
     /// Answers a node, which may be this one.
@@ -105,7 +105,7 @@ impl ExactLimits {
     }
 
     /// Decides about a call.
-    pub async fn take(self: &Arc<Self>, claim: Claim) -> Counted {
+    pub async fn take(self: &Arc<Self>, claim: ExactClaim) -> Counted {
         if let Some(refusal) = self.recent_refusal(&claim) {
             return refusal;
         }
@@ -116,15 +116,15 @@ impl ExactLimits {
         decided.unwrap_or(Counted { decision: Err(PROBE_EVERY), remaining: 0 })
     }
 
-    fn recent_refusal(&self, claim: &Claim) -> Option<Counted> {
+    fn recent_refusal(&self, claim: &ExactClaim) -> Option<Counted> {
         let refusal = *self.refusals.lock().get(&claim.key)?;
         let age = self.member.clock().now().saturating_duration_since(refusal.at);
-        let is_alike = Claim { call: claim.call, ..refusal.claim } == *claim;
+        let is_alike = ExactClaim { call: claim.call, ..refusal.claim } == *claim;
         let repeated = || Counted { decision: Err(refusal.retry_after - age), remaining: refusal.remaining };
         (is_alike && age < refusal.retry_after.min(REFUSAL_KEPT_MAX)).then(repeated)
     }
 
-    async fn ask_counters(self: Arc<Self>, claim: Claim) -> Counted {
+    async fn ask_counters(self: Arc<Self>, claim: ExactClaim) -> Counted {
         let mut admitted = Vec::new();
         let mut all = Counted::FREE;
         let nodes = ranked(claim.key, self.member.directory().nodes().map(|row| row.id));
@@ -140,7 +140,7 @@ impl ExactLimits {
                     for node in admitted {
                         self.ask(node, CountAsk::Release(claim)).await;
                     }
-                    let refusal = Refusal { claim, at: self.member.clock().now(), retry_after, remaining };
+                    let refusal = RecentRefusal { claim, at: self.member.clock().now(), retry_after, remaining };
                     self.refusals.lock().insert(claim.key, refusal);
                     return counted;
                 }
@@ -164,7 +164,7 @@ impl ExactLimits {
 
         let answer = self.send(node, question).await;
         if let Err(error) = &answer
-            && self.skipped.lock().insert(node, Skipped::after(error)).is_none()
+            && self.skipped.lock().insert(node, SkipCause::after(error)).is_none()
         {
             let limits = self.clone();
             spawn(async move { limits.member.life().run_until_stopping(limits.probe(node)).await });
@@ -180,7 +180,7 @@ impl ExactLimits {
     async fn probe(&self, node: NodeId) {
         while self.member.directory().node(node).is_some() {
             let Err(error) = self.send(node, CountAsk::Probe).await else { break };
-            self.skipped.lock().insert(node, Skipped::after(&error));
+            self.skipped.lock().insert(node, SkipCause::after(&error));
             sleep(PROBE_EVERY).await;
         }
         self.skipped.lock().remove(&node);

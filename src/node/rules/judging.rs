@@ -8,8 +8,8 @@ use trivet_base::catalog::change::SYSTEM_TABLE;
 use trivet_base::types::{Allowance, Facts, Result, RuleSet};
 
 use super::Verdict;
-use super::active::{Active, Counters};
-use super::call::Call;
+use super::active::{ActiveRule, LimitCounters};
+use super::call::RuleCall;
 use super::quotas::Quotas;
 
 /// The active rules, by table.
@@ -18,26 +18,26 @@ pub struct ActiveRules {
     /// All rules, active or not.
     pub all: Arc<RuleSet>,
     /// The rules whose tables store more than their quota.
-    pub exceeded_quotas: Vec<Arc<Active>>,
+    pub exceeded_quotas: Vec<Arc<ActiveRule>>,
     /// For each table that a rule names: the rules that can concern it.
-    tables: HashMap<String, Vec<Arc<Active>>>,
+    tables: HashMap<String, Vec<Arc<ActiveRule>>>,
     /// The rules that can concern other tables: those with patterns, and those that name no table.
-    others: Vec<Arc<Active>>,
+    others: Vec<Arc<ActiveRule>>,
     /// For each action that a rule names, even one that is off: the active rules for it.
-    actions: HashMap<String, Vec<Arc<Active>>>,
+    actions: HashMap<String, Vec<Arc<ActiveRule>>>,
     /// Whether any rule for tables needs [`ActiveRules::judge_parts`].
     has_exact_limits: bool,
 }
 
 impl ActiveRules {
     /// Indexes the active rules by the tables and actions that they name.
-    pub fn new(all: Arc<RuleSet>, active: impl Iterator<Item = Arc<Active>>) -> ActiveRules {
-        let mut active: Vec<Arc<Active>> = active.collect();
+    pub fn new(all: Arc<RuleSet>, active: impl Iterator<Item = Arc<ActiveRule>>) -> ActiveRules {
+        let mut active: Vec<Arc<ActiveRule>> = active.collect();
         let exceeded_quotas = active.iter().filter(|active| active.rule.exceeds_quota()).cloned().collect();
         active.retain(|active| active.rule.quota_bytes.is_none());
 
         active.sort_by_key(|active| active.turn());
-        let mut actions: HashMap<String, Vec<Arc<Active>>> = HashMap::new();
+        let mut actions: HashMap<String, Vec<Arc<ActiveRule>>> = HashMap::new();
         actions.extend(all.rules.values().flat_map(|rule| &rule.matches.action).map(|name| (name.clone(), Vec::new())));
         for active in &active {
             for name in &active.rule.matches.action {
@@ -66,14 +66,14 @@ impl ActiveRules {
     }
 
     /// The rules that can concern the calls to a table, in the order in which they decide.
-    fn of_table(&self, table: &str) -> &[Arc<Active>] {
+    fn of_table(&self, table: &str) -> &[Arc<ActiveRule>] {
         // Clients read the catalog in order to work at all.
         if table == SYSTEM_TABLE { &[] } else { self.tables.get(table).unwrap_or(&self.others) }
     }
 
     /// Whether a limit concerns a call that needs other nodes, or the keys of the call.
     pub fn counts_exactly(&self, facts: &Facts<'_>) -> bool {
-        let limits = |active: &Arc<Active>| active.counts_exactly() && active.concerns(facts);
+        let limits = |active: &Arc<ActiveRule>| active.counts_exactly() && active.concerns(facts);
         self.has_exact_limits && self.of_table(facts.table).iter().any(limits)
     }
 
@@ -90,7 +90,7 @@ impl ActiveRules {
     }
 
     /// Decides about a call without asking another node.
-    pub fn judge(&self, call: &Call<'_>, quotas: &Quotas) -> Result<Verdict> {
+    pub fn judge(&self, call: &RuleCall<'_>, quotas: &Quotas) -> Result<Verdict> {
         let mut verdict = Verdict::default();
         for active in self.of_table(call.facts.table) {
             if active.concerns(&call.facts) {
@@ -102,7 +102,7 @@ impl ActiveRules {
 
     /// Like [`ActiveRules::judge`], but counts as exactly as each limit allows. A call has one part, and a transaction
     /// one for each table. A rule counts it once, however many of the parts it concerns.
-    pub async fn judge_parts(&self, parts: &[Call<'_>], counters: &Counters) -> Result<Verdict> {
+    pub async fn judge_parts(&self, parts: &[RuleCall<'_>], counters: &LimitCounters) -> Result<Verdict> {
         let mut verdict = Verdict::default();
         let mut concerned = self.concerned(parts);
         concerned.sort_by_cached_key(|(active, call)| !active.comes_first(call, &counters.daily));
@@ -113,7 +113,7 @@ impl ActiveRules {
     }
 
     /// Decides about an action of the application, whose name takes the place of the table.
-    pub async fn check(&self, call: &Call<'_>, counters: &Counters) -> Result<Allowance> {
+    pub async fn check(&self, call: &RuleCall<'_>, counters: &LimitCounters) -> Result<Allowance> {
         let rules = self.actions.get(call.facts.table);
         let mut answer = Allowance { allowed: true, known: rules.is_some(), ..Allowance::default() };
         let mut concerned: Vec<_> = rules.into_iter().flatten().filter(|active| active.concerns(&call.facts)).collect();
@@ -124,7 +124,7 @@ impl ActiveRules {
 
             // A call that costs more than the whole limit is refused. A dry run still finds out what remains.
             let never_fits = limit.is_some_and(|limit| call.cost > limit.calls);
-            let asked = if never_fits { Call { cost: 1, dry_run: true, ..*call } } else { *call };
+            let asked = if never_fits { RuleCall { cost: 1, dry_run: true, ..*call } } else { *call };
             let counted = active.count(&asked, counters).await?;
             let decision = if never_fits { Err(Duration::ZERO) } else { counted.decision };
 
@@ -153,8 +153,8 @@ impl ActiveRules {
 
     /// Each rule that concerns one of the parts, with the first such part, in the order in which the rules decide. A
     /// limit per key has an entry for each part.
-    fn concerned<'a, 'b>(&'a self, parts: &'a [Call<'b>]) -> Vec<(&'a Arc<Active>, &'a Call<'b>)> {
-        let mut concerned: Vec<(&Arc<Active>, &Call<'b>)> = Vec::new();
+    fn concerned<'a, 'b>(&'a self, parts: &'a [RuleCall<'b>]) -> Vec<(&'a Arc<ActiveRule>, &'a RuleCall<'b>)> {
+        let mut concerned: Vec<(&Arc<ActiveRule>, &RuleCall<'b>)> = Vec::new();
         for call in parts {
             for active in self.of_table(call.facts.table) {
                 let is_known = !active.counts_keys() && concerned.iter().any(|(known, _)| Arc::ptr_eq(known, active));
@@ -177,7 +177,7 @@ mod tests {
 
     fn rules(rules: &[(&str, &str)]) -> ActiveRules {
         let active = |(name, json): &(&str, &str)| {
-            Arc::new(Active::new(name, &serde_json::from_str::<Rule>(json).expect("a rule")))
+            Arc::new(ActiveRule::new(name, &serde_json::from_str::<Rule>(json).expect("a rule")))
         };
         ActiveRules::new(Arc::default(), rules.iter().map(active))
     }
@@ -194,7 +194,7 @@ mod tests {
         ]);
         let judge = |table, verb, user| {
             let facts = Facts { table, verb, user: Some(user), class: Class::Normal, address: None };
-            let call = Call::new(facts, Duration::from_secs(1), now);
+            let call = RuleCall::new(facts, Duration::from_secs(1), now);
             active.judge(&call, &quotas).map_err(|error| error.reason)
         };
         assert_eq!(judge("products", Verb::Read, "bot"), Err(Reason::RefusedByRule));
@@ -216,7 +216,7 @@ mod tests {
         ]);
         let part = |table, verb| {
             let facts = Facts { table, verb, user: None, class: Class::Normal, address: None };
-            Call::new(facts, Duration::from_secs(1), Clock::system().now())
+            RuleCall::new(facts, Duration::from_secs(1), Clock::system().now())
         };
         let names = |verb| -> Vec<String> {
             let parts = [part("orders", Verb::Write), part("stock", verb)];
@@ -237,7 +237,7 @@ mod tests {
         ]);
         let answered = |user| {
             let facts = Facts { table: "t", verb: Verb::Read, user: Some(user), class: Class::Normal, address: None };
-            let call = Call::new(facts, Duration::ZERO, now);
+            let call = RuleCall::new(facts, Duration::ZERO, now);
             (0..100).filter(|_| active.judge(&call, &quotas).is_ok()).count()
         };
         assert_eq!([answered("bot"), answered("crawler"), answered("customer")], [0, 2, 8]);
@@ -253,10 +253,10 @@ mod tests {
     #[test]
     fn a_trial_changes_nothing() {
         let rule = serde_json::from_str(r#"{"class": "bulk", "fallback": true, "limit": "1/h"}"#).expect("a rule");
-        let trial = Arc::new(Active::trial("t", &rule, 7));
+        let trial = Arc::new(ActiveRule::trial("t", &rule, 7));
         let active = ActiveRules::new(Arc::default(), std::iter::once(trial.clone()));
         let facts = Facts { table: "t", verb: Verb::Read, user: None, class: Class::Normal, address: None };
-        let call = Call::new(facts, Duration::ZERO, Clock::system().now());
+        let call = RuleCall::new(facts, Duration::ZERO, Clock::system().now());
         let quotas = Quotas::default();
         assert!((0..5).all(|_| active.judge(&call, &quotas) == Ok(Verdict::default())));
         assert_eq!(trial.counts(), (5, 4));
@@ -268,7 +268,7 @@ mod tests {
         let now = Clock::system().now();
         let read = |table| {
             let facts = Facts { table, verb: Verb::Read, user: None, class: Class::Normal, address: None };
-            active.judge(&Call::new(facts, Duration::ZERO, now), &Quotas::default()).is_ok()
+            active.judge(&RuleCall::new(facts, Duration::ZERO, now), &Quotas::default()).is_ok()
         };
         assert!(read(SYSTEM_TABLE) && !read("orders"));
     }
@@ -282,7 +282,7 @@ mod tests {
         ]);
         let now = Clock::system().now();
         let facts = |table| Facts { table, verb: Verb::Read, user: None, class: Class::Normal, address: None };
-        let call = |table| Call::new(facts(table), Duration::ZERO, now);
+        let call = |table| RuleCall::new(facts(table), Duration::ZERO, now);
         let tables = ["orders", "order_keys", "stock", "pages"];
         assert_eq!(
             tables.map(|table| active.judge(&call(table), &Quotas::default()).is_ok()),

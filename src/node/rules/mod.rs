@@ -41,15 +41,15 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 
 pub use call::CountedLimits;
-pub(crate) use daily::Rows;
+pub(crate) use daily::CounterTable;
 pub(crate) use exact::CountAsk;
 pub use exchange::DemandAsk;
 pub use row_bytes::RowBytesAsk;
 pub use text::parse;
 pub use trial::{TRIAL_TIME, TrialAsk};
 
-use active::{Active, Counters};
-use call::{Call, Keys};
+use active::{ActiveRule, LimitCounters};
+use call::{CallKeys, RuleCall};
 use daily::DailyLimits;
 use exact::ExactLimits;
 use judging::ActiveRules;
@@ -90,7 +90,7 @@ pub struct Rules {
     activated_at: AtomicU64,
     /// The revision of the rules that clients should know. Announces each change.
     announced: watch::Sender<u64>,
-    counters: Counters,
+    counters: LimitCounters,
     row_bytes: Arc<RowBytes>,
     /// Rules that are only observed, by the number of their trial.
     trials: Mutex<trial::Trials>,
@@ -103,7 +103,7 @@ impl Rules {
             active: ArcSwap::default(),
             activated_at: AtomicU64::new(0),
             announced: watch::Sender::new(0),
-            counters: Counters {
+            counters: LimitCounters {
                 quotas: Quotas::default(),
                 exact: ExactLimits::new(member.clone()),
                 daily: DailyLimits::new(member.clock().clone()),
@@ -121,7 +121,7 @@ impl Rules {
     }
 
     /// Gives the limits per day access to their table.
-    pub(crate) fn connect(&self, rows: Weak<dyn Rows>) {
+    pub(crate) fn connect(&self, rows: Weak<dyn CounterTable>) {
         self.counters.daily.connect(rows);
     }
 
@@ -180,9 +180,9 @@ impl Rules {
             return Ok(Verdict::default());
         }
 
-        let keys = request.map_or(Keys::None, Keys::Of);
-        let parts: Vec<Call<'_>> =
-            parts.iter().map(|facts| Call { keys, counted, ..self.call(facts, deadline) }).collect();
+        let keys = request.map_or(CallKeys::None, CallKeys::Of);
+        let parts: Vec<RuleCall<'_>> =
+            parts.iter().map(|facts| RuleCall { keys, counted, ..self.call(facts, deadline) }).collect();
         active.judge_parts(&parts, &self.counters).await
     }
 
@@ -192,9 +192,9 @@ impl Rules {
     pub async fn check(&self, check: &Check, user: Option<&str>, class: Class, deadline: Instant) -> Result<Allowance> {
         let address = check.address.map(|address| address.to_canonical());
         let facts = Facts { table: &check.action, verb: Verb::Check, user, class, address };
-        let keys = Keys::One(check.key.as_bytes());
+        let keys = CallKeys::One(check.key.as_bytes());
         let cost = check.cost.max(1);
-        let call = Call { keys, cost, dry_run: check.dry_run, ..self.call(&facts, deadline) };
+        let call = RuleCall { keys, cost, dry_run: check.dry_run, ..self.call(&facts, deadline) };
         self.active.load_full().check(&call, &self.counters).await
     }
 
@@ -215,9 +215,9 @@ impl Rules {
         self.counters.exact.answer(question)
     }
 
-    fn call<'a>(&self, facts: &Facts<'a>, deadline: Instant) -> Call<'a> {
+    fn call<'a>(&self, facts: &Facts<'a>, deadline: Instant) -> RuleCall<'a> {
         let now = self.member.clock().now();
-        Call::new(*facts, deadline.saturating_duration_since(now), now)
+        RuleCall::new(*facts, deadline.saturating_duration_since(now), now)
     }
 
     /// All rules that this node knows.
@@ -270,7 +270,7 @@ impl Rules {
 
         let observed = trials.rules().cloned();
         let in_force = all.rules.iter().filter(|(_, rule)| rule.is_on(now_ms) && rule.has_effect());
-        let in_force = in_force.map(|(name, rule)| Arc::new(Active::new(name, rule)));
+        let in_force = in_force.map(|(name, rule)| Arc::new(ActiveRule::new(name, rule)));
         self.active.store(Arc::new(ActiveRules::new(all.clone(), observed.chain(in_force))));
         self.activated_at.store(directory.revision().0, Ordering::Release);
         drop(trials);

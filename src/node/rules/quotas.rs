@@ -25,7 +25,7 @@ const TOLERANCE: f64 = 1.05;
 
 /// A call that needs a place within a limit.
 #[derive(Clone, Copy, Debug)]
-pub struct Wanted {
+pub struct QuotaClaim {
     /// The limit that counts the call.
     pub quota: Quota,
     /// The longest time for which the call can be delayed. `None`: refuse the call instead.
@@ -58,14 +58,14 @@ pub struct Demand {
 
 /// The counts of a node.
 pub struct Quotas {
-    state: Mutex<State>,
+    state: Mutex<QuotasState>,
     nodes: AtomicUsize,
     /// Wakes the task that compares counts with the other nodes.
     pub(super) changed: Notify,
 }
 
-struct State {
-    usages: Cache<u64, Usage>,
+struct QuotasState {
+    usages: Cache<u64, QuotaUsage>,
     /// The limits of which this node received more than its equal part since the last comparison.
     changed: BTreeSet<u64>,
     /// Whether this node reaches only a minority of the nodes.
@@ -73,7 +73,7 @@ struct State {
 }
 
 /// The calls of one user or address, or all calls that a rule concerns.
-struct Usage {
+struct QuotaUsage {
     quota: Quota,
     wanted: Sliding,
     taken: Sliding,
@@ -85,7 +85,7 @@ struct Usage {
 
 impl Default for Quotas {
     fn default() -> Quotas {
-        let state = State { usages: Cache::new(KEYS_MAX), changed: BTreeSet::new(), isolated: false };
+        let state = QuotasState { usages: Cache::new(KEYS_MAX), changed: BTreeSet::new(), isolated: false };
         Quotas { state: Mutex::new(state), nodes: AtomicUsize::new(1), changed: Notify::new() }
     }
 }
@@ -97,13 +97,13 @@ impl Quotas {
     }
 
     /// Counts a call, and decides about it. The remaining calls are those of this node's part of the limit.
-    pub fn count(&self, wanted: &Wanted, now: Instant) -> Counted {
+    pub fn count(&self, wanted: &QuotaClaim, now: Instant) -> Counted {
         let quota = wanted.quota;
         let nodes = self.nodes.load(Ordering::Relaxed) as f64;
 
         let mut state = self.state.lock();
-        let State { usages, changed, isolated } = &mut *state;
-        let new = || Ok::<_, Infallible>(Usage::new(quota, now));
+        let QuotasState { usages, changed, isolated } = &mut *state;
+        let new = || Ok::<_, Infallible>(QuotaUsage::new(quota, now));
         let Ok(Some(mut usage)) = usages.get_mut_or_insert_with(&quota.key, new) else { return Counted::FREE };
         usage.follow(quota, now);
         usage.wanted.add_many(if wanted.dry_run { 0 } else { wanted.cost });
@@ -135,7 +135,7 @@ impl Quotas {
     pub fn compare(&self, node: NodeId, demands: &[(Quota, Demand)], now: Instant) -> Vec<Demand> {
         let mut state = self.state.lock();
         let compare = |(quota, demand): &(Quota, Demand)| {
-            let new = || Ok::<_, Infallible>(Usage::new(*quota, now));
+            let new = || Ok::<_, Infallible>(QuotaUsage::new(*quota, now));
             let Ok(Some(mut usage)) = state.usages.get_mut_or_insert_with(&quota.key, new) else {
                 return Demand::default();
             };
@@ -154,16 +154,16 @@ impl Quotas {
     }
 }
 
-impl Usage {
-    fn new(quota: Quota, now: Instant) -> Usage {
-        Usage { quota, wanted: Sliding::new(now), taken: Sliding::new(now), due: now, others: Vec::new() }
+impl QuotaUsage {
+    fn new(quota: Quota, now: Instant) -> QuotaUsage {
+        QuotaUsage { quota, wanted: Sliding::new(now), taken: Sliding::new(now), due: now, others: Vec::new() }
     }
 
     /// Follows a change of the limit. The counts stay valid for the same period, but the due time is that of the old
     /// limit.
     fn follow(&mut self, quota: Quota, now: Instant) {
         if self.quota.period != quota.period {
-            *self = Usage::new(quota, now);
+            *self = QuotaUsage::new(quota, now);
         } else if self.quota != quota {
             self.quota = quota;
             self.due = now;
@@ -193,7 +193,7 @@ impl Usage {
     }
 
     /// Executes a call, one of `own` in a period, or refuses it.
-    fn take(&mut self, own: f64, wanted: &Wanted, now: Instant) -> Decision {
+    fn take(&mut self, own: f64, wanted: &QuotaClaim, now: Instant) -> Decision {
         let period = self.quota.period;
         let Some(wait_max) = wanted.wait_max else {
             let own = own - f64::from(wanted.cost.saturating_sub(1));
@@ -225,14 +225,14 @@ mod tests {
 
     const SECOND: Duration = Duration::from_secs(1);
 
-    fn wanted(allowed: f64, wait_ms: Option<u64>) -> Wanted {
+    fn wanted(allowed: f64, wait_ms: Option<u64>) -> QuotaClaim {
         let quota = Quota { key: 7, allowed, period: SECOND };
         let wait_max = wait_ms.map(Duration::from_millis);
-        Wanted { quota, wait_max, cost: 1, dry_run: false }
+        QuotaClaim { quota, wait_max, cost: 1, dry_run: false }
     }
 
     impl Quotas {
-        fn take(&self, wanted: &Wanted, now: Instant) -> Decision {
+        fn take(&self, wanted: &QuotaClaim, now: Instant) -> Decision {
             self.count(wanted, now).decision
         }
     }
@@ -242,7 +242,7 @@ mod tests {
         let quotas = Quotas::default();
         let now = Clock::system().now();
         let answers = [(4, true), (4, false), (4, false), (4, false), (2, false), (1, true)].map(|(cost, dry_run)| {
-            let counted = quotas.count(&Wanted { cost, dry_run, ..wanted(10.0, None) }, now);
+            let counted = quotas.count(&QuotaClaim { cost, dry_run, ..wanted(10.0, None) }, now);
             (counted.decision.is_ok(), counted.remaining)
         });
         assert_eq!(answers, [(true, 10), (true, 6), (true, 2), (false, 2), (true, 0), (false, 0)]);
@@ -300,7 +300,7 @@ mod tests {
         let mut now = Clock::system().now();
         let nodes = nodes(3);
         let hour =
-            |allowed| Wanted { quota: Quota { key: 7, allowed, period: 3_600 * SECOND }, ..wanted(allowed, None) };
+            |allowed| QuotaClaim { quota: Quota { key: 7, allowed, period: 3_600 * SECOND }, ..wanted(allowed, None) };
         let mut executed = 0;
         for node in &nodes {
             for _ in 0..1_500 {
@@ -337,7 +337,7 @@ mod tests {
         let now = Clock::system().now();
         for key in 0..2 * KEYS_MAX as u64 {
             let quota = Quota { key, ..wanted(1.0, None).quota };
-            assert_eq!(quotas.take(&Wanted { quota, ..wanted(1.0, None) }, now), Ok(Duration::ZERO));
+            assert_eq!(quotas.take(&QuotaClaim { quota, ..wanted(1.0, None) }, now), Ok(Duration::ZERO));
         }
         assert!(quotas.state.lock().usages.len() <= KEYS_MAX);
     }
@@ -347,7 +347,7 @@ mod tests {
         let now = Clock::system().now();
         let limit = |allowed, seconds: u32, wait_ms| {
             let wanted = wanted(allowed, wait_ms);
-            Wanted { quota: Quota { period: seconds * SECOND, ..wanted.quota }, ..wanted }
+            QuotaClaim { quota: Quota { period: seconds * SECOND, ..wanted.quota }, ..wanted }
         };
         for wait_ms in [None, Some(50)] {
             for raised in [limit(1_000.0, 1, wait_ms), limit(1_000.0, 3_600, wait_ms), limit(1.0, 1, wait_ms)] {

@@ -42,7 +42,7 @@ impl Question for RowBytesAsk {
 
 /// The result of a scan, and the state of the shard before it.
 #[derive(Clone, Copy)]
-struct Measurement {
+struct ShardMeasurement {
     row_bytes: u64,
     epoch: Epoch,
     version: Timestamp,
@@ -54,7 +54,7 @@ struct Measurement {
 /// The measurements of this node.
 #[derive(Default)]
 pub struct RowBytes {
-    measured: Mutex<BTreeMap<ShardId, Measurement>>,
+    measured: Mutex<BTreeMap<ShardId, ShardMeasurement>>,
     scanning: Arc<tokio::sync::Mutex<()>>,
 }
 
@@ -93,7 +93,7 @@ impl RowBytes {
     }
 }
 
-impl Measurement {
+impl ShardMeasurement {
     fn holds_for(&self, shard: &Shard, full: &BTreeSet<TableId>, now: Instant) -> bool {
         let state = shard.state();
         let has_grown = shard.load().bytes() > self.file_bytes + self.file_bytes / GROWTH_PART;
@@ -102,7 +102,7 @@ impl Measurement {
     }
 }
 
-async fn scan(member: &Member, shard: &Shard) -> Result<Measurement> {
+async fn scan(member: &Member, shard: &Shard) -> Result<ShardMeasurement> {
     let clock = member.clock();
     let state = shard.state();
     let file_bytes = shard.load().bytes();
@@ -125,5 +125,5 @@ async fn scan(member: &Member, shard: &Shard) -> Result<Measurement> {
     }
 
     let valid_until = clock.now() + Duration::from_secs(all_bytes / BYTES_PER_SECOND);
-    Ok(Measurement { row_bytes, epoch: state.epoch, version: state.last_timestamp, file_bytes, valid_until })
+    Ok(ShardMeasurement { row_bytes, epoch: state.epoch, version: state.last_timestamp, file_bytes, valid_until })
 }

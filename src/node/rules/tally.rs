@@ -18,7 +18,7 @@ const LIMITS_EXPECTED: usize = 65_536;
 
 /// A call that needs a place within a small limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub struct Claim {
+pub struct ExactClaim {
     /// Identifies the rule, its period, and the user or address.
     pub key: u64,
     /// A random number that identifies the call.
@@ -63,19 +63,19 @@ impl Counted {
 }
 
 /// The admitted calls of one limit with the times of their execution, oldest first.
-type Calls = Vec<(u64, Instant)>;
+type AdmittedCalls = Vec<(u64, Instant)>;
 
 #[derive(Clone)]
 struct ByCalls;
 
-impl Weighter<u64, Calls> for ByCalls {
-    fn weight(&self, _: &u64, calls: &Calls) -> u64 {
+impl Weighter<u64, AdmittedCalls> for ByCalls {
+    fn weight(&self, _: &u64, calls: &AdmittedCalls) -> u64 {
         LIMIT_WEIGHT + calls.capacity() as u64
     }
 }
 
 /// The calls that this node has admitted, for itself and for other nodes.
-pub struct Tally(Mutex<Cache<u64, Calls, ByCalls>>);
+pub struct Tally(Mutex<Cache<u64, AdmittedCalls, ByCalls>>);
 
 impl Default for Tally {
     fn default() -> Tally {
@@ -85,9 +85,9 @@ impl Default for Tally {
 
 impl Tally {
     /// Decides about a call, and remembers it if it is admitted.
-    pub fn count(&self, claim: &Claim, now: Instant) -> Counted {
+    pub fn count(&self, claim: &ExactClaim, now: Instant) -> Counted {
         let mut limits = self.0.lock();
-        let none = Calls::new();
+        let none = AdmittedCalls::new();
         let calls = limits.get(&claim.key).unwrap_or(&none);
 
         let allowed = claim.allowed.clamp(1, EXACT_CALLS_MAX);
@@ -113,14 +113,14 @@ impl Tally {
 
         let recent = calls.iter().skip(calls.len().saturating_sub((EXACT_CALLS_MAX - cost) as usize));
         let new = std::iter::repeat_n((claim.call, now + wait), cost as usize);
-        let calls: Calls = recent.filter(is_recent).copied().chain(new).collect();
+        let calls: AdmittedCalls = recent.filter(is_recent).copied().chain(new).collect();
         // Only an insertion makes the cache check its size.
         limits.insert(claim.key, calls);
         Counted { decision: Ok(wait), remaining: remaining.saturating_sub(cost) }
     }
 
     /// Forgets a call that another node has refused.
-    pub fn release(&self, claim: &Claim) {
+    pub fn release(&self, claim: &ExactClaim) {
         if let Some(mut calls) = self.0.lock().peek_mut(&claim.key) {
             calls.retain(|(call, _)| *call != claim.call);
         }
@@ -136,12 +136,12 @@ mod tests {
 
     const MINUTE: Duration = Duration::from_secs(60);
 
-    fn claim(call: u64, allowed: u32) -> Claim {
-        Claim { key: 7, call, allowed, period: MINUTE, wait_max: None, cost: 1, dry_run: false }
+    fn claim(call: u64, allowed: u32) -> ExactClaim {
+        ExactClaim { key: 7, call, allowed, period: MINUTE, wait_max: None, cost: 1, dry_run: false }
     }
 
     impl Tally {
-        fn take(&self, claim: &Claim, now: Instant) -> Decision {
+        fn take(&self, claim: &ExactClaim, now: Instant) -> Decision {
             self.count(claim, now).decision
         }
     }
@@ -161,7 +161,7 @@ mod tests {
                 let cost = 1 + (drawn >> 16) as u32 % allowed.min(3);
                 let dry_run = (drawn >> 8) % 4 == 0;
                 let is_free = |then: Instant| within(then) + cost as usize <= allowed as usize;
-                let counted = tally.count(&Claim { cost, dry_run, ..claim(call, allowed) }, now);
+                let counted = tally.count(&ExactClaim { cost, dry_run, ..claim(call, allowed) }, now);
                 let taken = match counted.decision {
                     Ok(wait) => {
                         assert!(is_free(now) && wait.is_zero(), "seed {seed}, call {call}");
@@ -195,7 +195,7 @@ mod tests {
         let tally = Tally::default();
         let now = Clock::system().now();
         let ms = Duration::from_millis;
-        let take = |allowed, at| tally.take(&Claim { wait_max: Some(ms(500)), ..claim(0, allowed) }, now + ms(at));
+        let take = |allowed, at| tally.take(&ExactClaim { wait_max: Some(ms(500)), ..claim(0, allowed) }, now + ms(at));
         assert_eq!([take(1, 0), take(1, 700)], [Ok(ms(0)), Err(ms(58_800))]);
         assert_eq!([take(60, 700), take(60, 700)], [Ok(ms(300)), Err(ms(800))]);
     }
@@ -205,7 +205,7 @@ mod tests {
         let tally = Tally::default();
         let now = Clock::system().now();
         for key in 0..CALLS_MAX / LIMIT_WEIGHT {
-            assert!(tally.take(&Claim { key, ..claim(0, 1) }, now).is_ok());
+            assert!(tally.take(&ExactClaim { key, ..claim(0, 1) }, now).is_ok());
         }
         let limits = tally.0.lock();
         assert!(limits.len() as u64 <= CALLS_MAX / (LIMIT_WEIGHT + 1), "{} limits", limits.len());

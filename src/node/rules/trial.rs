@@ -9,7 +9,7 @@ use trivet_base::types::{Error, Reason, Result, Rule};
 use trivet_wire::admin::RuleForecast;
 
 use super::Rules;
-use super::active::Active;
+use super::active::ActiveRule;
 use crate::peers::ask::Question;
 
 /// How long new rules are observed.
@@ -33,19 +33,19 @@ impl Question for TrialAsk {
 
 /// The rules that are observed, by the number of the trial.
 #[derive(Default)]
-pub struct Trials(BTreeMap<u64, Vec<Arc<Active>>>);
+pub struct Trials(BTreeMap<u64, Vec<Arc<ActiveRule>>>);
 
 impl Trials {
     /// All observed rules.
-    pub fn rules(&self) -> impl Iterator<Item = &Arc<Active>> {
+    pub fn rules(&self) -> impl Iterator<Item = &Arc<ActiveRule>> {
         self.0.values().flatten()
     }
 }
 
 /// Ends a trial when it is dropped.
-struct Ending<'a>(&'a Rules, u64);
+struct TrialGuard<'a>(&'a Rules, u64);
 
-impl Drop for Ending<'_> {
+impl Drop for TrialGuard<'_> {
     fn drop(&mut self) {
         self.0.trials.lock().0.remove(&self.1);
         self.0.refresh();
@@ -57,7 +57,7 @@ impl Rules {
     ///
     /// Errors: `OVERLOADED` if there are too many trials.
     pub async fn observe(&self, trial: &TrialAsk) -> Result<Vec<RuleForecast>> {
-        let active = trial.rules.iter().map(|(name, rule)| Arc::new(Active::trial(name, rule, trial.number)));
+        let active = trial.rules.iter().map(|(name, rule)| Arc::new(ActiveRule::trial(name, rule, trial.number)));
         let active: Vec<_> = active.collect();
         {
             let mut trials = self.trials.lock();
@@ -68,12 +68,12 @@ impl Rules {
         }
 
         // The guard also ends the trial if this request is cancelled.
-        let ending = Ending(self, trial.number);
+        let ending = TrialGuard(self, trial.number);
         self.refresh();
         sleep(TRIAL_TIME).await;
         drop(ending);
 
-        let forecast = |(name, active): (&String, &Arc<Active>)| {
+        let forecast = |(name, active): (&String, &Arc<ActiveRule>)| {
             let (calls, refused) = active.counts();
             RuleForecast { name: name.clone(), calls, refused }
         };

@@ -30,11 +30,11 @@ const OLD_FILES_MAX: u32 = 7;
 const DENIALS_PER_MINUTE_MAX: u32 = 600;
 
 /// A line, and the channel that reports whether it is durable.
-type Record = (String, Option<oneshot::Sender<Result<(), String>>>);
+type AuditRecord = (String, Option<oneshot::Sender<Result<(), String>>>);
 
 /// The audit log of a node.
 pub(super) struct Audit {
-    records: mpsc::Sender<Record>,
+    records: mpsc::Sender<AuditRecord>,
     /// Why the last batch was not written.
     failure: Arc<Mutex<Option<String>>>,
     /// The current minute since 1970, and the denials in it.
@@ -95,10 +95,10 @@ impl Audit {
     }
 }
 
-async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<Record>, failure: Arc<Mutex<Option<String>>>) {
+async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<AuditRecord>, failure: Arc<Mutex<Option<String>>>) {
     let file = path.clone();
     // A failure shows when the first batch is written.
-    let _ = spawn_blocking(move || cut_partial_line(&file)).await;
+    let _ = spawn_blocking(move || truncate_partial_line(&file)).await;
 
     let mut batch = Vec::new();
     while waiting.recv_many(&mut batch, WAITING_MAX).await > 0 {
@@ -126,7 +126,7 @@ async fn write_batches(path: PathBuf, mut waiting: mpsc::Receiver<Record>, failu
 
 /// Removes the incomplete line that a crash has left at the end of the file. Its call has not run, because a call waits
 /// for its record. Returns whether such a line stays, as in a file that allows only appends.
-fn cut_partial_line(path: &Path) -> io::Result<bool> {
+fn truncate_partial_line(path: &Path) -> io::Result<bool> {
     if !fs::symlink_metadata(path).is_ok_and(|file| file.is_file()) {
         return Ok(false);
     }
@@ -152,7 +152,7 @@ fn cut_partial_line(path: &Path) -> io::Result<bool> {
 
 fn append(path: &Path, lines: &str, bytes_max: u64) -> io::Result<()> {
     // The node may have the right to write the file, but not to read it.
-    if cut_partial_line(path).unwrap_or(false) {
+    if truncate_partial_line(path).unwrap_or(false) {
         OpenOptions::new().append(true).open(path)?.write_all(b"\n")?;
     }
 

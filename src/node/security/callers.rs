@@ -40,11 +40,11 @@ pub struct CallerCount {
 }
 
 /// Address, TLS and method.
-type Key = (IpAddr, bool, &'static str);
+type CallerKey = (IpAddr, bool, &'static str);
 
 /// The number of calls and the time of the last one, for each caller.
 #[derive(Default)]
-pub(super) struct Callers(Mutex<HashMap<Key, (u64, Instant)>>);
+pub(super) struct Callers(Mutex<HashMap<CallerKey, (u64, Instant)>>);
 
 impl Callers {
     pub(super) fn count(&self, peer: &Peer, method: &'static str, now: Instant) {
@@ -61,7 +61,7 @@ impl Callers {
     pub(super) fn list(&self, now: Instant) -> Vec<CallerCount> {
         let mut all = self.0.lock();
         all.retain(|_, (_, last)| now - *last < LISTED_FOR);
-        let count = |(&(address, tls, method), &(calls, last)): (&Key, &(u64, Instant))| CallerCount {
+        let count = |(&(address, tls, method), &(calls, last)): (&CallerKey, &(u64, Instant))| CallerCount {
             address,
             tls,
             method: method.to_owned(),

@@ -32,14 +32,14 @@ pub struct Certificates {
     console: Option<PathBuf>,
     name: String,
     clock: Clock,
-    current: ArcSwap<Loaded>,
+    current: ArcSwap<LoadedCertificates>,
     outgoing: Tls,
     /// Why the files that were read last cannot be used.
     rejected: Mutex<Option<String>>,
 }
 
-struct Loaded {
-    files: Files,
+struct LoadedCertificates {
+    files: CertificateFiles,
     acceptors: Acceptors,
     read_ms: u64,
     /// When the first certificate of the chain expires, including the authority that has signed it.
@@ -51,20 +51,20 @@ struct Loaded {
 }
 
 /// The content of the files.
-struct Files {
+struct CertificateFiles {
     pem: Pem,
     console: Option<Arc<CertifiedKey>>,
 }
 
-impl Files {
-    fn read(directory: &Path, console: Option<&Path>) -> Result<Files> {
+impl CertificateFiles {
+    fn read(directory: &Path, console: Option<&Path>) -> Result<CertificateFiles> {
         let pem = Pem::read(&directory.join(CA_FILE), Some(directory))?;
-        Ok(Files { pem, console: console.map(pem::certified_key).transpose()? })
+        Ok(CertificateFiles { pem, console: console.map(pem::certified_key).transpose()? })
     }
 }
 
-impl PartialEq for Files {
-    fn eq(&self, other: &Files) -> bool {
+impl PartialEq for CertificateFiles {
+    fn eq(&self, other: &CertificateFiles) -> bool {
         self.pem == other.pem
             && self.console.as_ref().map(|own| &own.cert) == other.console.as_ref().map(|own| &own.cert)
     }
@@ -86,7 +86,12 @@ impl Certificates {
         name: &str,
         clock: Clock,
     ) -> Result<Arc<Certificates>> {
-        let loaded = Loaded::check(Files::read(directory, console)?, directory, name, clock.machine_ms())?;
+        let loaded = LoadedCertificates::check(
+            CertificateFiles::read(directory, console)?,
+            directory,
+            name,
+            clock.machine_ms(),
+        )?;
         Ok(Arc::new(Certificates {
             directory: directory.to_owned(),
             console: console.map(Path::to_owned),
@@ -144,9 +149,9 @@ impl Certificates {
     /// Reads the files again. If they have changed and are valid, new connections use them. Waits for the disk.
     pub(super) fn renew(&self) {
         let old = self.current.load_full();
-        let renewed = Files::read(&self.directory, self.console.as_deref()).and_then(|files| {
+        let renewed = CertificateFiles::read(&self.directory, self.console.as_deref()).and_then(|files| {
             if files != old.files {
-                let new = Loaded::check(files, &self.directory, &self.name, self.clock.machine_ms())?;
+                let new = LoadedCertificates::check(files, &self.directory, &self.name, self.clock.machine_ms())?;
                 tracing::info!(expires = minute(new.expires_ms), "using new certificates");
                 self.outgoing.replace(new.files.pem.clone());
                 self.current.store(Arc::new(new));
@@ -174,9 +179,9 @@ impl fmt::Debug for Certificates {
     }
 }
 
-impl Loaded {
+impl LoadedCertificates {
     /// Verifies the node's certificate as other nodes will: as that of a server, and as that of a client.
-    fn check(files: Files, directory: &Path, name: &str, now_ms: u64) -> Result<Loaded> {
+    fn check(files: CertificateFiles, directory: &Path, name: &str, now_ms: u64) -> Result<LoadedCertificates> {
         let refused = |flaw: String| Error::invalid(format!("{} {flaw}", directory.join(CERTIFICATE_FILE).display()));
         let pem = &files.pem;
         let server_name = dns_name(name)?;
@@ -206,7 +211,14 @@ impl Loaded {
         let expires_ms = chain_ms.min(authority_ms);
         let authority_expires_first = authority_ms <= chain_ms;
         let console_expires_ms = files.console.as_ref().and_then(|console| console.cert.iter().map(expiry_ms).min());
-        Ok(Loaded { files, acceptors, read_ms: now_ms, expires_ms, authority_expires_first, console_expires_ms })
+        Ok(LoadedCertificates {
+            files,
+            acceptors,
+            read_ms: now_ms,
+            expires_ms,
+            authority_expires_first,
+            console_expires_ms,
+        })
     }
 }
 

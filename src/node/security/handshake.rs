@@ -55,12 +55,12 @@ pub struct Peer {
     pub tls: bool,
     /// The identity that the certificate proves, or why it proves none.
     pub(super) credential: Result<Credential>,
-    verified: Option<Verified>,
+    verified: Option<VerifiedChain>,
 }
 
 /// A chain that was valid at the handshake.
 #[derive(Debug)]
-struct Verified {
+struct VerifiedChain {
     chain: Vec<CertificateDer<'static>>,
     expires_ms: u64,
     /// The authorities against which the chain was verified last.
@@ -95,7 +95,7 @@ impl Acceptors {
         let verifier = verifier.build().expect("there is an authority");
 
         let acceptor = |clients: Arc<dyn ClientCertVerifier>, protocol: &[u8], console| {
-            let own = ByName { node: pem.own.clone().expect("a node has a certificate"), console };
+            let own = CertificateByName { node: pem.own.clone().expect("a node has a certificate"), console };
             let mut config = ServerConfig::builder_with_provider(pem::provider())
                 .with_safe_default_protocol_versions()
                 .expect("ring supports the default versions")
@@ -109,7 +109,7 @@ impl Acceptors {
         };
 
         Acceptors {
-            grpc: acceptor(Arc::new(KeyOnly(verifier.clone())), b"h2", None),
+            grpc: acceptor(Arc::new(KeyOnlyVerifier(verifier.clone())), b"h2", None),
             http: acceptor(WebPkiClientVerifier::no_client_auth(), b"http/1.1", console),
             verifier,
             roots: pem.roots.clone(),
@@ -125,10 +125,8 @@ impl Acceptors {
         let credential = self
             .identify(chain, now_ms)
             .map_err(|flaw| Error::new(Reason::Unauthenticated, format!("the caller's certificate {flaw}")));
-        let verified = chain.iter().map(expiry_ms).min().filter(|_| credential.is_ok()).map(|expires_ms| Verified {
-            chain: chain.to_vec(),
-            expires_ms,
-            roots: ArcSwap::new(self.roots.clone()),
+        let verified = chain.iter().map(expiry_ms).min().filter(|_| credential.is_ok()).map(|expires_ms| {
+            VerifiedChain { chain: chain.to_vec(), expires_ms, roots: ArcSwap::new(self.roots.clone()) }
         });
         Ok((Either::Right(Box::new(stream)), Peer { address, tls: true, credential, verified }))
     }
@@ -182,12 +180,12 @@ pub(super) fn unix_time(ms: u64) -> UnixTime {
 
 /// Presents the console's certificate to callers that ask for one of its names, and the node's to all others.
 #[derive(Debug)]
-struct ByName {
+struct CertificateByName {
     node: Arc<CertifiedKey>,
     console: Option<Arc<CertifiedKey>>,
 }
 
-impl ResolvesServerCert for ByName {
+impl ResolvesServerCert for CertificateByName {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let console = || {
             let console = self.console.as_ref()?;
@@ -201,9 +199,9 @@ impl ResolvesServerCert for ByName {
 
 /// Checks that the caller has the key of its certificate, and leaves the chain to [`Acceptors::identify`].
 #[derive(Debug)]
-struct KeyOnly(Arc<dyn ClientCertVerifier>);
+struct KeyOnlyVerifier(Arc<dyn ClientCertVerifier>);
 
-impl ClientCertVerifier for KeyOnly {
+impl ClientCertVerifier for KeyOnlyVerifier {
     fn client_auth_mandatory(&self) -> bool {
         false
     }

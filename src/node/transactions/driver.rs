@@ -14,7 +14,7 @@ use trivet_shard::transactions::{
 };
 use trivet_shard::{Command, Shard};
 
-use super::plan::{self, Part};
+use super::parts::{self, TransactionPart};
 use super::{Transactions, metrics};
 
 /// The first and the longest pause after a conflict. Each pause is random, up to twice as long as the one before.
@@ -25,10 +25,10 @@ const CONFLICTS_FOR: Duration = Duration::from_secs(1);
 const VOTES_TIMEOUT: Duration = Duration::from_millis(1_200);
 
 /// The shards of a transaction, each with its keys. The first one is the coordinator.
-type Shards = Vec<(Arc<ShardDescriptor>, Vec<Bytes>)>;
+type KeysByShard = Vec<(Arc<ShardDescriptor>, Vec<Bytes>)>;
 
 /// What the driver of an attempt knows about its end.
-enum End {
+enum AttemptEnd {
     Committed(Timestamp),
     Aborted,
     Unknown,
@@ -94,7 +94,7 @@ impl Transactions {
         self.fitness.refuse_write(shard)?;
         shard.admit(rank)?;
 
-        let shards = plan::by_shard(&self.member.directory(), whole.write.keys())?;
+        let shards = parts::by_shard(&self.member.directory(), whole.write.keys())?;
         let Some(((first, _), others)) = shards.split_first().filter(|((first, _), _)| first.id == shard.id()) else {
             return Err(Error::new(Reason::WrongEpoch, "the shards of the transaction have changed; try again"));
         };
@@ -137,36 +137,36 @@ impl Transactions {
         self: &Arc<Self>,
         shard: &Arc<Shard>,
         whole: &Command,
-        shards: Shards,
+        shards: KeysByShard,
         deadline: Instant,
     ) -> Result<Outcome> {
         let coordinating = shard.coordinate(shards[0].1[0].clone())?;
         // A node keeps the replica of a dropped table only for the attempts that it knows. So check that the table
         // still exists, now that the attempt is registered.
-        plan::locate(&self.member.directory(), &coordinating.attempt.anchor)?;
+        parts::locate(&self.member.directory(), &coordinating.attempt.anchor)?;
 
         let (answer, answered) = oneshot::channel();
         let this = self.clone();
         let shard = shard.clone();
         let whole = whole.clone();
         spawn(async move {
-            let parts = shards.into_iter().map(|(shard, _)| plan::part(shard, &whole.write)).collect();
+            let parts = shards.into_iter().map(|(shard, _)| parts::part(shard, &whole.write)).collect();
             let mut locked = Vec::new();
             let decided = this.decide(&shard, (&whole, parts), &coordinating, &mut locked, deadline).await;
 
             let end = match &decided {
-                Ok(Decided { outcome, is_committed: true }) => End::Committed(outcome.timestamp),
-                Err(error) if error.kind().leaves_open() => End::Unknown,
-                Ok(_) | Err(_) => End::Aborted,
+                Ok(Decided { outcome, is_committed: true }) => AttemptEnd::Committed(outcome.timestamp),
+                Err(error) if error.kind().leaves_open() => AttemptEnd::Unknown,
+                Ok(_) | Err(_) => AttemptEnd::Aborted,
             };
             let _ = answer.send(decided.map(|decided| decided.outcome));
 
             let attempt = coordinating.attempt.clone();
             // If this fails, the sweepers end the attempt.
             let _ = match end {
-                End::Committed(at) => this.deliver(&shard, attempt, at, &locked).await,
-                End::Aborted => this.finish(&attempt, None, &locked).await,
-                End::Unknown => {
+                AttemptEnd::Committed(at) => this.deliver(&shard, attempt, at, &locked).await,
+                AttemptEnd::Aborted => this.finish(&attempt, None, &locked).await,
+                AttemptEnd::Unknown => {
                     drop(coordinating);
                     this.resolve(&attempt, &locked).await
                 }
@@ -182,7 +182,7 @@ impl Transactions {
     async fn decide(
         &self,
         shard: &Shard,
-        (whole, mut parts): (&Command, Vec<Part>),
+        (whole, mut parts): (&Command, Vec<TransactionPart>),
         Coordinating { attempt, .. }: &Coordinating,
         locked: &mut Vec<Bytes>,
         deadline: Instant,
@@ -196,8 +196,9 @@ impl Transactions {
         let _turn = shard.reserve_turn(&own.write, Some(since))?;
 
         let until = deadline.min(clock.now() + VOTES_TIMEOUT);
-        let prepare =
-            |part: &Part| command(part.write.clone(), TransactionStep::Prepare { attempt: attempt.clone(), since });
+        let prepare = |part: &TransactionPart| {
+            command(part.write.clone(), TransactionStep::Prepare { attempt: attempt.clone(), since })
+        };
         let answers = join_all(parts.iter().map(|part| self.send(&part.shard, prepare(part), until))).await;
 
         let mut ballot = Ballot::empty();

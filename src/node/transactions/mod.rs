@@ -1,6 +1,6 @@
 //! Drives transactions over several shards. `shard::transactions` describes the protocol and applies its steps.
 //!
-//! - `plan` divides a transaction among its shards.
+//! - `parts` divides a transaction among its shards.
 //! - `driver` runs it on the node that leads the shard of its first key: as a plain write, as one command of a carrier,
 //!   or in two phases.
 //! - `steps` sends a step to the leader of a shard, and ends attempts.
@@ -13,7 +13,7 @@
 mod driver;
 pub mod metrics;
 mod partners;
-mod plan;
+mod parts;
 mod steps;
 mod sweeper;
 

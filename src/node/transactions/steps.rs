@@ -9,7 +9,7 @@ use trivet_base::types::{Error, Level, NodeId, Outcome, Reason, Result, ShardDes
 use trivet_shard::transactions::{Attempt, TransactionStep, decode_answer, encode_answer};
 use trivet_shard::{Command, Shard};
 
-use super::{Transactions, plan};
+use super::{Transactions, parts};
 
 /// Timeout of one step.
 const STEP_TIMEOUT: Duration = Duration::from_millis(1_500);
@@ -70,7 +70,7 @@ impl Transactions {
     }
 
     /// Repeats `round`, which gets its deadline, until it succeeds or [`ENDING_TIMEOUT`] has passed.
-    async fn persist<T, F: Future<Output = Result<T>>>(&self, round: impl Fn(Instant) -> F) -> Result<T> {
+    async fn retry_ending<T, F: Future<Output = Result<T>>>(&self, round: impl Fn(Instant) -> F) -> Result<T> {
         let clock = self.member.clock();
         let until = clock.now() + ENDING_TIMEOUT;
         loop {
@@ -83,14 +83,14 @@ impl Transactions {
 
     /// Ends the locks of an attempt on these keys, in whichever shards own them now. Without a version, it aborts.
     pub(super) async fn finish(&self, attempt: &Attempt, version: Option<Timestamp>, keys: &[Bytes]) -> Result<()> {
-        self.persist(|deadline| async move {
+        self.retry_ending(|deadline| async move {
             let directory = self.member.directory();
-            let needed = keys.iter().filter(|key| !directory.is_dropped(plan::table_of(key)));
+            let needed = keys.iter().filter(|key| !directory.is_dropped(parts::table_of(key)));
             let finish = |(shard, keys): (std::sync::Arc<ShardDescriptor>, Vec<Bytes>)| async move {
                 let step = TransactionStep::Finish { attempt: attempt.clone(), version, keys };
                 self.send(&shard, Command::of_step(step), deadline).await.map(|_| ())
             };
-            let shards = plan::by_shard(&directory, needed)?;
+            let shards = parts::by_shard(&directory, needed)?;
             join_all(shards.into_iter().map(finish)).await.into_iter().collect()
         })
         .await
@@ -111,9 +111,9 @@ impl Transactions {
 
     /// Asks the coordinator how an attempt has ended, and ends its locks on these keys in the same way.
     pub(super) async fn resolve(&self, attempt: &Attempt, keys: &[Bytes]) -> Result<()> {
-        let asked = self.persist(|deadline| async move {
+        let asked = self.retry_ending(|deadline| async move {
             let directory = self.member.directory();
-            if directory.is_dropped(plan::table_of(&attempt.anchor)) {
+            if directory.is_dropped(parts::table_of(&attempt.anchor)) {
                 if directory.level().level >= Level::FENCES {
                     return Ok(self.find_commit(attempt).await);
                 }
@@ -121,7 +121,7 @@ impl Transactions {
             }
 
             let step = Command::of_step(TransactionStep::Resolve(attempt.clone()));
-            let outcome = self.send(plan::locate(&directory, &attempt.anchor)?, step, deadline).await?;
+            let outcome = self.send(parts::locate(&directory, &attempt.anchor)?, step, deadline).await?;
             Ok(outcome.applied.then_some(outcome.timestamp))
         });
 

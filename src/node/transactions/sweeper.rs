@@ -19,7 +19,7 @@ use trivet_base::types::{Error, Reason, Result, ShardId, Timestamp};
 use trivet_shard::transactions::{Attempt, TransactionStep};
 use trivet_shard::{Command, Shard, other_owner};
 
-use super::{Transactions, metrics, plan};
+use super::{Transactions, metrics, parts};
 use crate::peers::ask::{ASK_TIMEOUT, Question};
 
 /// Interval between two rounds.
@@ -57,21 +57,21 @@ impl Question for CommitRecordAsk {
 }
 
 /// An attempt in a shard, by its nonce. Without a nonce: the shard's delivered commit records.
-type Subject = (ShardId, Option<u64>);
+type ChoreSubject = (ShardId, Option<u64>);
 /// Work on one subject, which it returns.
-type Chore<'a> = BoxFuture<'a, Subject>;
+type Chore<'a> = BoxFuture<'a, ChoreSubject>;
 
 /// What the sweeper remembers between its rounds.
 #[derive(Default)]
 struct Sweeper<'a> {
     /// When it first saw each attempt that has not ended.
-    first_seen: BTreeMap<Subject, Instant>,
-    busy: BTreeSet<Subject>,
+    first_seen: BTreeMap<ChoreSubject, Instant>,
+    busy: BTreeSet<ChoreSubject>,
     chores: FuturesUnordered<Chore<'a>>,
 }
 
 impl<'a> Sweeper<'a> {
-    fn start(&mut self, subject: Subject, work: impl Future<Output = Result<()>> + Send + 'a) {
+    fn start(&mut self, subject: ChoreSubject, work: impl Future<Output = Result<()>> + Send + 'a) {
         if self.busy.len() < CHORES_MAX && self.busy.insert(subject) {
             // After a failure, the next round starts the work again.
             self.chores.push(work.map(move |_| subject).boxed());
@@ -100,7 +100,7 @@ impl Transactions {
         let now = self.member.clock().now();
         let before = std::mem::take(&mut sweeper.first_seen);
         let mut stuck = None;
-        let age = |sweeper: &mut Sweeper<'_>, subject: Subject| {
+        let age = |sweeper: &mut Sweeper<'_>, subject: ChoreSubject| {
             let since = *sweeper.first_seen.entry(subject).or_insert(before.get(&subject).copied().unwrap_or(now));
             now.saturating_duration_since(since)
         };
@@ -160,7 +160,7 @@ impl Transactions {
     fn describe(&self, shard: &Arc<Shard>, attempt: &Attempt, held: Duration) -> String {
         let directory = self.member.directory();
         let name = |table| directory.descriptor(table).map_or("a dropped table", |row| row.name.as_str());
-        let cause = match plan::locate(&directory, &attempt.anchor) {
+        let cause = match parts::locate(&directory, &attempt.anchor) {
             Ok(coordinator) => format!("shard {} of {}, which must answer", coordinator.id.0, name(coordinator.table)),
             Err(_) => "a dropped table, which every node must remove first".to_owned(),
         };

@@ -58,9 +58,9 @@ impl Question for StopsAsk {
 
 /// The documents at which workers of this node have stopped, by view and source shard.
 #[derive(Default)]
-struct Stopped(Mutex<HashMap<(TableId, ShardId), (Instant, BadDocument)>>);
+struct LocalStops(Mutex<HashMap<(TableId, ShardId), (Instant, BadDocument)>>);
 
-impl Stopped {
+impl LocalStops {
     /// Records that a worker has stopped at a document. Returns whether this is a new stop.
     fn note(&self, view: TableId, shard: ShardId, now: Instant, bad: BadDocument) -> bool {
         let mut stops = self.0.lock();
@@ -70,7 +70,7 @@ impl Stopped {
     }
 
     /// The document at which the worker of a source shard has stopped.
-    fn of(&self, view: TableId, shard: ShardId, now: Instant) -> Option<BadDocument> {
+    fn stopped_at(&self, view: TableId, shard: ShardId, now: Instant) -> Option<BadDocument> {
         let stops = self.0.lock();
         let (found, bad) = stops.get(&(view, shard))?;
         (now.saturating_duration_since(*found) <= REPORT_VALID_FOR).then(|| bad.clone())
@@ -80,13 +80,13 @@ impl Stopped {
 /// The bad documents at which views have stopped.
 pub struct Stops {
     member: Arc<Member>,
-    here: Stopped,
+    here: LocalStops,
 }
 
 impl Stops {
     /// Creates a `Stops` without recorded stops.
     pub fn new(member: Arc<Member>) -> Stops {
-        Stops { member, here: Stopped::default() }
+        Stops { member, here: LocalStops::default() }
     }
 
     /// Records that a worker has stopped at a document. Returns whether this is a new stop.
@@ -96,7 +96,7 @@ impl Stops {
 
     /// Whether the worker of this view and source shard has stopped.
     pub(super) fn has_stopped(&self, view: TableId, shard: ShardId) -> bool {
-        self.here.of(view, shard, self.member.clock().now()).is_some()
+        self.here.stopped_at(view, shard, self.member.clock().now()).is_some()
     }
 
     /// Answers a [`StopsAsk`].
@@ -105,7 +105,7 @@ impl Stops {
         if !replica.is_leader() {
             return Err(replica.not_leader());
         }
-        Ok(self.here.of(question.view, question.shard, self.member.clock().now()))
+        Ok(self.here.stopped_at(question.view, question.shard, self.member.clock().now()))
     }
 
     /// Requests the documents of a source at which a view has stopped, from the leaders of the source's shards.
@@ -139,20 +139,20 @@ mod tests {
 
     #[test]
     fn a_bad_document_that_stops_a_view_is_logged_once_and_forgotten_after_a_while() {
-        let stops = Stopped::default();
+        let stops = LocalStops::default();
         let began = Clock::system().now();
         let bad = |key: &str| BadDocument { source: TableId(3), key: key.into(), why: "no field".to_owned() };
         let view = TableId(7);
         let shard = ShardId(40);
-        assert_eq!(stops.of(view, shard, began), None);
+        assert_eq!(stops.stopped_at(view, shard, began), None);
         assert!(stops.note(view, shard, began, bad("a")));
         assert!(!stops.note(view, shard, began + STOPPED_WAIT, bad("a")), "the same document again");
         assert!(stops.note(view, shard, began + STOPPED_WAIT, bad("b")));
         assert!(stops.note(view, ShardId(41), began + STOPPED_WAIT, bad("b")), "another shard");
         let latest = began + STOPPED_WAIT + REPORT_VALID_FOR;
-        assert_eq!(stops.of(view, shard, latest), Some(bad("b")));
-        assert_eq!(stops.of(TableId(8), shard, latest), None);
-        assert_eq!(stops.of(view, shard, latest + Duration::from_millis(1)), None);
+        assert_eq!(stops.stopped_at(view, shard, latest), Some(bad("b")));
+        assert_eq!(stops.stopped_at(TableId(8), shard, latest), None);
+        assert_eq!(stops.stopped_at(view, shard, latest + Duration::from_millis(1)), None);
         // Stops that are over use no memory.
         stops.note(TableId(8), shard, latest + Duration::from_millis(1), bad("c"));
         assert_eq!(stops.0.lock().len(), 1);

@@ -24,7 +24,7 @@ use trivet_shard::{PageRequest, Shard};
 use trivet_storage::mvcc::Version;
 
 use super::page::{document, expiring_in_scan};
-use super::projector::{Compiled, edition_of, on_view_thread};
+use super::projector::{CompiledView, edition_of, on_view_thread};
 use super::rounds::documents_at_cut;
 use super::verify::page_request;
 use crate::membership::Member;
@@ -69,7 +69,7 @@ pub struct SourceCensus {
 }
 
 /// The stored result of an examination.
-struct Kept {
+struct KeptCensus {
     version: Timestamp,
     edition: Edition,
     made: Instant,
@@ -81,7 +81,7 @@ struct Kept {
 pub struct Censuses {
     member: Arc<Member>,
     /// The stored results of this node, by view, source and shard.
-    kept: tokio::sync::Mutex<HashMap<(TableId, TableId, ShardId), Kept>>,
+    kept: tokio::sync::Mutex<HashMap<(TableId, TableId, ShardId), KeptCensus>>,
 }
 
 impl Censuses {
@@ -166,7 +166,7 @@ impl Censuses {
                         continue;
                     }
 
-                    let compiled = Compiled::of(entry, &directory).await?;
+                    let compiled = CompiledView::for_view(entry, &directory).await?;
                     let (census, complete) = match is_joined {
                         true => self.examine_joined(compiled, number, entry, &shard, until).await?,
                         false => self.examine(compiled, (number, source), &shard, until).await?,
@@ -175,7 +175,7 @@ impl Censuses {
                     let (view, source, shard) = key;
                     let found = ShardCensus { view, source, shard, census, complete };
                     let made = self.member.clock().now();
-                    kept.insert(key, Kept { version, edition, made, took: made - began, found: found.clone() });
+                    kept.insert(key, KeptCensus { version, edition, made, took: made - began, found: found.clone() });
                     all.push(found);
                 }
             }
@@ -187,7 +187,7 @@ impl Censuses {
     /// documents.
     async fn examine(
         &self,
-        compiled: Arc<Compiled>,
+        compiled: Arc<CompiledView>,
         (number, source): (usize, &TableEntry),
         shard: &Shard,
         until: Instant,
@@ -228,7 +228,7 @@ impl Censuses {
     /// Like [`Self::examine`], for the joined documents in a shard of the view.
     async fn examine_joined(
         &self,
-        compiled: Arc<Compiled>,
+        compiled: Arc<CompiledView>,
         number: usize,
         view: &TableEntry,
         shard: &Shard,
@@ -262,7 +262,7 @@ impl Censuses {
     }
 }
 
-async fn surveyor_of(view: Arc<Compiled>, source: usize) -> Result<Surveyor> {
+async fn surveyor_of(view: Arc<CompiledView>, source: usize) -> Result<Surveyor> {
     on_view_thread(move || Surveyor::compile(&view.definition, source, view.projector.clone(), view.edition)).await
 }
 

@@ -15,8 +15,8 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::{Position, Result, TableId, Timestamp};
 use trivet_shard::{ViewCommand, ViewUpdate};
 
-use super::feed::{Feed, Lost};
-use super::worker::{Maintenance, Worker};
+use super::feed::{LostRange, ViewFeed};
+use super::worker::{Maintenance, ViewWorker};
 use super::{faults, metrics};
 use crate::membership::quiet_spans::{QuietRange, QuietSpans};
 use crate::router::has_quiet_spans;
@@ -29,16 +29,16 @@ const QUIET_TIME_MAX: Duration = Duration::from_secs(5);
 /// A source with a shorter history window could trim the changes after a skipped watermark during a failover.
 const HISTORY_MS_MIN: u64 = 30_000;
 
-impl Worker {
+impl ViewWorker {
     /// Moves a feed to the position `to`. `effects` has an entry for each of its ranges, and `is_foremost` says that no
     /// other feed is further. Returns the feed with the ranges that have arrived, and the other ranges.
     pub(super) async fn deliver(
         &self,
-        feed: Feed,
+        feed: ViewFeed,
         to: Position,
         effects: Vec<Vec<Bytes>>,
         is_foremost: bool,
-    ) -> (Feed, Vec<Lost>) {
+    ) -> (ViewFeed, Vec<LostRange>) {
         assert!(
             effects.len() == feed.views.len(),
             "{} ranges have {} lists of effects",
@@ -76,14 +76,14 @@ impl Worker {
             }
             match applied {
                 Ok(true) => views.push(view.clone()),
-                _ => lost.push(Lost { view: view.clone(), source: feed.source.clone() }),
+                _ => lost.push(LostRange { view: view.clone(), source: feed.source.clone() }),
             }
         }
         ::metrics::counter!(metrics::VIEW_INTAKES).increment((updates - lost.len()) as u64);
         ::metrics::counter!(metrics::VIEW_INTAKES_REFUSED).increment(lost.len() as u64);
 
         let skips_until = if skips { feed.skips_until } else { Some(now + quiet_time(views.len())) };
-        (Feed { position: to, views, quiet, skips_until, ..feed }, lost)
+        (ViewFeed { position: to, views, quiet, skips_until, ..feed }, lost)
     }
 
     /// Publishes the ranges on which the changes up to a version have no effect. All other ranges get an update.
@@ -93,7 +93,7 @@ impl Worker {
     }
 
     /// Whether a page that leads to this position may skip ranges.
-    fn may_skip(&self, feed: &Feed, to: &Position, now: Instant) -> bool {
+    fn may_skip(&self, feed: &ViewFeed, to: &Position, now: Instant) -> bool {
         let directory = self.maintenance.member.directory();
         let keeps_history = directory.descriptor(self.table).is_some_and(|source| source.history_ms >= HISTORY_MS_MIN);
         // A reset range is at version zero, so no span may begin there.
@@ -122,7 +122,7 @@ impl Worker {
 }
 
 /// The ranges of a feed that have no effects.
-fn quiet_ranges(feed: &Feed, effects: &[Vec<Bytes>]) -> Vec<QuietRange> {
+fn quiet_ranges(feed: &ViewFeed, effects: &[Vec<Bytes>]) -> Vec<QuietRange> {
     let ranges = feed.views.iter().zip(effects);
     let quiet = ranges.filter(|(_, effects)| effects.is_empty() || planted::is(Bug::EffectCountedAsEmpty));
     quiet.map(|(view, _)| QuietRange { view: view.clone(), since: feed.stored(view).after }).collect()

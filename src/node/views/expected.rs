@@ -2,7 +2,7 @@
 //!
 //! Every pass reads all documents, even if it covers one shard or few of its rows. If the tag is one field, it reads
 //! this field first. It projects the document only if it needs the rows of this tag, or if it has to count the document
-//! as bad ([`Totals::bad`]).
+//! as bad ([`ShardTotals::bad`]).
 
 use std::sync::Arc;
 
@@ -13,24 +13,24 @@ use trivet_projection::{Contribution, StepInput, Suspects, ViewSum, Window};
 use super::bad_documents::BadDocument;
 use super::metrics;
 use super::page::{document, expiring_in_scan};
-use super::projector::Compiled;
-use super::readings::{Reading, SourceRow};
+use super::projector::CompiledView;
+use super::readings::{SourceReading, SourceRow};
 use super::rounds::table_of;
 use super::time_share::TimeShare;
 use super::verify::{Comparison, SAMPLES_MAX};
 
 /// The result of one pass over the sources. `shard` is the number of a shard among the compared ones.
-pub(super) trait Expected: Send + 'static {
+pub(super) trait ExpectedRows: Send + 'static {
     /// Whether the pass may need rows with this tag.
     fn wants(&self, tag: &[u8]) -> bool;
     /// Adds the contribution of a document to a shard.
     fn add(&mut self, shard: usize, part: &Contribution);
     /// The totals of each shard, if the pass counts bad documents.
-    fn totals(&mut self) -> Option<&mut [Totals]>;
+    fn totals(&mut self) -> Option<&mut [ShardTotals]>;
 }
 
 /// Findings about all documents of a view's shard.
-pub(super) struct Totals {
+pub(super) struct ShardTotals {
     /// The checksum of the rows that the documents imply.
     pub sum: ViewSum,
     /// Number of bad documents. The tag of a bad document may be unknown, so the document's key is used as its tag. The
@@ -40,7 +40,7 @@ pub(super) struct Totals {
     pub bad_samples: Vec<BadDocument>,
 }
 
-impl Totals {
+impl ShardTotals {
     fn add_bad(&mut self, bad: BadDocument) {
         self.bad += 1;
         if self.bad_samples.len() < SAMPLES_MAX {
@@ -49,7 +49,7 @@ impl Totals {
     }
 }
 
-impl Expected for Vec<Totals> {
+impl ExpectedRows for Vec<ShardTotals> {
     fn wants(&self, _: &[u8]) -> bool {
         true
     }
@@ -58,7 +58,7 @@ impl Expected for Vec<Totals> {
         self[shard].sum.add(part);
     }
 
-    fn totals(&mut self) -> Option<&mut [Totals]> {
+    fn totals(&mut self) -> Option<&mut [ShardTotals]> {
         Some(self)
     }
 }
@@ -70,7 +70,7 @@ pub(super) struct SuspectRows {
     pub suspects: Vec<Suspects>,
 }
 
-impl Expected for SuspectRows {
+impl ExpectedRows for SuspectRows {
     fn wants(&self, tag: &[u8]) -> bool {
         self.window.covers(tag)
     }
@@ -79,7 +79,7 @@ impl Expected for SuspectRows {
         self.suspects[shard].add_to(&mut self.window, part);
     }
 
-    fn totals(&mut self) -> Option<&mut [Totals]> {
+    fn totals(&mut self) -> Option<&mut [ShardTotals]> {
         None
     }
 }
@@ -88,10 +88,10 @@ impl Comparison {
     /// Adds all documents of the readings to `expected`.
     ///
     /// Errors: `HISTORY_TRIMMED`.
-    pub(super) async fn expected<E: Expected>(
+    pub(super) async fn expected<E: ExpectedRows>(
         &self,
-        (entry, compiled): (&TableEntry, &Compiled),
-        readings: Vec<Reading>,
+        (entry, compiled): (&TableEntry, &CompiledView),
+        readings: Vec<SourceReading>,
         mut expected: E,
         share: &mut TimeShare,
     ) -> Result<E> {
@@ -118,9 +118,9 @@ impl Comparison {
     /// The readings of the projector's sources. In a view with cuts, each has its input, and several can read one table.
     fn readings_of_sources(
         &self,
-        (entry, compiled): (&TableEntry, &Compiled),
-        readings: Vec<Reading>,
-    ) -> Result<Vec<(Arc<Reading>, Option<StepInput>)>> {
+        (entry, compiled): (&TableEntry, &CompiledView),
+        readings: Vec<SourceReading>,
+    ) -> Result<Vec<(Arc<SourceReading>, Option<StepInput>)>> {
         let Some(inputs) = &compiled.inputs else {
             return Ok(readings.into_iter().map(|reading| (Arc::new(reading), None)).collect());
         };
@@ -129,16 +129,16 @@ impl Comparison {
         for (source, &input) in inputs.iter().enumerate() {
             let table = table_of(&self.member, entry, input)?.descriptor.id;
             let of_table = readings.iter().filter(|reading| reading.table == table);
-            all.extend(of_table.map(|reading| (Arc::new(Reading { source, ..reading.clone() }), Some(input))));
+            all.extend(of_table.map(|reading| (Arc::new(SourceReading { source, ..reading.clone() }), Some(input))));
         }
         Ok(all)
     }
 
     /// Projects rows of a source, and adds each contribution to the shard that has applied this version of the row.
-    async fn add_rows<E: Expected>(
+    async fn add_rows<E: ExpectedRows>(
         &self,
-        (entry, compiled): (&TableEntry, &Compiled),
-        reading: Arc<Reading>,
+        (entry, compiled): (&TableEntry, &CompiledView),
+        reading: Arc<SourceReading>,
         rows: Vec<SourceRow>,
         expected: E,
     ) -> Result<E> {

@@ -29,7 +29,7 @@ use crate::peers::ask::ASK_TIMEOUT;
 use crate::replicas::Fitness;
 
 /// Interval at which a task without work looks for changes and expired rows.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// Pause after a failure.
 const RETRY_WAIT: Duration = Duration::from_millis(500);
 /// Maximum number of rows that one batch deletes.
@@ -39,7 +39,7 @@ const PAGE_ROWS: usize = 1_024;
 /// Bytes read at once.
 const PAGE_BYTES: usize = 1 << 20;
 /// After a page, a scan pauses for this many times as long as the page took.
-const SCAN_REST: u32 = 4;
+const SCAN_PAUSE_FACTOR: u32 = 4;
 /// Memory for the next expiries of one shard, in bytes.
 const EXPIRIES_BYTES_MAX: usize = 4 << 20;
 
@@ -99,7 +99,7 @@ async fn run(member: Arc<Member>, fitness: Arc<Fitness>, shard: Arc<Shard>) {
                 }
             }
         }
-        sleep(LOOK_EVERY).await;
+        sleep(CHECK_INTERVAL).await;
     }
 }
 
@@ -150,7 +150,11 @@ impl Deleter<'_> {
         self.scan_page().await?;
 
         let until_scan = self.scan.as_ref().map(|(_, at)| at.saturating_duration_since(self.member.clock().now()));
-        Ok(if has_more_changes { Duration::ZERO } else { until_scan.map_or(LOOK_EVERY, |wait| wait.min(LOOK_EVERY)) })
+        Ok(if has_more_changes {
+            Duration::ZERO
+        } else {
+            until_scan.map_or(CHECK_INTERVAL, |wait| wait.min(CHECK_INTERVAL))
+        })
     }
 
     /// Notes the expiries in the next page of changes. Returns whether the page was full.
@@ -199,7 +203,7 @@ impl Deleter<'_> {
         }
 
         let now = self.member.clock().now();
-        self.scan = page.next.map(|next| (next, now + (now - began) * SCAN_REST));
+        self.scan = page.next.map(|next| (next, now + (now - began) * SCAN_PAUSE_FACTOR));
         Ok(())
     }
 

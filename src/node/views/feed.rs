@@ -10,13 +10,13 @@ use trivet_base::types::{Position, Timestamp};
 
 /// A feed: ranges of the view that are at the same position in the same part of the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Feed {
+pub(super) struct ViewFeed {
     pub source: (Bytes, Bytes),
     pub position: Position,
     pub views: Vec<(Bytes, Bytes)>,
     /// Whether the last page was full, so that many changes remain. Feeds at later positions do not wait for such a
     /// feed.
-    pub far: bool,
+    pub is_far_behind: bool,
     /// When the last page was read.
     pub read: Option<Instant>,
     /// The stored positions of the ranges that the last pages have skipped, by their first keys.
@@ -25,10 +25,18 @@ pub(super) struct Feed {
     pub skips_until: Option<Instant>,
 }
 
-impl Feed {
+impl ViewFeed {
     /// A feed of ranges that have stored this position.
-    pub fn at(source: (Bytes, Bytes), position: Position, views: Vec<(Bytes, Bytes)>) -> Feed {
-        Feed { source, position, views, far: false, read: None, quiet: BTreeMap::new(), skips_until: None }
+    pub fn at(source: (Bytes, Bytes), position: Position, views: Vec<(Bytes, Bytes)>) -> ViewFeed {
+        ViewFeed {
+            source,
+            position,
+            views,
+            is_far_behind: false,
+            read: None,
+            quiet: BTreeMap::new(),
+            skips_until: None,
+        }
     }
 
     /// The position that a range of the feed has stored.
@@ -38,35 +46,35 @@ impl Feed {
 
     /// Removes `some` ranges of the view from the feed, starting with number `first` and wrapping around. Returns them
     /// and, if ranges are left, the remaining feed.
-    pub fn take_ranges(mut self, first: u64, some: usize) -> (Vec<Lost>, Option<Feed>) {
+    pub fn take_ranges(mut self, first: u64, some: usize) -> (Vec<LostRange>, Option<ViewFeed>) {
         let count = self.views.len();
         let first = usize::try_from(first % count.max(1) as u64).expect("less than the number of ranges");
         self.views.rotate_left(first);
 
         let rest = self.views.split_off(some.min(count));
         let lost = std::mem::replace(&mut self.views, rest);
-        let lost = lost.into_iter().map(|view| Lost { view, source: self.source.clone() }).collect();
+        let lost = lost.into_iter().map(|view| LostRange { view, source: self.source.clone() }).collect();
         (lost, (!self.views.is_empty()).then_some(self))
     }
 }
 
 /// A range of the view whose position in a range of the source is unknown, so that the worker has to request it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Lost {
+pub(super) struct LostRange {
     pub view: (Bytes, Bytes),
     pub source: (Bytes, Bytes),
 }
 
 /// Joins feeds at the same position if they read the same part of the source, or if they read adjacent parts for the
 /// same ranges of the view.
-pub(super) fn join(feeds: &mut Vec<Feed>) {
-    let mut joined: Vec<Feed> = Vec::with_capacity(feeds.len());
+pub(super) fn join(feeds: &mut Vec<ViewFeed>) {
+    let mut joined: Vec<ViewFeed> = Vec::with_capacity(feeds.len());
     for feed in feeds.drain(..) {
         let same = joined.iter_mut().find(|known| known.source == feed.source && known.position == feed.position);
         match same {
             Some(known) => {
                 known.views.extend(feed.views);
-                known.far &= feed.far;
+                known.is_far_behind &= feed.is_far_behind;
                 known.read = known.read.max(feed.read);
                 known.quiet.extend(feed.quiet);
                 known.skips_until = known.skips_until.min(feed.skips_until);
@@ -98,9 +106,9 @@ pub(super) fn join(feeds: &mut Vec<Feed>) {
 mod tests {
     use super::*;
 
-    fn feed(source: (&'static str, &'static str), after: u64, views: &[(&'static str, &'static str)]) -> Feed {
+    fn feed(source: (&'static str, &'static str), after: u64, views: &[(&'static str, &'static str)]) -> ViewFeed {
         let views = views.iter().map(|&(start, end)| (start.into(), end.into())).collect();
-        Feed::at((source.0.into(), source.1.into()), Position::after(Timestamp(after)), views)
+        ViewFeed::at((source.0.into(), source.1.into()), Position::after(Timestamp(after)), views)
     }
 
     #[test]

@@ -20,9 +20,9 @@ use crate::membership::Member;
 
 /// The position of a worker: it has applied all versions up to this one.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Progress(Arc<AtomicU64>);
+pub(super) struct WorkerProgress(Arc<AtomicU64>);
 
-impl Progress {
+impl WorkerProgress {
     /// Stores the oldest position of a worker's feeds, or 0 while the worker does not know its positions.
     pub fn note<'a>(&self, positions: impl Iterator<Item = &'a Position>) {
         // While a search for changes is in progress (`Position::step`), `after` is the last version before the search.
@@ -31,43 +31,45 @@ impl Progress {
 }
 
 /// Maximum number of measurements kept for one worker. During a large lag, only some are kept, at larger intervals.
-const LOOKS_MAX: usize = 64;
+const MEASUREMENTS_MAX: usize = 64;
 
 /// Past measurements of the newest version of a source shard. A measurement is kept at most until the worker has
 /// reached its version.
 #[derive(Default)]
 struct LagMeasurements {
-    looks: VecDeque<(Instant, u64)>,
+    measurements: VecDeque<(Instant, u64)>,
     /// Minimum time between two kept measurements.
-    apart: Duration,
+    interval_min: Duration,
 }
 
 impl LagMeasurements {
     /// Adds a measurement. Returns how long the worker has lagged.
-    fn look(&mut self, now: Instant, reached: u64, newest: u64) -> Duration {
-        while self.looks.front().is_some_and(|(_, newest)| *newest <= reached) {
-            self.looks.pop_front();
+    fn record(&mut self, now: Instant, reached: u64, newest: u64) -> Duration {
+        while self.measurements.front().is_some_and(|(_, newest)| *newest <= reached) {
+            self.measurements.pop_front();
         }
 
-        match self.looks.back() {
+        match self.measurements.back() {
             None if reached < newest => {
-                self.apart = Duration::ZERO;
-                self.looks.push_back((now, newest));
+                self.interval_min = Duration::ZERO;
+                self.measurements.push_back((now, newest));
             }
-            Some((at, before)) if *before < newest && now - *at >= self.apart => self.looks.push_back((now, newest)),
+            Some((at, before)) if *before < newest && now - *at >= self.interval_min => {
+                self.measurements.push_back((now, newest))
+            }
             _ => {}
         }
 
-        let lag = self.looks.front().map_or(Duration::ZERO, |(since, _)| now - *since);
+        let lag = self.measurements.front().map_or(Duration::ZERO, |(since, _)| now - *since);
 
         // Drop every second measurement, but keep the oldest, which determines the lag.
-        if self.looks.len() > LOOKS_MAX {
+        if self.measurements.len() > MEASUREMENTS_MAX {
             let mut number = 0;
-            self.looks.retain(|_| {
+            self.measurements.retain(|_| {
                 number += 1;
                 number % 2 == 1
             });
-            self.apart = lag / (LOOKS_MAX / 2) as u32;
+            self.interval_min = lag / (MEASUREMENTS_MAX / 2) as u32;
         }
         lag
     }
@@ -86,7 +88,7 @@ impl Lags {
         &mut self,
         member: &Member,
         stops: &Stops,
-        workers: impl Iterator<Item = (TableId, &'a Arc<Shard>, &'a Progress)>,
+        workers: impl Iterator<Item = (TableId, &'a Arc<Shard>, &'a WorkerProgress)>,
         rounds: Vec<(TableId, Duration)>,
     ) -> Vec<Problem> {
         let now = member.clock().now();
@@ -101,9 +103,9 @@ impl Lags {
             let reached = progress.0.load(Ordering::Relaxed);
             let newest = shard.state().last_timestamp.0;
             let key = (view, shard.id());
-            let mut looks = self.behind.remove(&key).unwrap_or_default();
-            *lag = looks.look(now, reached, newest).max(*lag);
-            behind.insert(key, looks);
+            let mut measurements = self.behind.remove(&key).unwrap_or_default();
+            *lag = measurements.record(now, reached, newest).max(*lag);
+            behind.insert(key, measurements);
         }
         self.behind = behind;
 
@@ -125,7 +127,7 @@ impl Lags {
             }
             ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(0);
             ::metrics::gauge!(metrics::VIEW_LAG, "view" => name.clone()).set(lag);
-            found.extend(problems::of(&entry.descriptor, lag, stopped));
+            found.extend(problems::for_view(&entry.descriptor, lag, stopped));
         }
         found
     }
@@ -148,17 +150,17 @@ mod tests {
         let began = Clock::system().now();
         let ms = Duration::from_millis;
         let mut behind = LagMeasurements::default();
-        assert_eq!(behind.look(began, 10, 10), ms(0));
-        assert_eq!(behind.look(began + ms(200), 10, 20), ms(0));
-        assert_eq!(behind.look(began + ms(400), 19, 30), ms(200));
+        assert_eq!(behind.record(began, 10, 10), ms(0));
+        assert_eq!(behind.record(began + ms(200), 10, 20), ms(0));
+        assert_eq!(behind.record(began + ms(400), 19, 30), ms(200));
         // The worker never reaches the newest version, but stays close to it.
-        assert_eq!(behind.look(began + ms(600), 29, 40), ms(200));
-        assert_eq!(behind.look(began + ms(800), 39, 50), ms(200));
+        assert_eq!(behind.record(began + ms(600), 29, 40), ms(200));
+        assert_eq!(behind.record(began + ms(800), 39, 50), ms(200));
         // Without new writes, a worker that has caught up does not lag.
-        assert_eq!(behind.look(began + ms(1_000), 50, 50), ms(0));
-        assert_eq!(behind.look(began + ms(9_000), 50, 50), ms(0));
-        assert_eq!(behind.look(began + ms(9_200), 50, 60), ms(0));
-        assert_eq!(behind.look(began + ms(9_400), 50, 60), ms(200));
+        assert_eq!(behind.record(began + ms(1_000), 50, 50), ms(0));
+        assert_eq!(behind.record(began + ms(9_000), 50, 50), ms(0));
+        assert_eq!(behind.record(began + ms(9_200), 50, 60), ms(0));
+        assert_eq!(behind.record(began + ms(9_400), 50, 60), ms(200));
     }
 
     #[test]
@@ -174,14 +176,14 @@ mod tests {
     fn the_lag_of_a_view_is_computed_from_a_bounded_number_of_measurements() {
         let began = Clock::system().now();
         let mut behind = LagMeasurements::default();
-        let at = |look: u64| began + Duration::from_millis(200 * look);
-        for look in 1..=10_000 {
-            let lag = behind.look(at(look), 0, look);
-            assert_eq!(lag, at(look) - at(1), "the first measurement is kept");
-            assert!(behind.looks.len() <= LOOKS_MAX);
+        let at = |record: u64| began + Duration::from_millis(200 * record);
+        for record in 1..=10_000 {
+            let lag = behind.record(at(record), 0, record);
+            assert_eq!(lag, at(record) - at(1), "the first measurement is kept");
+            assert!(behind.measurements.len() <= MEASUREMENTS_MAX);
         }
         // When the worker has reached half of the versions, the result is as exact as the kept measurements allow.
-        let lag = behind.look(at(10_000), 5_000, 10_000);
+        let lag = behind.record(at(10_000), 5_000, 10_000);
         let exact = at(10_000) - at(5_001);
         assert!(lag <= exact && lag >= exact * 9 / 10, "measured {lag:?}, exact {exact:?}");
     }

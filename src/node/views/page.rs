@@ -15,8 +15,8 @@ use trivet_storage::changes::PageLimits;
 use trivet_storage::mvcc::Version;
 
 use super::bad_documents::BadDocument;
-use super::feed::Feed;
-use super::worker::Worker;
+use super::feed::ViewFeed;
+use super::worker::ViewWorker;
 use super::{faults, metrics};
 use crate::peers::ask::ASK_TIMEOUT;
 
@@ -25,7 +25,7 @@ use crate::peers::ask::ASK_TIMEOUT;
 const EFFECTS_BYTES_MAX: usize = 4 << 20;
 
 /// The effects of one page of the source on the view.
-pub(super) struct Page {
+pub(super) struct PageEffects {
     /// The effects on each range of the view.
     pub effects: Vec<Vec<Bytes>>,
     /// Bad documents at which the view may have to stop, with their encoded keys and versions.
@@ -35,13 +35,13 @@ pub(super) struct Page {
 }
 
 /// A row of the source before and after a change.
-pub(super) struct Changed {
+pub(super) struct ChangedRow {
     key: Bytes,
     before: Option<Version>,
     after: Option<Version>,
 }
 
-impl Changed {
+impl ChangedRow {
     /// Approximate size in a page, in bytes.
     pub fn bytes(&self) -> usize {
         let of = |version: &Option<Version>| {
@@ -63,14 +63,14 @@ pub(super) fn expiring_in_scan(edition: Edition) -> Timestamp {
     if edition.has_expiring_rows() { Timestamp::ZERO } else { Timestamp::MAX }
 }
 
-impl Worker {
+impl ViewWorker {
     /// Reads the next page of a feed. Returns the changed rows and the feed's position after the page.
     pub(super) async fn page(
         &self,
-        feed: &Feed,
+        feed: &ViewFeed,
         limits: PageLimits,
         until: Option<Timestamp>,
-    ) -> Result<(Vec<Changed>, Position)> {
+    ) -> Result<(Vec<ChangedRow>, Position)> {
         let (start, end) = feed.source.clone();
         let epoch = self.shard.state().epoch;
         let now = self.maintenance.member.clock().now();
@@ -110,7 +110,8 @@ impl Worker {
                 Some(before) => Position { step: Some(Step { upto, before, whole: true }), ..Position::BEGINNING },
                 None => Position::after(upto),
             };
-            let rows = page.rows.into_iter().map(|(key, version)| Changed { key, before: None, after: Some(version) });
+            let rows =
+                page.rows.into_iter().map(|(key, version)| ChangedRow { key, before: None, after: Some(version) });
             return Ok((rows.collect(), to));
         }
 
@@ -123,7 +124,7 @@ impl Worker {
         };
 
         let page = self.shard.changes(epoch, request, deadline).await?.body;
-        let changes = page.changes.into_iter().map(|change| Changed {
+        let changes = page.changes.into_iter().map(|change| ChangedRow {
             key: change.key,
             before: change.replaced,
             after: Some(change.version),
@@ -163,8 +164,8 @@ impl Worker {
     }
 
     /// Computes the effects of changes on each of these ranges of the view.
-    pub(super) async fn project(&self, changes: Vec<Changed>, views: Vec<(Bytes, Bytes)>) -> Result<Page> {
-        let page = Page { effects: vec![Vec::new(); views.len()], bad: Vec::new(), fitting: None };
+    pub(super) async fn project(&self, changes: Vec<ChangedRow>, views: Vec<(Bytes, Bytes)>) -> Result<PageEffects> {
+        let page = PageEffects { effects: vec![Vec::new(); views.len()], bad: Vec::new(), fitting: None };
         if changes.is_empty() {
             return Ok(page);
         }
@@ -183,7 +184,7 @@ impl Worker {
         let mut done = 0;
         let mut bytes = 0;
         let mut skipped = 0;
-        let step = move |page: &mut Page| {
+        let step = move |page: &mut PageEffects| {
             let Some(change) = changes.next() else {
                 if skipped > 0 {
                     ::metrics::counter!(metrics::VIEW_BAD_DOCUMENTS, "view" => name.clone()).increment(skipped);

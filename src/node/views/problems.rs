@@ -8,7 +8,7 @@ use trivet_base::types::{Problem, ProblemCode, TableDescriptor};
 const LAG_MAX: Duration = Duration::from_secs(30);
 
 /// The problem of a view with this lag. The sentence is the same on all nodes, so the status shows it once.
-pub(super) fn of(view: &TableDescriptor, lag: Duration, stopped: bool) -> Option<Problem> {
+pub(super) fn for_view(view: &TableDescriptor, lag: Duration, stopped: bool) -> Option<Problem> {
     let name = &view.name;
     if stopped {
         return Some(Problem::new(ProblemCode::ViewStopped, format!("the view {name} has stopped at a bad document")));
@@ -43,7 +43,7 @@ mod tests {
                 state: TableState::Ready,
                 view: Some(ViewDescriptor { ready, ..ViewDescriptor::default() }),
             };
-            of(&view, Duration::from_secs(seconds), stopped).map(|problem| problem.code).unwrap_or_default()
+            for_view(&view, Duration::from_secs(seconds), stopped).map(|problem| problem.code).unwrap_or_default()
         };
         let codes = [code(true, 30, false), code(true, 31, false), code(false, 31, false), code(true, 31, true)];
         assert_eq!(codes, ["", "VIEW_LAGS", "", "VIEW_STOPPED"]);

@@ -10,8 +10,8 @@ use trivet_base::runtime::{sleep, timeout};
 use trivet_base::types::{Error, NodeId, Reason, Result, TableId};
 
 use super::pins::{PIN_INTERVAL, PinAsk};
-use super::readings::Reading;
-use super::verify::{Comparison, Moment, ShardChecks, VERIFY_TIMEOUT, VerifyAsk};
+use super::readings::SourceReading;
+use super::verify::{Comparison, ShardChecks, ShardMoment, VERIFY_TIMEOUT, VerifyAsk};
 use crate::membership::Member;
 use crate::peers::ask::{Question, encode};
 
@@ -35,13 +35,13 @@ impl Question for ProgressAsk {
 
 /// The progress of the comparisons on this node.
 #[derive(Default)]
-pub(super) struct Progress {
+pub(super) struct ComparisonProgress {
     pages: AtomicU64,
     /// The view of each open request.
     requested: Mutex<Vec<Weak<TableId>>>,
 }
 
-impl Progress {
+impl ComparisonProgress {
     /// Notes a request until the result is dropped.
     pub fn register(&self, view: TableId) -> Arc<TableId> {
         let request = Arc::new(view);
@@ -56,7 +56,7 @@ impl Progress {
         self.pages.fetch_add(1, Ordering::Relaxed);
     }
 
-    fn of(&self, view: TableId) -> Option<u64> {
+    fn pages_for(&self, view: TableId) -> Option<u64> {
         let is_requested = self.requested.lock().iter().filter_map(Weak::upgrade).any(|known| *known == view);
         is_requested.then(|| self.pages.load(Ordering::Relaxed))
     }
@@ -96,11 +96,16 @@ async fn stalled<F: Future<Output = Option<u64>>>(pages: impl Fn() -> F) {
 impl Comparison {
     /// Answers a [`ProgressAsk`].
     pub(crate) fn pages(&self, ProgressAsk(view): ProgressAsk) -> Option<u64> {
-        self.progress.of(view)
+        self.progress.pages_for(view)
     }
 
     /// Keeps the history of a view's shards and of its sources. Returns only if the view is dropped.
-    pub(super) async fn keep_history(&self, view: TableId, moments: &[Moment], readings: &[Reading]) -> Error {
+    pub(super) async fn keep_history(
+        &self,
+        view: TableId,
+        moments: &[ShardMoment],
+        readings: &[SourceReading],
+    ) -> Error {
         sleep(PIN_AFTER).await;
         loop {
             let directory = self.member.directory();
@@ -129,9 +134,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_caller_waits_only_while_its_comparison_makes_progress() {
-        let progress = Progress::default();
+        let progress = ComparisonProgress::default();
         let view = TableId(7);
-        let idle = || ready(progress.of(view));
+        let idle = || ready(progress.pages_for(view));
         let working = || {
             progress.count_page();
             idle()

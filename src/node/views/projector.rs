@@ -22,7 +22,7 @@ const SLICE: Duration = Duration::from_millis(20);
 
 static THREADS: Pool = Pool::new(THREADS_MAX);
 /// The compiled definitions that are in use, by text and edition. All workers and comparisons of a view share one.
-static IN_USE: Mutex<BTreeMap<(String, Edition), Weak<Compiled>>> = Mutex::new(BTreeMap::new());
+static IN_USE: Mutex<BTreeMap<(String, Edition), Weak<CompiledView>>> = Mutex::new(BTreeMap::new());
 
 /// Runs work that parses or compiles a definition on one of the threads for views.
 pub async fn on_view_thread<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
@@ -38,7 +38,7 @@ pub fn edition_of(view: &ViewDescriptor, directory: &Directory) -> Edition {
 
 /// The definition of a view, compiled for the edition that the view uses now.
 #[derive(Clone)]
-pub struct Compiled {
+pub struct CompiledView {
     pub definition: Definition,
     pub edition: Edition,
     pub projector: Projector,
@@ -49,16 +49,16 @@ pub struct Compiled {
     threads: Arc<Semaphore>,
 }
 
-impl Compiled {
+impl CompiledView {
     /// Compiles the definition of a view, unless it is in use already.
-    pub async fn of(entry: &TableEntry, directory: &Directory) -> Result<Arc<Compiled>> {
+    pub async fn for_view(entry: &TableEntry, directory: &Directory) -> Result<Arc<CompiledView>> {
         let view = entry.descriptor.view.as_ref();
         let view = view.ok_or_else(|| Error::invalid(format!("{} is a table, not a view", entry.descriptor.name)))?;
         let key = (view.definition.clone(), edition_of(view, directory));
-        on_view_thread(move || Compiled::shared(key)).await
+        on_view_thread(move || CompiledView::shared(key)).await
     }
 
-    fn shared(key: (String, Edition)) -> Result<Arc<Compiled>> {
+    fn shared(key: (String, Edition)) -> Result<Arc<CompiledView>> {
         if let Some(known) = IN_USE.lock().get(&key).and_then(Weak::upgrade) {
             return Ok(known);
         }
@@ -74,7 +74,7 @@ impl Compiled {
         let inputs = main.map(|main| main.inputs.clone());
 
         let threads = Arc::new(Semaphore::new(THREADS_MAX / 2));
-        let compiled = Arc::new(Compiled { definition, edition, projector, plan, inputs, threads });
+        let compiled = Arc::new(CompiledView { definition, edition, projector, plan, inputs, threads });
 
         let mut in_use = IN_USE.lock();
         in_use.retain(|_, known| known.strong_count() > 0);
@@ -88,10 +88,12 @@ impl Compiled {
     }
 
     /// One copy for each step, with that step's projector and inputs. A view without cuts is its only step.
-    pub fn steps(&self) -> Vec<Compiled> {
+    pub fn steps(&self) -> Vec<CompiledView> {
         let Some(plan) = &self.plan else { return vec![self.clone()] };
         let steps = plan.steps.iter().cloned();
-        steps.map(|step| Compiled { projector: step.projector, inputs: Some(step.inputs), ..self.clone() }).collect()
+        steps
+            .map(|step| CompiledView { projector: step.projector, inputs: Some(step.inputs), ..self.clone() })
+            .collect()
     }
 
     /// Calls `step` on the threads for views until it returns false, and returns the state. If the future is dropped,
@@ -132,9 +134,9 @@ mod tests {
 
     use super::*;
 
-    fn compiled(name: &str) -> Arc<Compiled> {
+    fn compiled(name: &str) -> Arc<CompiledView> {
         let text = format!("name = '{name}'\nkind = 'rekeyed'\n[[sources]]\ntable = 't'\npartition_by = 'user'");
-        Compiled::shared((text, Edition::NEWEST)).expect("a definition")
+        CompiledView::shared((text, Edition::NEWEST)).expect("a definition")
     }
 
     /// The test has one thread, as a small node has for its calls.

@@ -13,7 +13,7 @@ use trivet_storage::mvcc::Version;
 
 /// A range of a view's shard, and the version of the source that it has applied.
 #[derive(Clone)]
-pub(super) struct Reader {
+pub(super) struct ReadingRange {
     /// The number of the shard among the compared ones.
     pub shard: usize,
     pub keys: Range<Bytes>,
@@ -22,14 +22,14 @@ pub(super) struct Reader {
 
 /// One scan of a range of a source.
 #[derive(Clone)]
-pub(super) struct Reading {
+pub(super) struct SourceReading {
     /// The source's number in the definition.
     pub source: usize,
     pub table: TableId,
     pub start: Bytes,
     pub end: Bytes,
-    pub readers: Vec<Reader>,
-    /// The versions after [`Reading::oldest`] by user key, oldest first.
+    pub readers: Vec<ReadingRange>,
+    /// The versions after [`SourceReading::oldest`] by user key, oldest first.
     pub changes: BTreeMap<Bytes, Vec<Version>>,
 }
 
@@ -41,10 +41,10 @@ pub(super) struct SourceRow {
     pub visible: Range<Timestamp>,
 }
 
-impl Reading {
+impl SourceReading {
     /// The readings for shards with these watermarks, without changes. `None` if a range is between two versions of a
     /// source, because it is copying the source's initial state or searching for changes.
-    pub fn plan(sources: &[Layout], shards: &[&[Watermark]]) -> Option<Vec<Reading>> {
+    pub fn for_watermarks(sources: &[Layout], shards: &[&[Watermark]]) -> Option<Vec<SourceReading>> {
         let mut readings = Vec::new();
         for (source, layout) in sources.iter().enumerate() {
             let (first, last) = layout.table_range();
@@ -54,7 +54,7 @@ impl Reading {
             for (start, end) in bounds.iter().cloned().zip(bounds.iter().skip(1).cloned()) {
                 let readers = readers_of(shards, &start, &end)?;
                 if !readers.is_empty() {
-                    readings.push(Reading {
+                    readings.push(SourceReading {
                         source,
                         table: layout.table,
                         start,
@@ -79,12 +79,12 @@ impl Reading {
     }
 
     /// One reading for each version. These need no changes.
-    pub fn by_version(mut self) -> Vec<Reading> {
-        let mut versions: BTreeMap<Timestamp, Vec<Reader>> = BTreeMap::new();
+    pub fn by_version(mut self) -> Vec<SourceReading> {
+        let mut versions: BTreeMap<Timestamp, Vec<ReadingRange>> = BTreeMap::new();
         for reader in std::mem::take(&mut self.readers) {
             versions.entry(reader.at).or_default().push(reader);
         }
-        versions.into_values().map(|readers| Reading { readers, ..self.clone() }).collect()
+        versions.into_values().map(|readers| SourceReading { readers, ..self.clone() }).collect()
     }
 
     /// A row of the scan, which is visible until its first change.
@@ -111,7 +111,7 @@ fn replaced_at(next: Option<&Version>) -> Timestamp {
 }
 
 /// The sections that have applied something from a range of a source. Each must have one position in the whole range.
-fn readers_of(shards: &[&[Watermark]], start: &Bytes, end: &Bytes) -> Option<Vec<Reader>> {
+fn readers_of(shards: &[&[Watermark]], start: &Bytes, end: &Bytes) -> Option<Vec<ReadingRange>> {
     let mut readers = Vec::new();
     for (shard, sections) in shards.iter().enumerate() {
         for section in *sections {
@@ -122,7 +122,11 @@ fn readers_of(shards: &[&[Watermark]], start: &Bytes, end: &Bytes) -> Option<Vec
                 return None;
             }
             if position.after > Timestamp::ZERO {
-                readers.push(Reader { shard, keys: section.start.clone()..section.end.clone(), at: position.after });
+                readers.push(ReadingRange {
+                    shard,
+                    keys: section.start.clone()..section.end.clone(),
+                    at: position.after,
+                });
             }
         }
     }
@@ -139,7 +143,7 @@ mod tests {
     const SOURCE: Layout = Layout { table: TableId(7), partitioning: Partitioning::Hash };
 
     /// One shard is at version 10 of the whole source. The other is at 10 of one part, and at 30 of the rest.
-    fn readings() -> Vec<Reading> {
+    fn readings() -> Vec<SourceReading> {
         let (first, last) = SOURCE.table_range();
         let middle = SOURCE.encode(b"k");
         let part = |start: &Bytes, end: &Bytes, at| Part {
@@ -151,12 +155,12 @@ mod tests {
         let one = Watermark { start: "a".into(), end: "b".into(), parts: vec![part(&first, &last, 10)] };
         let parts = vec![part(&first, &middle, 10), part(&middle, &last, 30)];
         let other = Watermark { start: "b".into(), end: "c".into(), parts };
-        Reading::plan(&[SOURCE], &[&[one], &[other]]).unwrap()
+        SourceReading::for_watermarks(&[SOURCE], &[&[one], &[other]]).unwrap()
     }
 
     #[test]
     fn shards_at_different_versions_share_one_scan_of_each_range() {
-        let summary = |readings: Vec<Reading>| -> Vec<_> {
+        let summary = |readings: Vec<SourceReading>| -> Vec<_> {
             readings.iter().map(|reading| (reading.readers.len(), reading.oldest().0, reading.newest().0)).collect()
         };
         assert_eq!(summary(readings()), [(2, 10, 10), (2, 10, 30)]);

@@ -27,7 +27,7 @@ use super::verify::{Comparison, OnDifference, ViewCheck};
 use crate::membership::Member;
 
 /// Interval at which the node checks which comparisons are due.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Pause after a comparison that failed or left rows unrepaired.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
 /// Maximum share of one thread's time, in percent.
@@ -50,11 +50,11 @@ impl Default for ScrubOptions {
 
 /// Compares views until the node stops. New options cancel the current comparison and begin a new schedule.
 pub async fn run(comparison: Arc<Comparison>, options: Live<ScrubOptions>) {
-    let rounds = options.restart_on_change(|options| go_round(&comparison, options));
+    let rounds = options.restart_on_change(|options| scrub_views(&comparison, options));
     comparison.member.life().run_until_stopping(rounds).await;
 }
 
-async fn go_round(comparison: &Comparison, options: ScrubOptions) {
+async fn scrub_views(comparison: &Comparison, options: ScrubOptions) {
     if options.percent == 0 {
         return;
     }
@@ -63,10 +63,10 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
     let mut due: HashMap<ShardId, Instant> = HashMap::new();
     let mut shares: HashMap<TableId, u32> = HashMap::new();
     loop {
-        sleep(LOOK_EVERY).await;
+        sleep(CHECK_INTERVAL).await;
         let directory = member.directory();
         let views: Vec<(Arc<TableEntry>, Vec<Arc<Shard>>)> =
-            directory.tables().filter_map(|entry| led(member, entry)).collect();
+            directory.tables().filter_map(|entry| led_shards(member, entry)).collect();
         due.retain(|id, _| views.iter().any(|(_, shards)| shards.iter().any(|shard| shard.id() == *id)));
         shares.retain(|id, _| views.iter().any(|(entry, _)| entry.descriptor.id == *id));
 
@@ -84,7 +84,7 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
             let compared = compared.map(|checks| checks.all);
 
             let now = member.clock().now();
-            let next = now + after(&entry, &compared, options.every);
+            let next = now + time_until_next(&entry, &compared, options.every);
             shares.insert(entry.descriptor.id, next_share(percent, options.percent, &compared));
             due.extend(shards.iter().map(|shard| (shard.id(), next)));
         }
@@ -92,7 +92,7 @@ async fn go_round(comparison: &Comparison, options: ScrubOptions) {
 }
 
 /// The shards of a view that this node has to compare; `None` if there are none.
-fn led(member: &Member, entry: &Arc<TableEntry>) -> Option<(Arc<TableEntry>, Vec<Arc<Shard>>)> {
+fn led_shards(member: &Member, entry: &Arc<TableEntry>) -> Option<(Arc<TableEntry>, Vec<Arc<Shard>>)> {
     entry.descriptor.view.as_ref().filter(|view| view.ready && !view.paused)?;
     let replicas = entry.shards.iter().filter_map(|shard| member.replicas().get(shard.id));
     let shards: Vec<Arc<Shard>> = replicas.filter(|replica| replica.is_leader()).collect();
@@ -111,7 +111,7 @@ fn next_share(percent: u32, configured: u32, compared: &Result<ViewCheck>) -> u3
 }
 
 /// Time until the next comparison.
-fn after(entry: &TableEntry, compared: &Result<ViewCheck>, every: Duration) -> Duration {
+fn time_until_next(entry: &TableEntry, compared: &Result<ViewCheck>, every: Duration) -> Duration {
     let view = &entry.descriptor.name;
     match compared {
         Ok(check) => {

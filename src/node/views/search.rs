@@ -16,10 +16,10 @@ use trivet_storage::budget::COMPARISONS;
 use super::differences::Differences;
 use super::expected::SuspectRows;
 use super::metrics;
-use super::projector::Compiled;
-use super::readings::Reading;
+use super::projector::CompiledView;
+use super::readings::SourceReading;
 use super::time_share::TimeShare;
-use super::verify::{Compared, Comparison, Moment, OnDifference, ViewCheck};
+use super::verify::{ComparedShard, Comparison, OnDifference, ShardMoment, ViewCheck};
 
 /// Approximate size of the rows held in one pass, in bytes, if the memory budget has that much free.
 const PASS_BYTES: usize = 64 << 20;
@@ -36,8 +36,8 @@ impl Comparison {
     /// Adds the differing rows to the results of the shards, which are in the order of their keys.
     pub(super) async fn search(
         &self,
-        (entry, compiled): (&TableEntry, &Compiled),
-        compared: &mut [Compared],
+        (entry, compiled): (&TableEntry, &CompiledView),
+        compared: &mut [ComparedShard],
         on_difference: OnDifference,
         share: &mut TimeShare,
     ) -> Result<()> {
@@ -59,7 +59,7 @@ impl Comparison {
             }
 
             // A repair relies only on scans, and not on the changes from which the wrong rows were made.
-            let readings = self.readings(entry, &moments)?.into_iter().flat_map(Reading::by_version).collect();
+            let readings = self.readings(entry, &moments)?.into_iter().flat_map(SourceReading::by_version).collect();
             let memory = COMPARISONS.reserve(PASS_BYTES_MIN.max(COMPARISONS.limit() / PASS_PARTS_MAX), PASS_BYTES);
             let rows = SuspectRows {
                 window: Window::new(
@@ -77,7 +77,7 @@ impl Comparison {
             for (shard, moment) in differing.iter_mut().zip(&moments) {
                 let found = Differences::new(entry.layout.clone(), window, shard.suspects.clone());
                 let found = self.differences((entry, compiled), moment, &start, found, on_difference, share).await?;
-                note(entry, moment, &found.check);
+                report_differences(entry, moment, &found.check);
                 shard.check.add(found.check);
                 window = found.window;
             }
@@ -88,8 +88,8 @@ impl Comparison {
     /// Compares the rows of a shard with those in the window, and repairs them page by page if requested.
     async fn differences(
         &self,
-        (entry, compiled): (&TableEntry, &Compiled),
-        moment: &Moment,
+        (entry, compiled): (&TableEntry, &CompiledView),
+        moment: &ShardMoment,
         window_start: &Bytes,
         mut found: Differences,
         on_difference: OnDifference,
@@ -124,7 +124,7 @@ impl Comparison {
     async fn repair_rows(
         &self,
         entry: &TableEntry,
-        moment: &Moment,
+        moment: &ShardMoment,
         wrong: Vec<(Bytes, Option<Bytes>)>,
     ) -> Result<u64> {
         let mut repaired = 0;
@@ -149,7 +149,7 @@ impl Comparison {
 }
 
 /// Updates the metrics and logs the differences.
-fn note(entry: &TableEntry, moment: &Moment, check: &ViewCheck) {
+fn report_differences(entry: &TableEntry, moment: &ShardMoment, check: &ViewCheck) {
     ::metrics::counter!(metrics::VIEW_MISMATCHES).increment(check.differing());
     ::metrics::counter!(metrics::VIEW_REPAIRS).increment(check.repaired);
     if check.differing() > 0 {

@@ -16,7 +16,7 @@ use trivet_shard::{FollowRequest, Shard};
 use trivet_storage::changes::PageLimits;
 use trivet_storage::mvcc::Version;
 
-use super::readings::Reading;
+use super::readings::SourceReading;
 use super::rounds::documents_at_cut;
 use super::time_share::TimeShare;
 use super::verify::{Comparison, PAGE_BYTES, PAGE_TIMEOUT, page_request};
@@ -44,7 +44,7 @@ impl Comparison {
     /// with cuts, `at_cut` names the view and the input whose documents these rows are.
     pub(super) async fn source_page(
         &self,
-        reading: &Reading,
+        reading: &SourceReading,
         at_cut: Option<(&TableEntry, StepInput)>,
         bounds: &ScanBounds,
         start: &Bytes,
@@ -146,7 +146,11 @@ impl Comparison {
 
     /// The reading with the changes from its oldest to its newest version. `None` if they need more than `bytes_left`,
     /// or cannot be read in time.
-    pub(super) async fn with_changes(&self, mut reading: Reading, bytes_left: &mut usize) -> Option<Reading> {
+    pub(super) async fn with_changes(
+        &self,
+        mut reading: SourceReading,
+        bytes_left: &mut usize,
+    ) -> Option<SourceReading> {
         let source = self.source(reading.table).ok()?;
         let deadline = self.member.clock().now() + PAGE_TIMEOUT;
         let newest = reading.newest();

@@ -26,7 +26,7 @@ use trivet_base::types::{Position, Timestamp};
 use trivet_storage::budget::CHANGES;
 use trivet_storage::changes::PageLimits;
 
-use super::meter::{Asked, Meter, Rates};
+use super::meter::{LoadCounts, LoadMeter, LoadRates};
 
 /// Limits of the largest page.
 const LARGE: PageLimits = PageLimits { changes_max: 2_000, bytes_max: 512 << 10 };
@@ -42,11 +42,11 @@ const BEHIND: Duration = Duration::from_millis(500);
 const BUSY_PER_SECOND: f64 = 50.0;
 /// Sets the length of the pause after a full page of a busy source: the time that the page took, times the requests per
 /// second, divided by this number.
-const REST_PER_SECOND: f64 = 8.0;
+const PAUSE_PER_SECOND: f64 = 8.0;
 /// A pause is at most this many times as long as its page took.
-const REST_TIMES: f64 = 60.0;
+const PAUSE_FACTOR_MAX: f64 = 60.0;
 /// Longest pause.
-const REST_MAX: Duration = Duration::from_secs(2);
+const PAUSE_MAX: Duration = Duration::from_secs(2);
 /// Pauses are limited, so that changes are applied at least this many times as fast as clients write keys.
 const APPLY_RATE_MIN: f64 = 1.5;
 /// Like [`APPLY_RATE_MIN`], for copying the initial state. But a pause may always be as long as its page took, even if
@@ -70,11 +70,11 @@ const PAGE_COPIES: usize = 2;
 static WORKERS: AtomicUsize = AtomicUsize::new(0);
 
 /// The throttle of one worker.
-pub(super) struct Throttle(Mutex<Pace>);
+pub(super) struct Throttle(Mutex<ThrottleState>);
 
 /// The throttle's state between pages.
-struct Pace {
-    meter: Meter,
+struct ThrottleState {
+    meter: LoadMeter,
     /// Current page-size divisor for a lagging worker: 1 to [`LAGGING_DIVISOR`].
     smaller: usize,
 }
@@ -88,7 +88,7 @@ pub(super) struct PageSettings {
     /// next one or two pages would not contain all the changes that the reader needs.
     pub late: bool,
     /// The load of the source, if it is busy.
-    busy: Option<Rates>,
+    busy: Option<LoadRates>,
     /// Whether the page belongs to the initial state of the source.
     whole: bool,
 }
@@ -100,17 +100,23 @@ impl Drop for Throttle {
 }
 
 impl Throttle {
-    /// Starts to measure the load of the source. `asked` is the load counted so far.
-    pub fn new(now: Instant, asked: Asked) -> Throttle {
+    /// Starts to measure the load of the source. `load` is the load counted so far.
+    pub fn new(now: Instant, load: LoadCounts) -> Throttle {
         WORKERS.fetch_add(1, Ordering::Relaxed);
-        Throttle(Mutex::new(Pace { meter: Meter::new(now, asked), smaller: LAGGING_DIVISOR }))
+        Throttle(Mutex::new(ThrottleState { meter: LoadMeter::new(now, load), smaller: LAGGING_DIVISOR }))
     }
 
-    /// Returns the settings for the page after `position`. `asked` is the load counted so far, `newest` the source's
+    /// Returns the settings for the page after `position`. `load` is the load counted so far, `newest` the source's
     /// newest version.
-    pub fn gait(&self, now: Instant, asked: Asked, position: &Position, newest: Timestamp) -> PageSettings {
+    pub fn page_settings(
+        &self,
+        now: Instant,
+        load: LoadCounts,
+        position: &Position,
+        newest: Timestamp,
+    ) -> PageSettings {
         let mut pace = self.0.lock();
-        let busy = Some(pace.meter.rates(now, || asked)).filter(|rates| rates.requests > BUSY_PER_SECOND);
+        let busy = Some(pace.meter.rates(now, || load)).filter(|rates| rates.requests > BUSY_PER_SECOND);
         let late = Duration::from_millis(newest.millis().saturating_sub(position.after.millis())) >= BEHIND;
         let whole = position.after == Timestamp::ZERO;
 
@@ -125,16 +131,16 @@ impl Throttle {
 
     /// Returns how long to pause after a full page with this many changes, which took this long. Also adapts the size
     /// of the next pages.
-    pub fn rest(&self, gait: &PageSettings, changes: usize, took: Duration) -> Duration {
-        let Some(Rates { requests, written }) = gait.busy else { return Duration::ZERO };
+    pub fn pause(&self, page_settings: &PageSettings, changes: usize, took: Duration) -> Duration {
+        let Some(LoadRates { requests, written }) = page_settings.busy else { return Duration::ZERO };
 
         let took = took.as_secs_f64();
-        let rest = took * (requests / REST_PER_SECOND).min(REST_TIMES);
-        let times = if gait.whole { COPY_RATE_MIN } else { APPLY_RATE_MIN };
+        let pause = took * (requests / PAUSE_PER_SECOND).min(PAUSE_FACTOR_MAX);
+        let times = if page_settings.whole { COPY_RATE_MIN } else { APPLY_RATE_MIN };
         // The time that the minimum rate allows for the page; infinite if clients write nothing.
         let in_time = changes as f64 / (times * written);
 
-        if !gait.whole {
+        if !page_settings.whole {
             let smaller = &mut self.0.lock().smaller;
             *smaller = match took {
                 took if took > in_time => (*smaller / 2).max(1),
@@ -143,8 +149,8 @@ impl Throttle {
             };
         }
 
-        let least = if gait.whole { took } else { 0.0 };
-        Duration::from_secs_f64(rest.min((in_time - took).max(least)).min(REST_MAX.as_secs_f64()))
+        let least = if page_settings.whole { took } else { 0.0 };
+        Duration::from_secs_f64(pause.min((in_time - took).max(least)).min(PAUSE_MAX.as_secs_f64()))
     }
 }
 
@@ -195,10 +201,10 @@ mod tests {
     /// the worker is copying the initial state.
     fn pace_of(requests: u64, written: u64, late_ms: Option<u64>) -> (Throttle, PageSettings) {
         let began = Clock::system().now();
-        let pace = Throttle::new(began, Asked { requests: 7, written: 9 });
-        let asked = Asked { requests: 7 + requests, written: 9 + written };
-        let gait = pace.gait(began + Duration::from_secs(1), asked, &position(late_ms), NEWEST);
-        (pace, gait)
+        let pace = Throttle::new(began, LoadCounts { requests: 7, written: 9 });
+        let load = LoadCounts { requests: 7 + requests, written: 9 + written };
+        let page_settings = pace.page_settings(began + Duration::from_secs(1), load, &position(late_ms), NEWEST);
+        (pace, page_settings)
     }
 
     fn position(late_ms: Option<u64>) -> Position {
@@ -207,13 +213,13 @@ mod tests {
     }
 
     /// The settings for a worker with this lag while clients only read.
-    fn gait(requests: u64, late_ms: u64) -> PageSettings {
+    fn page_settings(requests: u64, late_ms: u64) -> PageSettings {
         pace_of(requests, 0, Some(late_ms)).1
     }
 
     /// The pause after a page, in milliseconds.
-    fn rest((pace, gait): &(Throttle, PageSettings), changes: usize, took_ms: u64) -> u128 {
-        pace.rest(gait, changes, Duration::from_millis(took_ms)).as_millis()
+    fn pause((pace, page_settings): &(Throttle, PageSettings), changes: usize, took_ms: u64) -> u128 {
+        pace.pause(page_settings, changes, Duration::from_millis(took_ms)).as_millis()
     }
 
     #[test]
@@ -221,13 +227,13 @@ mod tests {
         for late_ms in [Some(10_000), None] {
             let gentle = pace_of(80, 0, late_ms);
             assert_eq!(gentle.1.limits, smaller(LAGGING_DIVISOR));
-            assert_eq!(rest(&gentle, 1_000_000, 10), 100);
-            assert_eq!(rest(&gentle, 1_000_000, 60_000), REST_MAX.as_millis());
+            assert_eq!(pause(&gentle, 1_000_000, 10), 100);
+            assert_eq!(pause(&gentle, 1_000_000, 60_000), PAUSE_MAX.as_millis());
         }
         // A pause is limited, however many requests there are.
-        assert_eq!(rest(&pace_of(100_000, 0, Some(10_000)), 10_000_000, 10), 600);
+        assert_eq!(pause(&pace_of(100_000, 0, Some(10_000)), 10_000_000, 10), 600);
         // A page is full when it reaches the limits of a small page.
-        let gentle = gait(80, 10_000);
+        let gentle = page_settings(80, 10_000);
         let PageLimits { changes_max, bytes_max } = smaller(LAGGING_DIVISOR);
         assert!(changes_max < LARGE.changes_max && bytes_max < LARGE.bytes_max);
         assert!(gentle.is_full(changes_max, 0) && gentle.is_full(1, bytes_max));
@@ -237,7 +243,7 @@ mod tests {
     #[test]
     fn a_throttled_view_worker_still_applies_changes_faster_than_clients_write() {
         for (written, changes, took_ms) in [(60, 20, 5), (1_000, 250, 10), (1_000, 250, 200), (20_000, 250, 10)] {
-            let all = took_ms as u128 + rest(&pace_of(1_000, written, Some(10_000)), changes, took_ms);
+            let all = took_ms as u128 + pause(&pace_of(1_000, written, Some(10_000)), changes, took_ms);
             let meanwhile = all as f64 * written as f64 / 1_000.0;
             // Pages that are too slow leave no time for a pause.
             assert!(
@@ -245,46 +251,46 @@ mod tests {
                 "{written} {changes} {took_ms}: {all}"
             );
         }
-        assert_eq!(rest(&pace_of(1_000, 1_000, Some(10_000)), 240, 10), 150);
-        assert_eq!(rest(&pace_of(1_000, 20_000, Some(10_000)), 240, 10), 0);
+        assert_eq!(pause(&pace_of(1_000, 1_000, Some(10_000)), 240, 10), 150);
+        assert_eq!(pause(&pace_of(1_000, 20_000, Some(10_000)), 240, 10), 0);
         // Written keys count, even if few requests write them.
-        assert_eq!(rest(&pace_of(100, 20_000, Some(10_000)), 240, 10), 0);
+        assert_eq!(pause(&pace_of(100, 20_000, Some(10_000)), 240, 10), 0);
     }
 
     #[test]
     fn a_view_worker_reads_larger_pages_while_it_is_too_slow_to_catch_up() {
         let began = Clock::system().now();
-        let (pace, mut gait) = pace_of(1_000, 1_000, Some(10_000));
+        let (pace, mut page_settings) = pace_of(1_000, 1_000, Some(10_000));
         let mut sizes = Vec::new();
         // Each page takes 300 ms, whatever its size. Clients write 300 keys meanwhile, so a page must have 450 changes.
         for _ in 0..4 {
-            sizes.push(gait.limits.changes_max);
-            pace.rest(&gait, gait.limits.changes_max, Duration::from_millis(300));
-            gait = pace.gait(began, Asked::default(), &position(Some(10_000)), NEWEST);
+            sizes.push(page_settings.limits.changes_max);
+            pace.pause(&page_settings, page_settings.limits.changes_max, Duration::from_millis(300));
+            page_settings = pace.page_settings(began, LoadCounts::default(), &position(Some(10_000)), NEWEST);
         }
         assert_eq!(sizes, [8, 4, 4, 4].map(|smaller| LARGE.changes_max / smaller));
         // The machine is fast again.
-        pace.rest(&gait, gait.limits.changes_max, Duration::from_millis(20));
-        gait = pace.gait(began, Asked::default(), &position(Some(10_000)), NEWEST);
-        assert_eq!(gait.limits, smaller(LAGGING_DIVISOR));
+        pace.pause(&page_settings, page_settings.limits.changes_max, Duration::from_millis(20));
+        page_settings = pace.page_settings(began, LoadCounts::default(), &position(Some(10_000)), NEWEST);
+        assert_eq!(page_settings.limits, smaller(LAGGING_DIVISOR));
     }
 
     #[test]
     fn a_view_worker_may_pause_longer_while_it_copies_the_initial_state() {
         // Three rows are copied for every four keys written.
-        assert_eq!(rest(&pace_of(1_000, 1_000, None), 240, 20), 300);
+        assert_eq!(pause(&pace_of(1_000, 1_000, None), 240, 20), 300);
         // Pauses take at most half of the time, however slow the pages are. The pages stay small.
         let slow = pace_of(1_000, 1_000, None);
-        assert_eq!(rest(&slow, 240, 200), 200);
+        assert_eq!(pause(&slow, 240, 200), 200);
         assert_eq!(slow.0.0.lock().smaller, LAGGING_DIVISOR);
-        assert_eq!(rest(&pace_of(1_000, 20_000, None), 240, 10), 10);
+        assert_eq!(pause(&pace_of(1_000, 20_000, None), 240, 10), 10);
     }
 
     #[test]
     fn a_view_worker_collects_changes_in_batches_under_client_load() {
         let last = Clock::system().now();
-        assert_eq!(gait(1_000, 10).gathers_until(last, 8), last + BATCH_INTERVAL);
-        assert_eq!(gait(3, 10).gathers_until(last, 8), last);
+        assert_eq!(page_settings(1_000, 10).gathers_until(last, 8), last + BATCH_INTERVAL);
+        assert_eq!(page_settings(3, 10).gathers_until(last, 8), last);
     }
 
     #[test]
@@ -300,15 +306,15 @@ mod tests {
     fn a_view_worker_with_a_small_lag_reads_large_pages() {
         let nearly = pace_of(1_000, 0, Some(499));
         assert_eq!(nearly.1.limits, LARGE);
-        assert!(!nearly.1.late && gait(1_000, 500).late);
-        assert!(rest(&nearly, 2_000, 10) > 0);
+        assert!(!nearly.1.late && page_settings(1_000, 500).late);
+        assert!(pause(&nearly, 2_000, 10) > 0);
     }
 
     #[test]
     fn view_maintenance_is_not_throttled_without_client_load() {
         let alone = pace_of(3, 0, Some(10_000));
         assert_eq!(alone.1.limits, LARGE);
-        assert_eq!(rest(&alone, 2_000, 1_000), 0);
+        assert_eq!(pause(&alone, 2_000, 1_000), 0);
     }
 
     #[test]

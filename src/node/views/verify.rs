@@ -32,11 +32,11 @@ use trivet_shard::{PageRequest, Shard, ShardPage};
 use trivet_storage::budget::COMPARISONS;
 
 use super::bad_documents::BadDocument;
-use super::expected::Totals;
+use super::expected::ShardTotals;
 use super::metrics;
-use super::progress::Progress;
-use super::projector::Compiled;
-use super::readings::Reading;
+use super::progress::ComparisonProgress;
+use super::projector::CompiledView;
+use super::readings::SourceReading;
 use super::shards::ViewShards;
 use super::time_share::TimeShare;
 use crate::membership::Member;
@@ -167,7 +167,7 @@ impl ShardChecks {
 }
 
 /// A shard of a view, as of the version at which it is compared.
-pub(super) struct Moment {
+pub(super) struct ShardMoment {
     pub shard: Arc<Shard>,
     pub start: Bytes,
     pub end: Bytes,
@@ -177,8 +177,8 @@ pub(super) struct Moment {
 }
 
 /// A shard whose checksum was compared.
-pub(super) struct Compared {
-    pub moment: Moment,
+pub(super) struct ComparedShard {
+    pub moment: ShardMoment,
     pub suspects: Suspects,
     /// `rows` counts the stored rows.
     pub check: ViewCheck,
@@ -196,14 +196,20 @@ pub struct Comparison {
     pub(super) member: Arc<Member>,
     pub(super) routing: Arc<Routing>,
     pub(super) shards: Arc<ViewShards>,
-    pub(super) progress: Progress,
+    pub(super) progress: ComparisonProgress,
     running: Semaphore,
 }
 
 impl Comparison {
     /// Creates a `Comparison` that reads the sources through `routing`, whichever nodes host them.
     pub fn new(member: Arc<Member>, routing: Arc<Routing>, shards: Arc<ViewShards>) -> Comparison {
-        Comparison { member, routing, shards, progress: Progress::default(), running: Semaphore::new(COMPARISONS_MAX) }
+        Comparison {
+            member,
+            routing,
+            shards,
+            progress: ComparisonProgress::default(),
+            running: Semaphore::new(COMPARISONS_MAX),
+        }
     }
 
     /// Compares shards of a view that this node leads.
@@ -243,7 +249,7 @@ impl Comparison {
                     compared => return compared,
                 }
             }
-            self.verify_shards(&entry, &shards, on_difference, TimeShare::asked(self.member.clock())).await
+            self.verify_shards(&entry, &shards, on_difference, TimeShare::unlimited(self.member.clock())).await
         };
 
         // The comparison begins later, so it reads no versions older than the ones that are pinned here.
@@ -264,12 +270,12 @@ impl Comparison {
         on_difference: OnDifference,
         mut share: TimeShare,
     ) -> Result<ShardChecks> {
-        let compiled = Compiled::of(entry, &self.member.directory()).await?;
+        let compiled = CompiledView::for_view(entry, &self.member.directory()).await?;
         let mut by_shard: BTreeMap<(Bytes, ShardId), ViewCheck> = BTreeMap::new();
         for step in compiled.steps() {
             let mut compared = self.compare_checksums((entry, &step), shards, &mut share).await?;
             self.search((entry, &step), &mut compared, on_difference, &mut share).await?;
-            for Compared { moment, check, .. } in compared {
+            for ComparedShard { moment, check, .. } in compared {
                 by_shard.entry((moment.start, moment.shard.id())).or_default().add(check);
             }
         }
@@ -293,10 +299,10 @@ impl Comparison {
     /// Finds the buckets of each shard whose stored checksum differs from the one that the sources imply.
     async fn compare_checksums(
         &self,
-        (entry, compiled): (&TableEntry, &Compiled),
+        (entry, compiled): (&TableEntry, &CompiledView),
         shards: &[Arc<Shard>],
         share: &mut TimeShare,
-    ) -> Result<Vec<Compared>> {
+    ) -> Result<Vec<ComparedShard>> {
         let moments = self.moments(shards).await?;
 
         // The changes come first, while the sources still have them in memory.
@@ -318,7 +324,7 @@ impl Comparison {
         let mut totals = Vec::new();
         for moment in &moments {
             stored.push(self.stored_rows((entry, compiled), moment, buckets, share).await?);
-            totals.push(Totals {
+            totals.push(ShardTotals {
                 sum: ViewSum::new(compiled.projector.kind(), buckets),
                 bad: 0,
                 bad_samples: Vec::new(),
@@ -327,7 +333,7 @@ impl Comparison {
         let totals = self.expected((entry, compiled), readings, totals, share).await?;
 
         let compared = moments.into_iter().zip(stored).zip(totals).map(|((moment, stored), totals)| {
-            let Totals { sum, bad, bad_samples } = totals;
+            let ShardTotals { sum, bad, bad_samples } = totals;
             let check = ViewCheck {
                 rows: stored.count,
                 at: moment.at,
@@ -335,13 +341,13 @@ impl Comparison {
                 unfit_samples: bad_samples,
                 ..ViewCheck::default()
             };
-            Compared { moment, suspects: stored.suspects(&sum), check }
+            ComparedShard { moment, suspects: stored.suspects(&sum), check }
         });
         Ok(compared.collect())
     }
 
     /// The current state of these shards, in the order of their keys.
-    pub(super) async fn moments(&self, shards: &[Arc<Shard>]) -> Result<Vec<Moment>> {
+    pub(super) async fn moments(&self, shards: &[Arc<Shard>]) -> Result<Vec<ShardMoment>> {
         let directory = self.member.directory();
         let view = shards.first().and_then(|shard| directory.table(shard.state().table));
         let mut moments = match view.filter(|view| view.descriptor.has_cuts()) {
@@ -354,7 +360,7 @@ impl Comparison {
         Ok(moments)
     }
 
-    async fn newest_moments(&self, view: Option<&Arc<TableEntry>>, shards: &[Arc<Shard>]) -> Result<Vec<Moment>> {
+    async fn newest_moments(&self, view: Option<&Arc<TableEntry>>, shards: &[Arc<Shard>]) -> Result<Vec<ShardMoment>> {
         // A change without effects can still add or remove a bad document, so the comparison must include it.
         let directory = self.member.directory();
         let freshness = Freshness::new(self.member.clone());
@@ -369,7 +375,7 @@ impl Comparison {
         // Read all states at once, so that few changes lie between their positions.
         let moments = shards.iter().map(|shard| {
             let state = shard.state();
-            Moment {
+            ShardMoment {
                 shard: shard.clone(),
                 start: state.start.clone(),
                 end: state.end.clone(),
@@ -384,14 +390,14 @@ impl Comparison {
     }
 
     /// The ranges of the sources from which these shards were derived.
-    pub(super) fn readings(&self, entry: &TableEntry, moments: &[Moment]) -> Result<Vec<Reading>> {
+    pub(super) fn readings(&self, entry: &TableEntry, moments: &[ShardMoment]) -> Result<Vec<SourceReading>> {
         let sources = entry.descriptor.view.iter().flat_map(|view| &view.sources);
         let steps = entry.descriptor.has_cuts().then_some(&entry.descriptor.id);
         let layouts =
             sources.chain(steps).map(|&id| Ok(self.source(id)?.layout.clone())).collect::<Result<Vec<_>>>()?;
         let sections: Vec<_> = moments.iter().map(|moment| &moment.sections[..]).collect();
 
-        Reading::plan(&layouts, &sections).ok_or_else(|| {
+        SourceReading::for_watermarks(&layouts, &sections).ok_or_else(|| {
             let text = format!("{} is catching up; try again in a moment", entry.descriptor.name);
             Error::new(Reason::ViewBehind, text).with_retry_after(Duration::from_millis(200))
         })
@@ -400,8 +406,8 @@ impl Comparison {
     /// Computes the checksum of the rows that a shard stores.
     async fn stored_rows(
         &self,
-        (entry, compiled): (&TableEntry, &Compiled),
-        moment: &Moment,
+        (entry, compiled): (&TableEntry, &CompiledView),
+        moment: &ShardMoment,
         buckets: usize,
         share: &mut TimeShare,
     ) -> Result<StoredRows> {
@@ -426,7 +432,7 @@ impl Comparison {
     /// Reads the first rows of a range of a view's shard.
     pub(super) async fn stored_page(
         &self,
-        moment: &Moment,
+        moment: &ShardMoment,
         start: Bytes,
         end: Bytes,
         share: &TimeShare,
@@ -442,7 +448,7 @@ impl Comparison {
     /// Counts a page as progress, and pauses.
     pub(super) async fn end_page(&self, share: &mut TimeShare) {
         self.progress.count_page();
-        share.rest(self.member.replicas()).await;
+        share.pause(self.member.replicas()).await;
     }
 }
 

@@ -12,7 +12,7 @@ use trivet_base::runtime::timeout;
 use trivet_base::types::{Error, Position, Reason, Result, TableId, Timestamp, ViewCut};
 use trivet_shard::{Shard, State};
 
-use super::verify::{Comparison, Moment};
+use super::verify::{Comparison, ShardMoment};
 use crate::peers::ask::ASK_TIMEOUT;
 use crate::router::{SourceVersions, WantedCut, wake_driver};
 
@@ -21,7 +21,7 @@ const BUILT_RETRY: Duration = Duration::from_millis(200);
 
 impl Comparison {
     /// These shards at the oldest of their cuts, which all of them can show.
-    pub(super) async fn moments_at_cut(&self, view: &TableEntry, shards: &[Arc<Shard>]) -> Result<Vec<Moment>> {
+    pub(super) async fn moments_at_cut(&self, view: &TableEntry, shards: &[Arc<Shard>]) -> Result<Vec<ShardMoment>> {
         self.await_cut(view, shards).await;
         let deadline = self.member.clock().now() + ASK_TIMEOUT;
         try_join_all(shards.iter().map(|shard| shard.confirm(deadline))).await?;
@@ -42,7 +42,7 @@ impl Comparison {
             let start: Bytes = state.start.clone();
             let end: Bytes = state.end.clone();
             let section = Watermark { start: start.clone(), end: end.clone(), parts: parts.clone() };
-            Moment { shard: shard.clone(), start, end, at: cut.local, sections: vec![section] }
+            ShardMoment { shard: shard.clone(), start, end, at: cut.local, sections: vec![section] }
         });
         Ok(moments.collect())
     }
@@ -64,7 +64,7 @@ impl Comparison {
 
         let reached = async {
             wake_driver(&self.member, view, WantedCut { local, ..WantedCut::default() }).await.ok()?;
-            let versions = SourceVersions::of(&self.member, view, false).await.ok()?;
+            let versions = SourceVersions::request(&self.member, view, false).await.ok()?;
             let suffices = |cut: &ViewCut| cut.local >= local && versions.are_in(cut);
             for shard in shards {
                 shard.applied().wait_for(|_| suffices(&shard.state().rounds.cut)).await.ok()?;

@@ -1,7 +1,7 @@
 //! Updates one view from one shard of a source, on the node that leads that shard.
 //!
 //! The ranges of a view may be at different positions in the source, because some have applied more changes than
-//! others. Ranges at the same position need the same changes next, and form a *feed* ([`Feed`]). A worker first asks
+//! others. Ranges at the same position need the same changes next, and form a *feed* ([`ViewFeed`]). A worker first asks
 //! all shards of the view for their positions, which usually gives a single feed. In each step of a feed, the worker
 //! reads one page of changes, computes their effects once, and sends each range the effects on its rows
 //! (`delivery`).
@@ -44,11 +44,11 @@ use trivet_projection::BadDocuments;
 use trivet_shard::{Reset, Shard, ViewCommand};
 
 use super::bad_documents::{STOPPED_WAIT, Stops};
-use super::feed::{Feed, Lost, join};
-use super::lag::Progress;
-use super::meter::Asked;
-use super::page::{Changed, Page};
-use super::projector::Compiled;
+use super::feed::{LostRange, ViewFeed, join};
+use super::lag::WorkerProgress;
+use super::meter::LoadCounts;
+use super::page::{ChangedRow, PageEffects};
+use super::projector::CompiledView;
 use super::shards::ViewShards;
 use super::throttle::Throttle;
 use super::{ChangeViewAsk, metrics};
@@ -65,7 +65,7 @@ const BUILDING_WAIT: Duration = Duration::from_millis(500);
 /// Number of ranges whose positions a feed requests again after [`CHANGES_WAIT`]. They are chosen at random, so that
 /// none is left out for long. Requesting all positions takes one request for each pair of a source shard and a view
 /// shard. So a feed does that only while the view is being built; a view with reset ranges counts as being built.
-const ASKED_AGAIN: usize = 4;
+const RECHECKED_RANGES: usize = 4;
 /// Pause of a lagging feed while this node's replica of the source has not applied the feed's next changes yet.
 const BEHIND_WAIT: Duration = Duration::from_millis(10);
 /// Pause after a failure.
@@ -83,7 +83,7 @@ pub(super) struct Maintenance {
 }
 
 /// The context of a worker's feeds. It is replaced whenever the view, its shards or the source shard change.
-pub(super) struct Worker {
+pub(super) struct ViewWorker {
     pub(super) maintenance: Arc<Maintenance>,
     pub(super) entry: Arc<TableEntry>,
     /// The number of the source in the definition, its id, and the layout of its keys.
@@ -91,7 +91,7 @@ pub(super) struct Worker {
     pub(super) table: TableId,
     pub(super) layout: Layout,
     pub(super) shard: Arc<Shard>,
-    pub(super) compiled: Arc<Compiled>,
+    pub(super) compiled: Arc<CompiledView>,
     /// Whether the view stops at bad documents.
     pub(super) stops: bool,
     /// The view contains the values that expire after this time; none if it is [`Timestamp::MAX`].
@@ -100,8 +100,8 @@ pub(super) struct Worker {
     pub(super) range: (Bytes, Bytes),
     pub(super) board: Arc<WorkerBoard>,
     /// The position of the slowest feed.
-    progress: Progress,
-    pace: Throttle,
+    progress: WorkerProgress,
+    throttle: Throttle,
 }
 
 /// Runs until the task is aborted, the view or the source is dropped, or this node no longer leads the shard.
@@ -110,7 +110,7 @@ pub(super) async fn run(
     view: TableId,
     source: usize,
     shard: Arc<Shard>,
-    progress: Progress,
+    progress: WorkerProgress,
     board: Arc<WorkerBoard>,
 ) {
     let member = maintenance.member.clone();
@@ -122,7 +122,7 @@ pub(super) async fn run(
         let table = *table;
         let Some(layout) = member.directory().table(table).map(|table| table.layout.clone()) else { return };
 
-        let compiled = match Compiled::of(&entry, &member.directory()).await {
+        let compiled = match CompiledView::for_view(&entry, &member.directory()).await {
             Ok(compiled) => compiled,
             Err(error) => {
                 tracing::error!(view = entry.descriptor.name, %error, "this node cannot use the definition of a view: replace the view by one with a valid definition");
@@ -148,9 +148,9 @@ pub(super) async fn run(
         let maintenance = maintenance.clone();
         let shard = shard.clone();
         let progress = progress.clone();
-        let pace = Throttle::new(member.clock().now(), Asked::of(&shard));
+        let throttle = Throttle::new(member.clock().now(), LoadCounts::of_replica(&shard));
         let state = shard.state();
-        let worker = Worker {
+        let worker = ViewWorker {
             maintenance,
             entry,
             source,
@@ -163,7 +163,7 @@ pub(super) async fn run(
             range: (state.start.clone(), state.end.clone()),
             board: board.clone(),
             progress,
-            pace,
+            throttle,
         };
 
         let ended = worker.work(epoch).await;
@@ -200,25 +200,27 @@ pub(super) async fn run(
 
 /// The result of one of the worker's futures.
 #[derive(Default)]
-struct Event {
+struct WorkerEvent {
     /// The number of the step that has ended, if this is the result of a step.
     stepped: Option<u64>,
     /// Feeds that can continue.
-    ready: Vec<Feed>,
+    ready: Vec<ViewFeed>,
     /// Ranges whose positions must be requested.
-    lost: Vec<Lost>,
+    lost: Vec<LostRange>,
 }
 
-impl Worker {
+impl ViewWorker {
     /// Runs the feeds. Returns when the view, its shards or the source shard have changed, or with an error that
     /// affects all feeds.
     async fn work(&self, epoch: Epoch) -> Result<()> {
         let source = self.range.clone();
-        let mut running: FuturesUnordered<BoxFuture<'_, Result<Event>>> = FuturesUnordered::new();
-        let mut under_way: Vec<(u64, Feed)> = Vec::new();
-        let mut ready: Vec<Feed> = Vec::new();
+        let mut running: FuturesUnordered<BoxFuture<'_, Result<WorkerEvent>>> = FuturesUnordered::new();
+        let mut in_flight: Vec<(u64, ViewFeed)> = Vec::new();
+        let mut ready: Vec<ViewFeed> = Vec::new();
         let mut steps = 0;
-        running.push(self.find(vec![Lost { view: self.entry.layout.table_range(), source }], Duration::ZERO));
+        running.push(
+            self.request_positions(vec![LostRange { view: self.entry.layout.table_range(), source }], Duration::ZERO),
+        );
 
         loop {
             let same_view = self.maintenance.member.directory().table(self.entry.descriptor.id).is_some_and(|now| {
@@ -235,28 +237,28 @@ impl Worker {
             let goals: Vec<Timestamp> = ready.iter().map(|feed| feed.position.after).collect();
             for feed in std::mem::take(&mut ready) {
                 let after = feed.position.after;
-                if under_way.iter().any(|(_, other)| other.position.after < after && !other.far) {
+                if in_flight.iter().any(|(_, other)| other.position.after < after && !other.is_far_behind) {
                     waiting.push(feed);
                     continue;
                 }
 
                 // A feed reads only up to the next feed's position, so that the two can be joined there.
-                let others = under_way.iter().map(|(_, other)| other.position.after).chain(goals.iter().copied());
+                let others = in_flight.iter().map(|(_, other)| other.position.after).chain(goals.iter().copied());
                 let until = others.filter(|&other| other > after).min();
                 steps += 1;
-                under_way.push((steps, feed.clone()));
+                in_flight.push((steps, feed.clone()));
                 running.push(self.step(steps, feed, until).boxed());
             }
             ready = waiting;
 
-            let positions = under_way.iter().map(|(_, feed)| feed).chain(&ready).map(|feed| &feed.position);
+            let positions = in_flight.iter().map(|(_, feed)| feed).chain(&ready).map(|feed| &feed.position);
             self.progress.note(positions.clone());
             self.pin(positions);
 
             // Several steps may need no wait at all, so let other tasks run.
             yield_now().await;
             // A feed that waits for a step which does not run would never continue.
-            let feeds = under_way.len();
+            let feeds = in_flight.len();
             let futures = running.len();
             assert!(feeds <= futures, "{feeds} feeds count as running, but only {futures} steps and requests run");
 
@@ -265,9 +267,9 @@ impl Worker {
             };
             let event = event?;
 
-            let before = under_way.len();
-            under_way.retain(|(number, _)| Some(*number) != event.stepped);
-            let ended = before - under_way.len();
+            let before = in_flight.len();
+            in_flight.retain(|(number, _)| Some(*number) != event.stepped);
+            let ended = before - in_flight.len();
             assert!(
                 ended == usize::from(event.stepped.is_some()),
                 "step {:?} has ended for {ended} feeds",
@@ -276,7 +278,7 @@ impl Worker {
 
             ready.extend(event.ready);
             if !event.lost.is_empty() {
-                running.push(self.find(event.lost, RETRY_WAIT));
+                running.push(self.request_positions(event.lost, RETRY_WAIT));
             }
         }
     }
@@ -341,7 +343,7 @@ impl Worker {
 
     /// Continues to remove the rows of ranges that are being reset. The worker that started the removal may have
     /// failed, but it had already marked the view as rebuilding.
-    async fn continue_reset(&self, feed: &Feed) -> Vec<Lost> {
+    async fn continue_reset(&self, feed: &ViewFeed) -> Vec<LostRange> {
         let source = feed.source.clone();
         let cleared = feed.views.iter().map(|view| {
             let reset = Reset { view: view.clone(), source: source.clone(), expected: feed.position.clone() };
@@ -352,15 +354,15 @@ impl Worker {
         for (view, cleared) in feed.views.iter().zip(join_all(cleared).await) {
             tracing::debug!(view = self.entry.descriptor.name, range = ?view, ?cleared, "removing rows of a view");
         }
-        feed.views.iter().map(|view| Lost { view: view.clone(), source: source.clone() }).collect()
+        feed.views.iter().map(|view| LostRange { view: view.clone(), source: source.clone() }).collect()
     }
 
     /// After a pause, asks the view's shards which source positions these ranges have reached.
-    fn find(&self, lost: Vec<Lost>, pause: Duration) -> BoxFuture<'_, Result<Event>> {
+    fn request_positions(&self, lost: Vec<LostRange>, pause: Duration) -> BoxFuture<'_, Result<WorkerEvent>> {
         async move {
             sleep(pause).await;
             let mut asked = Vec::new();
-            for Lost { view: (start, end), source } in &lost {
+            for LostRange { view: (start, end), source } in &lost {
                 for shard in self.entry.shards.overlapping(start, end) {
                     let from = start.clone().max(Bytes::copy_from_slice(&shard.start));
                     let to = end.clone().min(Bytes::copy_from_slice(&shard.end));
@@ -370,14 +372,14 @@ impl Worker {
                 }
             }
 
-            let mut event = Event::default();
+            let mut event = WorkerEvent::default();
             for (answer, view, source) in join_all(asked).await {
                 match answer {
                     Ok(answer) if answer.start <= view.0 && view.1 <= answer.end => {
                         for section in answer.sections(&view.0, &view.1)? {
                             for part in section.within(&source.0, &source.1) {
                                 let views = vec![(section.start.clone(), section.end.clone())];
-                                event.ready.push(Feed::at(
+                                event.ready.push(ViewFeed::at(
                                     (part.start, part.end),
                                     part.position.unwrap_or_default(),
                                     views,
@@ -392,7 +394,7 @@ impl Worker {
                             ?answer,
                             "the position of a view's shard could not be read; trying again"
                         );
-                        event.lost.push(Lost { view, source: source.clone() });
+                        event.lost.push(LostRange { view, source: source.clone() });
                     }
                 }
             }
@@ -412,9 +414,9 @@ impl Worker {
     }
 
     /// Reads one page for a feed and sends its effects to the view.
-    async fn step(&self, number: u64, feed: Feed, until: Option<Timestamp>) -> Result<Event> {
+    async fn step(&self, number: u64, feed: ViewFeed, until: Option<Timestamp>) -> Result<WorkerEvent> {
         assert!(!feed.views.is_empty(), "step {number} is for a feed without ranges of the view");
-        let mut event = Event { stepped: Some(number), ..Event::default() };
+        let mut event = WorkerEvent { stepped: Some(number), ..WorkerEvent::default() };
         if feed.position.is_removing() {
             event.lost = self.continue_reset(&feed).await;
             return Ok(event);
@@ -423,14 +425,16 @@ impl Worker {
 
         let newest = self.shard.state().last_timestamp;
         let now = self.maintenance.member.clock().now();
-        let mut gait = self.pace.gait(now, Asked::of(&self.shard), &feed.position, newest);
-        if let (Some(last), None, false) = (feed.read, until, feed.far) {
+        let mut page_settings =
+            self.throttle.page_settings(now, LoadCounts::of_replica(&self.shard), &feed.position, newest);
+        if let (Some(last), None, false) = (feed.read, until, feed.is_far_behind) {
             // This feed has caught up. Let changes collect, unless a reader waits for them.
-            self.pause_unless_awaited(feed.position.after, last, gait.gathers_until(last, feed.views.len())).await;
+            self.pause_unless_awaited(feed.position.after, last, page_settings.gathers_until(last, feed.views.len()))
+                .await;
         }
 
         let began = self.maintenance.member.clock().now();
-        let (mut changes, mut to) = self.page(&feed, gait.limits, until).await?;
+        let (mut changes, mut to) = self.page(&feed, page_settings.limits, until).await?;
         if changes.is_empty() && to == feed.position && feed.quiet.is_empty() {
             if until.is_some() {
                 // The previous leader of the source shard has already sent these changes to other ranges, but this
@@ -441,9 +445,9 @@ impl Worker {
             }
 
             // The source is idle. Check whether another worker has reset some ranges meanwhile.
-            let some = if self.is_building() { usize::MAX } else { ASKED_AGAIN };
+            let some = if self.is_building() { usize::MAX } else { RECHECKED_RANGES };
             let (asked, rest) = feed.take_ranges(random_u64(), some);
-            let mut event = self.find(asked, Duration::ZERO).await?;
+            let mut event = self.request_positions(asked, Duration::ZERO).await?;
             event.stepped = Some(number);
             event.ready.extend(rest);
             return Ok(event);
@@ -451,12 +455,12 @@ impl Worker {
 
         let (effects, bad, count, is_full) = loop {
             let count = changes.len();
-            let is_full = gait.is_full(count, changes.iter().map(Changed::bytes).sum());
-            let Page { effects, bad, fitting } = self.project(changes, feed.views.clone()).await?;
+            let is_full = page_settings.is_full(count, changes.iter().map(ChangedRow::bytes).sum());
+            let PageEffects { effects, bad, fitting } = self.project(changes, feed.views.clone()).await?;
             let Some(fitting) = fitting else { break (effects, bad, count, is_full) };
             // Each round has fewer changes, and a single change always fits.
-            gait.limits.changes_max = fitting;
-            (changes, to) = self.page(&feed, gait.limits, until).await?;
+            page_settings.limits.changes_max = fitting;
+            (changes, to) = self.page(&feed, page_settings.limits, until).await?;
         };
         self.stop_at(bad).await?;
 
@@ -464,14 +468,14 @@ impl Worker {
         let (feed, lost) = self.deliver(feed, to, effects, until.is_none()).await;
         event.lost = lost;
         if !feed.views.is_empty() {
-            event.ready.push(Feed { far: is_full, read: Some(began), ..feed });
+            event.ready.push(ViewFeed { is_far_behind: is_full, read: Some(began), ..feed });
         }
 
         if is_full {
             // Many changes are left. Pause, so that client requests can use the processor and the disk first.
             let now = self.maintenance.member.clock().now();
-            let rested = now + self.pace.rest(&gait, count, now - began);
-            if gait.late {
+            let rested = now + self.throttle.pause(&page_settings, count, now - began);
+            if page_settings.late {
                 sleep_until(rested).await;
             } else {
                 self.pause_unless_awaited(after, began, rested).await;

@@ -12,7 +12,7 @@ use trivet_shard::Shard;
 
 use super::delivery::store_watermarks;
 use super::expiry::Deleters;
-use super::lag::{Lags, Progress};
+use super::lag::{Lags, WorkerProgress};
 use super::metrics;
 use super::projector::edition_of;
 use super::rounds::Rounds;
@@ -21,7 +21,7 @@ use crate::membership::quiet_spans::WorkerBoard;
 use crate::replicas::Fitness;
 
 /// Interval at which the node checks which workers it needs.
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Starts and stops workers until the node stops. Keeps the `problems` of their views up to date.
 pub async fn run(
@@ -31,7 +31,7 @@ pub async fn run(
     problems: Arc<Mutex<Vec<Problem>>>,
 ) {
     let member = &maintenance.member;
-    let mut workers: HashMap<(TableId, ShardId), Worker> = HashMap::new();
+    let mut workers: HashMap<(TableId, ShardId), RunningWorker> = HashMap::new();
     let mut lags = Lags::default();
     let mut deleters = Deleters::default();
 
@@ -45,7 +45,7 @@ pub async fn run(
         let mut changes = member.directory_changes();
         tokio::select! {
             _ = changes.changed() => {}
-            () = sleep(LOOK_EVERY) => {}
+            () = sleep(CHECK_INTERVAL) => {}
             () = member.life().stopping() => break,
         }
     }
@@ -56,22 +56,22 @@ pub async fn run(
 }
 
 /// A running worker.
-struct Worker {
+struct RunningWorker {
     /// If the definition, the edition or the replica changes, the worker is replaced.
     definition: String,
     edition: Edition,
     replica: Arc<Shard>,
-    progress: Progress,
+    progress: WorkerProgress,
     board: Arc<WorkerBoard>,
     task: Task<()>,
 }
 
 /// Starts the workers that are missing and stops those that are not needed.
-fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, ShardId), Worker>) {
+fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, ShardId), RunningWorker>) {
     let member = &maintenance.member;
     let directory = member.directory();
 
-    let mut wanted = HashMap::new();
+    let mut desired = HashMap::new();
     for entry in directory.tables() {
         let Some(view) = entry.descriptor.view.as_ref().filter(|view| !view.paused && !view.has_cuts()) else {
             continue;
@@ -80,14 +80,14 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
             let shards = directory.table(*table).into_iter().flat_map(|source| source.shards.iter());
             for shard in shards {
                 if let Some(replica) = member.replicas().get(shard.id).filter(|replica| replica.is_leader()) {
-                    wanted.insert((entry.descriptor.id, shard.id), (entry, view, source, replica));
+                    desired.insert((entry.descriptor.id, shard.id), (entry, view, source, replica));
                 }
             }
         }
     }
 
     workers.retain(|key, worker| {
-        let same = wanted.get(key).is_some_and(|(_, view, _, replica)| {
+        let same = desired.get(key).is_some_and(|(_, view, _, replica)| {
             view.definition == worker.definition
                 && edition_of(view, &directory) == worker.edition
                 && Arc::ptr_eq(replica, &worker.replica)
@@ -101,11 +101,11 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
         same
     });
 
-    for (key, (entry, view, source, replica)) in wanted {
+    for (key, (entry, view, source, replica)) in desired {
         workers.entry(key).or_insert_with(|| {
-            let progress = Progress::default();
+            let progress = WorkerProgress::default();
             let board = member.view_boards.open(key.0, key.1);
-            Worker {
+            RunningWorker {
                 definition: view.definition.clone(),
                 edition: edition_of(view, &directory),
                 replica: replica.clone(),

@@ -69,21 +69,21 @@ impl ReadSeries {
 
 /// The times of the feeds of all shards on this node.
 #[derive(Default)]
-pub(super) struct FeedTimes(RwLock<ByShard>);
+pub(super) struct FeedTimes(RwLock<FeedTimesByShard>);
 
-type ByShard = HashMap<(ShardId, Epoch), Arc<Mutex<Known>>>;
+type FeedTimesByShard = HashMap<(ShardId, Epoch), Arc<Mutex<ShardFeedTimes>>>;
 
 #[derive(Default)]
-struct Known {
+struct ShardFeedTimes {
     /// The keys of the shard in this epoch, if this node has seen them.
     range: Option<Range<Bytes>>,
     timeline: Timeline,
     reads: ReadSeries,
-    request: Option<Request>,
+    request: Option<TimesRequest>,
 }
 
 /// A follower's last request for times.
-struct Request {
+struct TimesRequest {
     mark: Timestamp,
     sent: Instant,
     ended: CancellationToken,
@@ -137,7 +137,7 @@ impl Member {
         }
     }
 
-    fn ask_for_times(&self, leader: NodeId, question: FeedTimesAsk, known: Arc<Mutex<Known>>) -> Request {
+    fn ask_for_times(&self, leader: NodeId, question: FeedTimesAsk, known: Arc<Mutex<ShardFeedTimes>>) -> TimesRequest {
         let peers = self.peers().clone();
         let sent = self.clock().now();
         let ended = CancellationToken::new();
@@ -154,10 +154,10 @@ impl Member {
                 }
             }
         });
-        Request { mark: question.mark, sent, ended }
+        TimesRequest { mark: question.mark, sent, ended }
     }
 
-    fn feeds_of(&self, shard: ShardId, epoch: Epoch) -> Arc<Mutex<Known>> {
+    fn feeds_of(&self, shard: ShardId, epoch: Epoch) -> Arc<Mutex<ShardFeedTimes>> {
         if let Some(known) = self.feed_times.0.read().get(&(shard, epoch)) {
             return known.clone();
         }
@@ -173,13 +173,13 @@ impl Member {
         let exists = |shard| directory.shard(shard).is_some() || self.replicas().get(shard).is_some();
         all.retain(|&(other, its_epoch), _| if other == shard { Some(its_epoch) >= previous } else { exists(other) });
 
-        let known = Known { range, timeline, ..Known::default() };
+        let known = ShardFeedTimes { range, timeline, ..ShardFeedTimes::default() };
         all.entry((shard, epoch)).or_insert_with(|| Arc::new(Mutex::new(known))).clone()
     }
 }
 
 /// The newest times of a shard that has had all these keys. All their feeds have one order with the feeds of that shard.
-fn inherited_timeline(all: &ByShard, keys: &Range<Bytes>) -> Timeline {
+fn inherited_timeline(all: &FeedTimesByShard, keys: &Range<Bytes>) -> Timeline {
     let covering = all.values().filter_map(|known| {
         let known = known.lock();
         let range = known.range.as_ref()?;

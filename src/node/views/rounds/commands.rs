@@ -89,7 +89,7 @@ impl RoundStatusAsk {
 
 impl RoundStatus {
     /// Requests the status of a shard.
-    pub(super) async fn of(member: &Member, shard: &ShardDescriptor) -> Result<RoundStatus> {
+    pub(super) async fn request(member: &Member, shard: &ShardDescriptor) -> Result<RoundStatus> {
         let (start, end) = range_of(shard);
         member
             .ask_shard_leader(shard, &RoundStatusAsk { shard: shard.id, start: HexBytes(start), end: HexBytes(end) })

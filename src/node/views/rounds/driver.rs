@@ -20,11 +20,11 @@ use trivet_shard::{RoundAction, RoundCommand};
 use super::commands::{RoundStatus, range_of, send};
 use super::documents::entry_of;
 use super::idle::await_write;
-use super::round::{Round, RoundProgress, send_to_each};
+use super::round::{RoundProgress, ViewRound, send_to_each};
 use crate::membership::Member;
 use crate::router::{SourceVersions, WantedCut, anchor_of};
 use crate::views::pins::{PIN_INTERVAL, PinAsk};
-use crate::views::projector::Compiled;
+use crate::views::projector::CompiledView;
 use crate::views::{ChangeViewAsk, metrics};
 
 /// Time between the beginnings of two rounds, unless a reader waits.
@@ -36,7 +36,7 @@ const RETRY_WAIT_MIN: Duration = Duration::from_millis(50);
 const RETRY_WAIT_MAX: Duration = Duration::from_millis(500);
 
 /// The driver of one view.
-pub struct Driver {
+pub struct RoundDriver {
     member: Arc<Member>,
     view: TableId,
     pub wanted: watch::Sender<WantedCut>,
@@ -44,10 +44,10 @@ pub struct Driver {
     pub progress: Mutex<Option<RoundProgress>>,
 }
 
-impl Driver {
+impl RoundDriver {
     /// A driver that does not run yet.
-    pub fn new(member: Arc<Member>, view: TableId) -> Driver {
-        Driver { member, view, wanted: watch::Sender::default(), progress: Mutex::default() }
+    pub fn new(member: Arc<Member>, view: TableId) -> RoundDriver {
+        RoundDriver { member, view, wanted: watch::Sender::default(), progress: Mutex::default() }
     }
 
     /// Runs until its task is aborted. The driver of a paused view only keeps the history that the view needs.
@@ -74,7 +74,7 @@ impl Driver {
     /// Runs round after round until a request fails.
     async fn drive(&self, backoff: &mut Backoff) -> Result<std::convert::Infallible> {
         let member = &*self.member;
-        let compiled = Compiled::of(&*entry_of(member, self.view)?, &member.directory()).await?;
+        let compiled = CompiledView::for_view(&*entry_of(member, self.view)?, &member.directory()).await?;
         let plan = compiled.plan()?;
         let mut cut = self.recover(plan).await?;
         let mut wanted = self.wanted.subscribe();
@@ -87,7 +87,7 @@ impl Driver {
             let began = member.clock().now();
             let view = entry_of(member, self.view)?;
             let repaired = wanted.borrow_and_update().local;
-            let versions = SourceVersions::of(member, &view, false).await?;
+            let versions = SourceVersions::request(member, &view, false).await?;
 
             let needs_round = cut.number == 0 || repaired > cut.local || !versions.are_in(&cut);
             if needs_round {
@@ -101,7 +101,7 @@ impl Driver {
                     ViewCut { number: cut.number + 1, base: cut.number, tables, local: Timestamp::ZERO, recovery_ms };
 
                 self.begin(&view, &goal, cut.number, cut.number).await?;
-                cut = Round { newest: repaired, ..self.round(view, plan, &cut, goal) }.finish().await?;
+                cut = ViewRound { newest: repaired, ..self.round(view, plan, &cut, goal) }.finish().await?;
             }
 
             *self.progress.lock() = None;
@@ -127,8 +127,8 @@ impl Driver {
         let view = entry_of(member, self.view)?;
 
         // The anchor comes first. If another driver moves the other shards meanwhile, the anchor refuses this one.
-        let anchor = RoundStatus::of(member, anchor_of(&view)).await?;
-        let asked: Vec<_> = view.shards.iter().map(|shard| RoundStatus::of(member, shard)).collect();
+        let anchor = RoundStatus::request(member, anchor_of(&view)).await?;
+        let asked: Vec<_> = view.shards.iter().map(|shard| RoundStatus::request(member, shard)).collect();
         let statuses = try_join_all(asked).await?;
         let newest_round = statuses.iter().map(RoundStatus::newest_round).fold(anchor.newest_round(), u64::max);
 
@@ -171,7 +171,7 @@ impl Driver {
         anchor: &RoundStatus,
         newest_round: u64,
     ) -> Result<ViewCut> {
-        let tables = SourceVersions::of(&self.member, &view, false).await?.into_snapshot()?;
+        let tables = SourceVersions::request(&self.member, &view, false).await?.into_snapshot()?;
         let goal = ViewCut {
             number: newest_round + 1,
             base: 0,
@@ -201,12 +201,12 @@ impl Driver {
     }
 
     /// A round of which no shard has applied anything.
-    fn round<'a>(&'a self, view: Arc<TableEntry>, plan: &'a ViewPlan, cut: &ViewCut, goal: ViewCut) -> Round<'a> {
+    fn round<'a>(&'a self, view: Arc<TableEntry>, plan: &'a ViewPlan, cut: &ViewCut, goal: ViewCut) -> ViewRound<'a> {
         self.note_lag();
         let ranges = view.shards.iter().map(|shard| range_of(shard));
         let sections = ranges.map(|(start, end)| Watermark { start, end, parts: Vec::new() }).collect();
         let base = if goal.base == 0 { ViewCut::default() } else { cut.clone() };
-        Round {
+        ViewRound {
             member: &self.member,
             view,
             plan,

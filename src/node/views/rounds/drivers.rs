@@ -12,12 +12,12 @@ use trivet_base::types::{Error, Reason, Result, TableId, Timestamp};
 
 use super::commands;
 use super::documents::entry_of;
-use super::driver::Driver;
+use super::driver::RoundDriver;
 use super::page::{AppliedPage, RoundPageAsk};
 use crate::membership::Member;
 use crate::replicas::Fitness;
 use crate::router::{WakeDriverAsk, WantedCut, anchor_of, wake_driver};
-use crate::views::projector::Compiled;
+use crate::views::projector::CompiledView;
 
 /// A round that has taken this long is reported with its progress.
 const LONG_ROUND: Duration = Duration::from_secs(1);
@@ -28,11 +28,11 @@ pub struct Rounds {
     fitness: Arc<Fitness>,
     drivers: Mutex<BTreeMap<TableId, RunningDriver>>,
     /// The views for which this node has computed pages. A rename does not change their rows.
-    compiled: Mutex<BTreeMap<TableId, Arc<Compiled>>>,
+    compiled: Mutex<BTreeMap<TableId, Arc<CompiledView>>>,
 }
 
 struct RunningDriver {
-    driver: Arc<Driver>,
+    driver: Arc<RoundDriver>,
     is_paused: bool,
     task: Task<()>,
 }
@@ -65,7 +65,7 @@ impl Rounds {
         drivers.retain(|view, running| pauses.get(view) == Some(&running.is_paused) && !running.task.is_finished());
         for (view, is_paused) in pauses {
             drivers.entry(view).or_insert_with(|| {
-                let driver = Arc::new(Driver::new(self.member.clone(), view));
+                let driver = Arc::new(RoundDriver::new(self.member.clone(), view));
                 RunningDriver { task: spawn(driver.clone().run(is_paused)), driver, is_paused }
             });
         }
@@ -79,7 +79,7 @@ impl Rounds {
     /// For each view that this node drives: how long its current round has taken.
     pub(in crate::views) fn lags(&self) -> Vec<(TableId, Duration)> {
         let now = self.member.clock().now();
-        let lag = |driver: &Driver| {
+        let lag = |driver: &RoundDriver| {
             driver.progress.lock().as_ref().map(|progress| now.saturating_duration_since(progress.began))
         };
         self.drivers.lock().iter().map(|(view, running)| (*view, lag(&running.driver).unwrap_or_default())).collect()
@@ -125,7 +125,7 @@ impl Rounds {
         let known = self.compiled.lock().get(&question.view).cloned();
         let compiled = match known {
             Some(compiled) => compiled,
-            None => Compiled::of(&view, &self.member.directory()).await?,
+            None => CompiledView::for_view(&view, &self.member.directory()).await?,
         };
         self.compiled.lock().insert(question.view, compiled.clone());
 

@@ -17,7 +17,7 @@ use super::documents::{PAGE_TIME, entry_of, table_of};
 use crate::membership::Member;
 use crate::peers::ask::{HexBytes, Question};
 use crate::views::metrics;
-use crate::views::projector::Compiled;
+use crate::views::projector::CompiledView;
 
 /// A page ends after this many changed documents, or this many bytes of effects. Its updates share log entries with the
 /// writes of clients, which wait for them.
@@ -116,7 +116,7 @@ impl RoundPageAsk {
         &self,
         member: &Member,
         view: &TableEntry,
-        compiled: &Compiled,
+        compiled: &CompiledView,
         deadline: Instant,
     ) -> Result<AppliedPage> {
         let shard = member.hosted(self.shard)?;
@@ -180,7 +180,7 @@ impl RoundPageAsk {
     async fn compute(
         &self,
         member: &Member,
-        compiled: &Compiled,
+        compiled: &CompiledView,
         reader: InputReader<ShardSnapshots>,
     ) -> Result<PageWork> {
         let plan = compiled.plan()?.clone();

@@ -44,7 +44,7 @@ impl RoundProgress {
 }
 
 /// One attempt to finish a round. After a failure, the driver asks the shards what they have applied, and makes another.
-pub struct Round<'a> {
+pub struct ViewRound<'a> {
     pub member: &'a Member,
     pub view: Arc<TableEntry>,
     pub plan: &'a ViewPlan,
@@ -65,7 +65,7 @@ struct PagePermits {
     further: Semaphore,
 }
 
-impl Round<'_> {
+impl ViewRound<'_> {
     /// Returns the cut, once all shards have it.
     pub async fn finish(mut self) -> Result<ViewCut> {
         // A rebuild first stops the late updates of earlier rounds, and then deletes their rows.
@@ -157,11 +157,11 @@ impl Round<'_> {
         let clock = self.member.clock();
         let mut share = match self.goal.base {
             0 => TimeShare::beside_clients(clock, self.member.replicas()),
-            _ => TimeShare::asked(clock),
+            _ => TimeShare::unlimited(clock),
         };
 
         while let Some(next) = page.next {
-            share.rest(self.member.replicas()).await;
+            share.pause(self.member.replicas()).await;
             self.note_activity(&shard, question.input);
             question.start = next;
             page = self.apply_page(&shard, &question, permits).await?;

@@ -8,7 +8,7 @@ use trivet_base::types::{Error, Reason, Result, ShardDescriptor, TableId, Write}
 use trivet_shard::transactions::Places;
 
 /// The conditions and operations of a transaction that lie in one shard.
-pub(super) struct Part {
+pub(super) struct TransactionPart {
     pub shard: Arc<ShardDescriptor>,
     pub write: Write,
     pub places: Places,
@@ -42,7 +42,7 @@ pub(super) fn by_shard<'a>(
 }
 
 /// The part of a transaction that lies in one shard.
-pub(super) fn part(shard: Arc<ShardDescriptor>, whole: &Write) -> Part {
+pub(super) fn part(shard: Arc<ShardDescriptor>, whole: &Write) -> TransactionPart {
     let owns = |key: &Bytes| shard.start[..] <= key[..] && key[..] < shard.end[..];
     let conditions = whole.conditions.len() as u32;
     let operations = whole.operations.len() as u32;
@@ -58,5 +58,5 @@ pub(super) fn part(shard: Arc<ShardDescriptor>, whole: &Write) -> Part {
         indexes.push(index);
     }
 
-    Part { shard, write, places: Places { indexes, conditions, operations } }
+    TransactionPart { shard, write, places: Places { indexes, conditions, operations } }
 }
