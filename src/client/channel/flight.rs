@@ -95,6 +95,15 @@ struct CallWaiter {
     rank: Rank,
 }
 
+/// The calls that have left the queue while one message was filled.
+struct DequeuedCalls {
+    calls: Vec<v1::Call>,
+    /// Not sent, because the node is overloaded.
+    refused: Vec<CallWaiter>,
+    /// Not sent, because their deadlines have passed.
+    expired: Vec<CallWaiter>,
+}
+
 impl CallsInFlight {
     pub(super) fn new(address: Arc<str>, clock: &Clock) -> CallsInFlight {
         CallsInFlight {
@@ -397,6 +406,53 @@ impl CallTable {
         Some(waiter)
     }
 
+    /// Takes the calls for one message from the queue, and marks them as sent.
+    fn dequeue_message(&mut self, now: Instant) -> DequeuedCalls {
+        let waiters = &self.waiters;
+        self.queue.drop_abandoned(|id| waiters.contains_key(key(id)));
+
+        let mut calls = Vec::with_capacity(self.queue.len().min(FLUSH_CALLS_MAX));
+        let mut bytes = 0;
+        let mut refused = Vec::new();
+        let mut expired = Vec::new();
+        while calls.len() < FLUSH_CALLS_MAX
+            && let Some(weight) = self.queue.next_weight(self.working, now)
+            && (calls.is_empty() || bytes + weight <= FLUSH_BYTES_MAX)
+            && let Some(QueuedCall { mut call, weight, rank, .. }) = self.queue.pop(self.working, now)
+        {
+            let received = self.received;
+            // An abandoned call is not sent.
+            let Some(waiter) = self.waiters.get_mut(key(call.id)) else { continue };
+            // The error of a refused or expired call promises that the call had no effect.
+            assert!(waiter.sent.is_none(), "call {} is taken from the queue, but was sent already", call.id);
+
+            if waiter.deadline <= now {
+                expired.extend(self.take(call.id));
+                continue;
+            }
+            if !self.queue.still_admits(rank) {
+                refused.extend(self.take(call.id));
+                continue;
+            }
+
+            // From here on, the call may have an effect.
+            waiter.sent = Some(received);
+            // The node learns how much time is left now, not when the call was queued.
+            call.deadline_ms = encode_timeout(waiter.deadline.saturating_duration_since(now));
+            self.queued -= 1;
+            if waits_for_changes(&call) {
+                self.polls.insert(call.id);
+            } else {
+                self.working += 1;
+            }
+            bytes += weight;
+            calls.push(call);
+        }
+
+        self.queue.note_wait(now);
+        DequeuedCalls { calls, refused, expired }
+    }
+
     /// The waker of the stream, if a queued call may be sent.
     fn waker_if_sendable(&mut self) -> Option<Waker> {
         if self.queue.has_next(self.working) { self.stream_waker.take() } else { None }
@@ -473,48 +529,7 @@ impl Stream for OutgoingCalls {
             return Poll::Pending;
         }
 
-        let now = this.flight.clock.now();
-        let waiters = &state.waiters;
-        state.queue.drop_abandoned(|id| waiters.contains_key(key(id)));
-
-        let mut calls = Vec::with_capacity(state.queue.len().min(FLUSH_CALLS_MAX));
-        let mut bytes = 0;
-        let mut refused = Vec::new();
-        let mut expired = Vec::new();
-        while calls.len() < FLUSH_CALLS_MAX
-            && let Some(weight) = state.queue.next_weight(state.working, now)
-            && (calls.is_empty() || bytes + weight <= FLUSH_BYTES_MAX)
-            && let Some(QueuedCall { mut call, weight, rank, .. }) = state.queue.pop(state.working, now)
-        {
-            let received = state.received;
-            // An abandoned call is not sent.
-            let Some(waiter) = state.waiters.get_mut(key(call.id)) else { continue };
-            // The errors below tell the caller that the call had no effect.
-            assert!(waiter.sent.is_none(), "call {} is taken from the queue, but was sent already", call.id);
-
-            if waiter.deadline <= now {
-                expired.extend(state.take(call.id));
-                continue;
-            }
-            if !state.queue.still_admits(rank) {
-                refused.extend(state.take(call.id));
-                continue;
-            }
-
-            // From here on, the call may have an effect.
-            waiter.sent = Some(received);
-            // The node learns how much time is left now, not when the call was queued.
-            call.deadline_ms = encode_timeout(waiter.deadline.saturating_duration_since(now));
-            state.queued -= 1;
-            if waits_for_changes(&call) {
-                state.polls.insert(call.id);
-            } else {
-                state.working += 1;
-            }
-            bytes += weight;
-            calls.push(call);
-        }
-        state.queue.note_wait(now);
+        let DequeuedCalls { calls, refused, expired } = state.dequeue_message(this.flight.clock.now());
         drop(locked);
 
         for waiter in refused {

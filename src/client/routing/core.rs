@@ -180,14 +180,7 @@ impl Core {
         origin: &CallOrigin,
         deadline: Instant,
     ) -> Result<Response> {
-        let (level, repeatable) = match request {
-            Request::Read(read) => (read.level, true),
-            Request::Scan(scan) => (scan.level, true),
-            Request::History { .. } | Request::Changes(_) | Request::Claim(_) => (ReadLevel::Linearizable, true),
-            Request::Feed(feed) => (ReadLevel::Linearizable, feed.is_repeatable()),
-            Request::Write(write) => (ReadLevel::Linearizable, write.request.is_some()),
-            Request::Transact(transaction) => (ReadLevel::Linearizable, transaction.request.is_some()),
-        };
+        let (level, repeatable) = level_and_repeatability(request);
         let is_read = matches!(request, Request::Read(_) | Request::Scan(_) | Request::Changes(_));
 
         // Each call earns a fraction of a retry.
@@ -209,8 +202,8 @@ impl Core {
         loop {
             let mut place = None;
             if needs_place {
-                place =
-                    Some(Box::pin(self.window.enter(now, deadline)).await.map_err(|error| retries.last_word(error))?);
+                let entered = Box::pin(self.window.enter(now, deadline)).await;
+                place = Some(entered.map_err(|error| retries.last_word(error))?);
                 now = self.clock.now();
             }
 
@@ -236,19 +229,7 @@ impl Core {
             let until = retries.attempt_until(now, deadline);
             let result = if is_pipelined {
                 let table = TableRef { name: table, id: Some(target.table) };
-                let rank = |class| origin.rank(request, class, &self.drawn, || self.clock.wall_ms());
-                let caller = Caller {
-                    rank: rank(None),
-                    ruled: ruled.map(|class| rank(Some(class))),
-                    user: origin.user.as_deref(),
-                    trace: origin.trace.as_ref(),
-                };
-                let options = CallOptions {
-                    forwarded: false,
-                    beyond_cut: origin.beyond_cut,
-                    unless_version: origin.unless_version,
-                    address: origin.address,
-                };
+                let (caller, options) = self.caller_and_options(request, origin, ruled);
                 match self.own_node.get().filter(|own| own.id == target.node) {
                     Some(own) => Box::pin(own.call(table, request, until, caller, options)).await,
                     None => target.connection.call_with(table, request, until, caller, options).await,
@@ -266,13 +247,7 @@ impl Core {
 
             let error = match result {
                 Ok(response) => {
-                    // A request for changes waits at the node until there is something to return, so its duration says
-                    // nothing about the node's latency.
-                    if !matches!(request, Request::Changes(_)) {
-                        target.connection.note_latency(self.clock.now().saturating_duration_since(now));
-                    }
-                    self.topologies.clock.observe(response.as_of());
-                    target.learn(&response);
+                    self.note_success(request, &response, &target, now);
                     return Ok(response);
                 }
                 // Only the caller can divide a feed among new shards.
@@ -283,20 +258,7 @@ impl Core {
                 Err(error) => error,
             };
 
-            now = self.clock.now();
-            // A second timeout may have another cause. For example, a leader with a stalled disk still answers some
-            // calls.
-            let slow = now >= until && !retries.has_timed_out() && target.is_leader_alive();
-            if !slow {
-                self.note(&error, &target);
-            }
-            let next = retries.record_failure(error, target.node, now);
-            if slow {
-                // Another node would only forward the call to this one.
-                retries.avoid = None;
-            }
-
-            match next {
+            match self.after_failure(error, &target, until, &mut retries) {
                 AfterFailure::Fail(error) => return Err(error),
                 AfterFailure::Again => self.spend(&mut retries, &target, deadline).await,
                 AfterFailure::Refresh => {
@@ -316,6 +278,64 @@ impl Core {
             }
             ::metrics::counter!(metrics::RETRIES).increment(1);
         }
+    }
+
+    /// The context that a pipelined attempt sends with its request. `ruled` is the class that a rule gives the request.
+    fn caller_and_options<'a>(
+        &self,
+        request: &Request,
+        origin: &'a CallOrigin,
+        ruled: Option<Class>,
+    ) -> (Caller<'a>, CallOptions) {
+        let rank = |class| origin.rank(request, class, &self.drawn, || self.clock.wall_ms());
+        let caller = Caller {
+            rank: rank(None),
+            ruled: ruled.map(|class| rank(Some(class))),
+            user: origin.user.as_deref(),
+            trace: origin.trace.as_ref(),
+        };
+        let options = CallOptions {
+            forwarded: false,
+            beyond_cut: origin.beyond_cut,
+            unless_version: origin.unless_version,
+            address: origin.address,
+        };
+        (caller, options)
+    }
+
+    /// Learns the node's latency, the newest version and the shard's leader from a response.
+    fn note_success(&self, request: &Request, response: &Response, target: &AttemptTarget, sent_at: Instant) {
+        // A request for changes waits at the node until there is something to return, so its duration says
+        // nothing about the node's latency.
+        if !matches!(request, Request::Changes(_)) {
+            target.connection.note_latency(self.clock.now().saturating_duration_since(sent_at));
+        }
+        self.topologies.clock.observe(response.as_of());
+        target.learn(response);
+    }
+
+    /// Records a failed attempt whose time ended at `until`, and decides how the call continues.
+    fn after_failure(
+        &self,
+        error: Error,
+        target: &AttemptTarget,
+        until: Instant,
+        retries: &mut RetryState,
+    ) -> AfterFailure {
+        let now = self.clock.now();
+        // A leader that answers other calls is only busy, so it stays the known leader. A second timeout may have
+        // another cause: a leader with a stalled disk also answers some calls.
+        let is_busy = now >= until && !retries.has_timed_out() && target.is_leader_alive();
+        if !is_busy {
+            self.note(&error, target);
+        }
+
+        let next = retries.record_failure(error, target.node, now);
+        if is_busy {
+            // Another node would only forward the call to this one.
+            retries.avoid = None;
+        }
+        next
     }
 
     /// Selects the target of the next attempt from the newest cluster map. None if the map lacks the table.
@@ -434,6 +454,18 @@ impl Core {
             ::metrics::counter!(metrics::THROTTLED).increment(1);
             target.pause(retries.throttled().min(deadline.saturating_duration_since(now))).await;
         }
+    }
+}
+
+/// The freshness that a request needs, and whether a repeat of it has no second effect.
+fn level_and_repeatability(request: &Request) -> (ReadLevel, bool) {
+    match request {
+        Request::Read(read) => (read.level, true),
+        Request::Scan(scan) => (scan.level, true),
+        Request::History { .. } | Request::Changes(_) | Request::Claim(_) => (ReadLevel::Linearizable, true),
+        Request::Feed(feed) => (ReadLevel::Linearizable, feed.is_repeatable()),
+        Request::Write(write) => (ReadLevel::Linearizable, write.request.is_some()),
+        Request::Transact(transaction) => (ReadLevel::Linearizable, transaction.request.is_some()),
     }
 }
 
