@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::{Backoff, sleep};
+use trivet_base::runtime::{Attempts, Backoff};
 use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
 use trivet_wire::admin::{NewTable, NewView, ViewDetails, ViewState};
 
@@ -48,8 +48,8 @@ impl Admin {
     ///
     /// Errors: those of [`Admin::view`]; `VIEW_BEHIND` if the view is not ready after `wait`.
     pub async fn wait_for_view(&self, name: &str, wait: Duration) -> Result<ViewDetails> {
-        let until = self.core.clock.now() + wait.min(TIMEOUT_MAX);
-        let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
+        let pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
+        let mut attempts = Attempts::within(&self.core.clock, wait.min(TIMEOUT_MAX), pauses);
         loop {
             // In the other order, the old view could be returned just after its replacement.
             let is_being_replaced =
@@ -59,11 +59,10 @@ impl Admin {
                 return Ok(view);
             }
 
-            if self.core.clock.now() >= until {
+            if !attempts.wait_for_next().await {
                 let text = format!("the view {name} exists, but is not ready: see `trivet view describe {name}`");
                 return Err(Error::new(Reason::ViewBehind, text));
             }
-            sleep(pauses.next()).await;
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::text;
 use trivet_base::types::{Error, Reason, TableId};
 use trivet_wire::admin::{NewView, Renaming, TableChange, ViewState};
@@ -82,9 +82,8 @@ impl Restore<'_> {
 
         if !replaces {
             let waited = self.wait_for_views(plan, |names| &names.name).await;
-            restored
-                .failed_views
-                .extend(waited.map_err(|error| error.about("the tables are restored, and the views exist"))?);
+            let stopped = waited.map_err(|error| error.about("the tables are restored, and the views exist"))?;
+            restored.failed_views.extend(stopped);
         }
         Ok(restored)
     }
@@ -177,9 +176,9 @@ impl Restore<'_> {
 
     async fn wait_for_view(&self, plan: &RestorePlan<'_>, name: &str, current: &str) -> Result<Option<String>> {
         let clock = Clock::system();
-        let started = clock.now();
+        let mut attempts = Attempts::within(&clock, VIEW_TIMEOUT, VIEW_POLL_INTERVAL);
         let mut answered = clock.now();
-        while clock.now() < started + VIEW_TIMEOUT {
+        loop {
             match self.client.admin().view(current).await.map_err(BackupError::from) {
                 Ok(view) => {
                     answered = clock.now();
@@ -205,10 +204,12 @@ impl Restore<'_> {
                 Err(error) if error.is_outage() && clock.now() < answered + VIEW_SILENCE_MAX => {}
                 Err(error) => return Err(error.about(name)),
             }
-            sleep(VIEW_POLL_INTERVAL).await;
-        }
 
-        let message = format!("the view {name} is still being built: `trivet view describe {current}` says why");
-        Err(BackupError::new(Cause::Stalled, message))
+            if !attempts.wait_for_next().await {
+                let message =
+                    format!("the view {name} is still being built: `trivet view describe {current}` says why");
+                return Err(BackupError::new(Cause::Stalled, message));
+            }
+        }
     }
 }

@@ -10,7 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
-use trivet_base::runtime::{sleep, timeout_at};
+use trivet_base::runtime::{Attempts, sleep, timeout_at};
 use trivet_base::types::{Action, Error, Operation, Reason, Result, Row, Versioned, Write};
 
 use super::expiry::{self, Expiry};
@@ -88,7 +88,7 @@ impl Leases {
         let ttl_ms = lease_ms(lasts)?;
         check_name("the name of a holder", holder)?;
 
-        let until = self.rows.clock().now() + wait.min(LEASE_MAX);
+        let mut polls = Attempts::within(self.rows.clock(), wait.min(LEASE_MAX), POLL_EVERY);
         let value = rows::to_json(&LeaseRow { holder: holder.to_owned(), token: None });
         let write = replace(&key, None, Action::Put { value, ttl_ms: Some(ttl_ms) });
         loop {
@@ -102,11 +102,9 @@ impl Leases {
             // While another caller holds the lease, this one only reads. It writes again once the row is gone.
             let mut held = outcome.observed.and_then(|observed| observed.current);
             while let Some(row) = held {
-                let left = until.saturating_duration_since(self.rows.clock().now());
-                if left.is_zero() {
+                if !polls.wait_for_next().await {
                     return decode(name, &row).map(Acquired::Busy);
                 }
-                sleep(POLL_EVERY.min(left)).await;
                 held = self.rows.get(key.clone()).await?;
             }
         }

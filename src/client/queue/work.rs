@@ -10,7 +10,7 @@ use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
-use trivet_base::runtime::{Instant, sleep};
+use trivet_base::runtime::{Attempts, Instant, sleep};
 use trivet_base::types::{Error, Result};
 
 use super::expiry::{self, Expiry};
@@ -160,8 +160,7 @@ impl Queue {
 
     /// Reports a result, and repeats that during an outage.
     async fn report(&self, receipt: &Receipt, handled: &Handled, work: &Work) {
-        let clock = self.rows.clock();
-        let until = clock.now() + REPORT_TIMEOUT;
+        let mut attempts = Attempts::within(self.rows.clock(), REPORT_TIMEOUT, RETRY_AFTER);
         let mut left = REPORTS_WHILE_STOPPING_MAX;
 
         loop {
@@ -170,11 +169,11 @@ impl Queue {
                 Handled::Failed(error) => self.fail(receipt, error, work.retry_after).await,
                 Handled::NotStarted => self.release(receipt).await,
             };
+            let Err(error) = reported else { return };
+
             left -= usize::from(work.stop.is_cancelled());
-            match reported {
-                Ok(_) => return,
-                Err(error) if is_temporary(&error) && left > 0 && clock.now() < until => sleep(RETRY_AFTER).await,
-                Err(error) => return tracing::warn!(%error, "a worker cannot report a result; the job may run again"),
+            if !is_temporary(&error) || left == 0 || !attempts.wait_for_next().await {
+                return tracing::warn!(%error, "a worker cannot report a result; the job may run again");
             }
         }
     }
