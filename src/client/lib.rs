@@ -218,12 +218,9 @@ impl Client {
 
     /// Returns a client with this class and user, where this one has none.
     pub(crate) fn with_defaults(&self, class: Class, user: &str) -> Client {
-        let CallOrigin { class: said, user: named, .. } = self.origin.clone();
-        let origin = CallOrigin {
-            class: said.or(Some(class)),
-            user: named.or_else(|| Some(user.into())),
-            ..self.origin.clone()
-        };
+        let mut origin = self.origin.clone();
+        origin.class.get_or_insert(class);
+        origin.user.get_or_insert_with(|| user.into());
         Client { core: self.core.clone(), origin }
     }
 

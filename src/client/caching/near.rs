@@ -127,18 +127,19 @@ impl NearCache {
         }
 
         let is_due = |stored: &NearCopy| !stored.renewed && age.div_duration_f64(age_max) > stored.renewal;
-        let renew = is_due(&found)
-            && matches!(
-                self.cache.entry(key, Some(Duration::ZERO), |_, entry| {
-                    let renew = matches!(entry, NearEntry::Stored(stored) if is_due(stored));
-                    if let NearEntry::Stored(stored) = entry {
-                        stored.renewed |= renew;
-                    }
-                    EntryAction::Retain(renew)
-                }),
-                EntryResult::Retained(true)
-            );
+        let renew = is_due(&found) && self.claim_renewal(key, is_due);
         Some((found.aged(age), renew))
+    }
+
+    /// Marks a copy as renewed if it is still due. Of several concurrent callers, only one gets `true`.
+    fn claim_renewal(&self, key: &Key, is_due: impl Fn(&NearCopy) -> bool) -> bool {
+        let claimed = self.cache.entry(key, Some(Duration::ZERO), |_, entry| {
+            let NearEntry::Stored(stored) = entry else { return EntryAction::Retain(false) };
+            let renew = is_due(stored);
+            stored.renewed |= renew;
+            EntryAction::Retain(renew)
+        });
+        matches!(claimed, EntryResult::Retained(true))
     }
 
     fn start(&self, key: &Key) -> OnMiss<'_> {

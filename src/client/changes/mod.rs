@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::{BoxFuture, FutureExt};
-use futures::{Stream, stream};
+use futures::{Stream, TryStreamExt, stream};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use trivet_base::keyspace::Layout;
@@ -194,9 +194,7 @@ impl Followed {
             let page = followed.next_page().await?;
             Ok::<_, Error>(Some((page.body.changes, followed)))
         });
-        futures::TryStreamExt::try_flatten(futures::TryStreamExt::map_ok(pages, |changes| {
-            stream::iter(changes.into_iter().map(Ok))
-        }))
+        pages.map_ok(|changes| stream::iter(changes.into_iter().map(Ok))).try_flatten()
     }
 }
 

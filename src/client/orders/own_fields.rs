@@ -151,14 +151,11 @@ impl OwnFields {
 
     /// Whether both have the same names and values. The order of the fields in an object does not count.
     pub(super) fn has_content(&self, other: &OwnFields) -> bool {
+        let is_same_json = |(a, b): (&String, &String)| a == b || with_sorted_fields(a) == with_sorted_fields(b);
         self.named.keys().eq(other.named.keys())
             && self.items.keys().eq(other.items.keys())
             && self.items.values().zip(other.items.values()).all(|(a, b)| a.has_content(b))
-            && self
-                .named
-                .values()
-                .zip(other.named.values())
-                .all(|(a, b)| a == b || with_sorted_fields(a) == with_sorted_fields(b))
+            && self.named.values().zip(other.named.values()).all(is_same_json)
     }
 
     /// Rejects fields that a caller cannot give to an order with this many items.

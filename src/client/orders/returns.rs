@@ -69,7 +69,8 @@ impl TakenStock {
 
 /// Extends a transaction, so that it returns what `row` lists and deletes the row.
 pub(super) fn returning(transaction: Transaction, order_id: &str, row: &Versioned) -> Result<Transaction> {
-    let (taken, key): (TakenStock, _) = (document::decode(ORDERS, &row.value)?, keys::taken(order_id));
+    let taken: TakenStock = document::decode(ORDERS, &row.value)?;
+    let key = keys::taken(order_id);
     let mut transaction =
         transaction.when(ORDERS, key.clone(), Test::Version(row.timestamp)).then(ORDERS, key, Action::Delete);
     // As the first key, a stock is not locked.

@@ -74,7 +74,8 @@ impl Schedule {
     /// Decodes the key of a row of this schedule.
     pub(super) fn position(self, key: &[u8]) -> Option<SchedulePosition> {
         let (_, rest) = std::str::from_utf8(key).ok()?.split_once('}')?;
-        let (time, job) = if self.priority == 0 { rest } else { rest.split_once('/')?.1 }.split_once('/')?;
+        let time_and_job = if self.priority == 0 { rest } else { rest.split_once('/')?.1 };
+        let (time, job) = time_and_job.split_once('/')?;
         let position = SchedulePosition { due_ms: time.parse().ok()?, key: job.to_owned() };
         (Lane::for_job(job) == self.lane && self.key(&position) == key).then_some(position)
     }

@@ -4,7 +4,7 @@
 //! the only state of a scan. So another process can continue the scan, and splits or failovers between two pages do not
 //! affect it.
 
-use futures::{Stream, stream};
+use futures::{Stream, TryStreamExt, stream};
 use trivet_base::types::{Answer, Error, FieldTest, Page, ReadLevel, Reason, Result, Row, ScanRequest};
 
 use crate::Table;
@@ -92,9 +92,7 @@ impl Scan {
         let pages = stream::try_unfold(self, |mut scan| async move {
             Ok::<_, Error>(scan.next_page().await?.map(|page| (page.body.rows, scan)))
         });
-        futures::TryStreamExt::try_flatten(futures::TryStreamExt::map_ok(pages, |rows| {
-            stream::iter(rows.into_iter().map(Ok))
-        }))
+        pages.map_ok(|rows| stream::iter(rows.into_iter().map(Ok))).try_flatten()
     }
 
     /// Collects all remaining rows in memory. Use [`Scan::limit`] to bound their number.

@@ -137,7 +137,8 @@ impl FollowedTransactions {
 
         match event {
             Either::Left(snapshot) => {
-                (self.advancing, self.advanced_at) = (None, self.client.clock().now());
+                self.advancing = None;
+                self.advanced_at = self.client.clock().now();
                 match snapshot {
                     Ok(version) => self.advanced = version,
                     Err(error) if is_final(&error) => return Err(error),
