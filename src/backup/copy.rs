@@ -222,13 +222,8 @@ impl BackupRun<'_> {
                     self.copy_rows(part, details, unhex(&start)?, &unhex(&end)?, cursor).await?
                 }
                 PartContent::Changes { after } => {
-                    self.copy_changes(
-                        part,
-                        details,
-                        time::parse_version(&after).map_err(BackupError::internal)?,
-                        cursor,
-                    )
-                    .await?;
+                    let after = time::parse_version(&after).map_err(BackupError::internal)?;
+                    self.copy_changes(part, details, after, cursor).await?;
                 }
             }
         }

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use trivet_base::keyspace::Layout;
 use trivet_base::text;
 use trivet_base::types::{Edition, Partitioning, Timestamp};
-use trivet_wire::admin::TableDetails;
+use trivet_wire::admin::{TableDetails, ViewDetails};
 
 use crate::error::{BackupError, Cause, Result};
 use crate::order;
@@ -172,6 +172,16 @@ impl TableSettings {
     }
 }
 
+impl ViewEntry {
+    /// The entry for an existing view, without its edition.
+    pub fn from_details(view: ViewDetails) -> Result<ViewEntry> {
+        let definition = serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
+        let table = view.table.table;
+        let replication = table.desired_replication.unwrap_or(table.replication);
+        Ok(ViewEntry { name: table.name, definition, replication, history_ms: table.history_ms, edition: None })
+    }
+}
+
 impl Manifest {
     /// All files of the backup.
     pub fn files(&self) -> impl Iterator<Item = &FileEntry> {
@@ -241,6 +251,11 @@ impl Backup {
     /// The table with this name.
     pub fn table(&self, name: &str) -> Option<&TableEntry> {
         self.manifest.tables.iter().find(|table| table.name == name)
+    }
+
+    /// Whether the backup has a table or a view with this name.
+    pub(crate) fn contains(&self, name: &str) -> bool {
+        self.table(name).is_some() || self.manifest.views.iter().any(|view| view.name == name)
     }
 
     /// The backup as JSON, without its files.

@@ -43,6 +43,16 @@ fn version_key(backup: &Backup) -> (u64, usize, &str) {
     (backup.version.0, backup.name.len(), &backup.name)
 }
 
+/// The sort key of a backup without a number. The indexes are those of the order by version.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct InferredPosition {
+    /// The index of the backup after which this one belongs, or else its own.
+    anchor: usize,
+    /// A backup that has moved comes after its anchor.
+    has_moved: bool,
+    index: usize,
+}
+
 /// Sorts by version, except that a table that was emptied comes after all backups of the table that it replaced.
 fn by_content(mut all: Vec<Backup>) -> Vec<Backup> {
     all.sort_by(|one, other| version_key(one).cmp(&version_key(other)));
@@ -55,14 +65,12 @@ fn by_content(mut all: Vec<Backup>) -> Vec<Backup> {
         }
     }
 
-    // Each backup gets a sort key: the index of the backup after which it belongs (or its own), whether it has moved,
-    // and its own index.
-    let mut anchors: HashMap<String, (usize, bool, usize)> = HashMap::new();
+    let mut anchors: HashMap<String, InferredPosition> = HashMap::new();
     for (at, backup) in all.iter().enumerate() {
         let mut anchor = at;
         for table in &backup.manifest.tables {
             let earlier = match &table.continues {
-                Some(name) => anchors.get(name).map(|(anchor, ..)| *anchor),
+                Some(name) => anchors.get(name).map(|base| base.anchor),
                 None if table.files.is_empty() => {
                     let ids = &last[&(backup.manifest.cluster.as_str(), table.name.as_str())];
                     ids.range(..table.id).map(|(_, at)| *at).max()
@@ -72,8 +80,9 @@ fn by_content(mut all: Vec<Backup>) -> Vec<Backup> {
             anchor = anchor.max(earlier.unwrap_or(0));
         }
 
-        let follows_moved = backup.continued().any(|name| anchors.get(name).is_some_and(|it| it.0 == anchor && it.1));
-        anchors.insert(backup.name.clone(), (anchor, anchor != at || follows_moved, at));
+        let has_moved_here = |base: &InferredPosition| base.anchor == anchor && base.has_moved;
+        let has_moved = anchor != at || backup.continued().filter_map(|name| anchors.get(name)).any(has_moved_here);
+        anchors.insert(backup.name.clone(), InferredPosition { anchor, has_moved, index: at });
     }
 
     all.sort_by_key(|backup| anchors[&backup.name]);

@@ -121,10 +121,8 @@ impl BackupReader {
         let damaged = |why: String| damaged(&self.place, &backup.name, file, &why);
         let mut content = read_checked(&self.place, &backup.name, file).await?;
         if file.encrypted {
-            let plain = self.keys.decrypt(&content);
-            content = plain
-                .map_err(|error| error.after(format!("{}/{} in {} ", backup.name, file.name, self.place.shown())))?
-                .into();
+            let subject = format!("{}/{} in {} ", backup.name, file.name, self.place.shown());
+            content = self.keys.decrypt(&content).map_err(|error| error.after(subject))?.into();
         }
         decompressed(&content, FILE_BYTES_MAX).map_err(|why| damaged(unreadable(why)))
     }

@@ -231,25 +231,18 @@ impl BackupCommand<'_> {
         let next: BTreeSet<String> = found.iter().map(|view| name_of_next(&view.table.table.name)).collect();
         let mut views = Vec::new();
         let mut replacements = Vec::new();
-        for view in
-            found.into_iter().filter(|view| is_selected(&view.table.table.name) && view.sources.iter().all(is_in_cut))
-        {
-            let table = view.table.table;
-            let definition: serde_json::Value =
-                serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
-            // The definition of a replacement has the name of the view that it replaces.
-            if next.contains(&table.name) && definition["name"] != table.name.as_str() {
-                replacements.push(table.name);
+        for view in found {
+            if !is_selected(&view.table.table.name) || !view.sources.iter().all(is_in_cut) {
                 continue;
             }
-            let replication = table.desired_replication.unwrap_or(table.replication);
-            views.push(ViewEntry {
-                name: table.name,
-                definition,
-                replication,
-                history_ms: table.history_ms,
-                edition: None,
-            });
+
+            // The definition of a replacement has the name of the view that it replaces.
+            let view = ViewEntry::from_details(view)?;
+            if next.contains(&view.name) && view.definition["name"] != view.name.as_str() {
+                replacements.push(view.name);
+            } else {
+                views.push(view);
+            }
         }
         if let Some(name) = replacements.iter().find(|name| names.contains(name)) {
             return Err(BackupError::new(

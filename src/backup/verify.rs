@@ -101,10 +101,8 @@ async fn check<'a>(
                 let is_undamaged = record(if file.encrypted && reader.keys.is_empty() {
                     reader.check(backup, file).await
                 } else {
-                    reader
-                        .rows(backup, file)
-                        .await
-                        .map(|rows| rows.iter().for_each(|row| admit(&mut checked.limits, row)))
+                    let rows = reader.rows(backup, file).await;
+                    rows.map(|rows| rows.iter().for_each(|row| admit(&mut checked.limits, row)))
                 })?;
                 survey.record(backup, file, is_undamaged);
             }

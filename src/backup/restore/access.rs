@@ -95,8 +95,8 @@ fn steps_of(plan: &RestorePlan<'_>) -> Result<Vec<ProposedStep>> {
         }
         if let Some(ttl) = table.pending_ttl() {
             let default_ttl_ms = u64::try_from(ttl.as_millis()).ok();
-            steps
-                .push(step(Request::AlterTable(v1::AlterTableRequest { default_ttl_ms, ..table.alteration().into() })));
+            let request = v1::AlterTableRequest { default_ttl_ms, ..table.alteration().into() };
+            steps.push(step(Request::AlterTable(request)));
         }
     }
     for view in plan.views.iter().filter(|view| view.names.begun.is_none()) {

@@ -124,10 +124,8 @@ impl Restore<'_> {
 
         let mut survey = DamageSurvey::new(self.reader, backups, self.meter);
         for backup in backups.iter().rev() {
-            let has =
-                |name: &str| backup.table(name).is_some() || backup.manifest.views.iter().any(|it| it.name == name);
             let is_candidate = request.as_of.is_none_or(|moment| backup.version <= moment)
-                && request.tables.iter().all(|(name, _)| has(name));
+                && request.tables.iter().all(|(name, _)| backup.contains(name));
             if is_candidate && survey.is_restorable(backup, has_table, has_extra).await? {
                 return Ok(Some(backup));
             }

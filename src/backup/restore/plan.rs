@@ -170,40 +170,7 @@ impl<'a> RestorePlan<'a> {
             plan.notes.push(format!("the newer folder {name} is not used: it is unfinished, or its manifest was lost"));
         }
 
-        for source in &state.tables {
-            let is_meant = |name: &str| state.table(name).is_some_and(|meant| meant.name == source.name);
-            let Some(name) = new_name(request, &source.name, is_meant) else { continue };
-            let kept = INTERNAL_TABLES.iter().find(|(kept, _)| name == *kept);
-            if let Some((_, why)) = kept.filter(|_| request.tables.is_empty() && existing.contains_key(name)) {
-                plan.notes.push(format!("{name} is left out, because {why}"));
-                continue;
-            }
-
-            plan.notes.extend(between::check_table(state, source)?);
-            if state.base.manifest.incomplete.contains(&source.name) {
-                plan.notes.push(format!("{name} may lack rows, because its link had not finished copying"));
-            }
-
-            let chain = backups.chain(source.backup, &source.entry.name)?;
-            let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());
-            let files = files.collect::<String>();
-            let settings = new_table(source.settings, request.shards)?;
-            let content = format!("{files} {} {settings:?}", source.upto);
-            let names = Names::new(&source.name, name, &content, &existing);
-            let staged_ttl =
-                existing.get(&names.staging).and_then(|table| table.default_ttl_ms).map(Duration::from_millis);
-            let default_ttl = source.settings.default_ttl_ms.map(Duration::from_millis);
-            plan.tables.push(PlannedTable {
-                names,
-                settings,
-                staged_ttl,
-                default_ttl,
-                chain,
-                upto: source.upto,
-                rows: 0,
-            });
-        }
-
+        plan.add_tables(backups, state, request, &existing)?;
         between::check_new_tables(job, state, request).await?;
         if let Some(moment) = request.as_of {
             plan.notes.extend(between::check_unrecorded_role(job, backups, state, moment).await?);
@@ -214,15 +181,9 @@ impl<'a> RestorePlan<'a> {
 
         // The cluster's other views of a replaced table are created again, over the restored table.
         for view in plan.views_to_move(job).await? {
-            let table = view.table.table;
-            let definition = serde_json::from_str(&view.definition).map_err(BackupError::internal)?;
-            let replication = table.desired_replication.unwrap_or(table.replication);
-            let history_ms = table.history_ms;
-            plan.add_view(
-                ViewEntry { name: table.name.clone(), definition, replication, history_ms, edition: None },
-                &table.name,
-                &existing,
-            );
+            let view = ViewEntry::from_details(view)?;
+            let name = view.name.clone();
+            plan.add_view(view, &name, &existing);
         }
 
         plan.choose_editions(job).await?;
@@ -334,6 +295,51 @@ impl<'a> RestorePlan<'a> {
         let content = format!("{}{suffix}", self.over_staging_tables(&view));
         let names = Names::new(&view.name, name, &content, existing);
         self.views.push(PlannedView { names, view });
+    }
+
+    /// Adds the selected tables of the backup.
+    fn add_tables(
+        &mut self,
+        backups: &'a Backups,
+        state: &StateAtMoment<'a>,
+        request: &RestoreRequest,
+        existing: &ExistingTables,
+    ) -> Result<()> {
+        for source in &state.tables {
+            let is_meant = |name: &str| state.table(name).is_some_and(|meant| meant.name == source.name);
+            let Some(name) = new_name(request, &source.name, is_meant) else { continue };
+            let kept = INTERNAL_TABLES.iter().find(|(kept, _)| name == *kept);
+            if let Some((_, why)) = kept.filter(|_| request.tables.is_empty() && existing.contains_key(name)) {
+                self.notes.push(format!("{name} is left out, because {why}"));
+                continue;
+            }
+
+            self.notes.extend(between::check_table(state, source)?);
+            if state.base.manifest.incomplete.contains(&source.name) {
+                self.notes.push(format!("{name} may lack rows, because its link had not finished copying"));
+            }
+
+            let chain = backups.chain(source.backup, &source.entry.name)?;
+            let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());
+            let files = files.collect::<String>();
+            let settings = new_table(source.settings, request.shards)?;
+            let content = format!("{files} {} {settings:?}", source.upto);
+            let names = Names::new(&source.name, name, &content, existing);
+
+            let staged_ttl =
+                existing.get(&names.staging).and_then(|table| table.default_ttl_ms).map(Duration::from_millis);
+            let default_ttl = source.settings.default_ttl_ms.map(Duration::from_millis);
+            self.tables.push(PlannedTable {
+                names,
+                settings,
+                staged_ttl,
+                default_ttl,
+                chain,
+                upto: source.upto,
+                rows: 0,
+            });
+        }
+        Ok(())
     }
 
     /// Adds the selected views of the backup.
@@ -480,10 +486,7 @@ fn check_names(backups: &Backups, state: &StateAtMoment<'_>, request: &RestoreRe
     let own_name = |name: &String| {
         let view = || state.views.iter().find(|view| view.name == *name).map(|view| view.name.clone());
         state.table(name).map(|table| table.name.clone()).or_else(view).ok_or_else(|| {
-            let has_it = |backup: &&Backup| {
-                backup.table(name).is_some() || backup.manifest.views.iter().any(|view| view.name == *name)
-            };
-            let advice = match backups.iter().rfind(has_it) {
+            let advice = match backups.iter().rfind(|backup| backup.contains(name)) {
                 Some(backup) => format!("--as-of {} restores it from its last backup", time_of(backup)),
                 None => "`trivet backup list` shows the tables".to_owned(),
             };

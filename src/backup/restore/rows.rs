@@ -118,7 +118,10 @@ impl Restore<'_> {
                 let put = |row: Row| writer.put(row.key, row.value.unwrap_or_default(), row.expires_ms);
                 let mut writes = stream::iter(rows).map(put).buffer_unordered(WRITES_MAX);
                 while let Some(shard) = writes.next().await {
-                    *(if shard?.is_some() { &mut restored.rows } else { &mut restored.expired }) += 1;
+                    match shard? {
+                        Some(_) => restored.rows += 1,
+                        None => restored.expired += 1,
+                    }
                     if restored.rows.is_multiple_of(BATCH_ROWS as u64) {
                         self.meter.set(format!("restoring {}: {} of {total} rows", table.names.name, restored.rows));
                     }
