@@ -3,7 +3,7 @@
 use trivet_base::catalog::change::SYSTEM_TABLE;
 use trivet_base::types::{Error, Result, SourceTable, check_table_name};
 
-use crate::connections::{Connections, Target};
+use crate::connections::{ConnectionTarget, Connections};
 use crate::context::Failure;
 use crate::source::{ALSO_FIELD, FROM_FIELD, LISTED_TABLES_MAX, ListedTable};
 use crate::{mysql, postgres};
@@ -32,8 +32,8 @@ impl From<Vec<ListedTable>> for Listing {
 /// Errors: `INVALID_REQUEST`, with what to correct.
 pub async fn define_schema(connections: &Connections, connection: &str, schema: &str) -> Result<String> {
     let listed = match connections.target(connection)? {
-        Some(Target::Mysql(database)) => mysql::list_tables(database, schema).await.map(Listing::from),
-        Some(Target::Postgres(database)) => postgres::list_tables(database, schema)
+        Some(ConnectionTarget::Mysql(database)) => mysql::list_tables(database, schema).await.map(Listing::from),
+        Some(ConnectionTarget::Postgres(database)) => postgres::list_tables(database, schema)
             .await
             .map(|(tables, refusals)| Listing { tables, refusals, has_publications: true }),
         _ => Err(Failure::stop("it has no schemas: name a connection to MySQL, MariaDB or PostgreSQL".into())),

@@ -27,7 +27,7 @@ const PAUSE_FIRST: Duration = Duration::from_millis(100);
 const PAUSE_LONGEST: Duration = Duration::from_secs(2);
 
 /// Records that are sent together.
-pub struct Chunk {
+pub struct RecordChunk {
     /// Rows, or one marker.
     pub records: Vec<Record>,
     /// The position after them.
@@ -50,7 +50,7 @@ pub fn read_failure(error: &Error, context: &Context) -> Failure {
 }
 
 /// Reads chunk after chunk.
-pub struct Reader {
+pub struct RecordReader {
     client: Client,
     table: Table,
     context: Context,
@@ -63,10 +63,10 @@ pub struct Reader {
     advance_at: Option<Instant>,
 }
 
-impl Reader {
+impl RecordReader {
     /// A reader that continues at this position.
-    pub fn new(client: &Client, context: &Context, position: Position) -> Reader {
-        Reader {
+    pub fn new(client: &Client, context: &Context, position: Position) -> RecordReader {
+        RecordReader {
             client: client.clone(),
             table: client.table(&*context.link.from.table),
             context: context.clone(),
@@ -79,12 +79,12 @@ impl Reader {
     }
 
     /// Limits the rows of each chunk.
-    pub fn with_rows_max(self, rows_max: Option<usize>) -> Reader {
-        Reader { rows_max, ..self }
+    pub fn with_rows_max(self, rows_max: Option<usize>) -> RecordReader {
+        RecordReader { rows_max, ..self }
     }
 
     /// Reads the next chunk. Retries without end, unless the table no longer has the history of the position.
-    pub async fn next(&mut self) -> Result<Chunk, Failure> {
+    pub async fn next(&mut self) -> Result<RecordChunk, Failure> {
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         let records = loop {
             let error = match self.read().await {
@@ -102,7 +102,7 @@ impl Reader {
 
         self.position.records += records.len() as u64;
         self.position.rows += records.iter().filter(|record| matches!(record, Record::Row(_))).count() as u64;
-        Ok(Chunk { records, after: self.position.clone(), complete_at: self.complete_at })
+        Ok(RecordChunk { records, after: self.position.clone(), complete_at: self.complete_at })
     }
 
     /// Takes the next step. An error leaves the position unchanged.

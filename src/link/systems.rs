@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use trivet_base::types::{Error, Link, RetainedLog};
 
-use crate::connections::{Connection, Connections, Target};
+use crate::connections::{Connection, ConnectionTarget, Connections};
 use crate::context::{Context, Failure};
 #[cfg(feature = "kafka")]
 use crate::kafka;
-use crate::sink::{FileSink, Folder, Receiver, Sink, WebhookSink, try_folder};
+use crate::sink::{FileSink, Folder, Sink, WebhookReceiver, WebhookSink, try_folder};
 use crate::source::{Call, Scope, Source, Sources};
 use crate::sql::{self, Dialect};
 use crate::{feed, mysql, postgres};
@@ -21,7 +21,7 @@ impl Systems {
     /// The systems of the link `name`.
     ///
     /// Errors: `INVALID_REQUEST` if the connections do not permit the link.
-    pub fn of(connections: &Connections, name: &str, link: &Link) -> trivet_base::types::Result<Systems> {
+    pub fn for_link(connections: &Connections, name: &str, link: &Link) -> trivet_base::types::Result<Systems> {
         // The check keeps files below the connection's directory, whatever the catalog says.
         link.check(name)?;
         connections.for_link(link).map(Systems)
@@ -31,13 +31,15 @@ impl Systems {
     pub fn sink(&self, context: Context) -> Result<Box<dyn Sink>, Failure> {
         let path = context.link.path(&context.name);
         Ok(match &self.0[&context.link.to.connection].target {
-            Target::Webhook(webhook) => Box::new(WebhookSink::new(webhook, context)),
-            Target::Files(directory) => Box::new(FileSink::new(Folder::in_directory(directory, path), context)),
-            Target::S3(s3) => Box::new(FileSink::new(Folder::in_bucket(s3, path), context)),
-            Target::Mysql(database) => sql::sink(Dialect::Mysql, database, context)?,
-            Target::Postgres(database) => sql::sink(Dialect::Postgres, database, context)?,
+            ConnectionTarget::Webhook(webhook) => Box::new(WebhookSink::new(webhook, context)),
+            ConnectionTarget::Files(directory) => {
+                Box::new(FileSink::new(Folder::in_directory(directory, path), context))
+            }
+            ConnectionTarget::S3(s3) => Box::new(FileSink::new(Folder::in_bucket(s3, path), context)),
+            ConnectionTarget::Mysql(database) => sql::sink(Dialect::Mysql, database, context)?,
+            ConnectionTarget::Postgres(database) => sql::sink(Dialect::Postgres, database, context)?,
             #[cfg(feature = "kafka")]
-            Target::Kafka(brokers) => kafka::sink(brokers, context)?,
+            ConnectionTarget::Kafka(brokers) => kafka::sink(brokers, context)?,
         })
     }
 
@@ -45,13 +47,15 @@ impl Systems {
         let Context { name, link, clock, .. } = context;
         let folder = async |folder| try_folder(folder, name, link).await.map_err(Failure::stop);
         match &self.0[&link.to.connection].target {
-            Target::Webhook(hook) => Receiver::new(hook, name, clock.clone()).check().await.map_err(Failure::stop),
-            Target::Files(directory) => folder(Folder::in_directory(directory, link.path(name))).await,
-            Target::S3(s3) => folder(Folder::in_bucket(s3, link.path(name))).await,
-            Target::Mysql(database) => sql::check(Dialect::Mysql, database, context.clone()).await,
-            Target::Postgres(database) => sql::check(Dialect::Postgres, database, context.clone()).await,
+            ConnectionTarget::Webhook(hook) => {
+                WebhookReceiver::new(hook, name, clock.clone()).check().await.map_err(Failure::stop)
+            }
+            ConnectionTarget::Files(directory) => folder(Folder::in_directory(directory, link.path(name))).await,
+            ConnectionTarget::S3(s3) => folder(Folder::in_bucket(s3, link.path(name))).await,
+            ConnectionTarget::Mysql(database) => sql::check(Dialect::Mysql, database, context.clone()).await,
+            ConnectionTarget::Postgres(database) => sql::check(Dialect::Postgres, database, context.clone()).await,
             #[cfg(feature = "kafka")]
-            Target::Kafka(brokers) => kafka::check(brokers, context.clone()).await,
+            ConnectionTarget::Kafka(brokers) => kafka::check(brokers, context.clone()).await,
         }
     }
 }
@@ -59,26 +63,28 @@ impl Systems {
 impl Sources for Systems {
     fn connect(&self, scope: Scope) -> Call<'_, Box<dyn Source>> {
         match &self.0[&scope.connection].target {
-            Target::Mysql(database) => Box::pin(mysql::source(database, scope)),
-            Target::Postgres(database) => {
+            ConnectionTarget::Mysql(database) => Box::pin(mysql::source(database, scope)),
+            ConnectionTarget::Postgres(database) => {
                 Box::pin(postgres::source(database, Scope { appends_columns: true, ..scope }))
             }
             #[cfg(feature = "kafka")]
-            Target::Kafka(brokers) => Box::pin(kafka::source(brokers, scope)),
-            Target::Webhook(_) | Target::Files(_) | Target::S3(_) => unreachable!("no runner permits such a source"),
+            ConnectionTarget::Kafka(brokers) => Box::pin(kafka::source(brokers, scope)),
+            ConnectionTarget::Webhook(_) | ConnectionTarget::Files(_) | ConnectionTarget::S3(_) => {
+                unreachable!("no runner permits such a source")
+            }
         }
     }
 
     fn retained(&self, scope: Scope) -> Call<'_, Option<RetainedLog>> {
         match &self.0[&scope.connection].target {
-            Target::Postgres(database) => Box::pin(postgres::retained(database, scope)),
+            ConnectionTarget::Postgres(database) => Box::pin(postgres::retained(database, scope)),
             _ => Box::pin(async { Ok(None) }),
         }
     }
 
     fn remove(&self, scope: Scope) -> Call<'_, ()> {
         match &self.0[&scope.connection].target {
-            Target::Postgres(database) => Box::pin(postgres::remove(database, scope)),
+            ConnectionTarget::Postgres(database) => Box::pin(postgres::remove(database, scope)),
             _ => Box::pin(async { Ok(()) }),
         }
     }
@@ -88,7 +94,7 @@ impl Sources for Systems {
 ///
 /// Errors: `INVALID_REQUEST`, with what to correct.
 pub async fn check(connections: &Connections, name: &str, link: &Link) -> trivet_base::types::Result<Vec<String>> {
-    let systems = Systems::of(connections, name, link)?;
+    let systems = Systems::for_link(connections, name, link)?;
     let context = Context::for_check(name, link.clone());
     let tried = match link.is_source() {
         true => feed::check(&systems, &context).await,

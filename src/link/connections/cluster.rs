@@ -10,7 +10,7 @@ use trivet_base::types::{Error, Result};
 use trivet_client::{AccessToken, Client, Options, Tls};
 use trivet_wire::tls::{NODE_NAME, dns_name};
 
-use super::fields::Fields;
+use super::fields::ConnectionFields;
 use super::secrets::SecretFiles;
 
 /// Maximum number of further endpoints.
@@ -36,7 +36,7 @@ impl fmt::Debug for Cluster {
 }
 
 impl Cluster {
-    pub(super) fn parse(url: &Url, fields: &Fields<'_>) -> Result<Cluster, String> {
+    pub(super) fn parse(url: &Url, fields: &ConnectionFields<'_>) -> Result<Cluster, String> {
         fields.only("a Trivet cluster", &["url", "endpoints", "token_file", "ca_file", "node_name", "tls"])?;
         let wrong = "write `url` like trivet://HOST:7401, and list further nodes in `endpoints`";
         let mut endpoints = vec![address(url).ok_or(wrong)?];

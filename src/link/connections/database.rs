@@ -3,7 +3,7 @@
 use percent_encoding::percent_decode_str;
 use reqwest::Url;
 
-use super::fields::Fields;
+use super::fields::ConnectionFields;
 use super::secrets::SecretFiles;
 
 /// The settings of a database server.
@@ -26,7 +26,7 @@ pub struct Database {
 }
 
 impl Database {
-    pub(super) fn parse(url: &Url, port_default: u16, fields: &Fields<'_>) -> Result<Database, String> {
+    pub(super) fn parse(url: &Url, port_default: u16, fields: &ConnectionFields<'_>) -> Result<Database, String> {
         fields.only("a database", &["url", "tables", "password_file", "ca_file", "tls", "verify_name"])?;
 
         let wrong =

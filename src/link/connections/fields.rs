@@ -16,14 +16,14 @@ const TEXT_BYTES_MAX: usize = 4_096;
 const NAME_SHOWN_MAX: usize = 24;
 
 /// The fields of one connection.
-pub struct Fields<'a> {
+pub struct ConnectionFields<'a> {
     /// The fields, by name.
     pub table: toml::Table,
     /// The folder of the connections file.
     pub folder: &'a Path,
 }
 
-impl Fields<'_> {
+impl ConnectionFields<'_> {
     /// Refuses all fields except the known ones of this kind of connection.
     pub fn only(&self, kind: &str, known: &[&str]) -> Result<(), String> {
         let Some(name) = self.table.keys().find(|name| !known.contains(&name.as_str())) else { return Ok(()) };

@@ -6,7 +6,7 @@ use percent_encoding::percent_decode_str;
 use reqwest::Url;
 use toml::Value;
 
-use super::fields::Fields;
+use super::fields::ConnectionFields;
 use super::secrets::SecretFiles;
 
 /// Maximum number of further brokers.
@@ -30,7 +30,7 @@ pub struct Kafka {
 }
 
 impl Kafka {
-    pub(super) fn parse(url: &Url, fields: &Fields<'_>) -> Result<Kafka, String> {
+    pub(super) fn parse(url: &Url, fields: &ConnectionFields<'_>) -> Result<Kafka, String> {
         fields.only("Kafka", &["url", "tables", "brokers", "password_file", "sasl", "ca_file", "tls"])?;
         let wrong = "write `url` like kafka://HOST:9092 or kafka://USER@HOST:9092, and list further hosts in `brokers`";
         let mut brokers = BTreeSet::from([address(url).ok_or(wrong)?]);

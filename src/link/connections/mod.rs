@@ -24,11 +24,11 @@ use trivet_client::Client;
 
 pub use self::cluster::Cluster;
 pub use self::database::Database;
-use self::fields::Fields;
+use self::fields::ConnectionFields;
 #[cfg(feature = "kafka")]
 pub use self::kafka::Kafka;
-pub use self::secrets::{Reloaded, Secrets};
-pub use self::target::{S3, Target, Webhook};
+pub use self::secrets::{ReloadingClient, Secrets};
+pub use self::target::{ConnectionTarget, S3, Webhook};
 pub use self::tls::Trust;
 
 /// Maximum size of the file. The offer is smaller, and must fit into one row.
@@ -47,7 +47,7 @@ pub struct Connections {
 #[derive(Clone, PartialEq, Eq)]
 pub struct Connection {
     /// The other system.
-    pub target: Target,
+    pub target: ConnectionTarget,
     tables: Vec<String>,
 }
 
@@ -104,7 +104,7 @@ impl Connections {
     /// The system behind a connection, whatever tables it permits. `None` for a cluster.
     ///
     /// Errors: `INVALID_REQUEST`.
-    pub(crate) fn target(&self, name: &str) -> Result<Option<&Target>> {
+    pub(crate) fn target(&self, name: &str) -> Result<Option<&ConnectionTarget>> {
         Link::check_connection_name(name)?;
         if !self.systems.contains_key(name) && !self.clusters.contains_key(name) {
             return Err(Error::invalid(format!("there is no connection '{name}': add it to the connections file")));
@@ -143,7 +143,7 @@ fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
         };
         Link::check_connection_name(&name).map_err(|error| error.message)?;
 
-        let fields = Fields { table, folder };
+        let fields = ConnectionFields { table, folder };
         let failed = |why| format!("connection '{name}': {why}");
         if let Some(url) = fields.url("url").map_err(failed)?.filter(|url| url.scheme() == "trivet") {
             let cluster = Cluster::parse(&url, &fields).map_err(failed)?;
@@ -151,7 +151,7 @@ fn parse(bytes: &[u8], folder: &Path) -> Result<Connections, String> {
             continue;
         }
 
-        let target = Target::parse(&fields).map_err(failed)?;
+        let target = ConnectionTarget::parse(&fields).map_err(failed)?;
         let tables = fields.tables().map_err(failed)?;
         connections.systems.insert(name, Connection { target, tables });
     }

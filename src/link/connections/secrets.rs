@@ -74,15 +74,15 @@ impl SecretFiles {
 }
 
 /// Caches a client, and rebuilds it when its secrets change.
-pub struct Reloaded<T>(Arc<Load<T>>);
+pub struct ReloadingClient<T>(Arc<Load<T>>);
 
 type Load<T> = dyn Fn() -> Result<Arc<T>, String> + Send + Sync;
 
-impl<T: Send + Sync + 'static> Reloaded<T> {
+impl<T: Send + Sync + 'static> ReloadingClient<T> {
     /// Reads no file yet. `build` may block.
     pub fn new(files: SecretFiles, build: impl Fn(&Secrets) -> Result<T, String> + Send + Sync + 'static) -> Self {
         let last = Mutex::new(None::<(Secrets, Arc<T>)>);
-        Reloaded(Arc::new(move || {
+        ReloadingClient(Arc::new(move || {
             let mut last = last.lock();
             let secrets = files.read()?;
             let client = match last.take() {

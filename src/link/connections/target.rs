@@ -10,7 +10,7 @@ use reqwest::Url;
 use trivet_base::types::{ConnectionKind, parse_duration};
 
 use super::database::Database;
-use super::fields::Fields;
+use super::fields::ConnectionFields;
 use super::secrets::SecretFiles;
 use crate::bucket;
 
@@ -20,7 +20,7 @@ const TIMEOUTS: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration:
 
 /// The system behind a connection.
 #[derive(Clone, PartialEq, Eq)]
-pub enum Target {
+pub enum ConnectionTarget {
     /// An HTTP server.
     Webhook(Webhook),
     /// A directory on the runner's machine.
@@ -62,45 +62,45 @@ pub struct S3 {
     pub files: SecretFiles,
 }
 
-impl Target {
+impl ConnectionTarget {
     /// The kind of system.
     pub fn kind(&self) -> ConnectionKind {
         match self {
-            Target::Webhook(_) => ConnectionKind::Webhook,
-            Target::Files(_) => ConnectionKind::Files,
-            Target::S3(_) => ConnectionKind::S3,
-            Target::Mysql(_) => ConnectionKind::Mysql,
-            Target::Postgres(_) => ConnectionKind::Postgres,
+            ConnectionTarget::Webhook(_) => ConnectionKind::Webhook,
+            ConnectionTarget::Files(_) => ConnectionKind::Files,
+            ConnectionTarget::S3(_) => ConnectionKind::S3,
+            ConnectionTarget::Mysql(_) => ConnectionKind::Mysql,
+            ConnectionTarget::Postgres(_) => ConnectionKind::Postgres,
             #[cfg(feature = "kafka")]
-            Target::Kafka(_) => ConnectionKind::Kafka,
+            ConnectionTarget::Kafka(_) => ConnectionKind::Kafka,
         }
     }
 
-    pub(super) fn parse(fields: &Fields<'_>) -> Result<Target, String> {
+    pub(super) fn parse(fields: &ConnectionFields<'_>) -> Result<ConnectionTarget, String> {
         let forms = "begin it with https://, file:///, s3://, mysql://, postgres://, kafka:// or trivet://";
         let url = fields.url("url")?.ok_or_else(|| format!("`url` is missing: {forms}"))?;
         let is_folder = url.query().is_none() && url.fragment().is_none() && url.port().is_none();
 
         match (url.scheme(), url.to_file_path()) {
-            ("https" | "http", _) => webhook(url, fields).map(Target::Webhook),
-            ("mysql" | "mariadb", _) => Database::parse(&url, 3306, fields).map(Target::Mysql),
-            ("postgres" | "postgresql", _) => Database::parse(&url, 5432, fields).map(Target::Postgres),
+            ("https" | "http", _) => webhook(url, fields).map(ConnectionTarget::Webhook),
+            ("mysql" | "mariadb", _) => Database::parse(&url, 3306, fields).map(ConnectionTarget::Mysql),
+            ("postgres" | "postgresql", _) => Database::parse(&url, 5432, fields).map(ConnectionTarget::Postgres),
             #[cfg(feature = "kafka")]
-            ("kafka", _) => super::Kafka::parse(&url, fields).map(Target::Kafka),
+            ("kafka", _) => super::Kafka::parse(&url, fields).map(ConnectionTarget::Kafka),
             #[cfg(not(feature = "kafka"))]
             ("kafka", _) => Err("this build lacks Kafka: use the Debian package or the container, or build with \
                                  `cluster/up --kafka` or `cargo build --release --features kafka`"
                 .into()),
-            ("s3", _) if is_folder => s3(&url, fields).map(Target::S3),
+            ("s3", _) if is_folder => s3(&url, fields).map(ConnectionTarget::S3),
             ("file", Ok(directory)) if is_folder => {
-                fields.only("a directory", &["url", "tables"]).map(|()| Target::Files(directory))
+                fields.only("a directory", &["url", "tables"]).map(|()| ConnectionTarget::Files(directory))
             }
             _ => Err(format!("`url` names no webhook, directory, bucket, database, broker or cluster: {forms}")),
         }
     }
 }
 
-fn webhook(url: Url, fields: &Fields<'_>) -> Result<Webhook, String> {
+fn webhook(url: Url, fields: &ConnectionFields<'_>) -> Result<Webhook, String> {
     let known =
         ["url", "tables", "secret_file", "second_secret_file", "token_file", "ca_file", "timeout", "allow_http"];
     fields.only("a webhook", &known)?;
@@ -114,7 +114,7 @@ fn webhook(url: Url, fields: &Fields<'_>) -> Result<Webhook, String> {
     Ok(Webhook { url, files, timeout: timeout.ok_or("`timeout` must lie between 10ms and 10m, such as \"10s\"")? })
 }
 
-fn s3(url: &Url, fields: &Fields<'_>) -> Result<S3, String> {
+fn s3(url: &Url, fields: &ConnectionFields<'_>) -> Result<S3, String> {
     let known =
         ["url", "tables", "region", "endpoint", "access_key_id", "secret_file", "credentials", "ca_file", "allow_http"];
     fields.only("a bucket", &known)?;

@@ -92,7 +92,7 @@ fn a_connection_to_kafka_lists_its_brokers_and_has_a_whole_login() {
     let folder = TempDir::new().unwrap();
     let read = |url: &str, more: &str| read(&folder, format!("[a]\nurl = 'kafka://{url}'\ntables = ['t']\n{more}"));
     let found = read("a%40b@One:1", "brokers = ['[::1]:2', 'one:1']\npassword_file = 'p'\nsasl = 'plain'").unwrap();
-    let Target::Kafka(kafka) = &found.systems["a"].target else { panic!("{found:?}") };
+    let ConnectionTarget::Kafka(kafka) = &found.systems["a"].target else { panic!("{found:?}") };
     assert_eq!(kafka.brokers, [("::1".to_owned(), 2), ("one".to_owned(), 1)].into());
     assert_eq!((kafka.user.as_deref(), kafka.mechanism, kafka.uses_tls), (Some("a@b"), "PLAIN", true));
     for (url, more, words) in [

@@ -34,13 +34,13 @@ pub struct Trust {
 
 impl Trust {
     /// Trusts the content of `ca_file`.
-    pub fn of_file(pem: &[u8]) -> Result<Trust, String> {
+    pub fn from_pem(pem: &[u8]) -> Result<Trust, String> {
         let certificates = CertificateDer::pem_slice_iter(pem).collect::<Result<Vec<_>, _>>().unwrap_or_default();
         let unusable = "`ca_file` holds no usable certificate: store that of the authority in PEM format";
         Trust::new(certificates).ok_or_else(|| unusable.into())
     }
 
-    async fn of_machine() -> Result<Trust, String> {
+    async fn from_machine() -> Result<Trust, String> {
         let certificates = spawn_blocking(|| rustls_native_certs::load_native_certs().certs).await.unwrap_or_default();
         Trust::new(certificates).ok_or_else(|| "this machine trusts no certificate authority: set `ca_file`".into())
     }
@@ -122,8 +122,8 @@ impl ServerCertVerifier for Trust {
 impl Database {
     /// The rules for the server's certificate: with the authorities of `ca_file`, or else with those of the machine.
     pub async fn trust(&self, secrets: &Secrets) -> Result<Trust, String> {
-        let Some(pem) = &secrets.ca else { return Trust::of_machine().await };
-        let trust = Trust::of_file(pem)?;
+        let Some(pem) = &secrets.ca else { return Trust::from_machine().await };
+        let trust = Trust::from_pem(pem)?;
         let verifies_name = self.verifies_name.unwrap_or(!trust.is_generated_by_mysql());
         Ok(Trust { verifies_name, ..trust })
     }
@@ -163,7 +163,7 @@ mod tests {
             [(&[HOST], 2040, true), (&[], 2040, true), (&["other.invalid"], 2040, false), (&[HOST], 2020, false)];
         for (hosts, year, is_accepted) in cases {
             let own = authority("db", hosts, year);
-            let trust = Trust::of_file(own.pem().as_bytes()).unwrap();
+            let trust = Trust::from_pem(own.pem().as_bytes()).unwrap();
             assert_eq!(accepts(&trust, own.der()), is_accepted, "{hosts:?} {year}");
             assert!(!accepts(&trust, stranger.der()));
         }
@@ -176,7 +176,7 @@ mod tests {
         let [signed, foreign] = [&trusted, &other]
             .map(|issuer| CertificateParams::default().signed_by(&KeyPair::generate().unwrap(), issuer).unwrap());
 
-        let strict = Trust::of_file(trusted.pem().as_bytes()).unwrap();
+        let strict = Trust::from_pem(trusted.pem().as_bytes()).unwrap();
         assert!(!accepts(&strict, signed.der()));
 
         let lenient = Trust { verifies_name: false, ..strict };
@@ -187,7 +187,7 @@ mod tests {
     fn a_file_with_any_other_authority_does_not_count_as_generated_by_mysql() {
         let generated = authority("MySQL_Server_8.4.2_Auto_Generated_CA_Certificate", &[], 2040).pem();
         let mixed = format!("{generated}{}", authority("company", &[], 2040).pem());
-        let answers = [generated, mixed].map(|pem| Trust::of_file(pem.as_bytes()).unwrap().is_generated_by_mysql());
+        let answers = [generated, mixed].map(|pem| Trust::from_pem(pem.as_bytes()).unwrap().is_generated_by_mysql());
         assert_eq!(answers, [true, false]);
     }
 }

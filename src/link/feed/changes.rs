@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use serde_json::value::RawValue;
 
-use super::finder::Found;
+use super::finder::DeletedRow;
 use super::position::CopyCause;
 use super::servers::fields;
-use super::writer::{Stored, Writer};
+use super::writer::{FeedWriter, StoredValues};
 use crate::context::Failure;
 use crate::source::{Event, EventKind, SourceKey, SourceRow};
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// Applies events, each with the number of its server.
     pub async fn apply(&mut self, mut events: Vec<(usize, Event)>) -> Result<(), Failure> {
         let mut rest = &mut events[..];
@@ -77,7 +77,13 @@ impl Writer<'_> {
     }
 
     /// Adds an event to the open batch. `first` is the number of the server's first table.
-    fn add_event(&mut self, server: usize, first: usize, event: &mut Event, stored: &Stored) -> Result<(), Failure> {
+    fn add_event(
+        &mut self,
+        server: usize,
+        first: usize,
+        event: &mut Event,
+        stored: &StoredValues,
+    ) -> Result<(), Failure> {
         let Event { span, kind } = event;
         if let EventKind::Cascaded { table, parent } = kind {
             match parent {
@@ -96,7 +102,7 @@ impl Writer<'_> {
 
         // If some range has the event, the plan and the dead letters have it too.
         let is_new = !self.ahead[server].contains(span);
-        let is_needed = |writer: &Writer<'_>, key: &SourceKey| {
+        let is_needed = |writer: &FeedWriter<'_>, key: &SourceKey| {
             is_new || key.valid().is_some_and(|key| !writer.ranges.position_of(key).cursors[server].contains(span))
         };
 
@@ -116,11 +122,11 @@ impl Writer<'_> {
             EventKind::VaguelyDeleted(deletion) => {
                 self.position.plan.counts.rows += u64::from(is_new);
                 match self.deleted_row(deletion, stored, |key| is_needed(self, key)) {
-                    Found::Row(key) if is_needed(self, &key) => self.add_change(first, &key, Ok(None), stored)?,
-                    Found::Unclear if is_new => {
+                    DeletedRow::Row(key) if is_needed(self, &key) => self.add_change(first, &key, Ok(None), stored)?,
+                    DeletedRow::Unclear if is_new => {
                         self.add_change(first, &deletion.letter.key, deletion.letter.value.as_ref().map(Some), stored)?;
                     }
-                    Found::Row(_) | Found::Unclear | Found::Nothing => {}
+                    DeletedRow::Row(_) | DeletedRow::Unclear | DeletedRow::Nothing => {}
                 }
             }
             // Also if some range has the event: an earlier runner may have read the transaction as rows.
@@ -140,7 +146,7 @@ impl Writer<'_> {
         table: usize,
         key: &SourceKey,
         document: Result<Option<&Bytes>, &String>,
-        stored: &Stored,
+        stored: &StoredValues,
     ) -> Result<(), Failure> {
         if let Err(reason) = document {
             self.add_letter(table, key, reason)?;
@@ -164,7 +170,7 @@ impl Writer<'_> {
     }
 
     /// Fills the fields that the log lacks from the stored document. Returns false if the row must be looked up instead.
-    fn fill(&mut self, table: usize, old: Option<&SourceKey>, row: &mut SourceRow, stored: &Stored) -> bool {
+    fn fill(&mut self, table: usize, old: Option<&SourceKey>, row: &mut SourceRow, stored: &StoredValues) -> bool {
         let (Some(key), Ok(document)) = (row.key.valid(), &row.value) else { return true };
         if row.kept.is_empty() {
             return true;

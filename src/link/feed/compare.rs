@@ -7,8 +7,8 @@ use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use trivet_base::types::{Difference, Timestamp, Verification};
 
-use super::origins::Edit;
-use super::writer::{Stored, Writer};
+use super::origins::KeyEdit;
+use super::writer::{FeedWriter, StoredValues};
 use crate::context::Failure;
 use crate::source::{SourceKey, SourceRow};
 
@@ -16,7 +16,7 @@ use crate::source::{SourceKey, SourceRow};
 const HISTORIES_MAX: usize = 64;
 
 /// What a source table had under a key.
-pub struct Finding {
+pub struct RowFinding {
     /// The number of the source table.
     pub table: usize,
     /// The key in Trivet, or a description of a row that has no valid key.
@@ -26,7 +26,7 @@ pub struct Finding {
 }
 
 /// A key to look up in a source table.
-pub struct Probe {
+pub struct KeyProbe {
     /// The number of the source table. `None` if the document comes from no table of the link.
     pub table: Option<usize>,
     /// The key of the row in Trivet.
@@ -35,26 +35,30 @@ pub struct Probe {
     pub document: Bytes,
 }
 
-impl Finding {
+impl RowFinding {
     fn document(&self) -> Option<&Bytes> {
         self.value.as_ref().ok()?.as_ref()
     }
 }
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// The finding that a table has this row.
-    pub fn finding(&self, table: usize, mut row: SourceRow) -> Finding {
+    pub fn finding(&self, table: usize, mut row: SourceRow) -> RowFinding {
         self.screen(&mut row);
-        Finding { table, key: row.key, value: row.value.map(Some) }
+        RowFinding { table, key: row.key, value: row.value.map(Some) }
     }
 
-    async fn read_for(&self, findings: &[Finding]) -> Result<Stored, Failure> {
+    async fn read_for(&self, findings: &[RowFinding]) -> Result<StoredValues, Failure> {
         self.read(findings.iter().filter_map(|finding| finding.key.valid()).cloned().collect()).await
     }
 
     /// Corrects the table. Returns the number of corrected rows, and the keys that still differ because of a later
     /// version. With several tables, the sweep must read these again: the version may come from another table.
-    pub async fn repair(&mut self, findings: Vec<Finding>, seen: Timestamp) -> Result<(u64, Vec<Probe>), Failure> {
+    pub async fn repair(
+        &mut self,
+        findings: Vec<RowFinding>,
+        seen: Timestamp,
+    ) -> Result<(u64, Vec<KeyProbe>), Failure> {
         let (mut corrected, others) = self.insert_new(findings).await?;
 
         let mut findings = &others[..];
@@ -87,14 +91,14 @@ impl Writer<'_> {
     }
 
     /// Writes the rows whose keys are known to have no version. Returns their number, and the other findings.
-    async fn insert_new(&mut self, findings: Vec<Finding>) -> Result<(u64, Vec<Finding>), Failure> {
+    async fn insert_new(&mut self, findings: Vec<RowFinding>) -> Result<(u64, Vec<RowFinding>), Failure> {
         let mut inserted = 0;
         let mut others = Vec::new();
         for finding in findings {
             let is_new = self.written.as_ref().is_some_and(|written| written.lacks(finding.key.as_bytes()));
             match finding {
-                Finding { key: SourceKey::Valid(key), value: Ok(value @ Some(_)), .. } if is_new => {
-                    self.push(key, Edit { value, ..Edit::default() });
+                RowFinding { key: SourceKey::Valid(key), value: Ok(value @ Some(_)), .. } if is_new => {
+                    self.push(key, KeyEdit { value, ..KeyEdit::default() });
                     inserted += 1;
                 }
                 other => others.push(other),
@@ -109,7 +113,7 @@ impl Writer<'_> {
     }
 
     /// Adds the correction of a key to the open batch. Returns false if a later version prevents that.
-    fn add_repair(&mut self, finding: &Finding, stored: &Stored, seen: Timestamp) -> Result<bool, Failure> {
+    fn add_repair(&mut self, finding: &RowFinding, stored: &StoredValues, seen: Timestamp) -> Result<bool, Failure> {
         let later = stored.get(finding.key.as_bytes()).filter(|stored| stored.timestamp > seen);
         if let Err(reason) = &finding.value
             && !self.origins.holders(later.map(|later| &later.value)).contains(&finding.table)
@@ -134,7 +138,7 @@ impl Writer<'_> {
 
     /// What to read again, if the key still differs. Another table can keep changing its own row with this key, so that
     /// no round would succeed. Such a key joins the open batch as an orphan instead.
-    fn probe(&mut self, finding: &Finding, stored: &Stored) -> Option<Probe> {
+    fn probe(&mut self, finding: &RowFinding, stored: &StoredValues) -> Option<KeyProbe> {
         let table = finding.table;
         let key = finding.key.valid()?.clone();
         let value = self.value(stored, &key);
@@ -147,10 +151,10 @@ impl Writer<'_> {
         let document = finding.document().or(value).filter(|_| edit.value.as_ref() != value)?.clone();
         let is_of_another_table = self.origins.holders(value).first().is_some_and(|owner| *owner != table);
         if !is_of_another_table || finding.value.is_err() || self.is_full() {
-            return Some(Probe { table: Some(table), key, document });
+            return Some(KeyProbe { table: Some(table), key, document });
         }
 
-        let edit = Edit { value: value.cloned(), orphans: vec![(table, document)], ..edit };
+        let edit = KeyEdit { value: value.cloned(), orphans: vec![(table, document)], ..edit };
         self.push(key, edit);
         None
     }
@@ -158,7 +162,7 @@ impl Writer<'_> {
     /// Counts the differences. A row is also missing if the row of another table has its key.
     pub async fn verify(
         &self,
-        findings: &[Finding],
+        findings: &[RowFinding],
         seen: Timestamp,
         result: &mut Verification,
     ) -> Result<(), Failure> {
@@ -187,7 +191,7 @@ impl Writer<'_> {
         Ok(())
     }
 
-    fn difference(&self, finding: &Finding, value: &Bytes) -> Option<Difference> {
+    fn difference(&self, finding: &RowFinding, value: &Bytes) -> Option<Difference> {
         if finding.document() == Some(value) {
             return None;
         }

@@ -65,7 +65,7 @@ impl Cutter {
     /// Takes a cut if the tables have changed, and have the same whole transactions.
     pub async fn cut_if_due(&self, feeders: &[Feeder<'_>]) -> Result<(), Failure> {
         let mut schedule = self.schedule.lock().await;
-        let survey = TableSurvey::of(feeders).await;
+        let survey = TableSurvey::collect(feeders).await;
         let Some((first, _)) = survey.tables.first() else { return Ok(()) };
         let now = first.context.clock.now();
         if !schedule.is_due(&survey, now) {
@@ -105,7 +105,7 @@ struct TableSurvey<'a, 'link> {
 }
 
 impl<'a, 'link> TableSurvey<'a, 'link> {
-    async fn of(feeders: &'a [Feeder<'link>]) -> TableSurvey<'a, 'link> {
+    async fn collect(feeders: &'a [Feeder<'link>]) -> TableSurvey<'a, 'link> {
         let mut survey = TableSurvey::default();
         for feeder in feeders {
             let writer = feeder.writer.lock().await;

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 
 use trivet_base::types::{Link, LinkSource, SourceTable};
 
-use super::position::{CopyCause, FedDefinition, Plan, TableSet};
-use super::schemas::{checksums, continue_checksum, known_schemas};
+use super::position::{CopyCause, FedDefinition, FeedPlan, TableSet};
+use super::schemas::{checksums, known_schemas, matches_checksum};
 use super::servers::{PartSources, Schemas};
 use crate::progress::to_json;
 
 impl FedDefinition {
     /// The present definition of a part.
-    pub fn of(sources: &PartSources) -> FedDefinition {
+    pub fn for_part(sources: &PartSources) -> FedDefinition {
         let link = &sources.part().link;
         let excluded: BTreeSet<String> = link.to.exclude.iter().map(|name| name.to_lowercase()).collect();
         let all_tables: BTreeSet<String> = sources.servers.scopes[0].tables.iter().map(ToString::to_string).collect();
@@ -25,14 +25,14 @@ impl FedDefinition {
 
 /// Whether the logs may number the rows of a transaction differently than for this plan. `is_altered` says that the link
 /// has ever been altered: plans of 0.4.0 have no definition.
-pub fn has_other_stream(plan: &Plan, sources: &PartSources, is_altered: bool) -> bool {
-    plan.definition.as_ref().map_or(is_altered, |former| former.stream != FedDefinition::of(sources).stream)
+pub fn has_other_stream(plan: &FeedPlan, sources: &PartSources, is_altered: bool) -> bool {
+    plan.definition.as_ref().map_or(is_altered, |former| former.stream != FedDefinition::for_part(sources).stream)
 }
 
 /// Gives a stored plan the present definition, and plans the copies that this needs. With `skips_events`, all tables
 /// need one.
-pub fn adapt(plan: &mut Plan, sources: &PartSources, schemas: &Schemas, is_altered: bool, skips_events: bool) {
-    let present = FedDefinition::of(sources);
+pub fn adapt(plan: &mut FeedPlan, sources: &PartSources, schemas: &Schemas, is_altered: bool, skips_events: bool) {
+    let present = FedDefinition::for_part(sources);
     let former = plan.definition.replace(present.clone());
     let keeps_rows = match &former {
         None => !is_altered,
@@ -57,7 +57,7 @@ pub fn adapt(plan: &mut Plan, sources: &PartSources, schemas: &Schemas, is_alter
 
 /// Adapts the plan to a definition that only adds names, so that only the new tables need a copy. Returns false after
 /// any other change.
-fn renumber(plan: &mut Plan, former_pattern: &str, sources: &PartSources, schemas: &Schemas) -> bool {
+fn renumber(plan: &mut FeedPlan, former_pattern: &str, sources: &PartSources, schemas: &Schemas) -> bool {
     let link = &sources.part().link;
     let from = LinkSource { tables: Some(former_pattern.to_owned()), ..link.from.clone() };
     let (Ok(former), Ok(present)) = (Link { from, ..link.clone() }.source_tables(), link.source_tables()) else {
@@ -71,7 +71,7 @@ fn renumber(plan: &mut Plan, former_pattern: &str, sources: &PartSources, schema
         (0..servers).flat_map(|server| indexes.iter().map(move |index| server * sources.names + index)).collect();
     let former_schemas: Schemas = numbers.iter().map(|&table| schemas[table].clone()).collect();
     let mut by_server = former_schemas.chunks(former.len().max(1)).zip(&plan.schemas);
-    if plan.schemas.len() != servers || !by_server.all(|(schemas, stored)| continue_checksum(schemas, *stored)) {
+    if plan.schemas.len() != servers || !by_server.all(|(schemas, stored)| matches_checksum(schemas, *stored)) {
         return false;
     }
 

@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use trivet_base::types::LinkCause;
 
-use super::compare::Finding;
-use super::position::Tally;
+use super::compare::RowFinding;
+use super::position::SweepTally;
 use super::servers::PartSources;
-use super::writer::Writer;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::source::{Schema, SourceRow};
 
@@ -19,10 +19,10 @@ pub const DELETIONS_MIN: u64 = 10;
 /// The number of rows with which look-ups are tested.
 const TESTED_ROWS_MAX: usize = 100;
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// Counts the bad rows that would lose their documents. Stops the link if they are most of the rows so far.
-    pub async fn check_bad_rows(&mut self, findings: &[Finding], tally: &mut Tally) -> Result<(), Failure> {
-        let bad: Vec<&Finding> = findings.iter().filter(|finding| finding.value.is_err()).collect();
+    pub async fn check_bad_rows(&mut self, findings: &[RowFinding], tally: &mut SweepTally) -> Result<(), Failure> {
+        let bad: Vec<&RowFinding> = findings.iter().filter(|finding| finding.value.is_err()).collect();
         for slice in bad.chunks(self.slice_rows()) {
             let keys = slice.iter().filter_map(|finding| finding.key.valid()).cloned().collect();
             tally.spoiled += self.read(keys).await?.len() as u64;

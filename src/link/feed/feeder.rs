@@ -9,7 +9,7 @@ use trivet_client::Client;
 use super::budget::DocumentBudget;
 use super::cuts::Cutter;
 use super::servers::{PartSources, Servers};
-use super::writer::Writer;
+use super::writer::FeedWriter;
 use crate::context::{Context, Failure};
 use crate::progress::Saver;
 use crate::source::{Cursor, Event};
@@ -50,15 +50,15 @@ pub struct Feeder<'a> {
     /// The source tables whose rows this table gets.
     pub sources: PartSources,
     /// The writer. Its batch is empty whenever the lock is free.
-    pub writer: Mutex<Writer<'a>>,
+    pub writer: Mutex<FeedWriter<'a>>,
     /// For each server, the part of its log whose rows all ranges have.
     applied: watch::Sender<Vec<Cursor>>,
 }
 
 impl<'a> StartedLink<'a> {
     /// A link whose writers have stored their first positions.
-    pub fn new(client: &'a Client, context: &'a Context, writers: Vec<Writer<'a>>) -> StartedLink<'a> {
-        let feeder = |writer: Writer<'a>| Feeder {
+    pub fn new(client: &'a Client, context: &'a Context, writers: Vec<FeedWriter<'a>>) -> StartedLink<'a> {
+        let feeder = |writer: FeedWriter<'a>| Feeder {
             client,
             context: writer.context.clone(),
             saver: writer.saver,

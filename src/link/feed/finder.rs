@@ -9,8 +9,8 @@ use bytes::Bytes;
 use trivet_base::types::ScanBounds;
 
 use super::servers::fields;
-use super::writer::{Stored, Writer};
-use super::written::Written;
+use super::writer::{FeedWriter, StoredValues};
+use super::written::WrittenKeys;
 use crate::context::Failure;
 use crate::progress::to_json;
 use crate::source::{Event, EventKind, FieldTexts, SourceKey, VagueDeletion};
@@ -21,11 +21,11 @@ const NAME_LISTS_MAX: usize = 16;
 const MATCHES_MAX: usize = 4;
 
 /// What one start knows about the fields of the stored rows.
-pub struct Finder {
+pub struct DeletionFinder {
     /// The names of the fields that deletions have had.
     name_lists: BTreeSet<Vec<String>>,
     /// These fields of all stored rows.
-    filter: Written,
+    filter: WrittenKeys,
     /// Whether a document has lacked them.
     has_other_rows: bool,
     /// For the deletions among the present events: the keys that have had their fields.
@@ -33,7 +33,7 @@ pub struct Finder {
 }
 
 /// The result of a search.
-pub enum Found {
+pub enum DeletedRow {
     /// The table lacks the deleted row.
     Nothing,
     /// The row has this key.
@@ -42,9 +42,14 @@ pub enum Found {
     Unclear,
 }
 
-impl Finder {
-    fn new() -> Finder {
-        Finder { name_lists: BTreeSet::new(), filter: Written::none(), has_other_rows: false, matches: BTreeMap::new() }
+impl DeletionFinder {
+    fn new() -> DeletionFinder {
+        DeletionFinder {
+            name_lists: BTreeSet::new(),
+            filter: WrittenKeys::none(),
+            has_other_rows: false,
+            matches: BTreeMap::new(),
+        }
     }
 
     /// Notes a stored or written row.
@@ -60,10 +65,10 @@ impl Finder {
     }
 
     /// Begins to collect the rows with these fields. Returns whether the table may have any.
-    fn look_for(&mut self, wanted: Vec<&FieldTexts>) -> bool {
+    fn begin_search(&mut self, deleted_fields: Vec<&FieldTexts>) -> bool {
         self.matches.clear();
         let mut may_be_stored = false;
-        for fields in wanted {
+        for fields in deleted_fields {
             may_be_stored |= self.name_lists.insert(names(fields)) || !self.filter.lacks(&to_json(fields));
             self.matches.insert(fields.clone(), BTreeSet::new());
         }
@@ -71,21 +76,25 @@ impl Finder {
     }
 }
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// Adds the rows that match the vague deletions among these events to `stored`.
-    pub async fn search_deleted_rows(&mut self, events: &[(usize, Event)], stored: &mut Stored) -> Result<(), Failure> {
-        let wanted = events.iter().filter_map(|(_, event)| match &event.kind {
+    pub async fn search_deleted_rows(
+        &mut self,
+        events: &[(usize, Event)],
+        stored: &mut StoredValues,
+    ) -> Result<(), Failure> {
+        let deleted_fields = events.iter().filter_map(|(_, event)| match &event.kind {
             EventKind::VaguelyDeleted(deletion) if self.known_key(deletion, stored).is_none() => Some(&deletion.fields),
             _ => None,
         });
-        let wanted: Vec<&FieldTexts> = wanted.collect();
-        if wanted.is_empty() {
+        let deleted_fields: Vec<&FieldTexts> = deleted_fields.collect();
+        if deleted_fields.is_empty() {
             return Ok(());
         }
 
         self.finder.take_if(|finder| finder.name_lists.len() > NAME_LISTS_MAX);
-        let finder = self.finder.get_or_insert_with(Finder::new);
-        if !finder.look_for(wanted) {
+        let finder = self.finder.get_or_insert_with(DeletionFinder::new);
+        if !finder.begin_search(deleted_fields) {
             return Ok(());
         }
 
@@ -109,15 +118,15 @@ impl Writer<'_> {
     pub fn deleted_row(
         &self,
         deletion: &VagueDeletion,
-        stored: &Stored,
+        stored: &StoredValues,
         lacks_event: impl Fn(&SourceKey) -> bool,
-    ) -> Found {
+    ) -> DeletedRow {
         if let Some(key) = self.known_key(deletion, stored) {
-            return Found::Row(key.clone());
+            return DeletedRow::Row(key.clone());
         }
         // Without a search, an earlier event has just deleted the probable key.
-        let Some(finder) = &self.finder else { return Found::Nothing };
-        let Some(keys) = finder.matches.get(&deletion.fields) else { return Found::Nothing };
+        let Some(finder) = &self.finder else { return DeletedRow::Nothing };
+        let Some(keys) = finder.matches.get(&deletion.fields) else { return DeletedRow::Nothing };
 
         let names = names(&deletion.fields);
         let still_matches = |key: &&Bytes| {
@@ -127,15 +136,15 @@ impl Writer<'_> {
             keys.iter().filter(still_matches).cloned().map(SourceKey::Valid).filter(lacks_event).collect();
 
         match &rows[..] {
-            _ if keys.len() == MATCHES_MAX || self.has_letter(deletion.letter.key.as_bytes()) => Found::Unclear,
-            [] if !finder.has_other_rows => Found::Nothing,
-            [key] if deletion.deletes_match => Found::Row(key.clone()),
-            _ => Found::Unclear,
+            _ if keys.len() == MATCHES_MAX || self.has_letter(deletion.letter.key.as_bytes()) => DeletedRow::Unclear,
+            [] if !finder.has_other_rows => DeletedRow::Nothing,
+            [key] if deletion.deletes_match => DeletedRow::Row(key.clone()),
+            _ => DeletedRow::Unclear,
         }
     }
 
     /// The probable key of a deletion, if it has a row or a dead letter.
-    fn known_key<'d>(&self, deletion: &'d VagueDeletion, stored: &Stored) -> Option<&'d SourceKey> {
+    fn known_key<'d>(&self, deletion: &'d VagueDeletion, stored: &StoredValues) -> Option<&'d SourceKey> {
         let key = deletion.probable_key.as_ref()?;
         let is_stored = key.valid().is_some_and(|key| self.value(stored, key).is_some());
         (is_stored || self.has_letter(key.as_bytes())).then_some(key)

@@ -12,11 +12,11 @@ use trivet_base::types::{Row, ScanBounds, Template};
 use trivet_client::bulk::PageReader;
 
 use super::budget::{DocumentBudget, slice_rows};
-use super::compare::Probe;
+use super::compare::KeyProbe;
 use super::feeder::{Feeder, StartedLink};
-use super::position::{Step, TableSet, Tally};
+use super::position::{SweepStep, SweepTally, TableSet};
 use super::references::References;
-use super::rounds::Round;
+use super::rounds::SweepRound;
 use super::sweep::take_turn;
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX};
@@ -38,10 +38,10 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
         drop(writer);
         sleep(CURSOR_POLL).await;
     };
-    let mut inquiry = Inquiry { feeder, budget: &link.inquiry_budget, tally: Tally::default() };
+    let mut inquiry = Inquiry { feeder, budget: &link.inquiry_budget, tally: SweepTally::default() };
 
     let rows = doubts.rows.iter().filter(|((table, _), _)| !doubts.tables.contains(*table));
-    let probe = |((table, key), document): (&(usize, Bytes), &Bytes)| Probe {
+    let probe = |((table, key), document): (&(usize, Bytes), &Bytes)| KeyProbe {
         table: Some(*table),
         key: key.clone(),
         document: document.clone(),
@@ -68,21 +68,21 @@ pub async fn inquire(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<bool
 struct Inquiry<'a, 'link> {
     feeder: &'a Feeder<'link>,
     budget: &'a DocumentBudget,
-    tally: Tally,
+    tally: SweepTally,
 }
 
 impl<'a, 'link> Inquiry<'a, 'link> {
-    async fn write(&mut self, round: Round<'a, 'link>) -> Result<bool, Failure> {
+    async fn write(&mut self, round: SweepRound<'a, 'link>) -> Result<bool, Failure> {
         Ok(round.write(&TableSet::default(), &mut self.tally).await?.is_some())
     }
 
-    async fn look_up(&mut self, mut probes: Vec<Probe>) -> Result<bool, Failure> {
+    async fn look_up(&mut self, mut probes: Vec<KeyProbe>) -> Result<bool, Failure> {
         while !probes.is_empty() {
             let largest = self.feeder.writer.lock().await.position.plan.largest;
             let slice = probes.split_off(probes.len().saturating_sub(slice_rows(largest)));
             let _memory = self.budget.reserve(slice.len(), largest).await;
 
-            let mut round = Round::begin(self.feeder).await?;
+            let mut round = SweepRound::begin(self.feeder).await?;
             round.look_up(slice).await?;
             if !self.write(round).await? {
                 return Ok(false);
@@ -139,7 +139,7 @@ impl<'a, 'link> Inquiry<'a, 'link> {
     }
 
     /// The rows of a page that may be children. A document says nothing about the rows that it hides.
-    async fn candidates(&self, rows: Vec<Row>, parents: &[(&usize, &References)]) -> Vec<Probe> {
+    async fn candidates(&self, rows: Vec<Row>, parents: &[(&usize, &References)]) -> Vec<KeyProbe> {
         let writer = self.feeder.writer.lock().await;
         let mut probes = Vec::new();
         for Row { key, value, .. } in rows {
@@ -150,7 +150,7 @@ impl<'a, 'link> Inquiry<'a, 'link> {
                 if references.is_some_and(|(_, references)| place > 0 || references.may_match(&document)) {
                     // A slice would keep its whole page in memory.
                     let key = Bytes::copy_from_slice(&key);
-                    probes.push(Probe { table: Some(table), key, document: Bytes::copy_from_slice(&document) });
+                    probes.push(KeyProbe { table: Some(table), key, document: Bytes::copy_from_slice(&document) });
                 }
             }
         }
@@ -158,12 +158,12 @@ impl<'a, 'link> Inquiry<'a, 'link> {
     }
 
     async fn compare_tables(&mut self, link: &StartedLink<'_>, tables: &TableSet) -> Result<bool, Failure> {
-        let mut step = Step::Rows(0, None);
-        self.tally = Tally::default();
-        while step != Step::End {
+        let mut step = SweepStep::Rows(0, None);
+        self.tally = SweepTally::default();
+        while step != SweepStep::End {
             self.feeder.writer.lock().await.inquiry = Some(self.tally);
             let _turn = take_turn(link).await;
-            let mut round = Round::begin(self.feeder).await?;
+            let mut round = SweepRound::begin(self.feeder).await?;
             step = round.read(tables, step).await?;
             if !self.write(round).await? {
                 break;

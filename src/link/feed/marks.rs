@@ -18,7 +18,7 @@ use trivet_base::types::Timestamp;
 
 use super::feeder::{Feeder, StartedLink};
 use super::ranges::Versions;
-use super::writer::Writer;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::source::Cursor;
 
@@ -36,9 +36,9 @@ const COMPARE_PAUSE_FACTOR: u32 = 9;
 const COMPARE_PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
 /// A mark that waits until the ends of the logs are applied.
-struct Waiting {
+struct PendingMark {
     versions: Versions,
-    asked: Instant,
+    requested_at: Instant,
     ends: Arc<[Cursor]>,
     /// The version of the feeds before the last read of the schemas. `link wait` also covers changes of columns.
     described: Timestamp,
@@ -51,7 +51,7 @@ struct Waiting {
 /// The marks of one table.
 #[derive(Default)]
 struct TableMarks {
-    waiting: VecDeque<Waiting>,
+    waiting: VecDeque<PendingMark>,
     described: Timestamp,
     /// The start of the running comparison of tables with unlogged changes.
     comparing_since: Option<Instant>,
@@ -92,7 +92,7 @@ impl TableMarks {
 }
 
 /// The feeds that all ranges of a table have got.
-struct Sent {
+struct SentFeeds {
     versions: Versions,
     newest: Timestamp,
     cursors: Vec<Cursor>,
@@ -121,7 +121,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
         }
 
         // Ask for the ends only after the feeds, so that the ends cover all changes before these feeds.
-        let asked = clock.now();
+        let requested_at = clock.now();
         let ends: Arc<[Cursor]> = link.servers.ends(|_| true).await?.into();
 
         let before = clock.now();
@@ -135,7 +135,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
             continue;
         }
 
-        for ((marks, feeder), Sent { versions, .. }) in tables.iter_mut().zip(&link.feeders).zip(sent) {
+        for ((marks, feeder), SentFeeds { versions, .. }) in tables.iter_mut().zip(&link.feeders).zip(sent) {
             if !marks.admit_mark(feeder).await {
                 continue;
             }
@@ -144,9 +144,9 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
             if waiting.len() == WAITING_MAX {
                 *waiting = waiting.drain(..).step_by(2).collect();
             }
-            waiting.push_back(Waiting {
+            waiting.push_back(PendingMark {
                 versions,
-                asked,
+                requested_at,
                 ends: ends.clone(),
                 described: *described,
                 doubts: None,
@@ -158,7 +158,7 @@ pub async fn keep_marking(link: &StartedLink<'_>) -> Result<Infallible, Failure>
 }
 
 /// Tells each source which part of its log all tables have stored.
-fn confirm(link: &StartedLink<'_>, sent: &[Sent]) {
+fn confirm(link: &StartedLink<'_>, sent: &[SentFeeds]) {
     for (server, source) in link.servers.sources.iter().enumerate() {
         let cursors = sent.iter().map(|sent| sent.cursors[server].clone());
         source.confirm(&cursors.reduce(|one, other| one.intersection(&other)).expect("a link has a table"));
@@ -177,7 +177,12 @@ async fn cut_for_marks(link: &StartedLink<'_>, tables: &mut [TableMarks]) -> Res
 }
 
 /// Notes which marks hold. Drops them during a copy.
-fn note_holding(link: &StartedLink<'_>, feeder: &Feeder<'_>, writer: &Writer<'_>, waiting: &mut VecDeque<Waiting>) {
+fn note_holding(
+    link: &StartedLink<'_>,
+    feeder: &Feeder<'_>,
+    writer: &FeedWriter<'_>,
+    waiting: &mut VecDeque<PendingMark>,
+) {
     for mark in waiting.iter_mut().filter(|mark| mark.batches.is_none()) {
         if mark.doubts.is_none() && (feeder.has_applied(&mark.ends) || planted::is(Bug::MarkBeforeEnd)) {
             mark.doubts = Some(writer.doubts.raised());
@@ -194,7 +199,11 @@ fn note_holding(link: &StartedLink<'_>, feeder: &Feeder<'_>, writer: &Writer<'_>
 }
 
 /// Feeds all ranges of a table with its cut, and with the newest marks that hold.
-async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDeque<Waiting>) -> Result<Sent, Failure> {
+async fn send(
+    link: &StartedLink<'_>,
+    feeder: &Feeder<'_>,
+    waiting: &mut VecDeque<PendingMark>,
+) -> Result<SentFeeds, Failure> {
     let mut writer = feeder.writer.lock().await;
     note_holding(link, feeder, &writer, waiting);
 
@@ -202,7 +211,7 @@ async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDequ
     writer.ranges.cut = gets_cuts.then_some(writer.ranges.cut.unwrap_or_default());
     let cut = writer.ranges.cut.filter(|_| !planted::is(Bug::MarkBeforeCut));
 
-    let is_due = |mark: &Waiting| mark.batches.is_some() && cut.is_none_or(|cut| mark.batches <= cut.batches);
+    let is_due = |mark: &PendingMark| mark.batches.is_some() && cut.is_none_or(|cut| mark.batches <= cut.batches);
     let last = waiting.iter().rposition(is_due);
     let reached = last.and_then(|last| waiting.drain(..=last).next_back());
     if let Some(reached) = &reached {
@@ -211,11 +220,11 @@ async fn send(link: &StartedLink<'_>, feeder: &Feeder<'_>, waiting: &mut VecDequ
 
     writer.flush_all().await?;
     if let Some(reached) = reached {
-        feeder.saver.progress.lock().note_mark(feeder.sources.index, reached.described, reached.asked);
+        feeder.saver.progress.lock().note_mark(feeder.sources.index, reached.described, reached.requested_at);
     }
 
     let ranges = &writer.ranges;
-    Ok(Sent {
+    Ok(SentFeeds {
         versions: ranges.versions.clone(),
         newest: ranges.newest,
         cursors: writer.position.cursors.clone(),

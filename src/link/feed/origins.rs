@@ -33,7 +33,7 @@ pub struct Origins {
 
 /// The new state of a key.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Edit {
+pub struct KeyEdit {
     /// `None` deletes the key.
     pub value: Option<Bytes>,
     /// Whether a further table has the key now.
@@ -83,18 +83,18 @@ impl Origins {
     }
 
     /// Notes that a table has this document, or none. Only a change replaces the document of another table.
-    pub fn edit(&self, stored: Option<&Bytes>, table: usize, document: Option<&Bytes>, is_change: bool) -> Edit {
+    pub fn edit(&self, stored: Option<&Bytes>, table: usize, document: Option<&Bytes>, is_change: bool) -> KeyEdit {
         let holders = if self.are_several() { self.holders(stored) } else { Vec::new() };
         let mut others: Vec<usize> = holders.iter().copied().filter(|holder| *holder != table).collect();
         let Some(stored) = stored.filter(|_| !others.is_empty()) else {
-            return Edit { value: document.cloned(), ..Edit::default() };
+            return KeyEdit { value: document.cloned(), ..KeyEdit::default() };
         };
 
         let is_collision = document.is_some() && !holders.contains(&table);
         let value = match document {
             None if holders[0] == table => {
                 let orphans = others.into_iter().map(|other| (other, stored.clone())).collect();
-                return Edit { orphans, ..Edit::default() };
+                return KeyEdit { orphans, ..KeyEdit::default() };
             }
             Some(document) if is_change || holders[0] == table => self.with_holders(document, table, others),
             _ => {
@@ -102,7 +102,7 @@ impl Origins {
                 self.with_holders(stored, others.remove(0), others)
             }
         };
-        Edit { value: Some(value), is_collision, orphans: Vec::new() }
+        KeyEdit { value: Some(value), is_collision, orphans: Vec::new() }
     }
 
     /// Replaces the last fields of a document, unless it would become too large. A verification reports that case.

@@ -9,10 +9,10 @@ use trivet_base::types::FEED_BYTES_MAX;
 
 use super::position::CopyCause;
 use super::servers::LookedUp;
-use super::writer::Writer;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// Completes the open batch with the rows that its orphans have now.
     pub async fn look_up_orphans(&mut self) -> Result<(), Failure> {
         let schemas = self.schemas.clone();

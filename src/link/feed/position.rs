@@ -10,11 +10,11 @@ use crate::source::{COMMIT_STREAM, Cursor, Point, Span};
 /// The position of one range.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "StoredPosition", into = "StoredPosition")]
-pub struct Position {
+pub struct FeedPosition {
     /// For each server, the part of its log that the range has.
     pub cursors: Vec<Cursor>,
     /// The plan at the last feed of the range.
-    pub plan: Plan,
+    pub plan: FeedPlan,
 }
 
 /// The stored form of a position. A runner of version 0.4 can continue at it.
@@ -24,11 +24,11 @@ struct StoredPosition {
     /// For each server, the end of its [`COMMIT_STREAM`]. Version 0.4 would take that stream for lost transactions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     commits: Vec<Option<Point>>,
-    plan: Plan,
+    plan: FeedPlan,
 }
 
-impl From<Position> for StoredPosition {
-    fn from(Position { mut cursors, plan }: Position) -> StoredPosition {
+impl From<FeedPosition> for StoredPosition {
+    fn from(FeedPosition { mut cursors, plan }: FeedPosition) -> StoredPosition {
         let mut commits: Vec<_> = cursors.iter_mut().map(|cursor| cursor.remove(COMMIT_STREAM)).collect();
         if commits.iter().all(Option::is_none) {
             commits.clear();
@@ -37,19 +37,19 @@ impl From<Position> for StoredPosition {
     }
 }
 
-impl From<StoredPosition> for Position {
-    fn from(StoredPosition { mut cursors, commits, plan }: StoredPosition) -> Position {
+impl From<StoredPosition> for FeedPosition {
+    fn from(StoredPosition { mut cursors, commits, plan }: StoredPosition) -> FeedPosition {
         for (cursor, commit) in cursors.iter_mut().zip(commits) {
             cursor.add(&Span::until(&COMMIT_STREAM.into(), commit.unwrap_or_default()));
         }
-        Position { cursors, plan }
+        FeedPosition { cursors, plan }
     }
 }
 
 /// The state of the whole table. Every feed contains it, so it is never older than the rows of any range.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Plan {
+pub struct FeedPlan {
     /// The token with which the link has begun, or has begun again. Cursors of different generations are unrelated.
     pub generation: u64,
     /// The number of requests to begin again that this generation serves.
@@ -75,7 +75,7 @@ pub struct Plan {
     /// The size of the largest document so far.
     pub largest: usize,
     /// The totals that the status shows.
-    pub counts: Counts,
+    pub counts: FeedCounts,
     /// The definition that the rows and the numbers of the tables follow. Runners of 0.4.0 have stored none.
     #[serde(skip_serializing_if = "is_default")]
     pub definition: Option<FedDefinition>,
@@ -163,7 +163,7 @@ impl CopyCause {
 /// How far a sweep has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Tally {
+pub struct SweepTally {
     /// About how many rows the source tables have. Zero if that is unknown.
     pub estimate: u64,
     /// The rows that it has read from the sources.
@@ -177,7 +177,7 @@ pub struct Tally {
 /// The totals of a link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Counts {
+pub struct FeedCounts {
     /// The changes and copied rows.
     pub rows: u64,
     /// The rows that repairs have corrected.
@@ -196,16 +196,16 @@ pub struct Sweep {
     /// The number of requests for a repair that it serves.
     pub retries: u64,
     /// Where the next round begins.
-    pub step: Step,
+    pub step: SweepStep,
     /// The progress that the status shows.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub tally: Tally,
+    pub tally: SweepTally,
 }
 
 /// A step of a sweep.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Step {
+pub enum SweepStep {
     /// Read the next chunk of this table, or else the first chunk of a later one.
     Rows(usize, Option<String>),
     /// Look up the page of Trivet's rows after this cursor.
@@ -214,7 +214,7 @@ pub enum Step {
     End,
 }
 
-impl Plan {
+impl FeedPlan {
     /// Whether the table has all rows, as far as the logs are applied.
     pub fn is_complete(&self) -> bool {
         self.stale.is_empty() && self.copy.is_none()
@@ -279,11 +279,11 @@ mod tests {
     fn the_last_commit_is_stored_outside_the_cursors() {
         let cursor = |stream: &str| Cursor::from_iter([Span::until(&stream.into(), Point(9, 2))]);
         let cursors = vec![cursor("log"), cursor("log").union(&cursor(COMMIT_STREAM))];
-        let position = Position { cursors, plan: Plan::default() };
+        let position = FeedPosition { cursors, plan: FeedPlan::default() };
 
         let stored = serde_json::to_string(&position).unwrap();
         assert!(!stored.contains(COMMIT_STREAM), "{stored}");
-        assert_eq!(serde_json::from_str::<Position>(&stored).unwrap(), position);
+        assert_eq!(serde_json::from_str::<FeedPosition>(&stored).unwrap(), position);
     }
 
     #[test]
@@ -293,11 +293,11 @@ mod tests {
             "copy":{"tables":"0302","began":6,"retries":0,"step":{"rows":[1,"[3]"]}},
             "repair":{"tables":"02","began":2,"retries":1,"step":{"keys":"ff"}},
             "swept":1,"largest":256,"counts":{"rows":3,"mismatches":2,"collisions":1}}}"#;
-        let mut position: Position = serde_json::from_str(stored).unwrap();
+        let mut position: FeedPosition = serde_json::from_str(stored).unwrap();
         assert_eq!(serde_json::to_string(&position).unwrap(), stored.replace([' ', '\n'], ""));
 
         position.plan.make_stale(1, CopyCause::Schema);
-        let Plan { stale, copy, repair, .. } = position.plan;
+        let FeedPlan { stale, copy, repair, .. } = position.plan;
         let sets = [stale, copy.unwrap().tables, repair.unwrap().tables];
         assert_eq!(sets.map(|set| set.iter().collect::<Vec<_>>()), [vec![1], vec![0, 9], vec![]]);
     }

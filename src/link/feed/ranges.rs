@@ -13,7 +13,7 @@ use trivet_base::types::{FEED_POSITION_BYTES_MAX, FedRange, Feed, Timestamp};
 use trivet_client::{Claimed, Table};
 
 use super::cuts::TableCut;
-use super::position::Position;
+use super::position::FeedPosition;
 use crate::context::{Context, Failure};
 use crate::progress::to_json;
 
@@ -27,7 +27,7 @@ const PAUSE_LONGEST: Duration = Duration::from_secs(1);
 
 /// Rows that take effect together in each range.
 #[derive(Default)]
-pub struct Batch {
+pub struct FeedBatch {
     /// The last value of each key.
     pub rows: BTreeMap<Bytes, Option<Bytes>>,
     /// An upper bound of the size of the rows.
@@ -47,12 +47,12 @@ pub struct Batch {
 pub type Versions = BTreeMap<(Bytes, Bytes), Timestamp>;
 
 /// The claimed ranges of a table.
-pub struct Ranges {
+pub struct ClaimedRanges {
     table: Table,
     context: Context,
     /// How the table orders its keys.
     pub layout: Layout,
-    ranges: Vec<(FedRange, Position)>,
+    ranges: Vec<(FedRange, FeedPosition)>,
     /// The last feed of each range.
     pub versions: Versions,
     /// The marks that the next feeds carry.
@@ -71,19 +71,19 @@ pub struct Ranges {
     pub value_bytes_max: usize,
 }
 
-impl Ranges {
+impl ClaimedRanges {
     /// Claims all ranges. Afterwards, no feed of an earlier start takes effect.
-    pub async fn claim(table: &Table, context: &Context) -> Result<Ranges, Failure> {
+    pub async fn claim(table: &Table, context: &Context) -> Result<ClaimedRanges, Failure> {
         let Claimed { layout, ranges, key_bytes_max, value_bytes_max } = table.claim(context.id, context.token).await?;
         let decode = |range: FedRange| match &range.position[..] {
-            [] => Ok((range, Position::default())),
+            [] => Ok((range, FeedPosition::default())),
             json => serde_json::from_slice(json).map(|position| (range, position)),
         };
         let ranges = ranges.into_iter().map(decode).collect::<Result<Vec<_>, _>>();
         let ranges = ranges.map_err(|_| Failure::restart("this runner cannot read the position: upgrade it".into()))?;
         assert!(!ranges.is_empty(), "the ranges of a claim cover the table");
 
-        Ok(Ranges {
+        Ok(ClaimedRanges {
             table: table.clone(),
             context: context.clone(),
             layout,
@@ -100,12 +100,12 @@ impl Ranges {
     }
 
     /// The position of each range.
-    pub fn positions(&self) -> impl Iterator<Item = &Position> {
+    pub fn positions(&self) -> impl Iterator<Item = &FeedPosition> {
         self.ranges.iter().map(|(_, position)| position)
     }
 
     /// The position of the range that has this key.
-    pub fn position_of(&self, key: &[u8]) -> &Position {
+    pub fn position_of(&self, key: &[u8]) -> &FeedPosition {
         &self.ranges[self.index_of(&self.layout.encode(key))].1
     }
 
@@ -114,7 +114,7 @@ impl Ranges {
     }
 
     /// Writes a batch that leads to `to`. Returns false if a shard may have skipped a row.
-    pub async fn write(&mut self, batch: &Batch, to: &Position) -> Result<bool, Failure> {
+    pub async fn write(&mut self, batch: &FeedBatch, to: &FeedPosition) -> Result<bool, Failure> {
         if batch.removes_marks {
             self.marks.clear();
         }
@@ -131,10 +131,10 @@ impl Ranges {
 
             // A new claim shows the present ranges, and which of them have the batch.
             sleep(pauses.next()).await;
-            let claimed = Ranges::claim(&self.table, &self.context).await?;
+            let claimed = ClaimedRanges::claim(&self.table, &self.context).await?;
 
             // A position goes back only if its shard has lost acknowledged writes.
-            let order = |ranges: &Ranges, key: &[u8]| ranges.ranges[ranges.index_of(key)].1.plan.order();
+            let order = |ranges: &ClaimedRanges, key: &[u8]| ranges.ranges[ranges.index_of(key)].1.plan.order();
             let mut starts = self.ranges.iter().chain(&claimed.ranges).map(|(range, _)| &range.start);
             if starts.any(|start| order(&claimed, start) < order(self, start)) {
                 return Err(Failure::restart(format!("a shard of {} has lost writes", self.table.name())));
@@ -145,7 +145,7 @@ impl Ranges {
     }
 
     /// Feeds the ranges that lack their parts of the batch. Returns the number of skipped rows.
-    async fn attempt(&mut self, batch: &Batch, to: &Position) -> Result<u32, Failure> {
+    async fn attempt(&mut self, batch: &FeedBatch, to: &FeedPosition) -> Result<u32, Failure> {
         let mut parts = vec![Vec::new(); self.ranges.len()];
         for (key, value) in &batch.rows {
             parts[self.index_of(&self.layout.encode(key))].push((key.clone(), value.clone()));
@@ -189,7 +189,7 @@ impl Ranges {
     }
 
     /// The feed that moves a range to `to`, and its position afterwards. A range that is ahead stays ahead.
-    fn empty_feed(&self, index: usize, to: &Position) -> Result<(Feed, Position), Failure> {
+    fn empty_feed(&self, index: usize, to: &FeedPosition) -> Result<(Feed, FeedPosition), Failure> {
         let (FedRange { start, end, position: from }, known) = self.ranges[index].clone();
         let mut position = to.clone();
         let mut mark = Some(Timestamp::ZERO);

@@ -5,16 +5,16 @@
 use bytes::Bytes;
 use trivet_base::types::ScanBounds;
 
-use super::origins::Edit;
-use super::writer::Writer;
+use super::origins::KeyEdit;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// Deletes all rows and their dead letters.
     pub async fn delete_all_rows(&mut self) -> Result<(), Failure> {
         self.flush_all().await?;
         self.saver.progress.lock().letters.retain(|letter| letter.table != self.letter_table);
-        self.rewrite(|_| Some(Edit::default())).await
+        self.rewrite(|_| Some(KeyEdit::default())).await
     }
 
     /// Removes the excluded fields if the plan requires it, because the topic may no longer mention each row.
@@ -24,7 +24,7 @@ impl Writer<'_> {
         }
         let servers = self.sources.servers.clone();
         let edit = move |document: &Bytes| {
-            Some(Edit { value: Some(servers.sources[0].without_excluded(document)?), ..Edit::default() })
+            Some(KeyEdit { value: Some(servers.sources[0].without_excluded(document)?), ..KeyEdit::default() })
         };
         self.rewrite(edit).await?;
 
@@ -33,7 +33,7 @@ impl Writer<'_> {
     }
 
     /// Writes the edit of each stored document that has one.
-    async fn rewrite(&mut self, edit: impl Fn(&Bytes) -> Option<Edit> + Send) -> Result<(), Failure> {
+    async fn rewrite(&mut self, edit: impl Fn(&Bytes) -> Option<KeyEdit> + Send) -> Result<(), Failure> {
         let table = self.table.clone();
         let mut scan = table.scan(ScanBounds::All);
         while let Some(page) = scan.next_page().await? {

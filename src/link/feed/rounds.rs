@@ -14,11 +14,11 @@ use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::types::Timestamp;
 use trivet_client::bulk::PageReader;
 
-use super::compare::{Finding, Probe};
+use super::compare::{KeyProbe, RowFinding};
 use super::deletions::{DELETIONS_MIN, test_look_ups};
 use super::feeder::Feeder;
-use super::position::{Step, TableSet, Tally};
-use super::recent::{Changed, Recent};
+use super::position::{SweepStep, SweepTally, TableSet};
+use super::recent::{ChangedRows, RecentChanges};
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Cursor, SourceKey, SourceRow};
 
@@ -28,7 +28,7 @@ const REREADS_MAX: usize = 16;
 const UNKNOWN_KEY: &str = "the database cannot look up this key, so its row may have been deleted";
 
 /// The rows that are read after one snapshot.
-pub struct Round<'a, 'link> {
+pub struct SweepRound<'a, 'link> {
     feeder: &'a Feeder<'link>,
     /// For each server that the round has not read yet, the part of its log that the snapshot can contain.
     unread: Vec<Option<Cursor>>,
@@ -37,21 +37,21 @@ pub struct Round<'a, 'link> {
     /// The writer's count of changed rows, at the snapshot.
     changes: u64,
     /// What the round has read.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<RowFinding>,
     /// The keys that their tables cannot look up.
     unknown: Vec<(usize, SourceKey)>,
     /// The number of Trivet's keys that it has looked up.
     checked: u64,
 }
 
-impl<'a, 'link> Round<'a, 'link> {
+impl<'a, 'link> SweepRound<'a, 'link> {
     /// Takes the snapshot.
-    pub async fn begin(feeder: &'a Feeder<'link>) -> Result<Round<'a, 'link>, Failure> {
+    pub async fn begin(feeder: &'a Feeder<'link>) -> Result<SweepRound<'a, 'link>, Failure> {
         let seen = feeder.client.snapshot(&[feeder.context.link.table()]).await?;
         let writer = feeder.writer.lock().await;
         let unread = writer.position.cursors.iter().zip(&writer.ahead).map(|(all, some)| Some(all.union(some)));
 
-        Ok(Round {
+        Ok(SweepRound {
             feeder,
             unread: unread.collect(),
             seen,
@@ -63,17 +63,17 @@ impl<'a, 'link> Round<'a, 'link> {
     }
 
     /// Takes a step of a sweep over these tables, and returns the next one.
-    pub async fn read(&mut self, tables: &TableSet, step: Step) -> Result<Step, Failure> {
+    pub async fn read(&mut self, tables: &TableSet, step: SweepStep) -> Result<SweepStep, Failure> {
         match step {
-            Step::Rows(table, after) => self.read_rows(tables, table, after).await,
-            Step::Keys(cursor) => self.read_keys(tables, cursor).await,
-            Step::End => Ok(Step::End),
+            SweepStep::Rows(table, after) => self.read_rows(tables, table, after).await,
+            SweepStep::Keys(cursor) => self.read_keys(tables, cursor).await,
+            SweepStep::End => Ok(SweepStep::End),
         }
     }
 
     /// Writes the differences, and returns their number. Returns `None` if the set of stale tables differs from
     /// `stale`, because the round may then have rows that a truncation has removed.
-    pub async fn write(mut self, stale: &TableSet, tally: &mut Tally) -> Result<Option<u64>, Failure> {
+    pub async fn write(mut self, stale: &TableSet, tally: &mut SweepTally) -> Result<Option<u64>, Failure> {
         let feeder = self.feeder;
         tally.read += self.findings.iter().filter(|finding| finding.value != Ok(None)).count() as u64;
         tally.checked += self.checked;
@@ -102,7 +102,7 @@ impl<'a, 'link> Round<'a, 'link> {
             if probes.is_empty() || rereads == REREADS_MAX {
                 break;
             }
-            self = Round::begin(feeder).await?;
+            self = SweepRound::begin(feeder).await?;
             self.look_up(probes).await?;
         }
         Ok(Some(corrected))
@@ -110,7 +110,7 @@ impl<'a, 'link> Round<'a, 'link> {
 
     /// Forgets the bad rows that the logs have changed since the snapshot, because the logs decide on their dead letters.
     /// Returns all rows that have changed.
-    pub fn forget_changed_bad_rows(&mut self, recent: &Recent) -> Changed {
+    pub fn forget_changed_bad_rows(&mut self, recent: &RecentChanges) -> ChangedRows {
         let changed = recent.since(self.changes);
         self.findings.retain(|it| it.value.is_ok() || !changed.contains(it.table, it.key.as_bytes()));
         changed
@@ -126,14 +126,19 @@ impl<'a, 'link> Round<'a, 'link> {
     }
 
     /// Reads one chunk, or several small tables.
-    async fn read_rows(&mut self, tables: &TableSet, first: usize, after: Option<String>) -> Result<Step, Failure> {
+    async fn read_rows(
+        &mut self,
+        tables: &TableSet,
+        first: usize,
+        after: Option<String>,
+    ) -> Result<SweepStep, Failure> {
         let schemas = self.feeder.writer.lock().await.schemas.clone();
         let mut rows = Vec::new();
         let mut bytes = 0;
-        let mut next = Step::Keys(Vec::new());
+        let mut next = SweepStep::Keys(Vec::new());
         for table in tables.iter().filter(|table| *table >= first && schemas[*table].is_some()).collect::<Vec<_>>() {
             if rows.len() >= CHUNK_ROWS_MAX || bytes >= CHUNK_BYTES_MAX {
-                next = Step::Rows(table, None);
+                next = SweepStep::Rows(table, None);
                 break;
             }
 
@@ -142,18 +147,18 @@ impl<'a, 'link> Round<'a, 'link> {
             bytes += chunk.rows.iter().map(SourceRow::bytes).sum::<usize>();
             rows.extend(chunk.rows.into_iter().map(|row| (table, row)));
             if chunk.next.is_some() {
-                next = Step::Rows(table, chunk.next);
+                next = SweepStep::Rows(table, chunk.next);
                 break;
             }
         }
 
         let writer = self.feeder.writer.lock().await;
         self.findings.extend(rows.into_iter().map(|(table, row)| writer.finding(table, row)));
-        Ok(if matches!(next, Step::Keys(_)) && writer.position.plan.was_empty { Step::End } else { next })
+        Ok(if matches!(next, SweepStep::Keys(_)) && writer.position.plan.was_empty { SweepStep::End } else { next })
     }
 
     /// Finds the rows of one page of Trivet's table that their source tables lack.
-    async fn read_keys(&mut self, tables: &TableSet, cursor: Vec<u8>) -> Result<Step, Failure> {
+    async fn read_keys(&mut self, tables: &TableSet, cursor: Vec<u8>) -> Result<SweepStep, Failure> {
         let cursor = Some(Bytes::from(cursor)).filter(|cursor| !cursor.is_empty());
         let reader = PageReader::new(self.feeder.client.table(self.feeder.context.link.table()));
         let (rows, next) = reader.rows_max(CHUNK_ROWS_MAX).page(cursor).await?;
@@ -163,7 +168,8 @@ impl<'a, 'link> Round<'a, 'link> {
         let mut probes = Vec::new();
         for row in rows {
             let holders = writer.origins.holders(row.value.as_ref());
-            let probe = |table| Probe { table, key: row.key.clone(), document: row.value.clone().unwrap_or_default() };
+            let probe =
+                |table| KeyProbe { table, key: row.key.clone(), document: row.value.clone().unwrap_or_default() };
             probes.extend(holders.is_empty().then(|| probe(None)));
             probes.extend(holders.into_iter().filter(|table| tables.contains(*table)).map(Some).map(probe));
         }
@@ -181,11 +187,11 @@ impl<'a, 'link> Round<'a, 'link> {
                 test_look_ups(&self.feeder.sources, table, schema).await?;
             }
         }
-        Ok(next.map_or(Step::End, |cursor| Step::Keys(cursor.to_vec())))
+        Ok(next.map_or(SweepStep::End, |cursor| SweepStep::Keys(cursor.to_vec())))
     }
 
     /// Finds what the source tables have under these keys.
-    pub async fn look_up(&mut self, mut probes: Vec<Probe>) -> Result<(), Failure> {
+    pub async fn look_up(&mut self, mut probes: Vec<KeyProbe>) -> Result<(), Failure> {
         let schemas = self.feeder.writer.lock().await.schemas.clone();
         let mut rows = HashMap::new();
         let mut unknown = HashSet::new();
@@ -200,14 +206,14 @@ impl<'a, 'link> Round<'a, 'link> {
         }
 
         let writer = self.feeder.writer.lock().await;
-        for Probe { table, key, .. } in probes {
+        for KeyProbe { table, key, .. } in probes {
             let row = rows.get(&table).and_then(|rows| rows.get(&key)).cloned();
             // The absence from any table removes a row that belongs to none.
             let table = table.unwrap_or_default();
             match row {
                 Some(row) => self.findings.push(writer.finding(table, row)),
                 None if unknown.contains(&(table, key.clone())) => self.unknown.push((table, SourceKey::Valid(key))),
-                None => self.findings.push(Finding { table, key: SourceKey::Valid(key), value: Ok(None) }),
+                None => self.findings.push(RowFinding { table, key: SourceKey::Valid(key), value: Ok(None) }),
             }
         }
         Ok(())

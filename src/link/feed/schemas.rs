@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::feeder::Feeder;
-use super::position::{CopyCause, Plan};
+use super::position::{CopyCause, FeedPlan};
 use super::servers::{Schemas, obstacles};
 use super::suitability;
-use super::writer::Writer;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 use crate::progress::to_json;
 use crate::source::Schema;
@@ -34,7 +34,7 @@ fn checksum(schemas: &[Option<Schema>], earlier: Option<usize>) -> u32 {
 }
 
 /// Whether the stored checksum of one server matches its schemas, or earlier forms of them that need no copy.
-pub fn continue_checksum(schemas: &[Option<Schema>], stored: u32) -> bool {
+pub fn matches_checksum(schemas: &[Option<Schema>], stored: u32) -> bool {
     let indexes = 0..schemas.iter().flatten().map(|schema| schema.earlier.len()).max().unwrap_or(0);
     [None].into_iter().chain(indexes.map(Some)).any(|earlier| checksum(schemas, earlier) == stored)
 }
@@ -47,12 +47,12 @@ fn continues(present: Option<&Schema>, former: Option<&Schema>) -> bool {
 }
 
 /// The schemas without the tables that the plan does not know yet.
-pub fn known_schemas(plan: &Plan, schemas: &Schemas) -> Schemas {
+pub fn known_schemas(plan: &FeedPlan, schemas: &Schemas) -> Schemas {
     let if_known = |(table, schema): (usize, &Option<Schema>)| schema.clone().filter(|_| plan.present.contains(table));
     schemas.iter().enumerate().map(if_known).collect()
 }
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// Brings the schemas of a start into the plan. A change on a server counts for all its tables, unless tables have
     /// only appeared.
     pub fn note_first_schemas(&mut self) {
@@ -60,7 +60,7 @@ impl Writer<'_> {
         let names = self.sources.names;
         let known = known_schemas(plan, &self.schemas);
         let by_server = known.chunks(names.max(1)).zip(&plan.schemas);
-        let are_same: Vec<bool> = by_server.map(|(schemas, stored)| continue_checksum(schemas, *stored)).collect();
+        let are_same: Vec<bool> = by_server.map(|(schemas, stored)| matches_checksum(schemas, *stored)).collect();
 
         let has_changed = |&table: &usize| match are_same.get(table / names) {
             None => false,

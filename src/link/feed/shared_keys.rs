@@ -10,7 +10,7 @@ use bytes::Bytes;
 use trivet_base::types::Template;
 
 use super::servers::fields;
-use super::writer::Writer;
+use super::writer::FeedWriter;
 use crate::context::Failure;
 
 /// The characters of numbers in JSON.
@@ -53,7 +53,7 @@ fn occurrences(text: &[u8], part: &[u8]) -> usize {
     text.windows(part.len()).filter(|window| *window == part).count()
 }
 
-impl Writer<'_> {
+impl FeedWriter<'_> {
     /// Whether another row of the same source table could have this key.
     pub fn may_be_shared(&self, key: &[u8]) -> bool {
         let mut separators = self.ambiguous_template.iter().flat_map(|template| &template.separators);

@@ -13,12 +13,12 @@ use trivet_client::{Client, Table};
 use super::definition;
 use super::feeder::StartedLink;
 use super::origins::has_origin;
-use super::position::{CopyCause, FedDefinition, Plan, Position};
-use super::ranges::Ranges;
+use super::position::{CopyCause, FedDefinition, FeedPlan, FeedPosition};
+use super::ranges::ClaimedRanges;
 use super::servers::{PartSources, Schemas, Servers};
 use super::suitability;
-use super::writer::Writer;
-use super::written::Written;
+use super::writer::FeedWriter;
+use super::written::WrittenKeys;
 use crate::context::{Context, Failure};
 use crate::progress::Saver;
 use crate::source::{Cursor, Log, Scope, Sources};
@@ -27,11 +27,11 @@ use crate::source::{Cursor, Log, Scope, Sources};
 struct ClaimedTable {
     context: Context,
     table: Table,
-    ranges: Ranges,
+    ranges: ClaimedRanges,
     /// The newest plan, unless the table is new in the link.
-    plan: Plan,
+    plan: FeedPlan,
     /// The cursors, if the table can continue at them.
-    resumed: Option<Resumed>,
+    resumed: Option<ResumedCursors>,
 }
 
 impl ClaimedTable {
@@ -44,18 +44,18 @@ impl ClaimedTable {
 
 /// For each server, the part of its log that all ranges have, and the part that some range has.
 #[derive(Clone)]
-struct Resumed {
+struct ResumedCursors {
     all: Vec<Cursor>,
     some: Vec<Cursor>,
 }
 
-impl Resumed {
-    fn at(cursors: &[Cursor]) -> Resumed {
-        Resumed { all: cursors.to_vec(), some: cursors.to_vec() }
+impl ResumedCursors {
+    fn at(cursors: &[Cursor]) -> ResumedCursors {
+        ResumedCursors { all: cursors.to_vec(), some: cursors.to_vec() }
     }
 
-    fn join(self, other: Resumed) -> Resumed {
-        Resumed {
+    fn join(self, other: ResumedCursors) -> ResumedCursors {
+        ResumedCursors {
             all: self.all.iter().zip(&other.all).map(|(one, other)| one.intersection(other)).collect(),
             some: self.some.iter().zip(&other.some).map(|(one, other)| one.union(other)).collect(),
         }
@@ -92,9 +92,9 @@ pub async fn start<'a>(
     }
 
     // One log serves all tables, so it opens at the oldest position of any range.
-    let common = match claimed.iter().filter_map(|table| table.resumed.clone()).reduce(Resumed::join) {
+    let common = match claimed.iter().filter_map(|table| table.resumed.clone()).reduce(ResumedCursors::join) {
         Some(common) => common,
-        None => Resumed::at(&servers.all(servers.sources.iter().map(|source| source.begin()).collect()).await?),
+        None => ResumedCursors::at(&servers.all(servers.sources.iter().map(|source| source.begin()).collect()).await?),
     };
     let follow = |server: usize| servers.sources[server].follow(&common.all[server], &common.some[server]);
     let logs = servers.all((0..servers.sources.len()).map(follow).collect()).await?;
@@ -109,12 +109,12 @@ pub async fn start<'a>(
     let mut writers = Vec::new();
     for ((table, sources), schemas) in claimed.into_iter().zip(parts).zip(schemas) {
         let is_empty = table.resumed.is_none() && table.plan.is_first && table.plan.was_empty;
-        let written = is_empty.then(|| first_copy.get_or_insert_with(Written::none).for_table(sources.index));
+        let written = is_empty.then(|| first_copy.get_or_insert_with(WrittenKeys::none).for_table(sources.index));
         let mut writer = open_writer(table, sources, schemas, &joining, saver, requests);
         writer.written = written;
         writers.push(writer);
     }
-    try_join_all(writers.iter_mut().map(Writer::flush_all).collect::<Vec<_>>()).await?;
+    try_join_all(writers.iter_mut().map(FeedWriter::flush_all).collect::<Vec<_>>()).await?;
 
     // From now on, the sources discard the log that a removed table would need.
     saver.progress.lock().note_exclusions(servers.parts());
@@ -133,7 +133,7 @@ async fn claim(
     requests: LinkRequests,
 ) -> Result<ClaimedTable, Failure> {
     let table = client.table(context.link.table());
-    let mut ranges = Ranges::claim(&table, &context).await?;
+    let mut ranges = ClaimedRanges::claim(&table, &context).await?;
     // The two keys of one change must fit into a feed.
     ranges.value_bytes_max = ranges.value_bytes_max.min((FEED_BYTES_MAX / 3).saturating_sub(ranges.key_bytes_max));
 
@@ -143,8 +143,8 @@ async fn claim(
     // A range is below the floor after an interrupted start, or if it has lost writes with its quorum.
     let is_intact =
         plan.generation > 0 && ranges.positions().all(|it| it.plan.order() >= (plan.generation, plan.floor));
-    let cursors = ranges.positions().map(|position| Resumed::at(&position.cursors));
-    let resumed = cursors.filter(|_| is_intact && plan.sweeps >= requests.sweeps).reduce(Resumed::join);
+    let cursors = ranges.positions().map(|position| ResumedCursors::at(&position.cursors));
+    let resumed = cursors.filter(|_| is_intact && plan.sweeps >= requests.sweeps).reduce(ResumedCursors::join);
     Ok(ClaimedTable { context, table, ranges, plan, resumed })
 }
 
@@ -154,7 +154,7 @@ async fn new_plan(
     sources: &PartSources,
     schemas: &Schemas,
     requests: LinkRequests,
-) -> Result<Plan, Failure> {
+) -> Result<FeedPlan, Failure> {
     let former = &claimed.plan;
     let is_requested = former.sweeps < requests.sweeps;
     let cause = match former.generation {
@@ -163,20 +163,20 @@ async fn new_plan(
         _ => CopyCause::LostPosition,
     };
 
-    let mut plan = Plan {
+    let mut plan = FeedPlan {
         generation: claimed.context.token,
         sweeps: requests.sweeps,
         stale: (0..schemas.len()).collect(),
         cause: Some(cause),
         counts: former.counts,
         largest: former.largest,
-        definition: sources.servers.have_tables().then(|| FedDefinition::of(sources)),
+        definition: sources.servers.have_tables().then(|| FedDefinition::for_part(sources)),
         may_delete_bad_rows: former.has_asked && is_requested,
         may_have_excluded_fields: former.generation > 0
             && !sources.servers.have_tables()
             && !claimed.context.link.to.exclude.is_empty(),
         is_first: former.generation == 0,
-        ..Plan::default()
+        ..FeedPlan::default()
     };
     if former.generation > 0 || !sources.servers.have_tables() {
         return Ok(plan);
@@ -184,7 +184,7 @@ async fn new_plan(
 
     suitability::check_new(sources, schemas)?;
     plan.largest = largest_document(claimed).await?;
-    Ok(Plan { was_empty: plan.largest == 0, ..plan })
+    Ok(FeedPlan { was_empty: plan.largest == 0, ..plan })
 }
 
 /// The size of the largest document of a new table. Stops the link if a client has written one.
@@ -215,10 +215,10 @@ fn open_writer<'a>(
     joining: &[Cursor],
     saver: &'a Saver,
     requests: LinkRequests,
-) -> Writer<'a> {
+) -> FeedWriter<'a> {
     let ClaimedTable { context, table, ranges, mut plan, resumed } = claimed;
     let begins = resumed.is_none();
-    let mut cursors = resumed.unwrap_or_else(|| Resumed::at(joining));
+    let mut cursors = resumed.unwrap_or_else(|| ResumedCursors::at(joining));
 
     if !begins && sources.servers.have_tables() {
         // With other numbers, the rest of a transaction is unknown. So the table skips it, and is copied.
@@ -226,13 +226,13 @@ fn open_writer<'a>(
         let is_inside_transaction = ranges.positions().flat_map(|it| &it.cursors).any(|it| *it != it.rounded_up());
         let skips_events = is_inside_transaction && definition::has_other_stream(&plan, &sources, is_altered);
         if skips_events {
-            cursors = Resumed::at(&cursors.some.iter().map(Cursor::rounded_up).collect::<Vec<_>>());
+            cursors = ResumedCursors::at(&cursors.some.iter().map(Cursor::rounded_up).collect::<Vec<_>>());
         }
         definition::adapt(&mut plan, &sources, &schemas, is_altered, skips_events);
     }
 
-    let position = Position { cursors: cursors.all, plan };
-    let mut writer = Writer::new(context, saver, table, ranges, sources, schemas, position);
+    let position = FeedPosition { cursors: cursors.all, plan };
+    let mut writer = FeedWriter::new(context, saver, table, ranges, sources, schemas, position);
     writer.ahead = cursors.some;
     writer.note_first_schemas();
     if begins {

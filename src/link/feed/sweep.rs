@@ -19,8 +19,8 @@ use trivet_base::types::{Timestamp, Verification};
 
 use super::feeder::{Feeder, StartedLink};
 use super::inquiry::inquire;
-use super::position::{Plan, Step, Sweep, TableSet, Tally};
-use super::rounds::Round;
+use super::position::{FeedPlan, Sweep, SweepStep, SweepTally, TableSet};
+use super::rounds::SweepRound;
 use super::suitability;
 use crate::context::Failure;
 
@@ -44,7 +44,7 @@ enum SweepKind {
 }
 
 impl SweepKind {
-    fn slot(self, plan: &mut Plan) -> &mut Option<Sweep> {
+    fn slot(self, plan: &mut FeedPlan) -> &mut Option<Sweep> {
         if self == SweepKind::Copy { &mut plan.copy } else { &mut plan.repair }
     }
 
@@ -54,7 +54,7 @@ impl SweepKind {
 }
 
 /// What a table needs next, besides an inquiry.
-enum Due {
+enum DueWork {
     Obstacle,
     Sweep(SweepKind),
     Verification,
@@ -76,35 +76,37 @@ pub async fn keep_sweeping(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Resul
 
         let began = clock.now();
         match due(feeder).await {
-            Due::Obstacle => {
+            DueWork::Obstacle => {
                 feeder.accept_dropped_tables().await?;
                 sleep(IDLE_EVERY).await;
             }
-            Due::Sweep(SweepKind::Regular) if began < slow_until => sleep(IDLE_EVERY.min(slow_until - began)).await,
-            Due::Sweep(SweepKind::Regular) => {
+            DueWork::Sweep(SweepKind::Regular) if began < slow_until => sleep(IDLE_EVERY.min(slow_until - began)).await,
+            DueWork::Sweep(SweepKind::Regular) => {
                 sweep(link, feeder, SweepKind::Regular).await?;
                 slow_until = clock.now() + SLOW_PAUSE_MAX.min((clock.now() - began) * SLOW_PAUSE_FACTOR);
             }
-            Due::Sweep(kind) => sweep(link, feeder, kind).await?,
-            Due::Verification => verify(link, feeder).await?,
-            Due::Nothing => sleep(IDLE_EVERY).await,
+            DueWork::Sweep(kind) => sweep(link, feeder, kind).await?,
+            DueWork::Verification => verify(link, feeder).await?,
+            DueWork::Nothing => sleep(IDLE_EVERY).await,
         }
     }
 }
 
-async fn due(feeder: &Feeder<'_>) -> Due {
+async fn due(feeder: &Feeder<'_>) -> DueWork {
     let writer = feeder.writer.lock().await;
     let plan = &writer.position.plan;
     let progress = feeder.saver.progress.lock();
 
     let idle = Duration::from_millis(writer.ranges.newest.millis().saturating_sub(plan.swept.millis()));
     match progress.table_needs_retry(feeder.sources.index) {
-        _ if writer.obstacle().is_some() => Due::Obstacle,
-        _ if !plan.is_complete() => Due::Sweep(SweepKind::Copy),
-        Some(retries) => Due::Sweep(SweepKind::Requested(retries)),
-        None if progress.table_needs_verification(feeder.sources.index) => Due::Verification,
-        None if plan.repair.is_some() || idle >= feeder.context.link.sweep_every() => Due::Sweep(SweepKind::Regular),
-        None => Due::Nothing,
+        _ if writer.obstacle().is_some() => DueWork::Obstacle,
+        _ if !plan.is_complete() => DueWork::Sweep(SweepKind::Copy),
+        Some(retries) => DueWork::Sweep(SweepKind::Requested(retries)),
+        None if progress.table_needs_verification(feeder.sources.index) => DueWork::Verification,
+        None if plan.repair.is_some() || idle >= feeder.context.link.sweep_every() => {
+            DueWork::Sweep(SweepKind::Regular)
+        }
+        None => DueWork::Nothing,
     }
 }
 
@@ -155,9 +157,9 @@ async fn begin(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
     }
 
     let tables = if kind == SweepKind::Copy { std::mem::take(&mut plan.stale) } else { all_tables(feeder) };
-    let tally = Tally { estimate, ..Tally::default() };
+    let tally = SweepTally { estimate, ..SweepTally::default() };
     let sweep =
-        Sweep { tables, began: writer.ranges.newest, retries: kind.retries(), step: Step::Rows(0, None), tally };
+        Sweep { tables, began: writer.ranges.newest, retries: kind.retries(), step: SweepStep::Rows(0, None), tally };
     *kind.slot(plan) = Some(sweep);
     Ok(())
 }
@@ -188,7 +190,7 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
         return begin(link, feeder, kind).await;
     };
 
-    let mut round = Round::begin(feeder).await?;
+    let mut round = SweepRound::begin(feeder).await?;
     let mut next = round.read(&tables, step).await?;
     loop {
         let must_yield = match kind {
@@ -197,10 +199,10 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
             _ => link.feeders.len() > 1 && link.context.clock.now() >= turn_ends,
         };
         let read_ahead = async {
-            if must_yield || next == Step::End {
+            if must_yield || next == SweepStep::End {
                 return Ok(None);
             }
-            let mut following = Round::begin(feeder).await?;
+            let mut following = SweepRound::begin(feeder).await?;
             let later = following.read(&tables, next.clone()).await?;
             Ok(Some((following, later)))
         };
@@ -220,7 +222,7 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
 
         match following {
             Some(following) => (round, next) = following,
-            None if next == Step::End => return end(feeder, kind).await,
+            None if next == SweepStep::End => return end(feeder, kind).await,
             None => return Ok(()),
         }
     }
@@ -256,11 +258,11 @@ async fn end(feeder: &Feeder<'_>, kind: SweepKind) -> Result<(), Failure> {
 async fn verify(link: &StartedLink<'_>, feeder: &Feeder<'_>) -> Result<(), Failure> {
     catch_up(link, feeder).await?;
     let tables = all_tables(feeder);
-    let mut step = Step::Rows(0, None);
+    let mut step = SweepStep::Rows(0, None);
     let mut result = Verification::default();
-    while step != Step::End {
+    while step != SweepStep::End {
         let turn = take_turn(link).await;
-        let mut round = Round::begin(feeder).await?;
+        let mut round = SweepRound::begin(feeder).await?;
         step = round.read(&tables, step).await?;
 
         // A row that has moved here collides until the log of its former server brings the deletion.

@@ -10,14 +10,14 @@ use trivet_client::Table;
 
 use super::budget;
 use super::doubts::Doubts;
-use super::finder::Finder;
-use super::origins::{Edit, Origins};
-use super::position::{CopyCause, Counts, Position, Tally};
-use super::ranges::{Batch, Ranges};
-use super::recent::Recent;
+use super::finder::DeletionFinder;
+use super::origins::{KeyEdit, Origins};
+use super::position::{CopyCause, FeedCounts, FeedPosition, SweepTally};
+use super::ranges::{ClaimedRanges, FeedBatch};
+use super::recent::RecentChanges;
 use super::servers::{PartSources, Schemas};
 use super::shared_keys::AmbiguousTemplate;
-use super::written::Written;
+use super::written::WrittenKeys;
 use crate::context::{Context, Failure};
 use crate::letters::{DeadLetter, LETTERS_MAX, letter_id};
 use crate::progress::{FeedReport, Saver};
@@ -27,10 +27,10 @@ use crate::source::{Cursor, SourceKey, SourceRow};
 const KEY_CHARS_SHOWN: usize = 100;
 
 /// Stored values, by key.
-pub type Stored = HashMap<Bytes, Versioned>;
+pub type StoredValues = HashMap<Bytes, Versioned>;
 
 /// The only writer of a table. After a failure, the link starts again with a new one.
-pub struct Writer<'a> {
+pub struct FeedWriter<'a> {
     /// The link, with only this table.
     pub context: Context,
     /// Stores the dead letters and the status of the link.
@@ -38,7 +38,7 @@ pub struct Writer<'a> {
     /// The table of Trivet that gets the rows.
     pub table: Table,
     /// The ranges of the table.
-    pub ranges: Ranges,
+    pub ranges: ClaimedRanges,
     /// The source tables whose rows this table gets.
     pub sources: PartSources,
     /// The schemas that the plan knows.
@@ -48,46 +48,46 @@ pub struct Writer<'a> {
     /// The template of the keys, if it can give two rows of a database one key.
     pub ambiguous_template: Option<AmbiguousTemplate>,
     /// The position after the open batch. Between batches, each range has all its rows up to there.
-    pub position: Position,
+    pub position: FeedPosition,
     /// For each server, the part of its log that some range had at the start.
     pub ahead: Vec<Cursor>,
     /// During the first copy, if this start has found the table empty: the keys that may have a version.
-    pub written: Option<Written>,
+    pub written: Option<WrittenKeys>,
     /// Exists once a topic has deleted a row without showing its key.
-    pub finder: Option<Finder>,
+    pub finder: Option<DeletionFinder>,
     /// The rows that the next flush writes.
-    pub batch: Batch,
+    pub batch: FeedBatch,
     /// Whether the open batch has a new dead letter.
     pub has_bad_row: bool,
     /// The rows that the logs have changed.
-    pub recent: Recent,
+    pub recent: RecentChanges,
     /// The rows that may have changed without events.
     pub doubts: Doubts,
     /// The progress of an inquiry that compares whole tables.
-    pub inquiry: Option<Tally>,
+    pub inquiry: Option<SweepTally>,
     /// Since when a source table is missing.
     pub missing_since: Option<Instant>,
     /// The table that the dead letters name. `None` unless the definition has a list of tables.
     pub letter_table: Option<String>,
 }
 
-impl<'a> Writer<'a> {
+impl<'a> FeedWriter<'a> {
     /// A writer at a position that all ranges have.
     pub fn new(
         context: Context,
         saver: &'a Saver,
         table: Table,
-        ranges: Ranges,
+        ranges: ClaimedRanges,
         sources: PartSources,
         schemas: Arc<Schemas>,
-        position: Position,
-    ) -> Writer<'a> {
+        position: FeedPosition,
+    ) -> FeedWriter<'a> {
         let mut doubts = Doubts::default();
         position.plan.doubted.iter().for_each(|table| doubts.raise_table(table));
 
         let is_one_of_several = !sources.servers.context().link.tables.is_empty();
         let template = context.link.to.key.as_deref().filter(|_| sources.servers.have_tables());
-        Writer {
+        FeedWriter {
             ambiguous_template: template.and_then(AmbiguousTemplate::new),
             letter_table: is_one_of_several.then(|| table.name().to_owned()),
             origins: Origins::new(sources.origins(), ranges.value_bytes_max),
@@ -101,9 +101,9 @@ impl<'a> Writer<'a> {
             position,
             written: None,
             finder: None,
-            batch: Batch::default(),
+            batch: FeedBatch::default(),
             has_bad_row: false,
-            recent: Recent::default(),
+            recent: RecentChanges::default(),
             doubts,
             inquiry: None,
             missing_since: None,
@@ -116,38 +116,38 @@ impl<'a> Writer<'a> {
     }
 
     /// Reads the values of these keys before the open batch.
-    pub async fn read(&self, keys: Vec<Bytes>) -> Result<Stored, Failure> {
+    pub async fn read(&self, keys: Vec<Bytes>) -> Result<StoredValues, Failure> {
         let answers = self.table.batch_get(&keys).await?;
         Ok(keys.into_iter().zip(answers).filter_map(|(key, answer)| Some((key, answer.body?))).collect())
     }
 
     /// The value of a key after the open batch.
-    pub fn value<'s>(&'s self, stored: &'s Stored, key: &Bytes) -> Option<&'s Bytes> {
+    pub fn value<'s>(&'s self, stored: &'s StoredValues, key: &Bytes) -> Option<&'s Bytes> {
         self.batch.rows.get(key).map_or_else(|| stored.get(key).map(|it| &it.value), Option::as_ref)
     }
 
     /// Replaces a key that the cluster would refuse by its description, and returns the reason.
     pub fn screen_key(&self, key: &mut SourceKey) -> Option<String> {
         let length = key.as_bytes().len();
-        let most = self.ranges.key_bytes_max;
-        if matches!(key, SourceKey::Missing(_)) || (1..=most).contains(&length) {
+        let bytes_max = self.ranges.key_bytes_max;
+        if matches!(key, SourceKey::Missing(_)) || (1..=bytes_max).contains(&length) {
             return None;
         }
 
         let text = String::from_utf8_lossy(key.as_bytes());
         let checksum = crc32fast::hash(key.as_bytes());
         *key = SourceKey::Missing(format!("{text:.KEY_CHARS_SHOWN$}… ({checksum:08x})"));
-        Some(format!("the key has {length} bytes; 1 to {most} are allowed"))
+        Some(format!("the key has {length} bytes; 1 to {bytes_max} are allowed"))
     }
 
     /// Turns a row that the cluster would refuse into a bad one.
     pub fn screen(&self, row: &mut SourceRow) {
         let length = row.value.as_ref().map_or(0, Bytes::len);
-        let most = self.ranges.value_bytes_max;
+        let bytes_max = self.ranges.value_bytes_max;
         if let Some(why) = self.screen_key(&mut row.key) {
             row.value = Err(why);
-        } else if length > most {
-            row.value = Err(format!("the document has {length} bytes; at most {most} are allowed"));
+        } else if length > bytes_max {
+            row.value = Err(format!("the document has {length} bytes; at most {bytes_max} are allowed"));
         }
     }
 
@@ -201,7 +201,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Adds the new state of a key to the open batch.
-    pub fn push(&mut self, key: Bytes, edit: Edit) {
+    pub fn push(&mut self, key: Bytes, edit: KeyEdit) {
         let plan = &mut self.position.plan;
         let length = edit.value.as_ref().map_or(0, Bytes::len);
         plan.largest = plan.largest.max(length);
@@ -260,7 +260,7 @@ impl<'a> Writer<'a> {
 
     fn report(&self) -> FeedReport {
         let plan = &self.position.plan;
-        let Counts { rows, mismatches, collisions } = plan.counts;
+        let FeedCounts { rows, mismatches, collisions } = plan.counts;
         let copying = match self.inquiry {
             _ if !plan.is_complete() => {
                 Some((plan.cause.unwrap_or_default(), plan.copy.as_ref().map(|copy| copy.tally).unwrap_or_default()))

@@ -12,20 +12,20 @@ use parking_lot::Mutex;
 const FILTER_BYTES: usize = 16 << 20;
 
 /// The written keys of one table. The tables of a link share the filter.
-pub struct Written {
+pub struct WrittenKeys {
     filter: Arc<Mutex<Vec<u8>>>,
     table: usize,
 }
 
-impl Written {
+impl WrittenKeys {
     /// The filter of an empty table.
-    pub fn none() -> Written {
-        Written { filter: Arc::new(Mutex::new(vec![0; FILTER_BYTES])), table: 0 }
+    pub fn none() -> WrittenKeys {
+        WrittenKeys { filter: Arc::new(Mutex::new(vec![0; FILTER_BYTES])), table: 0 }
     }
 
     /// The same filter, for the keys of the table with this index.
-    pub fn for_table(&self, table: usize) -> Written {
-        Written { filter: self.filter.clone(), table }
+    pub fn for_table(&self, table: usize) -> WrittenKeys {
+        WrittenKeys { filter: self.filter.clone(), table }
     }
 
     /// Notes that a key may have a version from now on.
@@ -55,7 +55,7 @@ mod tests {
 
     #[test]
     fn the_filter_has_every_added_key_and_few_others() {
-        let mut written = Written::none();
+        let mut written = WrittenKeys::none();
         (0..10_000_u32).for_each(|key| written.add(&key.to_be_bytes()));
         let lacking = |keys: std::ops::Range<u32>| keys.filter(|key| written.lacks(&key.to_be_bytes())).count();
         assert_eq!(lacking(0..10_000), 0);

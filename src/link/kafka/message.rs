@@ -12,7 +12,7 @@ const ORIGIN: &CStr = c"trivet-origin";
 
 /// A record that a consumer has fetched.
 #[derive(Clone, Copy, Default)]
-pub struct Message<'a> {
+pub struct TopicMessage<'a> {
     /// The number of the partition, from zero.
     pub partition: usize,
     /// The position of the record in its partition.
@@ -24,15 +24,15 @@ pub struct Message<'a> {
     /// Its value. A tombstone has none.
     pub value: Option<&'a [u8]>,
     /// The writer and the version of the row, if a link has written the record.
-    pub stamp: Option<(Writer, Timestamp)>,
+    pub stamp: Option<(TopicWriter, Timestamp)>,
     /// Where that link has written it.
     pub origin: Origin,
 }
 
-impl Message<'_> {
+impl TopicMessage<'_> {
     /// The writer, unless a program has copied the record with its headers. A copy from another partition has no order
     /// with the other records of its link.
-    pub fn direct_writer(&self) -> Option<Writer> {
+    pub fn direct_writer(&self) -> Option<TopicWriter> {
         self.stamp.filter(|_| self.origin != Origin::Elsewhere).map(|(writer, _)| writer)
     }
 }
@@ -51,7 +51,7 @@ pub enum Origin {
 
 impl Origin {
     /// Reads the header of a record in this topic and partition.
-    pub fn of<'a>(header: impl Fn(&CStr) -> Option<&'a [u8]>, topic: &CStr, partition: usize) -> Origin {
+    pub fn from_headers<'a>(header: impl Fn(&CStr) -> Option<&'a [u8]>, topic: &CStr, partition: usize) -> Origin {
         let Some(origin) = header(ORIGIN) else { return Origin::Unknown };
         let number = origin.strip_prefix(topic.to_bytes()).and_then(|rest| rest.strip_prefix(b"/"));
         let number = number.and_then(|digits| str::from_utf8(digits).ok()?.parse::<usize>().ok());
@@ -63,7 +63,7 @@ impl Origin {
 #[derive(Clone, Copy)]
 pub enum Fetched<'a> {
     /// A committed record.
-    Record(Message<'a>),
+    Record(TopicMessage<'a>),
     /// This partition has no further record before this offset. Transaction markers and compaction leave such gaps.
     End(usize, u64),
     /// This partition lacks the offset of the consumer.
@@ -72,17 +72,17 @@ pub enum Fetched<'a> {
 
 /// One start of a link that writes to a topic. Tokens are versions, so a later start is greater, even of another link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Writer {
+pub struct TopicWriter {
     /// The fencing token of the start. It comes first, so it decides the order.
     pub token: u64,
     /// The link that has started.
     pub link: LinkId,
 }
 
-impl Writer {
+impl TopicWriter {
     /// Whether this writer is a successor of another one. A successor sends all records whose delivery was not saved
     /// before its start. So a reader can ignore the former writer after the successor's first record in a partition.
-    pub fn replaces(self, other: Writer) -> bool {
+    pub fn replaces(self, other: TopicWriter) -> bool {
         self.link == other.link && self.token > other.token
     }
 
@@ -99,7 +99,7 @@ impl Writer {
 }
 
 /// Reads the writer and the version from the headers of a record.
-pub fn stamp<'a>(header: impl Fn(&CStr) -> Option<&'a [u8]>) -> Option<(Writer, Timestamp)> {
+pub fn stamp<'a>(header: impl Fn(&CStr) -> Option<&'a [u8]>) -> Option<(TopicWriter, Timestamp)> {
     let number = |name, radix| u64::from_str_radix(str::from_utf8(header(name)?).ok()?, radix).ok();
-    Some((Writer { token: number(TOKEN, 10)?, link: LinkId(number(LINK, 16)?) }, Timestamp(number(VERSION, 10)?)))
+    Some((TopicWriter { token: number(TOKEN, 10)?, link: LinkId(number(LINK, 16)?) }, Timestamp(number(VERSION, 10)?)))
 }

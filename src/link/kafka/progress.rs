@@ -6,7 +6,7 @@
 //! | `w7` | the token and the link of the newest writer of partition 7 |
 //! | `id` | the two halves of the topic's id |
 //! | `keys` | any point, once the key of a record has differed from that of its row |
-//! | `null`, `unnamed`, `late` | any point, once a record has caused that [`Lasting`] warning |
+//! | `null`, `unnamed`, `late` | any point, once a record has caused that [`LastingWarning`] warning |
 //!
 //! The event of a further stream precedes that of its record. So a cursor that has a record also has its effects.
 
@@ -14,8 +14,8 @@ use std::sync::Arc;
 
 use trivet_base::types::LinkId;
 
-use super::format::{Decoder, Lasting};
-use super::message::{Fetched, Message, Origin, Writer};
+use super::format::{LastingWarning, RecordDecoder};
+use super::message::{Fetched, Origin, TopicMessage, TopicWriter};
 use crate::context::Failure;
 use crate::source::{Cursor, Event, EventKind, Point, Span};
 
@@ -50,9 +50,9 @@ fn truncated(link: &str, partition: usize) -> Failure {
 }
 
 /// How far a link has read its topic.
-pub struct Progress {
+pub struct TopicProgress {
     link: String,
-    decoder: Decoder,
+    decoder: RecordDecoder,
     from: Cursor,
     applied: Cursor,
     partitions: Vec<Partition>,
@@ -63,15 +63,15 @@ struct Partition {
     next: u64,
     /// Where the slowest and the fastest shard were at the start.
     known: [Point; 2],
-    newest: Writer,
+    newest: TopicWriter,
 }
 
-impl Progress {
+impl TopicProgress {
     /// Continues after `from`. Some shards already have `applied`.
-    pub fn new(link: &str, mut decoder: Decoder, from: Cursor, applied: Cursor) -> Progress {
+    pub fn new(link: &str, mut decoder: RecordDecoder, from: Cursor, applied: Cursor) -> TopicProgress {
         decoder.keys_differ = from.end(KEYS).is_some();
         decoder.warnings.restore(|warning| from.end(warning.name()).is_some());
-        Progress { link: link.to_owned(), decoder, from, applied, partitions: Vec::new() }
+        TopicProgress { link: link.to_owned(), decoder, from, applied, partitions: Vec::new() }
     }
 
     /// Stops the link if its partitions, which have these ends, lack a record that it has applied.
@@ -91,7 +91,7 @@ impl Progress {
         }
 
         let Point(token, link) = self.from.end(&format!("w{stream}")).unwrap_or_default();
-        self.partitions.push(Partition { stream, next, known, newest: Writer { token, link: LinkId(link) } });
+        self.partitions.push(Partition { stream, next, known, newest: TopicWriter { token, link: LinkId(link) } });
         self.decoder.partitions = self.partitions.len();
 
         // A truncated log can grow beyond the position again. Then it has another record before the position.
@@ -117,7 +117,7 @@ impl Progress {
         }
     }
 
-    fn read_record(&mut self, message: &Message<'_>, events: &mut Vec<Event>) -> Result<(), Failure> {
+    fn read_record(&mut self, message: &TopicMessage<'_>, events: &mut Vec<Event>) -> Result<(), Failure> {
         // A consumer receives only the partitions that it has started.
         let partition = &mut self.partitions[message.partition];
         let end = Point(message.offset + 1, checksum(message));
@@ -140,7 +140,7 @@ impl Progress {
         // Without an origin, a late record and a copy from another partition can have the same bytes.
         let is_late = writer.is_some_and(|writer| partition.newest.replaces(writer));
         if is_late && message.origin == Origin::Unknown {
-            self.decoder.warnings.keep(Lasting::LateOrCopied);
+            self.decoder.warnings.keep(LastingWarning::LateOrCopied);
         }
 
         let keys_differed = self.decoder.keys_differ;
@@ -158,7 +158,7 @@ fn passed(stream: &str, end: Point) -> Event {
     Event { span: Span::until(&stream.into(), end), kind: EventKind::Passed }
 }
 
-fn checksum(message: &Message<'_>) -> u64 {
+fn checksum(message: &TopicMessage<'_>) -> u64 {
     let mut hasher = crc32fast::Hasher::new();
     hasher.update(&message.time_ms.to_le_bytes());
     message.key.into_iter().chain(message.value).for_each(|bytes| hasher.update(bytes));

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::format::Decoder;
-use super::message::{Fetched, Message};
+use super::format::RecordDecoder;
+use super::message::{Fetched, TopicMessage};
 use super::native::{Client, Edge};
 use super::topic::Topic;
 use crate::context::{Context, Failure};
@@ -19,7 +19,7 @@ const WAIT_MAX: Duration = Duration::from_secs(10);
 const SHOWN_CHARS_MAX: usize = 1_000;
 
 /// Notes one document, and the first bad record. Fails if a record would stop the link.
-pub async fn show(topic: &Topic, ends: &[u64], mut decoder: Decoder, context: &Context) -> Result<(), Failure> {
+pub async fn show(topic: &Topic, ends: &[u64], mut decoder: RecordDecoder, context: &Context) -> Result<(), Failure> {
     let oldest = topic.offsets(ends.len(), Edge::Oldest).await?;
     let mut unread = BTreeMap::new();
     for (partition, (oldest, end)) in oldest.into_iter().zip(ends.iter().copied()).enumerate() {
@@ -31,7 +31,7 @@ pub async fn show(topic: &Topic, ends: &[u64], mut decoder: Decoder, context: &C
 
     decoder.partitions = ends.len();
     let mut sample =
-        Sample { decoder, unread, records: 0, bad_records: 0, document: None, reason: None, failure: None };
+        TopicSample { decoder, unread, records: 0, bad_records: 0, document: None, reason: None, failure: None };
     let deadline = context.clock.now() + WAIT_MAX;
     while !sample.unread.is_empty() && context.clock.now() < deadline {
         let read = move |client: &Client| {
@@ -49,8 +49,8 @@ pub async fn show(topic: &Topic, ends: &[u64], mut decoder: Decoder, context: &C
 }
 
 /// The records so far.
-struct Sample {
-    decoder: Decoder,
+struct TopicSample {
+    decoder: RecordDecoder,
     /// The partitions with further records, and their ends.
     unread: BTreeMap<usize, u64>,
     records: usize,
@@ -62,7 +62,7 @@ struct Sample {
     failure: Option<Failure>,
 }
 
-impl Sample {
+impl TopicSample {
     /// Returns whether the sample needs more records.
     fn note(&mut self, fetched: Fetched<'_>) -> bool {
         match fetched {
@@ -71,14 +71,14 @@ impl Sample {
             {
                 self.decode(&message);
             }
-            Fetched::Record(Message { partition, .. }) | Fetched::End(partition, _) | Fetched::Lost(partition) => {
+            Fetched::Record(TopicMessage { partition, .. }) | Fetched::End(partition, _) | Fetched::Lost(partition) => {
                 self.unread.remove(&partition);
             }
         }
         self.failure.is_none() && !self.unread.is_empty()
     }
 
-    fn decode(&mut self, message: &Message<'_>) {
+    fn decode(&mut self, message: &TopicMessage<'_>) {
         // The effect of a tombstone can depend on a record before the sample.
         if message.value.is_none() {
             return;
@@ -99,7 +99,7 @@ impl Sample {
     }
 
     fn into_notes(self) -> Vec<String> {
-        let Sample { records, bad_records, document, reason, .. } = self;
+        let TopicSample { records, bad_records, document, reason, .. } = self;
         let bad = reason.map(|why| format!("{bad_records} of {records} sampled records would be dead letters: {why}"));
         let empty = (records == 0).then(|| "the check has found no record to decode".to_owned());
         document.into_iter().chain(bad).chain(empty).collect()

@@ -13,9 +13,9 @@ use futures::future::BoxFuture;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Row, Timestamp};
 
-use super::message::{Fetched, Writer};
-use super::native::{Client, Code, Edge, Right, Role};
-use super::stale::Search;
+use super::message::{Fetched, TopicWriter};
+use super::native::{Client, ClientRole, Code, Edge, Right};
+use super::stale::StaleKeySearch;
 use super::topic::{Connected, Topic};
 use super::unfenced::UnfencedPartitions;
 use crate::connections::Kafka;
@@ -42,10 +42,10 @@ pub fn sink(kafka: &Kafka, context: Context) -> Result<Box<dyn Sink>, Failure> {
 
 /// Checks that the topic exists, that its leaders answer, and that the user has the rights. Sends no record.
 pub async fn check(kafka: &Kafka, context: Context) -> Result<(), Failure> {
-    connect(kafka, &context, Role::Producer).await.map(drop)
+    connect(kafka, &context, ClientRole::Producer).await.map(drop)
 }
 
-async fn connect(kafka: &Kafka, context: &Context, role: Role) -> Result<Connected, Failure> {
+async fn connect(kafka: &Kafka, context: &Context, role: ClientRole) -> Result<Connected, Failure> {
     let rights = &[Right::RD_KAFKA_ACL_OPERATION_READ, Right::RD_KAFKA_ACL_OPERATION_WRITE];
     Topic::connect(kafka, context, role, rights).await
 }
@@ -68,12 +68,12 @@ struct Producer {
 type Rows = Vec<(usize, Row)>;
 
 impl TopicSink {
-    fn writer(&self) -> Writer {
-        Writer { token: self.context.token, link: self.context.id }
+    fn writer(&self) -> TopicWriter {
+        TopicWriter { token: self.context.token, link: self.context.id }
     }
 
     async fn open_producer(&mut self) -> Result<(), Failure> {
-        let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Producer).await?;
+        let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, ClientRole::Producer).await?;
         self.producer = Some(Producer { topic, partitions: ends.len(), described_at: self.context.clock.now() });
         Ok(())
     }
@@ -164,7 +164,7 @@ impl TopicSink {
     async fn delete_stale_keys(&mut self, sweep: Timestamp) -> Result<(), Failure> {
         let began = self.context.clock.now();
         let mut unfenced_ends = None;
-        let mut search = Search::new(self.writer(), sweep, SEARCH_BYTES_MAX);
+        let mut search = StaleKeySearch::new(self.writer(), sweep, SEARCH_BYTES_MAX);
         while !search.is_done() {
             let ends;
             (search, ends) = self.read_topic(search).await?;
@@ -185,8 +185,8 @@ impl TopicSink {
     }
 
     /// Makes one pass of a search. Also returns the ends of the partitions before it.
-    async fn read_topic(&self, mut search: Search) -> Result<(Search, Vec<u64>), Failure> {
-        let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, Role::Searcher).await?;
+    async fn read_topic(&self, mut search: StaleKeySearch) -> Result<(StaleKeySearch, Vec<u64>), Failure> {
+        let Connected { topic, ends, .. } = connect(&self.kafka, &self.context, ClientRole::Searcher).await?;
         let oldest = topic.offsets(ends.len(), Edge::Oldest).await?;
 
         let mut unread = BTreeMap::new();
@@ -209,7 +209,7 @@ impl TopicSink {
 }
 
 /// Shows new records to a search, and removes the partitions that reach their ends. Returns whether any arrived.
-fn read(client: &Client, search: &mut Search, unread: &mut BTreeMap<usize, u64>) -> Result<bool, Code> {
+fn read(client: &Client, search: &mut StaleKeySearch, unread: &mut BTreeMap<usize, u64>) -> Result<bool, Code> {
     let mut outcome = Ok(false);
     client.fetch(&mut |fetched| {
         let (partition, next) = match fetched {

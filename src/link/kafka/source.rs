@@ -12,9 +12,9 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use trivet_base::runtime::Instant;
 
-use super::format::{Decoder, document_without_excluded};
-use super::native::{Client, Code, Edge, Right, Role};
-use super::progress::{Progress, check_identity, cursor, identity};
+use super::format::{RecordDecoder, document_without_excluded};
+use super::native::{Client, ClientRole, Code, Edge, Right};
+use super::progress::{TopicProgress, check_identity, cursor, identity};
 use super::sample;
 use super::topic::{Connected, Topic};
 use crate::connections::Kafka;
@@ -27,9 +27,9 @@ const SILENCE_MAX: Duration = Duration::from_secs(2);
 /// Connects to the topic of a link, and checks that the link can read it.
 pub async fn source(kafka: &Kafka, scope: Scope) -> Result<Box<dyn Source>, Failure> {
     let context = scope.context;
-    let decoder = Decoder::new(&context)?;
+    let decoder = RecordDecoder::new(&context)?;
     let Connected { topic, id, ends } =
-        Topic::connect(kafka, &context, Role::Consumer, &[Right::RD_KAFKA_ACL_OPERATION_READ]).await?;
+        Topic::connect(kafka, &context, ClientRole::Consumer, &[Right::RD_KAFKA_ACL_OPERATION_READ]).await?;
     if context.is_check() {
         sample::show(&topic, &ends, decoder.clone(), &context).await?;
     }
@@ -40,7 +40,7 @@ pub async fn source(kafka: &Kafka, scope: Scope) -> Result<Box<dyn Source>, Fail
 
 struct TopicSource {
     kafka: Kafka,
-    decoder: Decoder,
+    decoder: RecordDecoder,
     inspector: Arc<Inspector>,
 }
 
@@ -78,10 +78,10 @@ impl Source for TopicSource {
             let link = &self.inspector.context.name;
             check_identity(link, applied, inspector.id)?;
 
-            let progress = Progress::new(link, self.decoder.clone(), from.clone(), applied.clone());
+            let progress = TopicProgress::new(link, self.decoder.clone(), from.clone(), applied.clone());
             progress.check_ends(&inspector.offsets(Edge::End).await?)?;
 
-            let topic = Topic::open(&self.kafka, &inspector.context, Role::Consumer).await?;
+            let topic = Topic::open(&self.kafka, &inspector.context, ClientRole::Consumer).await?;
             let progress = Arc::new(Mutex::new(progress));
             let mut log = TopicLog { topic, inspector, progress, partitions: 0, failure: None };
             log.add_partitions().await?;
@@ -105,7 +105,7 @@ impl Source for TopicSource {
 struct TopicLog {
     topic: Topic,
     inspector: Arc<Inspector>,
-    progress: Arc<Mutex<Progress>>,
+    progress: Arc<Mutex<TopicProgress>>,
     /// The number of started partitions.
     partitions: usize,
     /// The failure that follows the last events.
@@ -156,7 +156,7 @@ impl Log for TopicLog {
 }
 
 /// The events that have arrived, and the failure after them.
-fn read(client: &Client, progress: &mut Progress) -> Result<(Vec<Event>, Option<Failure>), Code> {
+fn read(client: &Client, progress: &mut TopicProgress) -> Result<(Vec<Event>, Option<Failure>), Code> {
     let mut events = Vec::new();
     let mut bytes = 0;
     let mut failure = None;

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use trivet_base::types::Timestamp;
 
-use super::message::{Message, Writer};
+use super::message::{TopicMessage, TopicWriter};
 
 /// The memory that a key needs besides its bytes.
 const ENTRY_BYTES: usize = 64;
@@ -31,15 +31,15 @@ impl Share {
 }
 
 /// The state of a search, without I/O.
-pub struct Search {
-    writer: Writer,
+pub struct StaleKeySearch {
+    writer: TopicWriter,
     sweep: Timestamp,
     bytes_max: usize,
     /// The remaining shares. The last one is the present one.
     shares: Vec<Share>,
     is_second_pass: bool,
     /// The newest writer of each partition.
-    newest: BTreeMap<usize, Writer>,
+    newest: BTreeMap<usize, TopicWriter>,
     /// The keys that may be stale, each with the version and the partition of its newest put.
     keys: BTreeMap<Box<[u8]>, (Timestamp, usize)>,
     bytes: usize,
@@ -47,10 +47,10 @@ pub struct Search {
     fences: BTreeMap<usize, Box<[u8]>>,
 }
 
-impl Search {
+impl StaleKeySearch {
     /// The search of a writer after the sweep with this version.
-    pub fn new(writer: Writer, sweep: Timestamp, bytes_max: usize) -> Search {
-        Search {
+    pub fn new(writer: TopicWriter, sweep: Timestamp, bytes_max: usize) -> StaleKeySearch {
+        StaleKeySearch {
             writer,
             sweep,
             bytes_max,
@@ -74,7 +74,7 @@ impl Search {
     }
 
     /// Notes the next record of a pass.
-    pub fn note(&mut self, message: &Message<'_>) {
+    pub fn note(&mut self, message: &TopicMessage<'_>) {
         let own = message.stamp.filter(|(writer, _)| writer.link == self.writer.link);
         if let Some(writer) = own.and(message.direct_writer()) {
             let newest = self.newest.entry(message.partition).or_default();

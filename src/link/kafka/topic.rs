@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use trivet_base::runtime::{sleep, spawn_blocking};
 
-use super::native::{Client, Code, Description, Edge, Right, Role, address};
+use super::native::{Client, ClientRole, Code, Edge, Right, TopicDescription, address};
 use crate::connections::Kafka;
 use crate::context::{Context, Failure};
 
@@ -24,7 +24,7 @@ pub struct Topic(Arc<Client>);
 pub struct Connected {
     /// The client, which has checked the rights.
     pub topic: Topic,
-    /// The id of the topic, as in [`Description`].
+    /// The id of the topic, as in [`TopicDescription`].
     pub id: u128,
     /// The end of each partition.
     pub ends: Vec<u64>,
@@ -35,12 +35,12 @@ impl Topic {
     pub async fn connect(
         kafka: &Kafka,
         context: &Context,
-        role: Role,
+        role: ClientRole,
         rights: &'static [Right],
     ) -> Result<Connected, Failure> {
         let topic = Topic::open(kafka, context, role).await?;
         let inspect = async {
-            let Description { id, partitions } = topic.describe(rights).await?;
+            let TopicDescription { id, partitions } = topic.describe(rights).await?;
             Ok::<_, Failure>((id, topic.offsets(partitions, Edge::End).await?))
         };
         let inspected = inspect.await;
@@ -56,7 +56,7 @@ impl Topic {
     }
 
     /// Reads the secrets, and creates a client for the topic of a link.
-    pub async fn open(kafka: &Kafka, context: &Context, role: Role) -> Result<Topic, Failure> {
+    pub async fn open(kafka: &Kafka, context: &Context, role: ClientRole) -> Result<Topic, Failure> {
         let kafka = kafka.clone();
         let name = context.link.topic().unwrap_or_default().to_owned();
         let secrets = kafka.files.load().await.map_err(Failure::restart)?;
@@ -79,7 +79,7 @@ impl Topic {
     }
 
     /// Describes the topic, and checks these rights.
-    pub async fn describe(&self, rights: &'static [Right]) -> Result<Description, Failure> {
+    pub async fn describe(&self, rights: &'static [Right]) -> Result<TopicDescription, Failure> {
         self.request(move |client| client.describe(rights)).await?.map_err(|code| self.0.failure(code))
     }
 
@@ -107,7 +107,7 @@ impl Topic {
 
 /// The error of `link check` for unlisted brokers. It has their addresses, because only the owner of the connection sees it.
 async fn advise_brokers(kafka: &Kafka, context: &Context, known: BTreeSet<(String, u16)>) -> Result<String, Failure> {
-    let scout = Topic::open(kafka, context, Role::Scout).await?;
+    let scout = Topic::open(kafka, context, ClientRole::Scout).await?;
     let mut found = BTreeSet::new();
     for _ in 0..SEARCH_PAUSES_MAX {
         sleep(PAUSE).await;

@@ -18,9 +18,9 @@ use super::own_tables::OwnTables;
 use super::peer::{Peers, check_primary, reach, refusal};
 use super::review;
 use super::round::Follower;
-use super::schema::Schema;
-use super::status::Reporter;
-use super::store::Store;
+use super::schema::ClusterSchema;
+use super::status::StatusReporter;
+use super::store::MirrorStore;
 use super::takeover::{self, Rounds};
 use super::verify;
 use crate::progress::{put_row, to_json};
@@ -37,7 +37,7 @@ const LAST_CARRY_MAX: Duration = Duration::from_secs(10);
 const STANDBY_EVERY: Duration = Duration::from_secs(1);
 
 /// The work for a pair of clusters.
-pub struct Duty<'a> {
+pub struct MirrorDuty<'a> {
     /// A client of the runner's cluster.
     pub local: &'a Client,
     /// The name of the runner.
@@ -50,25 +50,25 @@ pub struct Duty<'a> {
     pub lease: u64,
 }
 
-impl Duty<'_> {
+impl MirrorDuty<'_> {
     /// Does the work of this row's role. The caller drops the future when the role has ended.
     pub async fn run(&self, row: &MirrorRow) -> Result<()> {
         if row.role != MirrorRole::Mirror {
             match Box::pin(self.keep_attending(row.clone())).await {}
         }
 
-        let Duty { local, clock, lease, .. } = *self;
-        let store = Store::claim(local, row, lease).await?;
+        let MirrorDuty { local, clock, lease, .. } = *self;
+        let store = MirrorStore::claim(local, row, lease).await?;
         let Some(report) = local.admin().mirror().await?.filter(|it| it.row.link == row.link) else { return Ok(()) };
-        let reporter = &Reporter::new(&report, self.runner, store, clock);
+        let reporter = &StatusReporter::new(&report, self.runner, store, clock);
         let follower = Follower {
             local,
             clock,
             reporter,
             lease,
             row: row.clone(),
-            ours: Schema::default(),
-            theirs: Schema::default(),
+            ours: ClusterSchema::default(),
+            theirs: ClusterSchema::default(),
             session: None,
         };
         let own_tables = &Mutex::new(OwnTables::new(local, row.link, lease));
@@ -86,7 +86,7 @@ impl Duty<'_> {
         loop {
             let mut next = self.clock.now() + ROUND_EVERY;
             let result = match follower.refresh().await {
-                Ok(true) => self.step(&mut follower, own_tables).await,
+                Ok(true) => self.follow_once(&mut follower, own_tables).await,
                 Ok(false) => return,
                 Err(failure) => Err(failure),
             };
@@ -100,7 +100,11 @@ impl Duty<'_> {
         }
     }
 
-    async fn step(&self, follower: &mut Follower<'_>, own_tables: &Mutex<OwnTables>) -> Result<(), MirrorFailure> {
+    async fn follow_once(
+        &self,
+        follower: &mut Follower<'_>,
+        own_tables: &Mutex<OwnTables>,
+    ) -> Result<(), MirrorFailure> {
         follower.reporter.note_resumes(follower.row.resumes);
         let (name, primary) = reach(&self.peers.borrow(), &follower.row)?;
         let refused = |error| refusal(error).at(&name);
@@ -130,9 +134,14 @@ impl Duty<'_> {
         follower.round(&primary).await
     }
 
-    async fn keep_reviewing(&self, row: &MirrorRow, reporter: &Reporter, own_tables: &Mutex<OwnTables>) -> Infallible {
-        let mut theirs = Schema::default();
-        let mut ours = Schema::default();
+    async fn keep_reviewing(
+        &self,
+        row: &MirrorRow,
+        reporter: &StatusReporter,
+        own_tables: &Mutex<OwnTables>,
+    ) -> Infallible {
+        let mut theirs = ClusterSchema::default();
+        let mut ours = ClusterSchema::default();
         loop {
             sleep(REVIEW_PAUSE).await;
             let Some(primary) = reporter.primary.lock().clone() else { continue };
@@ -151,7 +160,7 @@ impl Duty<'_> {
         }
     }
 
-    async fn keep_verifying(&self, reporter: &Reporter) -> Infallible {
+    async fn keep_verifying(&self, reporter: &StatusReporter) -> Infallible {
         loop {
             sleep(ROUND_EVERY).await;
             let Some(primary) = reporter.primary.lock().clone() else { continue };
@@ -187,7 +196,12 @@ impl Duty<'_> {
 }
 
 /// Carries the leases and daily counts of a fenced primary, unless their tables are unavailable.
-async fn carry_last_changes(own_tables: &Mutex<OwnTables>, primary: &Client, theirs: &Schema, ours: &Schema) {
+async fn carry_last_changes(
+    own_tables: &Mutex<OwnTables>,
+    primary: &Client,
+    theirs: &ClusterSchema,
+    ours: &ClusterSchema,
+) {
     let carried = Box::pin(async { own_tables.lock().await.catch_up(primary, theirs, ours).await });
     let cause = match timeout(LAST_CARRY_MAX, carried).await {
         Some(Ok(())) => return,

@@ -18,9 +18,9 @@ use trivet_client::{Client, Table};
 use trivet_wire::admin::NewTable;
 
 use super::compare::{Mismatch, compare};
-use super::rows::Side;
-use super::schema::Schema;
-use super::writer::Writer;
+use super::rows::TableSnapshot;
+use super::schema::ClusterSchema;
+use super::writer::MirrorWriter;
 
 /// Maximum number of counters that are raised at once.
 const COUNTERS_MAX: usize = 128;
@@ -42,7 +42,7 @@ impl OwnTables {
     }
 
     /// Carries all that the primary has acknowledged before the call. The future may be dropped at any point.
-    pub async fn catch_up(&mut self, primary: &Client, theirs: &Schema, ours: &Schema) -> Result<()> {
+    pub async fn catch_up(&mut self, primary: &Client, theirs: &ClusterSchema, ours: &ClusterSchema) -> Result<()> {
         for name in [LEASES_TABLE, QUOTAS_TABLE] {
             let Some(source) = theirs.own_table(name) else { continue };
             let copy = match ours.own_table(name) {
@@ -54,7 +54,7 @@ impl OwnTables {
 
             let ids = [source.id, copy.id];
             let after = self.positions.get(name).filter(|(known, _)| *known == ids).map(|&(_, at)| at);
-            let source = Side::new(primary, source, primary.beyond_cut().snapshot(&[name]).await?);
+            let source = TableSnapshot::new(primary, source, primary.beyond_cut().snapshot(&[name]).await?);
             match self.carry(&source, &copy, after).await {
                 Err(error) if is_history_gone(&error) => self.carry(&source, &copy, None).await?,
                 carried => carried?,
@@ -73,7 +73,7 @@ impl OwnTables {
     }
 
     /// Applies the changes after a version, or else all differences.
-    async fn carry(&self, source: &Side, copy: &TableDescriptor, after: Option<Timestamp>) -> Result<()> {
+    async fn carry(&self, source: &TableSnapshot, copy: &TableDescriptor, after: Option<Timestamp>) -> Result<()> {
         let mut pages = match after {
             Some(after) => source.changes(after),
             None => self.differences(source, copy).await?,
@@ -82,7 +82,7 @@ impl OwnTables {
             if copy.name == QUOTAS_TABLE {
                 raise_counters(&self.local.beyond_cut().table(QUOTAS_TABLE), rows, source.at).await?;
             } else if !rows.is_empty() {
-                let mut writer = Writer::claim(&self.local, copy, self.link, self.token).await?;
+                let mut writer = MirrorWriter::claim(&self.local, copy, self.link, self.token).await?;
                 writer.write(rows.into_iter().map(portable_lease).collect()).await?;
             }
         }
@@ -90,11 +90,15 @@ impl OwnTables {
     }
 
     /// The writes that remove the differences, except for the counters that only the mirror has.
-    async fn differences(&self, source: &Side, copy: &TableDescriptor) -> Result<BoxStream<'static, Result<Vec<Row>>>> {
+    async fn differences(
+        &self,
+        source: &TableSnapshot,
+        copy: &TableDescriptor,
+    ) -> Result<BoxStream<'static, Result<Vec<Row>>>> {
         let now = self.local.beyond_cut().snapshot(&[&copy.name]).await?;
         let keeps_extra_rows = copy.name == QUOTAS_TABLE;
         let repair = move |mismatch: Mismatch| if keeps_extra_rows { mismatch.wanted } else { Some(mismatch.repair()) };
-        let pages = compare(source, &Side::new(&self.local, copy, now));
+        let pages = compare(source, &TableSnapshot::new(&self.local, copy, now));
         Ok(pages.map_ok(move |page| page.mismatches.into_iter().filter_map(repair).collect()).boxed())
     }
 }

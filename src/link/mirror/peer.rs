@@ -8,18 +8,18 @@ use trivet_client::Client;
 use super::failure::MirrorFailure;
 
 /// The probed connections of a runner to other clusters, by name.
-pub type Peers = BTreeMap<String, Peer>;
+pub type Peers = BTreeMap<String, PeerConnection>;
 
 /// The state of a connection to another cluster.
 #[derive(Clone)]
-pub struct Peer {
+pub struct PeerConnection {
     /// A client of the cluster that has answered last.
     pub client: Option<Client>,
     /// Why the last probe has failed.
     pub error: Option<Error>,
 }
 
-impl Peer {
+impl PeerConnection {
     /// The connection as the runner offers it.
     pub fn offer(&self) -> PeerOffer {
         let error = self.error.as_ref().map(|error| error.message.clone());
@@ -28,7 +28,7 @@ impl Peer {
 }
 
 /// A connection that reaches the peer of this row, or else the one that the row names.
-pub fn connection_for(peers: &Peers, row: &MirrorRow) -> Option<(String, Peer)> {
+pub fn connection_for(peers: &Peers, row: &MirrorRow) -> Option<(String, PeerConnection)> {
     let named = row.connection.as_ref().and_then(|name| peers.get_key_value(name));
     let reaching = named.into_iter().chain(peers).find(|(_, peer)| peer.offer().reaches(row.peer));
     reaching.or(named).map(|(name, peer)| (name.clone(), peer.clone()))
@@ -37,7 +37,7 @@ pub fn connection_for(peers: &Peers, row: &MirrorRow) -> Option<(String, Peer)> 
 /// The name of the connection to the peer of this row, and its client.
 pub fn reach(peers: &Peers, row: &MirrorRow) -> Result<(String, Client), MirrorFailure> {
     let missing = || MirrorFailure::passing("no connection leads to the other cluster: check the connections file");
-    let (name, Peer { client, error }) = connection_for(peers, row).ok_or_else(missing)?;
+    let (name, PeerConnection { client, error }) = connection_for(peers, row).ok_or_else(missing)?;
     if let Some(error) = error {
         return Err(refusal(error).at(&name));
     }

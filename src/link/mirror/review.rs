@@ -8,7 +8,7 @@ use trivet_base::types::{MirrorReport, Result};
 use trivet_client::Client;
 use trivet_wire::proto::v1::ObjectKind;
 
-use super::schema::Schema;
+use super::schema::ClusterSchema;
 use super::views::{self, ViewGap};
 
 /// Maximum number of differences that a review names.
@@ -28,7 +28,7 @@ pub fn primary_obstacle(primary: &MirrorReport) -> Option<String> {
 }
 
 /// Why a table or view that serves on the primary would not serve after a switch.
-pub fn schema_obstacle(theirs: &Schema, ours: &Schema) -> Option<String> {
+pub fn schema_obstacle(theirs: &ClusterSchema, ours: &ClusterSchema) -> Option<String> {
     if let Some(name) = theirs.omitted().next() {
         return Some(format!(
             "the mirror lacks {name}, because its name begins with 'trivet.': rename it on the primary"
@@ -47,7 +47,12 @@ pub fn schema_obstacle(theirs: &Schema, ours: &Schema) -> Option<String> {
 }
 
 /// What clients would find changed after a switch.
-pub async fn differences(primary: &Client, local: &Client, theirs: &Schema, ours: &Schema) -> Result<Vec<String>> {
+pub async fn differences(
+    primary: &Client,
+    local: &Client,
+    theirs: &ClusterSchema,
+    ours: &ClusterSchema,
+) -> Result<Vec<String>> {
     let mut lines = Vec::new();
     if !(theirs.keeps_promises && ours.keeps_promises) {
         lines.push("leases and the counts of limits per day, because a cluster is below feature level 4".to_owned());

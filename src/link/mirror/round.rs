@@ -21,16 +21,16 @@ use trivet_base::types::{
 use trivet_client::Client;
 
 use super::failure::MirrorFailure;
+use super::pairing::{TablePairing, pair_tables};
 use super::peer::check_primary;
-use super::plan::{Plan, plan};
-use super::rows::Side;
-use super::schema::Schema;
-use super::status::Reporter;
-use super::store::{Progress, Store};
+use super::rows::TableSnapshot;
+use super::schema::ClusterSchema;
+use super::status::StatusReporter;
+use super::store::{MirrorProgress, MirrorStore};
 use super::tables;
-use super::transfer::{TABLES_MAX, Target, Transfer};
+use super::transfer::{TABLES_MAX, Transfer, TransferTarget};
 use super::witness;
-use super::writer::Writer;
+use super::writer::MirrorWriter;
 
 /// How often a round begins again at once because the schema of the primary has changed.
 const RESTARTS_MAX: usize = 5;
@@ -46,32 +46,32 @@ pub struct Follower<'a> {
     /// Measures the lag and the duration of a transfer.
     pub clock: &'a Clock,
     /// Collects the progress and the failures for the status.
-    pub reporter: &'a Reporter,
+    pub reporter: &'a StatusReporter,
     /// The token of the runner's lease.
     pub lease: u64,
     /// The newest row of the role.
     pub row: MirrorRow,
     /// The schema of the mirror.
-    pub ours: Schema,
+    pub ours: ClusterSchema,
     /// The schema of the primary. It must have been read before the first round.
-    pub theirs: Schema,
+    pub theirs: ClusterSchema,
     /// `None` unless the last round has succeeded.
-    pub session: Option<Session>,
+    pub session: Option<FollowerSession>,
 }
 
 /// What one successful round leaves to the next.
-pub struct Session {
-    store: Arc<Store>,
+pub struct FollowerSession {
+    store: Arc<MirrorStore>,
     cut: Option<MirrorCut>,
-    progress: Progress,
-    writers: BTreeMap<TableId, Writer>,
+    progress: MirrorProgress,
+    writers: BTreeMap<TableId, MirrorWriter>,
     /// The fingerprints of both schemas when they were last aligned.
     aligned: Option<[Option<u64>; 2]>,
     /// Up to when the links of the primary had fed its tables at the last survey, by the mirror's clock.
     fed_until_ms: BTreeMap<TableId, u64>,
 }
 
-impl Session {
+impl FollowerSession {
     /// Returns [`MirrorCut::fed_until_ms`]. A survey follows the snapshot of its round, so its ages hold for the next cut.
     fn note_survey(
         &mut self,
@@ -120,7 +120,8 @@ impl Follower<'_> {
     async fn attempt(&mut self, primary: &Client) -> Result<(), MirrorFailure> {
         check_primary(&self.row, self.theirs.row.as_ref())?;
         // A new session reads the witness, so that a recovery and the witness that it has lowered cause a single stop.
-        let knows_recovery = |session: &Session| session.progress.source_recovered_ms >= self.theirs.recovered_ms;
+        let knows_recovery =
+            |session: &FollowerSession| session.progress.source_recovered_ms >= self.theirs.recovered_ms;
         let mut session = match self.session.take().filter(knows_recovery) {
             Some(session) => session,
             None => self.open(primary).await?,
@@ -129,13 +130,13 @@ impl Follower<'_> {
 
         let requested = self.clock.now();
         let requested_ms = self.ours.now_ms;
-        let plan = self.prepare(&mut session).await?;
+        let pairing = self.prepare(&mut session).await?;
         let source = self.theirs.snapshot(primary).await?;
         // Only shards remember a snapshot. Without tables, a node with a slower clock may choose an earlier one.
         let source = session.cut.as_ref().map_or(source, |cut| source.max(cut.source));
 
         let (tables, survey) =
-            try_join(self.transfer(&mut session, plan, primary, source), self.confirm(primary)).await?;
+            try_join(self.transfer(&mut session, pairing, primary, source), self.confirm(primary)).await?;
 
         let schema = tables::describe(&self.theirs, &self.ours, &tables);
         let fingerprints = Some([self.ours.fingerprint, self.theirs.fingerprint]);
@@ -146,7 +147,7 @@ impl Follower<'_> {
             session.aligned = fingerprints;
         }
 
-        let written = session.writers.values().map(Writer::written).max().unwrap_or_default();
+        let written = session.writers.values().map(MirrorWriter::written).max().unwrap_or_default();
         let local = MirrorCut::mark(self.ours.snapshot(self.local).await?, written);
         let local = session.cut.as_ref().map_or(local, |cut| local.max(cut.local));
         let fed_until_ms = session.note_survey(&survey, requested_ms, &tables);
@@ -164,12 +165,12 @@ impl Follower<'_> {
         self.reporter.note_cut(&cut, session.progress.sweeps, requested);
 
         tables::drop_outgoing(self.local, self.row.link, &self.ours, &cut.tables).await?;
-        self.session = Some(Session { cut: Some(cut), ..session });
+        self.session = Some(FollowerSession { cut: Some(cut), ..session });
         Ok(())
     }
 
     /// Ends the runner rather than let readers see, or a promotion keep, an incomplete cut.
-    fn assert_complete(&self, cut: &MirrorCut, progress: &Progress) {
+    fn assert_complete(&self, cut: &MirrorCut, progress: &MirrorProgress) {
         let sources = BTreeSet::from_iter(self.theirs.tables().into_iter().map(|table| &table.id));
         assert_eq!(BTreeSet::from_iter(cut.tables.values()), sources, "a cut has all tables of the primary");
         assert_eq!(cut.tables.len(), sources.len(), "each table has one copy");
@@ -187,8 +188,8 @@ impl Follower<'_> {
     }
 
     /// Claims and reads the stored state. Begins a comparison of all tables if a cluster has gone back in time.
-    async fn open(&mut self, primary: &Client) -> Result<Session, MirrorFailure> {
-        let store = Arc::new(Store::claim(self.local, &self.row, self.lease).await?);
+    async fn open(&mut self, primary: &Client) -> Result<FollowerSession, MirrorFailure> {
+        let store = Arc::new(MirrorStore::claim(self.local, &self.row, self.lease).await?);
         *self.reporter.store.lock() = store.clone();
         let (cut, mut progress) = store.load().await?;
 
@@ -202,7 +203,14 @@ impl Follower<'_> {
         } else if progress.witness == 0 && cut.is_some() {
             progress.is_sweeping |= witness::lacks_own_writes(self.local, primary, &self.row).await?;
         }
-        Ok(Session { store, cut, progress, writers: BTreeMap::new(), aligned: None, fed_until_ms: BTreeMap::new() })
+        Ok(FollowerSession {
+            store,
+            cut,
+            progress,
+            writers: BTreeMap::new(),
+            aligned: None,
+            fed_until_ms: BTreeMap::new(),
+        })
     }
 
     /// A time that separates the past recoveries of the primary from its future ones.
@@ -215,15 +223,18 @@ impl Follower<'_> {
     }
 
     /// Pairs the tables. Stops if the round would delete rows that the primary has dropped or lost.
-    async fn prepare(&self, Session { store, cut, progress, .. }: &mut Session) -> Result<Plan<'_>, MirrorFailure> {
+    async fn prepare(
+        &self,
+        FollowerSession { store, cut, progress, .. }: &mut FollowerSession,
+    ) -> Result<TablePairing<'_>, MirrorFailure> {
         let saved = progress.clone();
         self.note_sweep(progress, cut.is_some());
 
         let mut followed = cut.as_ref().map(|cut| cut.tables.clone()).unwrap_or_default();
         followed.extend(progress.copies.iter().map(|(&local, copy)| (local, copy.source)));
-        let plan = plan(&self.theirs.tables(), &self.ours.tables(), &followed, &progress.dropped);
+        let pairing = pair_tables(&self.theirs.tables(), &self.ours.tables(), &followed, &progress.dropped);
         let dropped = match cut {
-            Some(cut) => self.last_copies(&plan, cut, progress).await?,
+            Some(cut) => self.last_copies(&pairing, cut, progress).await?,
             None => Vec::new(),
         };
 
@@ -251,21 +262,21 @@ impl Follower<'_> {
                 ),
             ));
         }
-        Ok(plan)
+        Ok(pairing)
     }
 
     /// The copies of dropped tables that only an operator may give up. Notes the empty ones in the status.
     async fn last_copies<'t>(
         &self,
-        plan: &Plan<'t>,
+        pairing: &TablePairing<'t>,
         cut: &MirrorCut,
-        progress: &Progress,
+        progress: &MirrorProgress,
     ) -> Result<Vec<&'t TableDescriptor>, Error> {
         let mut kept = Vec::new();
         let mut empty = self.reporter.status.lock().dropped_empty.clone();
         empty.retain(|name| self.theirs.named(name).is_none());
 
-        for &table in &plan.orphans {
+        for &table in &pairing.orphans {
             if !cut.tables.contains_key(&table.id) || self.row.drops.contains(&table.id) {
                 continue;
             }
@@ -283,7 +294,7 @@ impl Follower<'_> {
     }
 
     /// Begins a comparison of all tables on request, and after a recovery, which loses writes without any change.
-    fn note_sweep(&self, progress: &mut Progress, has_cut: bool) {
+    fn note_sweep(&self, progress: &mut MirrorProgress, has_cut: bool) {
         let raise = |known: &mut u64, now: u64| std::mem::replace(known, now.max(*known)) < now;
         let has_lost = raise(&mut progress.source_recovered_ms, self.theirs.recovered_ms);
         let is_recovered = raise(&mut progress.local_recovered_ms, self.ours.recovered_ms);
@@ -310,8 +321,8 @@ impl Follower<'_> {
     /// Brings the rows to the snapshot `at`. Returns the source of each local table.
     async fn transfer(
         &self,
-        Session { store, cut, progress, writers, .. }: &mut Session,
-        plan: Plan<'_>,
+        FollowerSession { store, cut, progress, writers, .. }: &mut FollowerSession,
+        pairing: TablePairing<'_>,
         primary: &Client,
         at: Timestamp,
     ) -> Result<BTreeMap<TableId, TableId>, MirrorFailure> {
@@ -320,8 +331,8 @@ impl Follower<'_> {
         let token = store.token();
 
         let mut claims = Vec::new();
-        for (source, table) in plan.pairs {
-            let source = Side::new(primary, source, at);
+        for (source, table) in pairing.pairs {
+            let source = TableSnapshot::new(primary, source, at);
             let table = match table {
                 Some(table) => table.clone(),
                 None => tables::create(local, link, &self.ours, &source).await.map_err(obstacle)?,
@@ -330,12 +341,12 @@ impl Follower<'_> {
             claims.push(async move {
                 let writer = match known {
                     Some(writer) => writer,
-                    None => Writer::claim(local, &table, link, token).await?,
+                    None => MirrorWriter::claim(local, &table, link, token).await?,
                 };
-                Ok::<_, Error>(Target { source, table, writer })
+                Ok::<_, Error>(TransferTarget { source, table, writer })
             });
         }
-        let mut targets: Vec<Target> = stream::iter(claims).buffer_unordered(TABLES_MAX).try_collect().await?;
+        let mut targets: Vec<TransferTarget> = stream::iter(claims).buffer_unordered(TABLES_MAX).try_collect().await?;
 
         let cut = cut.as_ref().filter(|_| !progress.is_sweeping);
         let clock = self.clock;

@@ -10,7 +10,7 @@ use trivet_client::{Client, Table};
 
 /// A table as of a version.
 #[derive(Clone)]
-pub struct Side {
+pub struct TableSnapshot {
     /// A client of the table's cluster.
     pub client: Client,
     /// The table, under its present name.
@@ -19,10 +19,10 @@ pub struct Side {
     pub at: Timestamp,
 }
 
-impl Side {
+impl TableSnapshot {
     /// The stored rows of a table as of `at`, whatever the role of its cluster is.
-    pub fn new(client: &Client, table: &TableDescriptor, at: Timestamp) -> Side {
-        Side { client: client.beyond_cut(), table: table.clone(), at }
+    pub fn new(client: &Client, table: &TableDescriptor, at: Timestamp) -> TableSnapshot {
+        TableSnapshot { client: client.beyond_cut(), table: table.clone(), at }
     }
 
     /// The versions in `(after, at]`, page by page. Those of a key come in order.

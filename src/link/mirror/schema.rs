@@ -7,7 +7,7 @@ use trivet_client::Client;
 
 /// The part of a catalog that concerns the mirror.
 #[derive(Clone, Default)]
-pub struct Schema {
+pub struct ClusterSchema {
     /// The cluster's role in its pair. `None` if it has no pair.
     pub row: Option<MirrorRow>,
     /// The mirrored tables and views.
@@ -28,7 +28,7 @@ pub struct Schema {
     pub access: BTreeMap<String, u32>,
 }
 
-impl Schema {
+impl ClusterSchema {
     /// Reads the catalog linearizably.
     pub async fn refresh(&mut self, client: &Client) -> Result<()> {
         let read = client.admin().mirror_schema(self.fingerprint).await?;

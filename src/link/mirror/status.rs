@@ -13,18 +13,18 @@ use trivet_base::types::{Class, MirrorCut, MirrorReport, MirrorRow, MirrorState,
 use trivet_client::Client;
 
 use super::failure::MirrorFailure;
-use super::store::Store;
+use super::store::MirrorStore;
 use crate::progress::{put_row, to_json};
 
 /// How often an unchanged status is written.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 
 /// The status of a mirror, and where it goes.
-pub struct Reporter {
+pub struct StatusReporter {
     /// The status, without its lag.
     pub status: Mutex<MirrorStatus>,
     /// The newest claim of the mirror's rows.
-    pub store: Mutex<Arc<Store>>,
+    pub store: Mutex<Arc<MirrorStore>>,
     /// The primary, while it has this mirror.
     pub primary: Mutex<Option<Client>>,
     /// The lag, and the time at which it was measured.
@@ -33,11 +33,11 @@ pub struct Reporter {
     clock: Clock,
 }
 
-impl Reporter {
+impl StatusReporter {
     /// Continues the status of the previous runner.
-    pub fn new(report: &MirrorReport, runner: &str, store: Store, clock: &Clock) -> Reporter {
+    pub fn new(report: &MirrorReport, runner: &str, store: MirrorStore, clock: &Clock) -> StatusReporter {
         let source = report.cut.as_ref().map(|cut| cut.source).unwrap_or_default();
-        Reporter {
+        StatusReporter {
             status: Mutex::new(MirrorStatus {
                 runner: runner.to_owned(),
                 source,

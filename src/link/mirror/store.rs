@@ -3,7 +3,7 @@
 //! ```text
 //! {ID}/owner          the greatest token of a lease; the greatest number once a promotion has begun
 //! {ID}/cut            MirrorCut
-//! {ID}/progress       Progress
+//! {ID}/progress       MirrorProgress
 //! {ID}/status         MirrorStatus
 //! ```
 //!
@@ -15,16 +15,16 @@ use serde::{Deserialize, Serialize};
 use trivet_base::types::{Class, LINKS_TABLE, MirrorCut, MirrorRow, MirrorStatus, Result, TableId, Timestamp};
 use trivet_client::Client;
 
-use super::compare::Span;
+use super::compare::KeySpan;
 use crate::progress::{Claim, OWNER, set, to_json};
 
-/// The name of the row with the [`Progress`].
+/// The name of the row with the [`MirrorProgress`].
 pub const PROGRESS: &str = "progress";
 
 /// What the next runner must know besides the cut.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Progress {
+pub struct MirrorProgress {
     /// How far each local table has come since the cut.
     pub copies: BTreeMap<TableId, TableCopy>,
     /// The local tables whose sources were dropped. A new table of the same name does not overwrite them.
@@ -43,7 +43,7 @@ pub struct Progress {
     pub stopped_at: Option<u64>,
 }
 
-impl Progress {
+impl MirrorProgress {
     /// Adopts a smaller witness, and begins a comparison of all tables. The comparison also handles the primary's
     /// recoveries up to this time, so they cause no further stop.
     pub fn note_loss(&mut self, witness: i64, recoveries_until_ms: u64) {
@@ -62,21 +62,24 @@ pub struct TableCopy {
     /// A version of the primary.
     pub at: Timestamp,
     /// The keys that are not compared yet.
-    pub pending: Vec<Span>,
+    pub pending: Vec<KeySpan>,
 }
 
 /// Writes the rows of a term, until they are claimed again or frozen.
-pub struct Store {
+pub struct MirrorStore {
     claim: Claim,
     row: MirrorRow,
 }
 
-impl Store {
+impl MirrorStore {
     /// Claims the rows for the holder of this lease.
     ///
     /// Errors: `PRECONDITION_FAILED` after a later lease or a promotion.
-    pub async fn claim(client: &Client, row: &MirrorRow, lease: u64) -> Result<Store> {
-        Ok(Store { claim: Claim::new(&client.class(Class::Critical), row.rows_id(), lease).await?, row: row.clone() })
+    pub async fn claim(client: &Client, row: &MirrorRow, lease: u64) -> Result<MirrorStore> {
+        Ok(MirrorStore {
+            claim: Claim::new(&client.class(Class::Critical), row.rows_id(), lease).await?,
+            row: row.clone(),
+        })
     }
 
     /// The token for the claims of tables. Each later store has a greater one.
@@ -85,18 +88,18 @@ impl Store {
     }
 
     /// Reads the newest cut and the progress.
-    pub async fn load(&self) -> Result<(Option<MirrorCut>, Progress)> {
+    pub async fn load(&self) -> Result<(Option<MirrorCut>, MirrorProgress)> {
         let cut: Option<MirrorCut> = self.claim.read(self.row.cut_key()).await?.or_else(|| self.row.cut.clone());
-        let progress = self.claim.read(self.row.rows_id().key(PROGRESS)).await?.unwrap_or_else(|| Progress {
+        let progress = self.claim.read(self.row.rows_id().key(PROGRESS)).await?.unwrap_or_else(|| MirrorProgress {
             source_recovered_ms: cut.as_ref().map_or(0, |cut| cut.source.millis()),
             local_recovered_ms: cut.as_ref().map_or(0, |cut| cut.local.millis()),
-            ..Progress::default()
+            ..MirrorProgress::default()
         });
         Ok((cut, progress))
     }
 
     /// Saves the progress, and with it a new cut if there is one. After an error, the rows need a new claim.
-    pub async fn save(&self, progress: &Progress, cut: Option<&MirrorCut>) -> Result<()> {
+    pub async fn save(&self, progress: &MirrorProgress, cut: Option<&MirrorCut>) -> Result<()> {
         let mut rows = vec![set(self.row.rows_id().key(PROGRESS), Some(progress))];
         rows.extend(cut.map(|cut| set(self.row.cut_key(), Some(cut))));
         self.claim.write(rows).await.map(drop)

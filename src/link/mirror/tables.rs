@@ -13,14 +13,19 @@ use trivet_base::types::{
 use trivet_client::Client;
 use trivet_wire::admin::{NewTable, Renaming, TableChange};
 
-use super::plan::{OUTGOING, incoming};
+use super::pairing::{OUTGOING, incoming};
 use super::renames::rename;
-use super::rows::Side;
-use super::schema::Schema;
+use super::rows::TableSnapshot;
+use super::schema::ClusterSchema;
 use super::views;
 
 /// Creates the local table for a source, with about the same shards.
-pub async fn create(client: &Client, link: LinkId, ours: &Schema, source: &Side) -> Result<TableDescriptor> {
+pub async fn create(
+    client: &Client,
+    link: LinkId,
+    ours: &ClusterSchema,
+    source: &TableSnapshot,
+) -> Result<TableDescriptor> {
     let TableDescriptor { id, name, partitioning, history_ms, default_ttl_ms, .. } = source.table.clone();
     let name = if ours.named(&name).is_some() { incoming(id) } else { name };
     let single = NewTable { partitioning, history_ms, ..NewTable::hash(name, 1) };
@@ -43,7 +48,7 @@ pub async fn create(client: &Client, link: LinkId, ours: &Schema, source: &Side)
 }
 
 /// The schema of the primary for a cut in which the local tables have these sources.
-pub fn describe(theirs: &Schema, ours: &Schema, sources: &BTreeMap<TableId, TableId>) -> CutSchema {
+pub fn describe(theirs: &ClusterSchema, ours: &ClusterSchema, sources: &BTreeMap<TableId, TableId>) -> CutSchema {
     let all: BTreeMap<_, _> = theirs.all.iter().map(|it| (it.table.id, &it.table)).collect();
     let views = views::serving(&theirs.all);
     let editions = views.iter().filter(|_| ours.keeps_promises).map(|(name, view)| (name.clone(), view.edition));
@@ -56,7 +61,7 @@ pub fn describe(theirs: &Schema, ours: &Schema, sources: &BTreeMap<TableId, Tabl
 }
 
 /// Gives the local tables their wanted names and settings, and sets the others aside. Then aligns the views.
-pub async fn align(client: &Client, link: LinkId, ours: &mut Schema, wanted: &CutSchema) -> Result<()> {
+pub async fn align(client: &Client, link: LinkId, ours: &mut ClusterSchema, wanted: &CutSchema) -> Result<()> {
     let change = client.admin().mirrored(link);
     let mut renamings = Vec::new();
     ours.refresh(client).await?;
@@ -103,7 +108,7 @@ pub async fn is_empty(client: &Client, table: &TableDescriptor, at: Timestamp) -
 pub async fn drop_outgoing(
     client: &Client,
     link: LinkId,
-    ours: &Schema,
+    ours: &ClusterSchema,
     sources: &BTreeMap<TableId, TableId>,
 ) -> Result<()> {
     for table in ours.tables() {

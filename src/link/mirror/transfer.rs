@@ -14,11 +14,11 @@ use trivet_base::types::{MirrorCut, Reason, Result, TableDescriptor, Timestamp};
 use trivet_client::Client;
 use trivet_client::bulk::{is_history_gone, is_table_replaced};
 
-use super::compare::{Compared, Mismatch, SPANS_MAX, Span, compare_spans, spans};
-use super::rows::Side;
-use super::status::Reporter;
-use super::store::{Progress, Store, TableCopy};
-use super::writer::Writer;
+use super::compare::{Compared, KeySpan, Mismatch, SPANS_MAX, compare_spans, spans};
+use super::rows::TableSnapshot;
+use super::status::StatusReporter;
+use super::store::{MirrorProgress, MirrorStore, TableCopy};
+use super::writer::MirrorWriter;
 
 /// Maximum number of tables whose changes are read at once, each with two pages in memory.
 pub const TABLES_MAX: usize = 64;
@@ -30,13 +30,13 @@ const NAMES_MAX: usize = 20;
 const SAVE_EVERY: Duration = Duration::from_millis(500);
 
 /// A table of the primary at the snapshot, and its claimed local table.
-pub struct Target {
+pub struct TransferTarget {
     /// The table of the primary.
-    pub source: Side,
+    pub source: TableSnapshot,
     /// The table of the mirror that gets the rows.
     pub table: TableDescriptor,
     /// Holds the claim of the local table.
-    pub writer: Writer,
+    pub writer: MirrorWriter,
 }
 
 /// The transfer of one round.
@@ -46,25 +46,25 @@ pub struct Transfer<'a> {
     /// Decides when the progress is saved again.
     pub clock: &'a Clock,
     /// Gets the numbers of rows.
-    pub reporter: &'a Reporter,
+    pub reporter: &'a StatusReporter,
     /// Saves the progress of the copies for the next runner.
-    pub store: &'a Store,
+    pub store: &'a MirrorStore,
     /// The last cut, unless all tables are to be compared.
     pub cut: Option<&'a MirrorCut>,
     /// The progress, and when it was last saved.
-    pub progress: Mutex<(&'a mut Progress, Instant)>,
+    pub progress: Mutex<(&'a mut MirrorProgress, Instant)>,
 }
 
 impl Transfer<'_> {
     /// Makes each local table equal to its source.
-    pub async fn run(&self, targets: &mut [Target]) -> Result<()> {
+    pub async fn run(&self, targets: &mut [TransferTarget]) -> Result<()> {
         match self.feed_all(targets).await {
             Ok(()) => Ok(()),
             Err(error) => self.save_after(Duration::ZERO).await.and(Err(error)),
         }
     }
 
-    async fn feed_all(&self, targets: &mut [Target]) -> Result<()> {
+    async fn feed_all(&self, targets: &mut [TransferTarget]) -> Result<()> {
         let replays: Vec<_> = targets.iter_mut().map(|target| self.catch_up(target)).collect();
         let mut replays = stream::iter(replays).buffer_unordered(TABLES_MAX);
         let mut results = Vec::new();
@@ -91,7 +91,7 @@ impl Transfer<'_> {
     }
 
     /// Feeds the changes that a table lacks. Returns the keys that must be compared.
-    async fn catch_up<'t>(&self, target: &'t mut Target) -> Result<(&'t mut Target, Vec<Span>)> {
+    async fn catch_up<'t>(&self, target: &'t mut TransferTarget) -> Result<(&'t mut TransferTarget, Vec<KeySpan>)> {
         let local = target.table.id;
         let source = target.source.table.id;
         let begun = self.progress.lock().0.copies.get(&local).cloned();
@@ -116,7 +116,7 @@ impl Transfer<'_> {
         Ok((target, all))
     }
 
-    async fn replay(&self, target: &mut Target, after: Timestamp) -> Result<()> {
+    async fn replay(&self, target: &mut TransferTarget, after: Timestamp) -> Result<()> {
         let mut pages = target.source.changes(after);
         let mut page = pages.try_next().await?;
         while let Some(rows) = page {
@@ -130,9 +130,14 @@ impl Transfer<'_> {
     }
 
     /// Compares these keys and feeds the difference. Returns the name of the source.
-    async fn copy(&self, Target { source, table, writer }: &mut Target, pending: Vec<Span>) -> Result<String> {
+    async fn copy(
+        &self,
+        TransferTarget { source, table, writer }: &mut TransferTarget,
+        pending: Vec<KeySpan>,
+    ) -> Result<String> {
         let now = self.local.beyond_cut().snapshot(&[&table.name]).await?;
-        let mut steps = compare_spans(source, &Side::new(self.local, table, now), &pending).ready_chunks(SPANS_MAX);
+        let mut steps =
+            compare_spans(source, &TableSnapshot::new(self.local, table, now), &pending).ready_chunks(SPANS_MAX);
         let mut copy = TableCopy { source: source.table.id, at: source.at, pending };
         while let Some(results) = steps.next().await {
             let mut repairs = Vec::new();
@@ -162,7 +167,7 @@ impl Transfer<'_> {
                 return Ok(());
             }
             *saved = self.clock.now();
-            Progress::clone(progress)
+            MirrorProgress::clone(progress)
         };
 
         match self.store.save(&progress, None).await {

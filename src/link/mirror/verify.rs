@@ -15,11 +15,11 @@ use trivet_base::types::{
 use trivet_client::Client;
 use trivet_wire::admin::HistoryHold;
 
-use super::compare::{Mismatch, Span, compare_spans, spans};
-use super::plan::OUTGOING;
-use super::rows::Side;
-use super::schema::Schema;
-use super::status::Reporter;
+use super::compare::{KeySpan, Mismatch, compare_spans, spans};
+use super::pairing::OUTGOING;
+use super::rows::TableSnapshot;
+use super::schema::ClusterSchema;
+use super::status::StatusReporter;
 use super::views::{self, ViewGap};
 
 /// How often the comparison looks for a new cut.
@@ -37,7 +37,7 @@ const HOLD_LASTS: Duration = Duration::from_secs(5 * 60);
 const HOLD_EVERY: Duration = Duration::from_secs(60);
 
 /// Answers the open request for a comparison, if there is one. The result becomes a part of the status.
-pub(super) async fn serve(local: &Client, primary: &Client, reporter: &Reporter) {
+pub(super) async fn serve(local: &Client, primary: &Client, reporter: &StatusReporter) {
     let Ok(Some(report)) = local.admin().mirror().await else { return };
     let answered = reporter.status.lock().verification.as_ref().map_or(0, |last| last.request);
     if report.row.verifies <= answered {
@@ -52,7 +52,7 @@ pub(super) async fn serve(local: &Client, primary: &Client, reporter: &Reporter)
 }
 
 async fn verify(local: &Client, primary: &Client) -> Result<MirrorVerification> {
-    let mut theirs = Schema::default();
+    let mut theirs = ClusterSchema::default();
     theirs.refresh(primary).await?;
     for _ in 0..RESTARTS_MAX {
         let error = match attempt(local, primary, &theirs).await {
@@ -69,8 +69,8 @@ async fn verify(local: &Client, primary: &Client) -> Result<MirrorVerification> 
     Err(changing())
 }
 
-async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<MirrorVerification> {
-    let mut ours = Schema::default();
+async fn attempt(local: &Client, primary: &Client, theirs: &ClusterSchema) -> Result<MirrorVerification> {
+    let mut ours = ClusterSchema::default();
     ours.refresh(local).await?;
     for _ in 0..BUILD_POLLS_MAX {
         if views::gaps(&theirs.all, &ours.all).iter().all(|(_, gap)| *gap != ViewGap::Building) {
@@ -103,7 +103,8 @@ async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<Mi
         for source in theirs.tables() {
             let Some(table) = ours.named(&source.name) else { continue };
             if table.view.is_none() && table.partitioning == source.partitioning {
-                let sides = [Side::new(&primary, source, cut.source), Side::new(&local, table, cut.local)];
+                let sides =
+                    [TableSnapshot::new(&primary, source, cut.source), TableSnapshot::new(&local, table, cut.local)];
                 compare_rows(&sides, &mut found).await?;
             }
         }
@@ -128,7 +129,7 @@ async fn attempt(local: &Client, primary: &Client, theirs: &Schema) -> Result<Mi
     })
 }
 
-async fn require_unchanged(primary: &Client, theirs: &Schema) -> Result<()> {
+async fn require_unchanged(primary: &Client, theirs: &ClusterSchema) -> Result<()> {
     let now = primary.admin().mirror_schema(theirs.fingerprint).await?;
     if Some(now.fingerprint) == theirs.fingerprint { Ok(()) } else { Err(changing()) }
 }
@@ -148,7 +149,7 @@ async fn cut_after(local: &Client, source: Timestamp) -> Result<MirrorCut> {
 }
 
 /// Keeps a version readable. Without the hold, only a comparison that outlasts the history window fails.
-async fn hold(client: &Client, schema: &Schema, from: Timestamp, lasts: Duration) {
+async fn hold(client: &Client, schema: &ClusterSchema, from: Timestamp, lasts: Duration) {
     let tables = schema.tables().into_iter().map(|table| table.name.clone()).collect();
     let hold = HistoryHold { place: HOLD_NAME.to_owned(), tables, from, lasts, awaits_next: false };
     if let Err(error) = client.admin().hold_history(hold).await {
@@ -156,7 +157,7 @@ async fn hold(client: &Client, schema: &Schema, from: Timestamp, lasts: Duration
     }
 }
 
-fn compare_definitions(theirs: &Schema, ours: &Schema) -> Verification {
+fn compare_definitions(theirs: &ClusterSchema, ours: &ClusterSchema) -> Verification {
     let wanted = definitions(theirs);
     let present = definitions(ours);
     let mut found = Verification::default();
@@ -173,7 +174,7 @@ fn compare_definitions(theirs: &Schema, ours: &Schema) -> Verification {
 }
 
 /// The mirrored part of each definition, under the words that name it in a result.
-fn definitions(schema: &Schema) -> BTreeMap<String, String> {
+fn definitions(schema: &ClusterSchema) -> BTreeMap<String, String> {
     let table = |it: &TableDescriptor| {
         (format!("table {}", it.name), format!("{:?}", (&it.partitioning, it.history_ms, it.default_ttl_ms)))
     };
@@ -184,7 +185,7 @@ fn definitions(schema: &Schema) -> BTreeMap<String, String> {
 }
 
 /// Compares a table of the primary with its copy. After an outage, it continues where it was.
-async fn compare_rows(sides: &[Side; 2], found: &mut Verification) -> Result<()> {
+async fn compare_rows(sides: &[TableSnapshot; 2], found: &mut Verification) -> Result<()> {
     let mut rest = spans(&sides[0]).await?;
     let mut retries = 0;
     loop {
@@ -199,7 +200,7 @@ async fn compare_rows(sides: &[Side; 2], found: &mut Verification) -> Result<()>
 }
 
 /// Compares these spans, and removes the compared keys from them.
-async fn advance([source, copy]: &[Side; 2], rest: &mut [Span], result: &mut Verification) -> Result<()> {
+async fn advance([source, copy]: &[TableSnapshot; 2], rest: &mut [KeySpan], result: &mut Verification) -> Result<()> {
     let mut pages = compare_spans(source, copy, rest);
     let place = format!("table {}, key ", source.table.name);
     while let Some(page) = pages.try_next().await? {
@@ -230,7 +231,7 @@ mod tests {
     use super::*;
 
     /// A schema whose tables differ in these fields from a plain one.
-    fn schema(tables: &[Value]) -> Schema {
+    fn schema(tables: &[Value]) -> ClusterSchema {
         let table = |fields: &Value| {
             let partitioning = Partitioning::Hash;
             let state = TableState::Ready;
@@ -239,7 +240,7 @@ mod tests {
             all.as_object_mut().expect("an object").extend(fields.as_object().expect("an object").clone());
             MirroredTable { table: serde_json::from_value(all).expect("a table"), shards: 1, created: Timestamp::ZERO }
         };
-        Schema { all: tables.iter().map(table).collect(), ..Schema::default() }
+        ClusterSchema { all: tables.iter().map(table).collect(), ..ClusterSchema::default() }
     }
 
     #[test]

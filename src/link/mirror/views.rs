@@ -11,7 +11,7 @@ use trivet_base::types::{CutSchema, Edition, Error, LinkId, MirroredTable, Resul
 use trivet_client::Client;
 use trivet_wire::admin::{NewView, Renaming};
 
-use super::plan::OUTGOING;
+use super::pairing::OUTGOING;
 use super::renames::rename;
 
 /// The view that answers the reads of each name.
@@ -78,7 +78,7 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
     let mut spare = Vec::new();
     for view in views {
         let name = final_name(&view);
-        if missing.get(name).is_some_and(|definition| has(&view, definition, edition(name))) {
+        if missing.get(name).is_some_and(|definition| has_definition(&view, definition, edition(name))) {
             missing.remove(name);
         } else if name != view.name {
             change.drop_table(&view.name).await?;
@@ -90,7 +90,9 @@ pub async fn align(client: &Client, link: LinkId, schema: &CutSchema) -> Result<
     // A spare view with a missing definition is renamed, so that it keeps its rows.
     let mut renamings = Vec::new();
     missing.retain(|new_name, definition| {
-        let Some(index) = spare.iter().position(|view| has(view, definition, edition(new_name))) else { return true };
+        let Some(index) = spare.iter().position(|view| has_definition(view, definition, edition(new_name))) else {
+            return true;
+        };
         let TableDescriptor { name, id, .. } = spare.swap_remove(index);
         renamings.push(Renaming { name, id, new_name: new_name.clone(), restart_history: false });
         false
@@ -120,7 +122,7 @@ fn final_name(table: &TableDescriptor) -> &str {
 }
 
 /// Whether a view has this definition, and this edition if one is given.
-fn has(table: &TableDescriptor, definition: &str, edition: Option<Edition>) -> bool {
+fn has_definition(table: &TableDescriptor, definition: &str, edition: Option<Edition>) -> bool {
     let Some(view) = &table.view else { return false };
     is_defined_as(view, definition) && edition.is_none_or(|edition| edition == view.edition)
 }

@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use trivet_base::types::{Class, Error, LINKS_TABLE, MirrorRow, Reason, Result};
 use trivet_client::Client;
 
-use super::store::{PROGRESS, Progress};
+use super::store::{MirrorProgress, PROGRESS};
 use crate::progress::{create_table, read};
 
 const WITNESS: &str = "witness";
@@ -41,7 +41,7 @@ pub async fn raise(primary: &Client, row: &MirrorRow, known: i64) -> Result<i64>
 /// Whether this mirror may lack writes that its primary has copied from it in the previous term.
 pub async fn lacks_own_writes(local: &Client, primary: &Client, row: &MirrorRow) -> Result<bool> {
     let previous = MirrorRow { term: row.term.saturating_sub(1), ..row.clone() };
-    let copied: Progress = read_or_default(primary, &previous, PROGRESS).await?;
+    let copied: MirrorProgress = read_or_default(primary, &previous, PROGRESS).await?;
     // A runner that has noticed the loss has adopted the smaller witness, and has left a comparison open.
     Ok(copied.is_sweeping || current(local, &previous).await? < copied.witness)
 }

@@ -25,7 +25,7 @@ const PAUSE_FIRST: Duration = Duration::from_millis(10);
 const PAUSE_LONGEST: Duration = Duration::from_secs(1);
 
 /// The only writer of a table, until a greater token claims it.
-pub struct Writer {
+pub struct MirrorWriter {
     table: Table,
     link: LinkId,
     token: u64,
@@ -33,14 +33,14 @@ pub struct Writer {
     written: Timestamp,
 }
 
-impl Writer {
+impl MirrorWriter {
     /// Claims all shards of a table.
     ///
     /// Errors: `PRECONDITION_FAILED` after a greater token, or if the role with this link id has ended.
-    pub async fn claim(client: &Client, table: &TableDescriptor, link: LinkId, token: u64) -> Result<Writer> {
+    pub async fn claim(client: &Client, table: &TableDescriptor, link: LinkId, token: u64) -> Result<MirrorWriter> {
         let handle = client.table_with_id(&table.name, table.id).await?;
         let claimed = claim(&handle, table.id, link, token).await?;
-        Ok(Writer { table: handle, link, token, claimed, written: Timestamp::ZERO })
+        Ok(MirrorWriter { table: handle, link, token, claimed, written: Timestamp::ZERO })
     }
 
     /// The newest version that this writer has written. The claim itself is later than all earlier rows.
@@ -55,7 +55,7 @@ impl Writer {
 
     /// Writes rows and deletions under new versions. The last row of a key wins.
     ///
-    /// Errors: `KEY_TOO_LARGE` and `VALUE_TOO_LARGE`; those of [`Writer::claim`].
+    /// Errors: `KEY_TOO_LARGE` and `VALUE_TOO_LARGE`; those of [`MirrorWriter::claim`].
     pub async fn write(&mut self, rows: Vec<Row>) -> Result<()> {
         let mut rows: BTreeMap<_, _> =
             rows.into_iter().map(|row| (self.claimed.layout.encode(&row.key), row)).collect();

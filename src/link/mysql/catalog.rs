@@ -17,21 +17,21 @@ use super::filters::Filters;
 use super::gtid::Flavor;
 use super::server::Server;
 use super::session::{QUERY_TIMEOUT, answer, repeated, row, rows, texts};
-use super::table::{Table, is_missing, quoted_table};
+use super::table::{MysqlTable, is_missing, quoted_table};
 use crate::context::Failure;
 use crate::source::Scope;
 
 /// Finds linked tables by their names.
 #[derive(Clone)]
-pub struct Names {
+pub struct TableNameIndex {
     ignores_case: bool,
     indexes: HashMap<(String, String), Vec<usize>>,
 }
 
-impl Names {
+impl TableNameIndex {
     /// An index of these tables.
-    pub fn new(tables: &[SourceTable], ignores_case: bool) -> Names {
-        let mut names = Names { ignores_case, indexes: HashMap::new() };
+    pub fn new(tables: &[SourceTable], ignores_case: bool) -> TableNameIndex {
+        let mut names = TableNameIndex { ignores_case, indexes: HashMap::new() };
         for (index, table) in tables.iter().enumerate() {
             names.indexes.entry((names.folded(&table.schema), names.folded(&table.name))).or_default().push(index);
         }
@@ -65,7 +65,7 @@ pub struct Catalog {
     /// The link, and the tables that it reads on this server.
     pub scope: Scope,
     /// Compares names as the server does.
-    pub names: Names,
+    pub names: TableNameIndex,
     /// The quoted account of the user.
     pub account: String,
     /// The character sets of the server.
@@ -78,7 +78,7 @@ pub struct Catalog {
     conn: tokio::sync::Mutex<Conn>,
     /// For each table, the checksum at its last read. `None` requests another read.
     checksums: Mutex<Vec<Option<String>>>,
-    tables: Mutex<Vec<Option<Arc<Table>>>>,
+    tables: Mutex<Vec<Option<Arc<MysqlTable>>>>,
 }
 
 impl Catalog {
@@ -96,7 +96,7 @@ impl Catalog {
 
         Ok(Catalog {
             charsets: Charsets { version: server.release.clone(), names: charset_names },
-            names: Names::new(&scope.tables, lower_case != "0"),
+            names: TableNameIndex::new(&scope.tables, lower_case != "0"),
             account: format!("{}@{}", quoted(user), quoted(host)),
             filters: Mutex::default(),
             filtered_descendants: Mutex::default(),
@@ -109,7 +109,7 @@ impl Catalog {
     }
 
     /// The last known definition of a table.
-    pub fn table(&self, index: usize) -> Option<Arc<Table>> {
+    pub fn table(&self, index: usize) -> Option<Arc<MysqlTable>> {
         self.tables.lock()[index].clone()
     }
 
@@ -181,7 +181,8 @@ impl Catalog {
     async fn load(&self, conn: &mut Conn, index: usize) -> Result<Vec<String>, Failure> {
         let name = &self.scope.tables[index];
         answer(conn.query_drop("BEGIN")).await?;
-        let loaded = within(QUERY_TIMEOUT, Table::load(conn, self.flavor, &self.charsets, &self.scope, index)).await?;
+        let loaded =
+            within(QUERY_TIMEOUT, MysqlTable::load(conn, self.flavor, &self.charsets, &self.scope, index)).await?;
         answer(conn.query_drop("COMMIT")).await?;
         // Without the right, the server does not reveal whether the table exists, or which columns the log will have.
         if loaded.as_ref().is_err_and(is_denied) {

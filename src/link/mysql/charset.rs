@@ -9,7 +9,7 @@ use mysql_async::{Conn, Row, Value};
 use parking_lot::Mutex;
 
 use super::connect::quoted;
-use super::mapping::Mapping;
+use super::mapping::CharsetMapping;
 
 /// The sets besides Unicode whose codes can have several bytes.
 const WIDE_SETS: [&str; 9] = ["big5", "cp932", "eucjpms", "euckr", "gb18030", "gb2312", "gbk", "sjis", "ujis"];
@@ -28,7 +28,7 @@ pub enum Charset {
     /// UTF-32 in big-endian order, which that standard lacks.
     Utf32,
     /// One that a server has described.
-    Mapped(&'static Mapping),
+    Mapped(&'static CharsetMapping),
 }
 
 /// The character sets of one server.
@@ -58,7 +58,7 @@ impl Charsets {
 
         let is_wide = WIDE_SETS.contains(&name);
         let rows: Vec<Row> = conn.query(mapping_query(name, is_wide)).await?;
-        let mapping = Mapping::new(standard(name), rows.iter().filter_map(code_and_char).collect());
+        let mapping = CharsetMapping::new(standard(name), rows.iter().filter_map(code_and_char).collect());
         let keep = || match standard(name) {
             Some(equal) if !is_wide && !mapping.differs_from_standard => Charset::Standard(equal),
             _ => Charset::Mapped(Box::leak(Box::new(mapping))),

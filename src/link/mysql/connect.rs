@@ -82,9 +82,8 @@ pub fn is_denied(error: &Error) -> bool {
 pub fn failure(error: Error) -> Failure {
     Failure::restart(match &error {
         Error::Server(answer) => format!("the database answered with error {}: {}", answer.code, advice(&error)),
-        Error::Io(_) | Error::Driver(DriverError::ConnectionClosed) => {
-            cause::of_socket(&error).unwrap_or("the database has closed the connection: check its log".into())
-        }
+        Error::Io(_) | Error::Driver(DriverError::ConnectionClosed) => cause::describe_socket_error(&error)
+            .unwrap_or("the database has closed the connection: check its log".into()),
         Error::Driver(DriverError::NoClientSslFlagFromServer) => {
             "the database offers no TLS: give it a certificate, or set `tls = false` in the connection".into()
         }

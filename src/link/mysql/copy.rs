@@ -12,8 +12,8 @@ use super::catalog::Catalog;
 use super::connect::{code, failure, quoted, within};
 use super::keys::{self, Condition};
 use super::session::{QUERY_TIMEOUT, unexpected};
-use super::table::{Column, Table};
-use super::value::{INVALID, Kind};
+use super::table::{MysqlColumn, MysqlTable};
+use super::value::{INVALID, MysqlType};
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Found, Shape, SourceRow};
 
@@ -42,7 +42,7 @@ impl Copier {
     /// Reads a chunk. It begins at the start of the table if the order of the keys has changed.
     pub async fn read(&self, index: usize, after: Option<&str>) -> Result<Chunk, Failure> {
         let limit = self.limit(index).load(Relaxed);
-        let condition = |table: &Table| {
+        let condition = |table: &MysqlTable| {
             let after = after.and_then(|position| keys::after(table, position));
             let (condition, mut parameters) = after.unwrap_or(("TRUE".into(), Vec::new()));
             parameters.push(limit.into());
@@ -79,7 +79,7 @@ impl Copier {
             keys.iter().map(|key| key.iter().map(|json| keys::unquoted(json)).collect()).collect();
 
         let mut uncertain: Vec<usize> = Vec::new();
-        let conditions = |table: &Table| {
+        let conditions = |table: &MysqlTable| {
             let all: Vec<_> = keys.iter().map(|key| keys::spellings(table, key)).collect();
             uncertain = (0..all.len()).filter(|&key| !all[key].is_complete).collect();
             let known: Vec<Vec<Value>> = all.into_iter().flat_map(|spellings| spellings.list).collect();
@@ -88,14 +88,14 @@ impl Copier {
         };
 
         let mut rows = Vec::new();
-        let mut wanted: HashSet<_> = keys.iter().collect();
-        let take = |table: &Table, shape: &Shape, values: &[Value]| {
-            if keys::key_of(table, values).is_some_and(|key| wanted.remove(&key)) {
+        let mut unmatched: HashSet<_> = keys.iter().collect();
+        let take = |table: &MysqlTable, shape: &Shape, values: &[Value]| {
+            if keys::key_of(table, values).is_some_and(|key| unmatched.remove(&key)) {
                 rows.push(convert(table, shape, values));
             }
         };
         self.select(index, conditions, take).await?;
-        let unknown = uncertain.into_iter().filter(|&key| wanted.contains(&keys[key])).collect();
+        let unknown = uncertain.into_iter().filter(|&key| unmatched.contains(&keys[key])).collect();
         Ok(Found { rows, unknown })
     }
 
@@ -103,8 +103,8 @@ impl Copier {
     async fn select(
         &self,
         index: usize,
-        mut conditions: impl FnMut(&Table) -> Vec<Condition>,
-        mut take: impl FnMut(&Table, &Shape, &[Value]),
+        mut conditions: impl FnMut(&MysqlTable) -> Vec<Condition>,
+        mut take: impl FnMut(&MysqlTable, &Shape, &[Value]),
     ) -> Result<(), Failure> {
         let scope = &self.catalog.scope;
         let mut conn = self.conn.lock().await;
@@ -144,16 +144,16 @@ impl Copier {
     }
 }
 
-fn columns(table: &Table) -> String {
-    let expression = |column: &Column| match column.kind {
+fn columns(table: &MysqlTable) -> String {
+    let expression = |column: &MysqlColumn| match column.kind {
         _ if !column.is_needed => "NULL".into(),
-        Kind::Other => format!("CONVERT({} USING utf8mb4)", quoted(&column.name)),
+        MysqlType::Other => format!("CONVERT({} USING utf8mb4)", quoted(&column.name)),
         _ => quoted(&column.name),
     };
     table.columns.iter().map(expression).chain(keys::label_numbers(table)).collect::<Vec<_>>().join(",")
 }
 
-fn convert(table: &Table, shape: &Shape, values: &[Value]) -> SourceRow {
+fn convert(table: &MysqlTable, shape: &Shape, values: &[Value]) -> SourceRow {
     shape.row(&mut |index, out| {
         let column = &table.columns[index];
         let value = values.get(index).ok_or(INVALID)?;

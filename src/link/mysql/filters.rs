@@ -2,7 +2,7 @@
 //!
 //! The server filters a row by its table, but a statement by the default database of its session.
 
-use super::catalog::Names;
+use super::catalog::TableNameIndex;
 
 const ADVICE: &str = "remove binlog_do_db and binlog_ignore_db from the server's configuration, and restart it";
 
@@ -25,7 +25,7 @@ impl Filters {
     }
 
     /// Why the link cannot follow the tables of a database.
-    pub fn problem(&self, names: &Names, schema: &str) -> Option<String> {
+    pub fn problem(&self, names: &TableNameIndex, schema: &str) -> Option<String> {
         let is_in = |list: &str| list.split(',').any(|name| names.folded(name) == names.folded(schema));
         let is_omitted = if self.only.is_empty() { is_in(&self.ignored) } else { !is_in(&self.only) };
         is_omitted.then(|| format!("the binary log omits the database {schema}: {ADVICE}"))

@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use trivet_base::types::SourceTable;
 
-use super::catalog::{Catalog, Names};
+use super::catalog::{Catalog, TableNameIndex};
 use super::connect::quoted;
-use super::tokens::{Token, tokens};
+use super::tokens::{SqlToken, tokens};
 use crate::context::Failure;
 
 /// Maximum number of ancestors besides the linked tables. Further ones count as unreadable.
@@ -48,7 +48,7 @@ enum Action {
 
 /// What happens to a row.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Change<'a> {
+enum RowChange<'a> {
     Deleted,
     Updated(&'a [String]),
     UpdatedAnywhere,
@@ -104,7 +104,7 @@ impl ForeignKeys {
             self.tables.insert(table, keys);
         }
 
-        self.compute_effects(&Names::new(linked, true));
+        self.compute_effects(&TableNameIndex::new(linked, true));
         catalog.warn("foreign keys", self.unreadable().map(|table| warning(catalog, table)).collect());
         self.note_filtered_parents(catalog);
         Ok(())
@@ -163,7 +163,7 @@ impl ForeignKeys {
         self.tables.iter().filter(|(_, keys)| keys.is_none()).map(|(table, _)| table)
     }
 
-    fn compute_effects(&mut self, linked: &Names) {
+    fn compute_effects(&mut self, linked: &TableNameIndex) {
         let mut graph = Graph { keys: HashMap::new(), linked };
         for key in self.tables.values().flatten().flatten() {
             graph.keys.entry(name_of(&key.parent)).or_default().push(key);
@@ -174,8 +174,8 @@ impl ForeignKeys {
 
         let mut hidden = Reach::default();
         for table in self.unreadable() {
-            hidden.on_update.extend(graph.reached(table, Change::UpdatedAnywhere));
-            hidden.on_delete.extend(graph.reached(table, Change::Deleted));
+            hidden.on_update.extend(graph.reached(table, RowChange::UpdatedAnywhere));
+            hidden.on_delete.extend(graph.reached(table, RowChange::Deleted));
         }
         hidden.on_delete.extend(&hidden.on_update);
         self.by_parent = by_parent;
@@ -195,20 +195,20 @@ fn warning(catalog: &Catalog, table: &SourceTable) -> String {
 
 struct Graph<'a> {
     keys: HashMap<TableName, Vec<&'a ForeignKey>>,
-    linked: &'a Names,
+    linked: &'a TableNameIndex,
 }
 
 impl<'a> Graph<'a> {
     fn relation(&self, key: &'a ForeignKey) -> Relation {
         let linked = self.linked.find(&key.child.schema, &key.child.name);
         let mut reach = Reach::default();
-        if let Some(change) = key.effect_of(Change::UpdatedAnywhere) {
+        if let Some(change) = key.effect_of(RowChange::UpdatedAnywhere) {
             reach.on_update = self.reached(&key.child, change);
             reach.on_update.extend(linked);
         }
 
         let mut children = Vec::new();
-        if let Some(change) = key.effect_of(Change::Deleted) {
+        if let Some(change) = key.effect_of(RowChange::Deleted) {
             reach.on_delete = self.reached(&key.child, change);
             children.extend(linked.iter().filter(|table| !reach.on_delete.contains(table)));
         }
@@ -216,7 +216,7 @@ impl<'a> Graph<'a> {
     }
 
     /// The linked tables that a change of a row reaches through one key or more.
-    fn reached(&self, table: &SourceTable, change: Change<'a>) -> BTreeSet<usize> {
+    fn reached(&self, table: &SourceTable, change: RowChange<'a>) -> BTreeSet<usize> {
         let mut reached = BTreeSet::new();
         let mut seen = BTreeSet::new();
         let mut waiting = vec![(name_of(table), change)];
@@ -235,30 +235,34 @@ impl<'a> Graph<'a> {
 
 impl ForeignKey {
     /// What a change of the parent row does to its children.
-    fn effect_of(&self, change: Change<'_>) -> Option<Change<'_>> {
-        let updated = Change::Updated(&self.columns);
+    fn effect_of(&self, change: RowChange<'_>) -> Option<RowChange<'_>> {
+        let updated = RowChange::Updated(&self.columns);
         match change {
-            Change::Deleted => self.on_delete.map(|it| if it == Action::Cascade { Change::Deleted } else { updated }),
-            Change::Updated(columns) if !columns.iter().any(|it| self.referenced.contains(&it.to_lowercase())) => None,
-            Change::Updated(_) | Change::UpdatedAnywhere => self.on_update.map(|_| updated),
+            RowChange::Deleted => {
+                self.on_delete.map(|it| if it == Action::Cascade { RowChange::Deleted } else { updated })
+            }
+            RowChange::Updated(columns) if !columns.iter().any(|it| self.referenced.contains(&it.to_lowercase())) => {
+                None
+            }
+            RowChange::Updated(_) | RowChange::UpdatedAnywhere => self.on_update.map(|_| updated),
         }
     }
 }
 
 /// The keys with an action in the result of `SHOW CREATE TABLE`.
 fn parse(child: &SourceTable, statement: &str) -> Vec<ForeignKey> {
-    let all: Vec<Token> = tokens(statement, 0).collect();
+    let all: Vec<SqlToken> = tokens(statement, 0).collect();
     let starts = (0..all.len()).filter(|&at| all[at].word() == "foreign");
     starts.filter_map(|at| parse_key(child, &all[at..])).collect()
 }
 
-fn parse_key(child: &SourceTable, key: &[Token]) -> Option<ForeignKey> {
-    let names = |part: &[Token]| -> Vec<String> {
-        let quoted = part.iter().filter(|token| matches!(token, Token::Quoted(_)));
-        quoted.filter_map(Token::name).map(String::from).collect()
+fn parse_key(child: &SourceTable, key: &[SqlToken]) -> Option<ForeignKey> {
+    let names = |part: &[SqlToken]| -> Vec<String> {
+        let quoted = part.iter().filter(|token| matches!(token, SqlToken::Quoted(_)));
+        quoted.filter_map(SqlToken::name).map(String::from).collect()
     };
 
-    let mut parts = key.splitn(5, |token| matches!(token, Token::Sign('(' | ')'))).skip(1);
+    let mut parts = key.splitn(5, |token| matches!(token, SqlToken::Sign('(' | ')'))).skip(1);
     let columns = names(parts.next()?);
     let parent = match &names(parts.next()?)[..] {
         [name] => SourceTable { schema: child.schema.clone(), name: name.clone() },
@@ -267,7 +271,7 @@ fn parse_key(child: &SourceTable, key: &[Token]) -> Option<ForeignKey> {
     };
     let referenced = names(parts.next()?).iter().map(|name| name.to_lowercase()).collect();
 
-    let words: Vec<&str> = parts.next()?.iter().map(Token::word).take_while(|word| !word.is_empty()).collect();
+    let words: Vec<&str> = parts.next()?.iter().map(SqlToken::word).take_while(|word| !word.is_empty()).collect();
     let action = |event: &str| {
         words.windows(2).find_map(|pair| match pair[1] {
             "cascade" if pair[0] == event => Some(Action::Cascade),
@@ -312,7 +316,7 @@ mod tests {
             keys.tables.insert(table(name), Some(parse(&table(name), &statement)));
         }
         keys.tables.insert(table("Users"), None);
-        keys.compute_effects(&Names::new(&["orders", "items", "notes", "tree"].map(table), true));
+        keys.compute_effects(&TableNameIndex::new(&["orders", "items", "notes", "tree"].map(table), true));
 
         let effects = |parent: &str| {
             let [Relation { children, reach, .. }] = keys.to(&table_name("s", parent)) else { panic!("{parent}") };

@@ -5,7 +5,7 @@ use mysql_async::prelude::Queryable;
 
 use super::connect::{failure, is_denied, quoted, within};
 use super::session::{self, QUERY_TIMEOUT, answer, row, texts};
-use super::tokens::{Token, tokens};
+use super::tokens::{SqlToken, tokens};
 use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::{LISTED_TABLES_MAX, ListedTable};
@@ -70,16 +70,16 @@ async fn read_keys(conn: &mut Conn, schema: &str, name: String) -> mysql_async::
 
 /// The columns of each foreign key with `ON DELETE CASCADE`, in lower case.
 fn cascading_keys(definition: &str) -> Vec<Vec<String>> {
-    let all: Vec<Token> = tokens(definition, 0).collect();
-    let words: Vec<&str> = all.iter().map(Token::word).collect();
+    let all: Vec<SqlToken> = tokens(definition, 0).collect();
+    let words: Vec<&str> = all.iter().map(SqlToken::word).collect();
 
     let mut cascading = Vec::new();
     let mut last_key = Vec::new();
     for (index, phrase) in words.windows(3).enumerate() {
         match phrase {
             ["foreign", "key", _] => {
-                let list = all[index + 2..].iter().take_while(|token| **token != Token::Sign(')'));
-                last_key = list.filter_map(Token::name).map(str::to_lowercase).collect();
+                let list = all[index + 2..].iter().take_while(|token| **token != SqlToken::Sign(')'));
+                last_key = list.filter_map(SqlToken::name).map(str::to_lowercase).collect();
             }
             ["on", "delete", "cascade"] => cascading.push(last_key.clone()),
             _ => {}

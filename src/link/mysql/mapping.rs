@@ -12,7 +12,7 @@ const UNKNOWN: char = '?';
 
 /// The codes of one character set.
 #[derive(Debug, PartialEq, Eq)]
-pub struct Mapping {
+pub struct CharsetMapping {
     standard: Option<&'static Encoding>,
     /// The length of a code, by its first byte.
     lengths: [u8; 256],
@@ -39,9 +39,9 @@ fn standard_char(standard: Option<&'static Encoding>, code: &[u8]) -> Option<cha
     standard?.decode_without_bom_handling_and_without_replacement(code)?.parse().ok()
 }
 
-impl Mapping {
+impl CharsetMapping {
     /// The mapping with these codes, each with the server's character.
-    pub fn new(standard: Option<&'static Encoding>, converted: Vec<(Vec<u8>, char)>) -> Mapping {
+    pub fn new(standard: Option<&'static Encoding>, converted: Vec<(Vec<u8>, char)>) -> CharsetMapping {
         let mut lengths = [1; 256];
         for (code, _) in &converted {
             if let [first, _, ..] = code[..] {
@@ -67,7 +67,7 @@ impl Mapping {
         codes.sort_unstable();
 
         let keeps_ascii = (0..0x80_u8).all(|byte| chars.get(usize::from(byte)) == Some(&Some(byte.into())));
-        Mapping { standard, lengths, chars, codes, keeps_ascii, differs_from_standard }
+        CharsetMapping { standard, lengths, chars, codes, keeps_ascii, differs_from_standard }
     }
 
     /// The text of stored bytes, and whether it has a question mark in place of some code.

@@ -39,7 +39,7 @@ pub struct Server {
     pub xa_commits: Arc<Mutex<XaCommits>>,
     identity: String,
     conn: tokio::sync::Mutex<Conn>,
-    last: Mutex<Status>,
+    last: Mutex<BinlogStatus>,
     adjustment: Mutex<Adjustment>,
 }
 
@@ -51,7 +51,7 @@ struct Adjustment {
 }
 
 #[derive(Clone, Default)]
-struct Status {
+struct BinlogStatus {
     /// All transactions that the server is known to have.
     history: Cursor,
     end: Cursor,
@@ -248,7 +248,7 @@ impl Server {
         }
     }
 
-    async fn status(&self) -> Result<Status, Failure> {
+    async fn status(&self) -> Result<BinlogStatus, Failure> {
         let parse = |text: &str| self.flavor.parse(text).ok_or_else(unexpected);
         let mut conn = self.conn.lock().await;
         let status = if let Some(offsets) = self.offsets() {
@@ -256,7 +256,7 @@ impl Server {
             let history = parse(&executed)?;
             let mut end = history.clone();
             end.add(&Span::until(&offsets, point(&file, &offset)?));
-            Status { history, end }
+            BinlogStatus { history, end }
         } else {
             let query = "SELECT @@gtid_binlog_pos, @@gtid_binlog_state, @@log_slave_updates OR @@gtid_slave_pos = ''";
             let [end, history, logs_all] = row(&mut conn, query).await?;
@@ -265,7 +265,7 @@ impl Server {
             }
             // With the last GTID of each server, no mark flows while the link lacks one that precedes its position.
             let end = parse(&history)?.union(&parse(&end)?);
-            Status { history: end.clone(), end }
+            BinlogStatus { history: end.clone(), end }
         };
 
         // GTIDs only accumulate, unless the log was reset.

@@ -11,7 +11,7 @@ use super::check::check;
 use super::copy::Copier;
 use super::foreign_keys::ForeignKeys;
 use super::server::Server;
-use super::unlogged::Watch;
+use super::unlogged::UnloggedWatch;
 use super::{binlog, warnings};
 use crate::connections::Database;
 use crate::context::Failure;
@@ -20,11 +20,11 @@ use crate::source::{Call, Chunk, Cursor, Exclusions, Found, Log, Schema, Scope, 
 /// How often a running link renews its warnings.
 const WARNINGS_EVERY: Duration = Duration::from_secs(10);
 
-struct Mysql {
+struct MysqlSource {
     server: Arc<Server>,
     catalog: Arc<Catalog>,
     copier: Copier,
-    watch: Arc<Watch>,
+    watch: Arc<UnloggedWatch>,
     /// The tables whose columns an earlier start has seen.
     known_tables: Vec<usize>,
     warnings_due: Mutex<Instant>,
@@ -46,10 +46,10 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
 
     let warnings_due = catalog.scope.context.clock.now().into();
     let copier = Copier::new(catalog.clone(), conn);
-    Ok(Box::new(Mysql { server, catalog, copier, watch: Arc::default(), known_tables, warnings_due }))
+    Ok(Box::new(MysqlSource { server, catalog, copier, watch: Arc::default(), known_tables, warnings_due }))
 }
 
-impl Source for Mysql {
+impl Source for MysqlSource {
     fn begin(&self) -> Call<'_, Cursor> {
         self.known_tables.iter().for_each(|table| self.catalog.note_gap(*table));
         Box::pin(binlog::begin(&self.server, &self.catalog.scope))
@@ -68,7 +68,7 @@ impl Source for Mysql {
     }
 }
 
-impl Tables for Mysql {
+impl Tables for MysqlSource {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         Box::pin(async {
             self.catalog.refresh().await?;

@@ -8,8 +8,8 @@ use super::charset::{Charset, Charsets};
 use super::connect::{code, quoted};
 use super::gtid::Flavor;
 use super::session::texts;
-use super::tokens::{Token, tokens};
-use super::value::Kind;
+use super::tokens::{SqlToken, tokens};
+use super::value::MysqlType;
 use crate::context::Failure;
 use crate::source::{Schema, Scope, Shape};
 
@@ -18,7 +18,7 @@ const KIND_QUERY: &str =
 
 /// A column of a table.
 #[derive(Debug)]
-pub struct Column {
+pub struct MysqlColumn {
     /// The name, without quotes.
     pub name: String,
     /// Its type as the server prints it, such as `int unsigned`.
@@ -26,7 +26,7 @@ pub struct Column {
     /// Its collation, if it has texts.
     pub collation: String,
     /// The type, as far as JSON and the order of keys depend on it.
-    pub kind: Kind,
+    pub kind: MysqlType,
     /// Whether documents, keys or the order of the copy need it.
     pub is_needed: bool,
     /// Whether the key in Trivet has it.
@@ -37,18 +37,18 @@ pub struct Column {
 
 /// The definition of a table.
 #[derive(Debug, Default)]
-pub struct Table {
+pub struct MysqlTable {
     /// Its quoted name, with its database.
     pub quoted: String,
     /// All columns that a query can name.
-    pub columns: Vec<Column>,
+    pub columns: Vec<MysqlColumn>,
     /// The indexes of the columns of the primary key, each with whether it descends.
     pub primary: Vec<(usize, bool)>,
     kind: String,
     engine: String,
 }
 
-impl Table {
+impl MysqlTable {
     /// Reads a definition. `None` if the table does not exist. The caller's transaction keeps DDL out meanwhile.
     pub async fn load(
         conn: &mut Conn,
@@ -56,7 +56,7 @@ impl Table {
         charsets: &Charsets,
         scope: &Scope,
         index: usize,
-    ) -> mysql_async::Result<Option<Table>> {
+    ) -> mysql_async::Result<Option<MysqlTable>> {
         let name = &scope.tables[index];
         let quoted = quoted_table(name);
         match conn.query_drop(format!("SELECT * FROM {quoted} LIMIT 0")).await {
@@ -66,7 +66,7 @@ impl Table {
 
         let found = conn.exec_first(KIND_QUERY, (&name.schema, &name.name)).await?;
         let [kind, engine] = found.as_ref().map(texts).unwrap_or_default();
-        let mut table = Table { quoted: quoted.clone(), kind, engine, ..Table::default() };
+        let mut table = MysqlTable { quoted: quoted.clone(), kind, engine, ..MysqlTable::default() };
         if table.kind != "BASE TABLE" {
             return Ok(Some(table));
         }
@@ -74,7 +74,7 @@ impl Table {
         // MariaDB's `information_schema` hides constraints from a user who may only read.
         let found = conn.query_first(format!("SHOW CREATE TABLE {quoted}")).await?;
         let [_, definition] = found.as_ref().map(texts).unwrap_or_default();
-        let definition: Vec<Token> = tokens(&definition, 0).collect();
+        let definition: Vec<SqlToken> = tokens(&definition, 0).collect();
 
         let key = key_fields(scope, index);
         let columns = conn.query(format!("SHOW FULL COLUMNS FROM {quoted}")).await?;
@@ -84,16 +84,16 @@ impl Table {
             let is_needed = is_key || !scope.definition(index).excludes(&name);
             let charset =
                 if is_needed && !collation.is_empty() { Some(charsets.load(conn, &collation).await?) } else { None };
-            let kind = match kind_of(&declared, charset).unwrap_or(Kind::Other) {
-                Kind::Text(charset) if flavor == Flavor::Mariadb && is_json(&definition, &name) => {
-                    Kind::JsonText(charset)
+            let kind = match kind_of(&declared, charset).unwrap_or(MysqlType::Other) {
+                MysqlType::Text(charset) if flavor == Flavor::Mariadb && is_json(&definition, &name) => {
+                    MysqlType::JsonText(charset)
                 }
                 // A look-up needs the stored value.
-                Kind::Rounded(_) if is_key => Kind::Double,
+                MysqlType::Rounded(_) if is_key => MysqlType::Double,
                 other => other,
             };
             let is_virtual = extra.contains("VIRTUAL");
-            table.columns.push(Column { name, declared, collation, kind, is_needed, is_key, is_virtual });
+            table.columns.push(MysqlColumn { name, declared, collation, kind, is_needed, is_key, is_virtual });
         }
 
         for [_, _, key, _, name, order] in conn.query(format!("SHOW KEYS FROM {quoted}")).await?.iter().map(texts) {
@@ -125,7 +125,7 @@ impl Table {
         if self.columns.iter().any(|column| column.declared.ends_with("/* mariadb-5.3 */")) {
             problems.push(format!("{name} stores times in an old format: {}", alter("FORCE")));
         }
-        for column in self.columns.iter().filter(|column| column.is_key && column.kind == Kind::Other) {
+        for column in self.columns.iter().filter(|column| column.is_key && column.kind == MysqlType::Other) {
             problems.push(format!(
                 "a key cannot contain the column '{}' ({}) of {name}: change its type, or remove it from the key",
                 column.name, column.declared
@@ -140,7 +140,7 @@ impl Table {
     }
 
     /// The columns of the primary key.
-    pub fn key_columns(&self) -> impl Iterator<Item = &Column> {
+    pub fn key_columns(&self) -> impl Iterator<Item = &MysqlColumn> {
         self.primary.iter().map(|(index, _)| &self.columns[*index])
     }
 
@@ -162,19 +162,19 @@ impl Table {
         Schema {
             columns: self.names(),
             primary,
-            fingerprint: needed.map(Column::fingerprint).collect(),
+            fingerprint: needed.map(MysqlColumn::fingerprint).collect(),
             earlier: Vec::new(),
             obstacle: obstacle.map(|text| format!("connection '{}': {text}", scope.connection)),
         }
     }
 }
 
-impl Column {
+impl MysqlColumn {
     /// A text that changes with the JSON and the order of the column's values.
     pub fn fingerprint(&self) -> String {
         let form = match self.kind {
-            Kind::JsonText(_) => " json",
-            Kind::Rounded(_) => " rounded",
+            MysqlType::JsonText(_) => " json",
+            MysqlType::Rounded(_) => " rounded",
             _ => "",
         };
         let mapping = if self.kind.charset().is_some_and(Charset::differs_from_standard) { " mapped" } else { "" };
@@ -199,43 +199,43 @@ pub fn key_fields(scope: &Scope, index: usize) -> Vec<String> {
 }
 
 /// The shape of the rows of a linked table that have these columns.
-pub fn shape_of(scope: &Scope, index: usize, columns: Vec<(String, Kind)>) -> Result<Shape, Failure> {
-    let (names, kinds): (Vec<String>, Vec<Kind>) = columns.into_iter().unzip();
-    let binary = (0..kinds.len()).filter(|&column| kinds[column] == Kind::Bytes);
+pub fn shape_of(scope: &Scope, index: usize, columns: Vec<(String, MysqlType)>) -> Result<Shape, Failure> {
+    let (names, kinds): (Vec<String>, Vec<MysqlType>) = columns.into_iter().unzip();
+    let binary = (0..kinds.len()).filter(|&column| kinds[column] == MysqlType::Bytes);
     Ok(Shape::new(scope, index, names)?.with_binary_columns(binary))
 }
 
-fn is_json(definition: &[Token], column: &str) -> bool {
-    let constraint: Vec<Token> = tokens(&format!("CHECK (json_valid({}))", quoted(column)), 0).collect();
+fn is_json(definition: &[SqlToken], column: &str) -> bool {
+    let constraint: Vec<SqlToken> = tokens(&format!("CHECK (json_valid({}))", quoted(column)), 0).collect();
     definition.windows(constraint.len()).any(|part| part == constraint)
 }
 
-fn kind_of(declared: &str, charset: Option<Charset>) -> Option<Kind> {
-    let parts: Vec<Token> = tokens(declared, 0).collect();
+fn kind_of(declared: &str, charset: Option<Charset>) -> Option<MysqlType> {
+    let parts: Vec<SqlToken> = tokens(declared, 0).collect();
     let number = |at: usize| parts.get(at).and_then(|part| part.word().parse().ok()).unwrap_or(0);
     Some(match parts.first()?.word() {
-        "tinyint" | "smallint" | "mediumint" | "int" | "bigint" => Kind::Integer,
-        "year" if number(2) != 2 => Kind::Integer,
-        "float" => Kind::Float,
-        "double" if parts.get(1) == Some(&Token::Sign('(')) => Kind::Rounded(number(4)),
-        "double" => Kind::Double,
-        "decimal" => Kind::Decimal(number(2), number(4)),
-        "bit" => Kind::Bit,
-        "date" => Kind::Date,
-        "datetime" => Kind::Datetime(number(2)),
-        "timestamp" => Kind::Timestamp(number(2)),
-        "time" => Kind::Time(number(2)),
-        "char" | "varchar" | "tinytext" | "text" | "mediumtext" | "longtext" => Kind::Text(charset?),
-        "enum" => Kind::Enum(charset?, parts.iter().filter(|part| **part == Token::Sign('\'')).count()),
-        "set" => Kind::Set(charset?),
-        "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" => Kind::Bytes,
+        "tinyint" | "smallint" | "mediumint" | "int" | "bigint" => MysqlType::Integer,
+        "year" if number(2) != 2 => MysqlType::Integer,
+        "float" => MysqlType::Float,
+        "double" if parts.get(1) == Some(&SqlToken::Sign('(')) => MysqlType::Rounded(number(4)),
+        "double" => MysqlType::Double,
+        "decimal" => MysqlType::Decimal(number(2), number(4)),
+        "bit" => MysqlType::Bit,
+        "date" => MysqlType::Date,
+        "datetime" => MysqlType::Datetime(number(2)),
+        "timestamp" => MysqlType::Timestamp(number(2)),
+        "time" => MysqlType::Time(number(2)),
+        "char" | "varchar" | "tinytext" | "text" | "mediumtext" | "longtext" => MysqlType::Text(charset?),
+        "enum" => MysqlType::Enum(charset?, parts.iter().filter(|part| **part == SqlToken::Sign('\'')).count()),
+        "set" => MysqlType::Set(charset?),
+        "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" => MysqlType::Bytes,
         "geometry" | "point" | "linestring" | "polygon" | "multipoint" | "multilinestring" | "multipolygon" => {
-            Kind::Bytes
+            MysqlType::Bytes
         }
-        "geometrycollection" | "geomcollection" | "vector" => Kind::Bytes,
-        "json" => Kind::Json,
-        "uuid" => Kind::Uuid,
-        "inet4" | "inet6" => Kind::Inet,
+        "geometrycollection" | "geomcollection" | "vector" => MysqlType::Bytes,
+        "json" => MysqlType::Json,
+        "uuid" => MysqlType::Uuid,
+        "inet4" | "inet6" => MysqlType::Inet,
         _ => return None,
     })
 }

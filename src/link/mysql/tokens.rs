@@ -8,7 +8,7 @@ const NO_BACKSLASH_ESCAPES: u64 = 1 << 20;
 
 /// A part of a statement.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Token {
+pub enum SqlToken {
     /// A keyword, a number, or a name without quotes, in lower case.
     Word(String),
     /// A name in quotes.
@@ -17,23 +17,23 @@ pub enum Token {
     Sign(char),
 }
 
-impl Token {
+impl SqlToken {
     /// The name that the token may be.
     pub fn name(&self) -> Option<&str> {
         match self {
-            Token::Word(name) | Token::Quoted(name) => Some(name),
-            Token::Sign(_) => None,
+            SqlToken::Word(name) | SqlToken::Quoted(name) => Some(name),
+            SqlToken::Sign(_) => None,
         }
     }
 
     /// The keyword that the token may be, or nothing.
     pub fn word(&self) -> &str {
-        if let Token::Word(word) = self { word } else { "" }
+        if let SqlToken::Word(word) = self { word } else { "" }
     }
 }
 
 /// The tokens of a statement that ran with this `sql_mode`.
-pub fn tokens(mut rest: &str, mode: u64) -> impl Iterator<Item = Token> {
+pub fn tokens(mut rest: &str, mode: u64) -> impl Iterator<Item = SqlToken> {
     let is_letter = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '$' || !c.is_ascii();
     let mut is_in_code_comment = false;
     from_fn(move || {
@@ -53,17 +53,17 @@ pub fn tokens(mut rest: &str, mode: u64) -> impl Iterator<Item = Token> {
             } else if is_letter(first) {
                 let (word, after) = rest.split_at(rest.find(|c| !is_letter(c)).unwrap_or(rest.len()));
                 rest = after;
-                return Some(Token::Word(word.to_lowercase()));
+                return Some(SqlToken::Word(word.to_lowercase()));
             } else {
                 rest = &rest[1..];
                 if first == '`' || (first == '"' && mode & ANSI_QUOTES != 0) {
                     let name = until_quote(&mut rest, first, false)?;
-                    return Some(Token::Quoted(name.replace(&format!("{first}{first}"), &first.to_string())));
+                    return Some(SqlToken::Quoted(name.replace(&format!("{first}{first}"), &first.to_string())));
                 }
                 if first == '\'' || first == '"' {
                     until_quote(&mut rest, first, mode & NO_BACKSLASH_ESCAPES == 0)?;
                 }
-                return Some(Token::Sign(first));
+                return Some(SqlToken::Sign(first));
             }
         }
     })

@@ -47,7 +47,7 @@ struct Signs {
 }
 
 /// Tables that may have changed without events.
-pub struct Finding {
+pub struct UnloggedChange {
     /// The tables with new creation times, in the server's seconds.
     pub created: BTreeMap<usize, u32>,
     /// Whether a filtered statement may have changed any table.
@@ -58,7 +58,7 @@ pub struct Finding {
     after: Cursor,
 }
 
-struct State {
+struct WatchState {
     count: u64,
     signs: Signs,
     /// Until when the last change of the counters counts.
@@ -71,15 +71,15 @@ struct State {
 
 /// Watches the linked tables of one server.
 #[derive(Default)]
-pub struct Watch {
+pub struct UnloggedWatch {
     /// Wakes the reader of the log for a new finding.
     pub has_found: Notify,
     /// `None` until the log is open.
-    state: tokio::sync::Mutex<Option<State>>,
-    findings: Mutex<VecDeque<Finding>>,
+    state: tokio::sync::Mutex<Option<WatchState>>,
+    findings: Mutex<VecDeque<UnloggedChange>>,
 }
 
-impl Watch {
+impl UnloggedWatch {
     /// Continues with the signs in `from`, and returns the span that stores them. Some shards already have `applied`.
     pub async fn resume(
         &self,
@@ -102,7 +102,7 @@ impl Watch {
 
         let now = catalog.scope.context.clock.now();
         let count = applied.end(FINDINGS).unwrap_or_default().0 + 1;
-        let state = State { count, signs, settles_at: now, running_min: None, rested_at: now };
+        let state = WatchState { count, signs, settles_at: now, running_min: None, rested_at: now };
         Ok(self.state.lock().await.insert(state).span())
     }
 
@@ -116,20 +116,20 @@ impl Watch {
         let mut end = server.end().await?;
         if covers_all || !created.is_empty() {
             state.count += 1;
-            self.add(Finding { created, covers_all, span: state.span(), after: end.clone() });
+            self.add(UnloggedChange { created, covers_all, span: state.span(), after: end.clone() });
         }
         end.add(&state.span());
         Ok(end)
     }
 
     /// The next finding, if this part of the log has all events before it.
-    pub fn take(&self, read: &Cursor) -> Option<Finding> {
+    pub fn take(&self, read: &Cursor) -> Option<UnloggedChange> {
         let mut findings = self.findings.lock();
         findings.front().filter(|finding| read.includes(&finding.after))?;
         findings.pop_front()
     }
 
-    fn add(&self, mut finding: Finding) {
+    fn add(&self, mut finding: UnloggedChange) {
         let mut findings = self.findings.lock();
         if findings.len() == FINDINGS_MAX
             && let Some(last) = findings.pop_back()
@@ -142,7 +142,7 @@ impl Watch {
     }
 }
 
-impl State {
+impl WatchState {
     fn span(&self) -> Span {
         let bits = (u64::from(self.signs.created) << 32) | u64::from(self.signs.counters);
         Span::until(&FINDINGS.into(), Point(self.count, bits))

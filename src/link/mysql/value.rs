@@ -16,7 +16,7 @@ pub const INVALID: &str = "its value is not valid for its type or its character 
 
 /// The type of a column, as far as JSON and the order of keys depend on it. Times have their number of decimals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum MysqlType {
     /// The integers, and YEAR.
     Integer,
     /// FLOAT, as the shortest number that gives the same 32 bits.
@@ -57,7 +57,7 @@ pub enum Kind {
     Other,
 }
 
-impl Kind {
+impl MysqlType {
     /// Appends the JSON of a value.
     pub fn write(self, value: &Value, out: &mut Vec<u8>) -> Result<(), String> {
         self.try_write(value, out).ok_or_else(|| INVALID.to_owned())
@@ -81,7 +81,9 @@ impl Kind {
     /// The character set, if the values are texts.
     pub fn charset(self) -> Option<Charset> {
         match self {
-            Kind::Text(set) | Kind::JsonText(set) | Kind::Enum(set, _) | Kind::Set(set) => Some(set),
+            MysqlType::Text(set) | MysqlType::JsonText(set) | MysqlType::Enum(set, _) | MysqlType::Set(set) => {
+                Some(set)
+            }
             _ => None,
         }
     }
@@ -89,25 +91,30 @@ impl Kind {
     fn try_write(self, value: &Value, out: &mut Vec<u8>) -> Option<()> {
         match (self, value) {
             (_, Value::NULL) => out.extend_from_slice(b"null"),
-            (Kind::Integer, Value::Int(number)) => serde_json::to_writer(out, number).ok()?,
-            (Kind::Integer, Value::UInt(number)) => serde_json::to_writer(out, number).ok()?,
-            (Kind::Float, Value::Float(number)) => write_float(*number, out)?,
-            (Kind::Double, Value::Double(number)) => write_float(*number, out)?,
-            (Kind::Rounded(decimals), Value::Double(number)) => {
+            (MysqlType::Integer, Value::Int(number)) => serde_json::to_writer(out, number).ok()?,
+            (MysqlType::Integer, Value::UInt(number)) => serde_json::to_writer(out, number).ok()?,
+            (MysqlType::Float, Value::Float(number)) => write_float(*number, out)?,
+            (MysqlType::Double, Value::Double(number)) => write_float(*number, out)?,
+            (MysqlType::Rounded(decimals), Value::Double(number)) => {
                 write_float(format!("{number:.*}", usize::from(decimals)).parse::<f64>().ok()?, out)?
             }
             (_, Value::Bytes(bytes)) => self.write_bytes(bytes, out)?,
-            (Kind::Date, Value::Date(year, month, day, ..)) => write!(out, "\"{year:04}-{month:02}-{day:02}\"").ok()?,
-            (Kind::Datetime(decimals) | Kind::Timestamp(decimals), &Value::Date(year, month, day, h, m, s, micros)) => {
+            (MysqlType::Date, Value::Date(year, month, day, ..)) => {
+                write!(out, "\"{year:04}-{month:02}-{day:02}\"").ok()?
+            }
+            (
+                MysqlType::Datetime(decimals) | MysqlType::Timestamp(decimals),
+                &Value::Date(year, month, day, h, m, s, micros),
+            ) => {
                 let (separator, zone) = match self {
                     _ if month == 0 || day == 0 => (' ', ""),
-                    Kind::Timestamp(_) => ('T', "Z"),
+                    MysqlType::Timestamp(_) => ('T', "Z"),
                     _ => ('T', ""),
                 };
                 let whole = format_args!("{year:04}-{month:02}-{day:02}{separator}{h:02}:{m:02}:{s:02}");
                 write_time(whole, micros, decimals, zone, out)?;
             }
-            (Kind::Time(decimals), &Value::Time(is_negative, days, h, m, s, micros)) => {
+            (MysqlType::Time(decimals), &Value::Time(is_negative, days, h, m, s, micros)) => {
                 let sign = if is_negative { "-" } else { "" };
                 let hours = u64::from(days) * 24 + u64::from(h);
                 write_time(format_args!("{sign}{hours:02}:{m:02}:{s:02}"), micros, decimals, "", out)?;
@@ -120,14 +127,14 @@ impl Kind {
     fn write_bytes(self, bytes: &[u8], out: &mut Vec<u8>) -> Option<()> {
         let text = || str::from_utf8(bytes).ok();
         match self {
-            Kind::Text(charset) | Kind::Enum(charset, _) | Kind::Set(charset) => {
+            MysqlType::Text(charset) | MysqlType::Enum(charset, _) | MysqlType::Set(charset) => {
                 write_text(&charset.decode(bytes)?, out)
             }
-            Kind::Bytes => write_base64(bytes, out),
-            Kind::Decimal(..) => write_decimal(text()?, out)?,
-            Kind::Bit => serde_json::to_writer(out, &big_endian(bytes)?).ok()?,
-            Kind::Json => write_compact(text()?, out),
-            Kind::JsonText(charset) => {
+            MysqlType::Bytes => write_base64(bytes, out),
+            MysqlType::Decimal(..) => write_decimal(text()?, out)?,
+            MysqlType::Bit => serde_json::to_writer(out, &big_endian(bytes)?).ok()?,
+            MysqlType::Json => write_compact(text()?, out),
+            MysqlType::JsonText(charset) => {
                 let text = charset.decode(bytes)?;
                 // `ADD COLUMN` gives the existing rows an empty text, and a session can turn the constraint off.
                 match serde_json::from_str::<IgnoredAny>(&text) {
@@ -135,8 +142,8 @@ impl Kind {
                     Err(_) => write_text(&text, out),
                 }
             }
-            Kind::Uuid | Kind::Other => write_text(text()?, out),
-            Kind::Inet => write!(out, "\"{}\"", text()?.parse::<IpAddr>().ok()?).ok()?,
+            MysqlType::Uuid | MysqlType::Other => write_text(text()?, out),
+            MysqlType::Inet => write!(out, "\"{}\"", text()?.parse::<IpAddr>().ok()?).ok()?,
             _ => return None,
         }
         Some(())

@@ -10,7 +10,7 @@ use trivet_base::types::Template;
 
 use super::conversion::{Conversion, UnloggedColumn};
 use super::errors::Error;
-use super::session::Session;
+use super::session::PostgresSession;
 use super::types::Types;
 use crate::context::Failure;
 use crate::source::Scope;
@@ -51,8 +51,8 @@ pub struct Publication {
 /// A table, as the link maps it.
 pub struct LinkedTable {
     /// The table as the server describes it.
-    pub table: Table,
-    /// Converts the values of [`Table::logged_columns`].
+    pub table: PostgresTable,
+    /// Converts the values of [`PostgresTable::logged_columns`].
     pub conversion: Conversion,
     /// The generated columns that the definition names.
     pub unlogged: Vec<UnloggedColumn>,
@@ -60,7 +60,7 @@ pub struct LinkedTable {
 
 /// A table with its partitions.
 #[derive(Deserialize)]
-pub struct Table {
+pub struct PostgresTable {
     /// The object id, which a rename keeps.
     pub oid: u32,
     /// The quoted name with its schema.
@@ -72,9 +72,9 @@ pub struct Table {
     /// Whether row security applies to the user.
     pub hides_rows: bool,
     /// The table itself and all its descendants, in the order of their ids.
-    pub parts: Vec<Part>,
+    pub parts: Vec<TablePart>,
     /// The columns in their order.
-    pub columns: Vec<Column>,
+    pub columns: Vec<PostgresColumn>,
     /// The names of the columns of the primary key.
     pub primary: Vec<String>,
     /// Whether two rows can have the same primary key during a transaction.
@@ -82,7 +82,7 @@ pub struct Table {
     /// The schemas with the operators of the primary key, as a `search_path`.
     pub operator_schemas: String,
     /// The entries of the publication that cover the table.
-    pub entries: Vec<Entry>,
+    pub entries: Vec<PublicationEntry>,
     /// The ids of the table, of its primary key and of the publication, and the options of the publication.
     pub version: String,
     /// The same in release 0.4.0.
@@ -91,7 +91,7 @@ pub struct Table {
 
 /// A table or one of its descendants.
 #[derive(Deserialize)]
-pub struct Part {
+pub struct TablePart {
     /// The object id, by which the log announces it.
     pub oid: u32,
     /// The quoted name with its schema.
@@ -103,8 +103,8 @@ pub struct Part {
     /// Whether its changes reach the log.
     pub is_logged: bool,
     /// Which columns of an old row the log has.
-    pub identity: Identity,
-    /// The columns of [`Identity::Index`]. None are left once the index has been dropped.
+    pub identity: ReplicaIdentity,
+    /// The columns of [`ReplicaIdentity::Index`]. None are left once the index has been dropped.
     pub identity_columns: Vec<String>,
     /// Whether a publication has only some of its columns. The link's own entry for the table does not count.
     pub has_column_list: bool,
@@ -118,7 +118,7 @@ pub struct Part {
 
 /// The columns of an old row that the log has.
 #[derive(Clone, Copy, Deserialize, PartialEq, Eq)]
-pub enum Identity {
+pub enum ReplicaIdentity {
     /// Those of the primary key.
     #[serde(rename = "d")]
     Default,
@@ -135,7 +135,7 @@ pub enum Identity {
 
 /// A column of a table.
 #[derive(Deserialize)]
-pub struct Column {
+pub struct PostgresColumn {
     /// The name, without quotes.
     pub name: String,
     /// Its number, which no later column of the table gets.
@@ -154,7 +154,7 @@ pub struct Column {
 
 /// A table, a schema or all tables, as a publication lists them.
 #[derive(Deserialize)]
-pub struct Entry {
+pub struct PublicationEntry {
     /// The ancestor of a partition through which the entry covers it.
     pub ancestor: Option<String>,
     /// Whether it names one table.
@@ -170,7 +170,7 @@ pub struct Entry {
 impl Catalog {
     /// Describes these tables of the scope, on a server with this major version.
     pub async fn load(
-        session: &mut Session,
+        session: &mut PostgresSession,
         version: u32,
         scope: &Scope,
         indexes: Range<usize>,
@@ -184,7 +184,7 @@ impl Catalog {
 
         let mut attempts = 1;
         loop {
-            let (user, publication, found): (_, _, Vec<Option<Table>>) =
+            let (user, publication, found): (_, _, Vec<Option<PostgresTable>>) =
                 session.query(sql, &[&names, publication(scope)]).await?;
             if found.len() != indexes.len() {
                 return Err(Error::malformed().into());
@@ -194,7 +194,7 @@ impl Catalog {
             let oids: BTreeSet<u32> = columns.map(|column| column.type_oid).collect();
             let types = Types::load(session, &oids).await?;
             if attempts == ATTEMPTS_MAX || oids.iter().all(|oid| !types.base_name(*oid).is_empty()) {
-                let link = |(index, table): (usize, Option<Table>)| {
+                let link = |(index, table): (usize, Option<PostgresTable>)| {
                     table.map(|table| LinkedTable::new(scope, index, table, &types)).transpose()
                 };
                 let tables = indexes.zip(found).map(link).collect::<Result<_, _>>()?;
@@ -205,19 +205,19 @@ impl Catalog {
     }
 }
 
-impl Table {
+impl PostgresTable {
     /// The columns that the log has.
-    pub fn logged_columns(&self) -> impl Iterator<Item = &Column> {
+    pub fn logged_columns(&self) -> impl Iterator<Item = &PostgresColumn> {
         self.columns.iter().filter(|column| column.is_logged)
     }
 }
 
 impl LinkedTable {
     /// Maps the table with this index in the scope. Stops the link if its definition does not fit the columns.
-    pub fn new(scope: &Scope, index: usize, table: Table, types: &Types) -> Result<LinkedTable, Failure> {
+    pub fn new(scope: &Scope, index: usize, table: PostgresTable, types: &Types) -> Result<LinkedTable, Failure> {
         let definition = scope.definition(index);
         if !definition.to.exclude.is_empty() {
-            let id = |column: &Column| format!("{:08x} {} {}", table.oid, column.number, scope.connection);
+            let id = |column: &PostgresColumn| format!("{:08x} {} {}", table.oid, column.number, scope.connection);
             let columns = table.columns.iter().map(|column| (id(column), column.name.clone())).collect();
             scope.parts[scope.part_of(index)].exclusions.lock().note_ids(definition, columns);
         }
@@ -234,12 +234,12 @@ impl LinkedTable {
     }
 
     /// Whether the link reads a column.
-    pub fn uses(&self, column: &Column) -> bool {
+    pub fn uses(&self, column: &PostgresColumn) -> bool {
         column.is_logged && (self.conversion.uses(&column.name) || self.table.primary.contains(&column.name))
     }
 
     /// The columns that the link reads.
-    pub fn used_columns(&self) -> impl Iterator<Item = &Column> {
+    pub fn used_columns(&self) -> impl Iterator<Item = &PostgresColumn> {
         self.table.columns.iter().filter(|column| self.uses(column))
     }
 }

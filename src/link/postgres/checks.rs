@@ -3,9 +3,9 @@
 //! No statement may make the application's writes fail. So a table is published last, and only if nothing else is wrong
 //! with it. `identity` lists the dangers.
 
-use super::catalog::{Catalog, Identity, LinkedTable, Part, Table, publication};
+use super::catalog::{Catalog, LinkedTable, PostgresTable, ReplicaIdentity, TablePart, publication};
 use super::connection::quoted;
-use super::identity::{self, VERSION_WITH_GENERATED, Verdict};
+use super::identity::{self, IdentityVerdict, VERSION_WITH_GENERATED};
 use super::problems::Problems;
 use super::values::Kind;
 use crate::source::Scope;
@@ -16,7 +16,7 @@ const VIA_ROOT: &str = "publish_via_partition_root = true";
 const WITH_GENERATED: &str = "publish_generated_columns = stored";
 
 /// One check of a catalog.
-struct Check<'a> {
+struct CatalogCheck<'a> {
     catalog: &'a Catalog,
     /// The major version of the server.
     version: u32,
@@ -44,7 +44,7 @@ fn check_tables(
     version: u32,
     problems: &mut Problems,
 ) {
-    let mut check = Check { catalog, version, publication: quoted(publication(scope)), problems };
+    let mut check = CatalogCheck { catalog, version, publication: quoted(publication(scope)), problems };
     let tables: Vec<&LinkedTable> = tables.iter().flatten().filter(|table| check.accepts(table)).collect();
 
     tables.iter().for_each(|table| check.grant_rights(table));
@@ -59,7 +59,7 @@ pub fn warnings(scope: &Scope, catalog: &Catalog, version: u32) -> Vec<String> {
     let tables = || catalog.tables.iter().flatten();
     let mut warnings = Vec::new();
 
-    let full = tables().flat_map(|it| &it.table.parts).filter(|it| it.has_rows && it.identity == Identity::Full);
+    let full = tables().flat_map(|it| &it.table.parts).filter(|it| it.has_rows && it.identity == ReplicaIdentity::Full);
     if let Some(names) = shown(full.map(|part| part.name.clone())).filter(|_| version >= VERSION_WITH_GENERATED) {
         warnings.push(format!(
             "REPLICA IDENTITY FULL makes all updates of {names} fail while they have a generated column that is not \
@@ -89,10 +89,10 @@ fn shown(names: impl Iterator<Item = String>) -> Option<String> {
     }
 }
 
-impl Check<'_> {
+impl CatalogCheck<'_> {
     /// Whether statements can make a table fit. Otherwise, it notes the cause.
     fn accepts(&mut self, linked: &LinkedTable) -> bool {
-        let Table { name, kind, parts, primary, is_deferrable, entries, .. } = &linked.table;
+        let PostgresTable { name, kind, parts, primary, is_deferrable, entries, .. } = &linked.table;
         let via_root = self.catalog.publication.as_ref().is_some_and(|publication| publication.via_root);
         let root = entries.iter().find_map(|entry| entry.ancestor.as_ref()).filter(|_| via_root);
 
@@ -115,7 +115,7 @@ impl Check<'_> {
     }
 
     fn refusal_of_key(&self, linked: &LinkedTable) -> Option<String> {
-        let Table { name, primary, columns, .. } = &linked.table;
+        let PostgresTable { name, primary, columns, .. } = &linked.table;
         let types = &self.catalog.types;
         columns.iter().find_map(|column| {
             let is_primary = primary.contains(&column.name);
@@ -135,7 +135,7 @@ impl Check<'_> {
     fn refusal_of_identity(&self, linked: &LinkedTable) -> Option<String> {
         let mut parts = linked.table.parts.iter().filter(|part| part.has_rows);
         parts.find_map(|part| match identity::judge(self.catalog, linked, part, self.version) {
-            Verdict::Refused(text) => Some(text),
+            IdentityVerdict::Refused(text) => Some(text),
             _ => None,
         })
     }
@@ -157,10 +157,10 @@ impl Check<'_> {
 
     /// Makes an existing publication send each column that a replica identity may get.
     fn publish_all_columns(&mut self, linked: &LinkedTable) {
-        let Table { name, columns, parts, primary, entries, .. } = &linked.table;
+        let PostgresTable { name, columns, parts, primary, entries, .. } = &linked.table;
         let is_identity = |column: &String| {
-            let in_part = |part: &Part| {
-                part.has_rows && (part.identity == Identity::Full || part.identity_columns.contains(column))
+            let in_part = |part: &TablePart| {
+                part.has_rows && (part.identity == ReplicaIdentity::Full || part.identity_columns.contains(column))
             };
             primary.contains(column) || parts.iter().any(in_part)
         };
@@ -181,15 +181,15 @@ impl Check<'_> {
                                   or run this, which makes each update log its whole old row";
         for part in linked.table.parts.iter().filter(|part| part.has_rows) {
             let (cause, identity) = match identity::judge(self.catalog, linked, part, self.version) {
-                Verdict::NeedsDefault(cause) => (cause, "DEFAULT"),
-                Verdict::NeedsFull => (NEEDS_FULL, "FULL"),
-                Verdict::Fits | Verdict::Refused(_) => continue,
+                IdentityVerdict::NeedsDefault(cause) => (cause, "DEFAULT"),
+                IdentityVerdict::NeedsFull => (NEEDS_FULL, "FULL"),
+                IdentityVerdict::Fits | IdentityVerdict::Refused(_) => continue,
             };
             self.problems.correct(cause, format!("ALTER TABLE {} REPLICA IDENTITY {identity}", part.name));
         }
     }
 
-    fn set_logged(&mut self, table: &Table) {
+    fn set_logged(&mut self, table: &PostgresTable) {
         let cause = "the log lacks unlogged tables; this locks each one while it rewrites it";
         for part in table.parts.iter().filter(|part| !part.is_logged) {
             self.problems.correct(cause, format!("ALTER TABLE {} SET LOGGED", part.name));
@@ -215,7 +215,8 @@ impl Check<'_> {
             self.alter("the publication lacks tables", &format!("ADD TABLE {}", table.name));
         }
 
-        let is_listed = |table: &&Table| table.entries.iter().any(|entry| entry.is_listed && entry.ancestor.is_none());
+        let is_listed =
+            |table: &&PostgresTable| table.entries.iter().any(|entry| entry.is_listed && entry.ancestor.is_none());
         if publication.has_all_operations {
             return;
         }

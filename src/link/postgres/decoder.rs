@@ -12,14 +12,14 @@ use std::sync::Arc;
 use super::conversion::Conversion;
 use super::description::Description;
 use super::errors::Error;
-use super::pgoutput::{Change, Datum, Message, Relation};
+use super::pgoutput::{Datum, PgoutputMessage, Relation, TupleChange};
 use super::timelines::Timelines;
 use super::types::Types;
 use super::visibility::Visibility;
 use crate::source::{Event, EventKind, Point, Scope};
 
 /// A linked table with the columns that the log has announced.
-struct Mapping {
+struct RelationMapping {
     table: usize,
     /// `None` if the definition does not fit these columns, or if an excluded one may have another name in them.
     conversion: Option<Conversion>,
@@ -36,11 +36,11 @@ pub struct PartitionChange {
 }
 
 /// The state of one reading of the log.
-pub struct Decoder {
+pub struct PgoutputDecoder {
     scope: Scope,
     timelines: Timelines,
     visibility: Arc<Visibility>,
-    mappings: HashMap<u32, Mapping>,
+    mappings: HashMap<u32, RelationMapping>,
     /// For the id of a table, the linked tables that its next change makes stale.
     doubts: HashMap<u32, BTreeSet<usize>>,
     /// The id and the replica identity of the table or partition that has the next change, if it was just announced.
@@ -51,10 +51,10 @@ pub struct Decoder {
     passed: Point,
 }
 
-impl Decoder {
+impl PgoutputDecoder {
     /// A decoder that omits the events before `from`.
-    pub fn new(scope: Scope, timelines: Timelines, visibility: Arc<Visibility>, from: Point) -> Decoder {
-        Decoder {
+    pub fn new(scope: Scope, timelines: Timelines, visibility: Arc<Visibility>, from: Point) -> PgoutputDecoder {
+        PgoutputDecoder {
             scope,
             timelines,
             visibility,
@@ -80,15 +80,17 @@ impl Decoder {
     }
 
     /// For a message between two transactions, the position before which all commits have arrived.
-    pub fn boundary(&self, message: &Message<'_>) -> Option<u64> {
+    pub fn boundary(&self, message: &PgoutputMessage<'_>) -> Option<u64> {
         match (message, self.transaction) {
-            (Message::Begin { commit: position, .. } | Message::Keepalive(position), None) => Some(*position),
+            (PgoutputMessage::Begin { commit: position, .. } | PgoutputMessage::Keepalive(position), None) => {
+                Some(*position)
+            }
             _ => None,
         }
     }
 
     /// The partition that the log has just announced for a change of a linked table.
-    pub fn partition(&self, change: &Change<'_>) -> Option<PartitionChange> {
+    pub fn partition(&self, change: &TupleChange<'_>) -> Option<PartitionChange> {
         let (partition, _) = self.announced.as_ref().filter(|(oid, _)| *oid != change.oid)?;
         let (_, xid) = self.transaction?;
         Some(PartitionChange { table: self.mappings.get(&change.oid)?.table, partition: *partition, xid })
@@ -121,7 +123,7 @@ impl Decoder {
 
             let is_absent = |name: &String| columns.iter().all(|column| column.name != *name);
             if description.is_some_and(|description| description.excluded.iter().any(is_absent)) {
-                self.mappings.insert(*oid, Mapping { table, conversion: None });
+                self.mappings.insert(*oid, RelationMapping { table, conversion: None });
                 return false;
             }
 
@@ -130,20 +132,20 @@ impl Decoder {
             let conversion = Conversion::new(&self.scope, table, kinds, unlogged, types.charset.clone()).ok();
             let primary = description.map_or(&[][..], |description| &description.schema.primary);
             let conversion = conversion.map(|conversion| conversion.with_primary_key(primary));
-            self.mappings.insert(*oid, Mapping { table, conversion });
+            self.mappings.insert(*oid, RelationMapping { table, conversion });
         }
         by_name == by_oid
     }
 
-    /// Appends the events of a message. A relation needs [`Decoder::announce`] instead.
-    pub fn decode(&mut self, message: &Message<'_>, events: &mut Vec<Event>) -> Result<(), Error> {
+    /// Appends the events of a message. A relation needs [`PgoutputDecoder::announce`] instead.
+    pub fn decode(&mut self, message: &PgoutputMessage<'_>, events: &mut Vec<Event>) -> Result<(), Error> {
         match (message, self.transaction) {
-            (Message::Begin { commit, xid, .. }, None) => self.transaction = Some((Point(*commit, 0), *xid)),
-            (Message::Commit(end), Some(_)) | (Message::Keepalive(end), None) => {
+            (PgoutputMessage::Begin { commit, xid, .. }, None) => self.transaction = Some((Point(*commit, 0), *xid)),
+            (PgoutputMessage::Commit(end), Some(_)) | (PgoutputMessage::Keepalive(end), None) => {
                 self.transaction = None;
                 self.emit(Point(*end, 0), EventKind::Passed, events);
             }
-            (Message::Change(_) | Message::Truncate(_), Some((Point(commit, rows), xid))) => {
+            (PgoutputMessage::Change(_) | PgoutputMessage::Truncate(_), Some((Point(commit, rows), xid))) => {
                 let point = Point(commit, rows + 1);
                 self.transaction = Some((point, xid));
                 self.check_identity(message);
@@ -154,16 +156,16 @@ impl Decoder {
                     self.emit(point, kind, events);
                 }
             }
-            (Message::Keepalive(_) | Message::Relation(_) | Message::Other, _) => {}
+            (PgoutputMessage::Keepalive(_) | PgoutputMessage::Relation(_) | PgoutputMessage::Other, _) => {}
             _ => return Err(Error::malformed()),
         }
         Ok(())
     }
 
     /// Doubts a table if the log can omit a change of the key. Each partition has its own replica identity.
-    fn check_identity(&mut self, message: &Message<'_>) {
-        let (Some((_, identity)), Message::Change(change)) = (self.announced.take(), message) else { return };
-        if let Some(Mapping { table, conversion: Some(conversion) }) = self.mappings.get(&change.oid)
+    fn check_identity(&mut self, message: &PgoutputMessage<'_>) {
+        let (Some((_, identity)), PgoutputMessage::Change(change)) = (self.announced.take(), message) else { return };
+        if let Some(RelationMapping { table, conversion: Some(conversion) }) = self.mappings.get(&change.oid)
             && !conversion.key_columns().all(|column| identity.contains(column))
         {
             self.doubts.entry(change.oid).or_default().insert(*table);
@@ -171,14 +173,16 @@ impl Decoder {
     }
 
     /// A copy replaces a change that the log describes too poorly. If the cause remains, the checks hold that copy up.
-    fn effect(&mut self, message: &Message<'_>) -> Option<EventKind> {
+    fn effect(&mut self, message: &PgoutputMessage<'_>) -> Option<EventKind> {
         let oids = match message {
-            Message::Change(change) if self.doubts.contains_key(&change.oid) => std::slice::from_ref(&change.oid),
-            Message::Change(change) => {
+            PgoutputMessage::Change(change) if self.doubts.contains_key(&change.oid) => {
+                std::slice::from_ref(&change.oid)
+            }
+            PgoutputMessage::Change(change) => {
                 let mapping = self.mappings.get(&change.oid)?;
                 return Some(mapping.convert(change).unwrap_or_else(|| EventKind::Altered(vec![mapping.table])));
             }
-            Message::Truncate(oids) => oids,
+            PgoutputMessage::Truncate(oids) => oids,
             _ => return None,
         };
 
@@ -206,8 +210,8 @@ impl Decoder {
     }
 }
 
-impl Mapping {
-    fn convert(&self, change: &Change<'_>) -> Option<EventKind> {
+impl RelationMapping {
+    fn convert(&self, change: &TupleChange<'_>) -> Option<EventKind> {
         let conversion = self.conversion.as_ref()?;
         let old_datum = |index: usize| change.old.as_ref()?.get(index).copied();
         // The old row has NULL in the columns outside the replica identity.

@@ -70,7 +70,7 @@ impl Error {
 
 impl From<io::Error> for Error {
     fn from(error: io::Error) -> Error {
-        cause::of_socket(&error).map_or_else(Error::closed, Error::Broken)
+        cause::describe_socket_error(&error).map_or_else(Error::closed, Error::Broken)
     }
 }
 

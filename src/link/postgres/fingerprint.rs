@@ -8,7 +8,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
 
-use super::catalog::{Column, LinkedTable};
+use super::catalog::{LinkedTable, PostgresColumn};
 use super::types::Types;
 use crate::source::Schema;
 
@@ -22,7 +22,7 @@ pub fn schema(linked: &LinkedTable, types: &Types) -> Schema {
     let table = &linked.table;
     let mut facts = vec![table.version.clone()];
     facts.extend(table.entries.iter().map(|entry| entry.version.clone()));
-    for Column { name, number, type_oid, .. } in linked.used_columns() {
+    for PostgresColumn { name, number, type_oid, .. } in linked.used_columns() {
         let format = types.format(*type_oid);
         let kind = types.kind(*type_oid);
         facts.push(format!("{name} {number} {format} {kind:?} {}", types.definition(*type_oid)));
@@ -56,7 +56,7 @@ fn released_fingerprint(linked: &LinkedTable, types: &Types) -> String {
     let mut facts = vec![table.released_version.clone()];
     facts.extend(table.parts.iter().map(|part| part.released_version.clone()));
     facts.extend(table.entries.iter().map(|entry| entry.released_version.clone()));
-    for Column { name, type_oid, released_version, .. } in linked.used_columns() {
+    for PostgresColumn { name, type_oid, released_version, .. } in linked.used_columns() {
         facts.push(format!("{name} {released_version} Some({:?}) {}", types.kind(*type_oid), types.labels(*type_oid)));
     }
     finish(Sha256::new_with_prefix(facts.join("\0")))

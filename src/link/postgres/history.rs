@@ -11,9 +11,9 @@ use std::time::Duration;
 use trivet_base::runtime::Attempts;
 
 use super::errors::{Error, UNDEFINED, gap};
-use super::pgoutput::Message;
-use super::receiver::Receiver;
-use super::shared::{Shared, inserted_end};
+use super::pgoutput::PgoutputMessage;
+use super::receiver::LogReceiver;
+use super::shared::{SourceState, inserted_end};
 use super::slot;
 use super::timelines::last_point;
 use crate::context::Failure;
@@ -25,7 +25,7 @@ const FAILOVER_PAUSE: Duration = Duration::from_secs(1);
 
 /// The result of a check after which the link can continue.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum History {
+pub enum HistoryVerdict {
     /// The server has the applied log.
     Same,
     /// It may have other changes at those positions, so all tables need a copy.
@@ -57,7 +57,7 @@ impl Witness {
     }
 
     /// Runners of release 0.4.0 store none.
-    fn of(cursor: &Cursor) -> Option<Witness> {
+    fn from_cursor(cursor: &Cursor) -> Option<Witness> {
         cursor.end(COMMIT_STREAM).map(|Point(position, time)| Witness { position, time })
     }
 
@@ -72,8 +72,8 @@ impl Witness {
 }
 
 /// Fails if the server lacks applied transactions.
-pub async fn check(shared: &Arc<Shared>, applied: &Cursor) -> Result<History, Failure> {
-    let witness = Witness::of(applied);
+pub async fn check(shared: &Arc<SourceState>, applied: &Cursor) -> Result<HistoryVerdict, Failure> {
+    let witness = Witness::from_cursor(applied);
     let server_end = inserted_end(&mut *shared.control.lock().await).await?;
     if !shared.timelines.includes(applied, server_end) || witness.is_some_and(|it| it.end() > server_end) {
         if shared.timelines.shares_system(applied) {
@@ -82,25 +82,25 @@ pub async fn check(shared: &Arc<Shared>, applied: &Cursor) -> Result<History, Fa
         return Err(lost(shared));
     }
 
-    let Some(witness) = witness else { return Ok(History::Same) };
+    let Some(witness) = witness else { return Ok(HistoryVerdict::Same) };
     let until = last_point(applied).0.max(witness.end());
     let confirmed = slot::confirmed(&mut *shared.control.lock().await, &shared.scope).await?;
     // The start of the log reports a slot that is missing or ahead.
-    let Some(confirmed) = confirmed.filter(|confirmed| *confirmed < until) else { return Ok(History::Same) };
+    let Some(confirmed) = confirmed.filter(|confirmed| *confirmed < until) else { return Ok(HistoryVerdict::Same) };
     let expected = Some(witness).filter(|witness| confirmed < witness.end());
     if expected.is_some_and(|witness| !witness.is_commit()) {
-        return Ok(History::Doubtful);
+        return Ok(HistoryVerdict::Doubtful);
     }
 
     // The server sends only its durable log.
     shared.end().await?;
-    let receiver = Receiver::start(shared, shared.open(true).await?, confirmed).await?;
+    let receiver = LogReceiver::start(shared, shared.open(true).await?, confirmed).await?;
     match read_again(shared, receiver, witness, until).await {
         Ok(read) if expected.is_some() && !read.has_witness => Err(lost(shared)),
-        Ok(read) if read.last == expected => Ok(History::Same),
-        Ok(_) => Ok(History::Doubtful),
+        Ok(read) if read.last == expected => Ok(HistoryVerdict::Same),
+        Ok(_) => Ok(HistoryVerdict::Doubtful),
         // The publication was missing in that part of the log.
-        Err(error) if error.is(UNDEFINED) => Ok(History::Doubtful),
+        Err(error) if error.is(UNDEFINED) => Ok(HistoryVerdict::Doubtful),
         Err(error) => Err(error.into()),
     }
 }
@@ -113,20 +113,25 @@ struct Commits {
 }
 
 /// Reads the commits before the position `until`.
-async fn read_again(shared: &Shared, mut receiver: Receiver, witness: Witness, until: u64) -> Result<Commits, Error> {
+async fn read_again(
+    shared: &SourceState,
+    mut receiver: LogReceiver,
+    witness: Witness,
+    until: u64,
+) -> Result<Commits, Error> {
     let mut commits = Commits::default();
     loop {
         for data in receiver.reads.recv().await.ok_or_else(Error::closed)?? {
-            let reached = match Message::parse(&data, &shared.charset)? {
-                Message::Begin { commit, time, .. } if commit < until => {
+            let reached = match PgoutputMessage::parse(&data, &shared.charset)? {
+                PgoutputMessage::Begin { commit, time, .. } if commit < until => {
                     let found = Witness::commit(commit, time);
                     commits.has_witness |= found == witness;
                     commits.last = Some(found);
                     found.end()
                 }
-                Message::Begin { commit: position, .. } | Message::Commit(position) | Message::Keepalive(position) => {
-                    position
-                }
+                PgoutputMessage::Begin { commit: position, .. }
+                | PgoutputMessage::Commit(position)
+                | PgoutputMessage::Keepalive(position) => position,
                 _ => continue,
             };
             if reached >= until {
@@ -138,7 +143,7 @@ async fn read_again(shared: &Shared, mut receiver: Receiver, witness: Witness, u
 
 /// A primary never gets the transactions that it lacks. But during a failover, its address may soon lead to a better
 /// server. This then fails, so the link starts again.
-async fn wait_for_other_primary(shared: &Shared) -> Result<(), Error> {
+async fn wait_for_other_primary(shared: &SourceState) -> Result<(), Error> {
     let context = &shared.scope.context;
     let minutes = FAILOVER_MAX.as_secs() / 60;
     let text = format!("the link waits up to {minutes} minutes for another primary; {}", lost(shared).text);
@@ -151,7 +156,7 @@ async fn wait_for_other_primary(shared: &Shared) -> Result<(), Error> {
     Ok(())
 }
 
-fn lost(shared: &Shared) -> Failure {
+fn lost(shared: &SourceState) -> Failure {
     let cause = "the server lacks transactions that the link has applied, because it is another server, or was restored \
                  or promoted";
     gap(&shared.scope.context, cause)

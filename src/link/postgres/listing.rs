@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use super::identity::VERSION_WITH_GENERATED;
-use super::session::Session;
+use super::session::PostgresSession;
 use super::types::Types;
 use super::values::Kind;
 use crate::connections::Database;
@@ -30,7 +30,7 @@ const QUERY: &str = "SELECT to_json(ARRAY(
     LIMIT $2::int))";
 
 #[derive(Deserialize)]
-struct Table {
+struct KeyedTable {
     name: String,
     is_deferrable: bool,
     has_children: bool,
@@ -49,9 +49,9 @@ pub type Refusals = BTreeMap<String, &'static str>;
 
 /// The tables without their partitions: at least one, and at most one more than [`LISTED_TABLES_MAX`].
 pub async fn list_tables(database: &Database, schema: &str) -> Result<(Vec<ListedTable>, Refusals), Failure> {
-    let mut session = Session::open(database, "trivet", false).await?;
+    let mut session = PostgresSession::open(database, "trivet", false).await?;
     let limit = (LISTED_TABLES_MAX + 1).to_string();
-    let tables: Vec<Table> = session.query(QUERY, &[schema, &limit, &VERSION_WITH_GENERATED.to_string()]).await?;
+    let tables: Vec<KeyedTable> = session.query(QUERY, &[schema, &limit, &VERSION_WITH_GENERATED.to_string()]).await?;
     let oids = tables.iter().flat_map(|table| &table.primary).map(|column| column.type_oid).collect();
     let types = Types::load(&mut session, &oids).await?;
     session.close().await;
@@ -61,7 +61,7 @@ pub async fn list_tables(database: &Database, schema: &str) -> Result<(Vec<Liste
 
     let refusals = tables.iter().filter_map(|table| Some((table.name.clone(), refusal(table, &types)?))).collect();
     // The log has cascaded changes. A key with further columns would need more than the default replica identity.
-    let listed = |table: Table| ListedTable {
+    let listed = |table: KeyedTable| ListedTable {
         name: table.name,
         primary: table.primary.into_iter().map(|column| column.name).collect(),
         parent_column: None,
@@ -69,7 +69,7 @@ pub async fn list_tables(database: &Database, schema: &str) -> Result<(Vec<Liste
     Ok((tables.into_iter().map(listed).collect(), refusals))
 }
 
-fn refusal(table: &Table, types: &Types) -> Option<&'static str> {
+fn refusal(table: &KeyedTable, types: &Types) -> Option<&'static str> {
     if table.has_children {
         Some("other tables inherit from it: link those tables")
     } else if table.is_deferrable {

@@ -38,7 +38,7 @@ pub struct RelationColumn {
 
 /// An insertion, an update or a deletion.
 #[derive(Debug)]
-pub struct Change<'a> {
+pub struct TupleChange<'a> {
     /// The id of the [`Relation`] that has the row.
     pub oid: u32,
     /// The replica identity before the change. An update omits it if it is unchanged and small.
@@ -49,7 +49,7 @@ pub struct Change<'a> {
 
 /// A message of the replication stream.
 #[derive(Debug)]
-pub enum Message<'a> {
+pub enum PgoutputMessage<'a> {
     /// The server has decoded its log up to this position.
     Keepalive(u64),
     /// A transaction begins.
@@ -66,35 +66,35 @@ pub enum Message<'a> {
     /// Precedes the first change of a table in a session, and the first after DDL. A partition follows its root.
     Relation(Relation),
     /// A row has changed.
-    Change(Change<'a>),
+    Change(TupleChange<'a>),
     /// These tables were truncated.
     Truncate(Vec<u32>),
     /// An origin, the name of a type, or a marker.
     Other,
 }
 
-impl Message<'_> {
+impl PgoutputMessage<'_> {
     /// Parses the body of a `CopyData`. It converts names, but no values.
-    pub fn parse<'a>(data: &'a [u8], charset: &Charset) -> Result<Message<'a>, Error> {
+    pub fn parse<'a>(data: &'a [u8], charset: &Charset) -> Result<PgoutputMessage<'a>, Error> {
         let mut input = Input(data);
         match input.u8()? {
-            b'k' => return Ok(Message::Keepalive(input.u64()?)),
+            b'k' => return Ok(PgoutputMessage::Keepalive(input.u64()?)),
             // Two positions and a time precede the message of the plugin.
             b'w' => input.skip(24)?,
             _ => return Err(Error::malformed()),
         };
 
         Ok(match input.u8()? {
-            b'B' => Message::Begin { commit: input.u64()?, time: input.u64()?, xid: input.u32()? },
-            b'C' => Message::Commit(input.skip(9)?.u64()?),
-            b'R' => Message::Relation(input.relation(charset)?),
-            tag @ (b'I' | b'U' | b'D') => Message::Change(input.change(tag)?),
+            b'B' => PgoutputMessage::Begin { commit: input.u64()?, time: input.u64()?, xid: input.u32()? },
+            b'C' => PgoutputMessage::Commit(input.skip(9)?.u64()?),
+            b'R' => PgoutputMessage::Relation(input.relation(charset)?),
+            tag @ (b'I' | b'U' | b'D') => PgoutputMessage::Change(input.change(tag)?),
             b'T' => {
                 let count = input.u32()?;
                 let _options = input.u8()?;
-                Message::Truncate((0..count).map(|_| input.u32()).collect::<Result<_, _>>()?)
+                PgoutputMessage::Truncate((0..count).map(|_| input.u32()).collect::<Result<_, _>>()?)
             }
-            b'O' | b'Y' | b'M' => Message::Other,
+            b'O' | b'Y' | b'M' => PgoutputMessage::Other,
             _ => return Err(Error::malformed()),
         })
     }
@@ -184,7 +184,7 @@ impl<'a> Input<'a> {
         Ok(Relation { oid, schema, name, columns: self.list(column)? })
     }
 
-    fn change(&mut self, tag: u8) -> Result<Change<'a>, Error> {
+    fn change(&mut self, tag: u8) -> Result<TupleChange<'a>, Error> {
         let oid = self.u32()?;
         let image = self.u8()?;
         let first = Some(self.list(Self::datum)?);
@@ -194,6 +194,6 @@ impl<'a> Input<'a> {
             (b'D', b'O' | b'K') => (first, None),
             _ => return Err(Error::malformed()),
         };
-        Ok(Change { oid, old, new })
+        Ok(TupleChange { oid, old, new })
     }
 }

@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 use trivet_base::runtime::{Clock, Task, spawn, timeout_at};
 
 use super::errors::Error;
-use super::session::{SILENCE_MAX, Session, refusal};
-use super::shared::Shared;
+use super::session::{PostgresSession, SILENCE_MAX, refusal};
+use super::shared::SourceState;
 use super::slot;
 use crate::context::Failure;
 
@@ -28,7 +28,7 @@ const EPOCH_US: u64 = 946_684_800_000_000;
 type Read = Result<Vec<Bytes>, Error>;
 
 /// One session that holds the slot.
-pub struct Receiver {
+pub struct LogReceiver {
     /// The reads that wait. An error is the last one.
     pub reads: mpsc::Receiver<Read>,
     /// The rest of the last read that was taken.
@@ -38,9 +38,13 @@ pub struct Receiver {
     task: Task<()>,
 }
 
-impl Receiver {
+impl LogReceiver {
     /// Acquires the slot, and receives the transactions that commit at `from` or later.
-    pub async fn start(shared: &Arc<Shared>, mut session: Session, from: u64) -> Result<Receiver, Failure> {
+    pub async fn start(
+        shared: &Arc<SourceState>,
+        mut session: PostgresSession,
+        from: u64,
+    ) -> Result<LogReceiver, Failure> {
         slot::acquire(&mut *shared.control.lock().await, &mut session, &shared.scope, from).await?;
 
         let (sender, reads) = mpsc::channel(READS_MAX);
@@ -50,18 +54,18 @@ impl Receiver {
                 let _ = sender.send(Err(error)).await;
             }
         });
-        Ok(Receiver { reads, undecoded: Default::default(), has_sent: false, task })
+        Ok(LogReceiver { reads, undecoded: Default::default(), has_sent: false, task })
     }
 }
 
-impl Drop for Receiver {
+impl Drop for LogReceiver {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
 async fn receive(
-    mut session: Session,
+    mut session: PostgresSession,
     reads: &mpsc::Sender<Read>,
     confirmed: &AtomicU64,
     clock: &Clock,

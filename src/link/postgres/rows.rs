@@ -2,12 +2,12 @@
 
 use serde::de::IgnoredAny;
 
-use super::catalog::{Column, LinkedTable};
+use super::catalog::{LinkedTable, PostgresColumn};
 use super::connection::quoted;
 use super::conversion::Conversion;
 use super::errors::{Error, UNTRANSLATABLE};
 use super::pgoutput::Datum;
-use super::session::Session;
+use super::session::PostgresSession;
 use super::types::Types;
 use super::values::Kind;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Chunk, Found, SourceRow};
@@ -27,16 +27,16 @@ struct KeyColumn {
 }
 
 /// The queries for one table.
-pub struct Reader {
+pub struct RowReader {
     conversion: Conversion,
     key: Vec<KeyColumn>,
     select: String,
     operator_schemas: String,
 }
 
-impl Reader {
+impl RowReader {
     /// A reader for a table that has passed the checks.
-    pub fn new(linked: LinkedTable, types: &Types) -> Result<Reader, Error> {
+    pub fn new(linked: LinkedTable, types: &Types) -> Result<RowReader, Error> {
         let table = &linked.table;
         let key_column = |name: &String| {
             let found = table.logged_columns().enumerate().find(|(_, column)| column.name == *name);
@@ -46,9 +46,10 @@ impl Reader {
         };
 
         // The user may lack the right to read an excluded column.
-        let item = |it: &Column| if linked.uses(it) { format!("t.{}", quoted(&it.name)) } else { "NULL".to_owned() };
+        let item =
+            |it: &PostgresColumn| if linked.uses(it) { format!("t.{}", quoted(&it.name)) } else { "NULL".to_owned() };
         let list = Vec::from_iter(table.logged_columns().map(item)).join(", ");
-        Ok(Reader {
+        Ok(RowReader {
             key: table.primary.iter().map(key_column).collect::<Result<_, Error>>()?,
             select: format!("SELECT {list} FROM {} t", table.name),
             operator_schemas: table.operator_schemas.clone(),
@@ -58,7 +59,7 @@ impl Reader {
 
     /// Reads the next chunk. Its `next` has the names, types and encoding of the key, and the texts of the last row's
     /// key. The reading begins again if the key has changed, because the order may have changed too.
-    pub async fn read(&self, session: &mut Session, after: Option<&str>) -> Result<Chunk, Error> {
+    pub async fn read(&self, session: &mut PostgresSession, after: Option<&str>) -> Result<Chunk, Error> {
         let key_form = self.typed_key() + &session.charset.name;
         let after = after.and_then(|after| serde_json::from_str::<(String, Vec<Vec<u8>>)>(after).ok());
         let after = after.filter(|(key, _)| *key == key_form).map(|(_, texts)| texts).unwrap_or_default();
@@ -86,7 +87,7 @@ impl Reader {
     }
 
     /// Reads the rows with these keys. If the server refuses a value, the reader halves the list until it finds the key.
-    pub async fn look_up(&self, session: &mut Session, keys: &[Vec<String>]) -> Result<Found, Error> {
+    pub async fn look_up(&self, session: &mut PostgresSession, keys: &[Vec<String>]) -> Result<Found, Error> {
         let arrays = self.list(|number, _| format!("pg_catalog.unnest(${number}::pg_catalog.text[])"));
         let names = self.list(|number, _| format!("c{number}"));
         let condition = self.condition("=", "k.c");
@@ -133,7 +134,7 @@ impl Reader {
     }
 
     /// Without the operators of its extension, a type such as `citext` would compare in another order than its index.
-    async fn find_operators(&self, session: &mut Session) -> Result<(), Error> {
+    async fn find_operators(&self, session: &mut PostgresSession) -> Result<(), Error> {
         let sql = "SELECT pg_catalog.to_json(pg_catalog.set_config('search_path', $1, false))";
         session.query::<IgnoredAny>(sql, &[&self.operator_schemas]).await.map(drop)
     }

@@ -12,14 +12,14 @@ use super::catalog::{Catalog, LinkedTable};
 use super::checks;
 use super::description::Description;
 use super::errors::{DENIED, Error, explained};
-use super::history::{self, History, Witness};
+use super::history::{self, HistoryVerdict, Witness};
 use super::problems::{Problems, first_lines};
-use super::rows::Reader;
-use super::session::Session;
-use super::settings::{Settings, VERSION_MIN};
-use super::shared::{Shared, commit_marker};
+use super::rows::RowReader;
+use super::session::PostgresSession;
+use super::settings::{ServerSettings, VERSION_MIN};
+use super::shared::{SourceState, commit_marker};
 use super::slot;
-use super::stream::Stream;
+use super::stream::SlotStream;
 use super::timelines::{Timelines, last_point};
 use crate::connections::Database;
 use crate::context::Failure;
@@ -31,12 +31,12 @@ const INVISIBLE_PAUSE: Duration = Duration::from_millis(25);
 /// The most bytes of causes and statements that a table shows. Thousands of tables can fail a check at once.
 const OBSTACLE_BYTES_MAX: usize = 2_048;
 
-struct Server {
-    shared: Arc<Shared>,
+struct PostgresSource {
+    shared: Arc<SourceState>,
     /// The session for rows, and for the creation of the slot.
-    reading: Mutex<Session>,
+    reading: Mutex<PostgresSession>,
     /// The session for the log, until the runner follows it.
-    replication: Mutex<Option<Session>>,
+    replication: Mutex<Option<PostgresSession>>,
     /// The slot stays until the runner has stored this position, so that a doubt about the history survives a restart.
     confirms_from: AtomicU64,
 }
@@ -44,8 +44,8 @@ struct Server {
 /// Connects to a database, and checks its settings, the tables and the user's rights. It changes nothing.
 pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>, Failure> {
     let name = slot::session_name(&scope);
-    let mut control = Session::open(database, &name, false).await?;
-    let settings = Settings::load(&mut control, &slot::name(&scope)).await?;
+    let mut control = PostgresSession::open(database, &name, false).await?;
+    let settings = ServerSettings::load(&mut control, &slot::name(&scope)).await?;
     let version = settings.version;
     if version < VERSION_MIN {
         return Err(Failure::stop(format!("the server is PostgreSQL {version}: upgrade it to {VERSION_MIN} or later")));
@@ -61,7 +61,7 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     let mut problems = Problems::default();
     settings.check(&mut problems);
     // Hosted servers grant this right in ways of their own, so only a login shows it.
-    let replication = Session::open(database, &name, true).await;
+    let replication = PostgresSession::open(database, &name, true).await;
     if replication.as_ref().is_err_and(|error| error.is(DENIED)) {
         problems.correct("the user may not read the log", format!("ALTER ROLE {} REPLICATION", catalog.user));
     }
@@ -73,14 +73,14 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     problems.finish().map_err(Failure::stop)?;
 
     let mut replication = replication?;
-    let mut reading = Session::open(database, &name, false).await?;
+    let mut reading = PostgresSession::open(database, &name, false).await?;
     if replication.started != control.started || reading.started != control.started {
         return Err(Error::other_server().into());
     }
     replication.use_charset(&charset).await?;
     reading.use_charset(&charset).await?;
 
-    let shared = Shared {
+    let shared = SourceState {
         database: database.clone(),
         scope,
         version,
@@ -94,7 +94,7 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
         confirmed: Default::default(),
     };
     let replication = Mutex::new(Some(replication));
-    Ok(Box::new(Server {
+    Ok(Box::new(PostgresSource {
         shared: Arc::new(shared),
         reading: Mutex::new(reading),
         replication,
@@ -102,9 +102,9 @@ pub async fn source(database: &Database, scope: Scope) -> Result<Box<dyn Source>
     }))
 }
 
-impl Server {
+impl PostgresSource {
     async fn catalog(&self, tables: Range<usize>) -> Result<Catalog, Failure> {
-        let Shared { control, version, scope, .. } = &*self.shared;
+        let SourceState { control, version, scope, .. } = &*self.shared;
         Catalog::load(&mut *control.lock().await, *version, scope, tables).await
     }
 
@@ -116,7 +116,7 @@ impl Server {
 
     /// Describes all tables. Each one that fails a check shows the statements for all, so an operator needs only one.
     fn descriptions(&self, catalog: &Catalog) -> Result<Arc<[Option<Description>]>, Failure> {
-        let Shared { scope, version, .. } = &*self.shared;
+        let SourceState { scope, version, .. } = &*self.shared;
         let obstacle = match self.check(catalog) {
             Err(failure) if catalog.publication.is_none() => return Err(failure),
             checked => checked.err().map(|failure| failure.at(&scope.connection).text),
@@ -133,20 +133,20 @@ impl Server {
     }
 
     /// A reader for the present columns of a table, which may be newer than the last description.
-    async fn reader(&self, index: usize) -> Result<Reader, Failure> {
+    async fn reader(&self, index: usize) -> Result<RowReader, Failure> {
         let catalog = self.catalog(index..index + 1).await?;
         self.check(&catalog)?;
 
         let Catalog { mut tables, types, .. } = catalog;
         let missing = || Failure::restart(format!("{} was dropped or renamed", self.shared.scope.tables[index]));
-        Ok(Reader::new(tables.pop().flatten().ok_or_else(missing)?, &types)?)
+        Ok(RowReader::new(tables.pop().flatten().ok_or_else(missing)?, &types)?)
     }
 }
 
-impl Source for Server {
+impl Source for PostgresSource {
     fn begin(&self) -> Call<'_, Cursor> {
         Box::pin(async {
-            let Shared { scope, version, timelines, .. } = &*self.shared;
+            let SourceState { scope, version, timelines, .. } = &*self.shared;
             let position = slot::create(&mut *self.reading.lock().await, scope, *version).await?;
             let mut cursor = timelines.cursor(position);
             cursor.add(&Witness::copy(position).span());
@@ -158,8 +158,8 @@ impl Source for Server {
         Box::pin(async move {
             let replication = self.replication.lock().await.take().expect("the runner follows a source once");
             let history = history::check(&self.shared, applied).await?;
-            let mut stream = Stream::start(self.shared.clone(), replication, last_point(from)).await?;
-            if history == History::Doubtful {
+            let mut stream = SlotStream::start(self.shared.clone(), replication, last_point(from)).await?;
+            if history == HistoryVerdict::Doubtful {
                 // The marker gives the event of the copy a position that no shard has.
                 let marker = commit_marker(&mut *self.shared.control.lock().await).await?;
                 self.confirms_from.store(marker, Ordering::Relaxed);
@@ -189,10 +189,10 @@ impl Source for Server {
     }
 }
 
-impl Tables for Server {
+impl Tables for PostgresSource {
     fn describe(&self) -> Call<'_, Vec<Option<Schema>>> {
         Box::pin(async {
-            let Shared { scope, version, control, described, planned, .. } = &*self.shared;
+            let SourceState { scope, version, control, described, planned, .. } = &*self.shared;
             let former = described.lock().clone();
             planned.send_replace(former.clone());
 
@@ -213,7 +213,7 @@ impl Tables for Server {
     }
 
     fn wait_until_visible<'a>(&'a self, applied: &'a Cursor) -> Call<'a, ()> {
-        let Shared { control, visibility, scope, .. } = &*self.shared;
+        let SourceState { control, visibility, scope, .. } = &*self.shared;
         let wait = async move {
             let mut session = control.lock().await;
             if visibility.take_overflow() {

@@ -38,7 +38,7 @@ const PAGE_ROWS_MAX: usize = 992;
 pub type Visitor<'a> = &'a mut (dyn FnMut(&[Option<&[u8]>]) -> bool + Send);
 
 /// A connection after its login.
-pub struct Session {
+pub struct PostgresSession {
     socket: Box<dyn Socket>,
     received: BytesMut,
     unsent: BytesMut,
@@ -50,16 +50,16 @@ pub struct Session {
     pub started: String,
     /// The number of decimals of the type `money` in this database.
     pub money_scale: u8,
-    /// Converts statements and their results. The caller converts the values of [`Session::fetch`] and of the log.
+    /// Converts statements and their results. The caller converts the values of [`PostgresSession::fetch`] and of the log.
     pub charset: Arc<Charset>,
 }
 
-impl Session {
-    /// Logs in with this `application_name`. A session for replication accepts only [`Session::command`].
-    pub async fn open(database: &Database, name: &str, replicates: bool) -> Result<Session, Error> {
+impl PostgresSession {
+    /// Logs in with this `application_name`. A session for replication accepts only [`PostgresSession::command`].
+    pub async fn open(database: &Database, name: &str, replicates: bool) -> Result<PostgresSession, Error> {
         let open = async {
             let (socket, secrets) = connection::open(database).await?;
-            let mut session = Session {
+            let mut session = PostgresSession {
                 socket,
                 received: BytesMut::new(),
                 unsent: BytesMut::new(),

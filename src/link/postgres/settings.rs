@@ -4,14 +4,14 @@ use serde::Deserialize;
 
 use super::errors::Error;
 use super::problems::Problems;
-use super::session::Session;
+use super::session::PostgresSession;
 
 /// The oldest major version whose `pgoutput` sends markers.
 pub const VERSION_MIN: u32 = 14;
 
 /// The settings of a server that matter to a link.
 #[derive(Deserialize)]
-pub struct Settings {
+pub struct ServerSettings {
     /// The major version, such as 16.
     pub version: u32,
     /// Whether the server is a standby.
@@ -25,9 +25,9 @@ pub struct Settings {
     other_slots: u32,
 }
 
-impl Settings {
+impl ServerSettings {
     /// Reads them for the link with this slot.
-    pub async fn load(session: &mut Session, slot: &str) -> Result<Settings, Error> {
+    pub async fn load(session: &mut PostgresSession, slot: &str) -> Result<ServerSettings, Error> {
         let sql = "SELECT json_build_object(
             'version', current_setting('server_version_num')::int / 10000, 'is_standby', pg_is_in_recovery(),
             'is_logical', current_setting('wal_level') = 'logical',

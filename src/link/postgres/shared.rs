@@ -9,7 +9,7 @@ use tokio::sync::{Mutex, watch};
 use super::charset::Charset;
 use super::description::Description;
 use super::errors::Error;
-use super::session::Session;
+use super::session::PostgresSession;
 use super::slot;
 use super::timelines::Timelines;
 use super::visibility::Visibility;
@@ -22,7 +22,7 @@ const RENEWALS_MAX: usize = 256;
 const REQUESTS_UNTIL_PLANNED: usize = 2;
 
 /// One server, as long as the link stays connected to it.
-pub struct Shared {
+pub struct SourceState {
     /// Its address and login.
     pub database: Database,
     /// The link, and the tables that it reads on this server.
@@ -34,7 +34,7 @@ pub struct Shared {
     /// The present timeline, and the former ones from which it descends.
     pub timelines: Timelines,
     /// The session for queries that wait for no lock.
-    pub control: Mutex<Session>,
+    pub control: Mutex<PostgresSession>,
     /// The last description of each table, if it exists.
     pub described: parking_lot::Mutex<Arc<[Option<Description>]>>,
     /// The descriptions that the runner has brought into its plan. It has done so when it requests the next ones.
@@ -47,7 +47,7 @@ pub struct Shared {
     pub confirmed: AtomicU64,
 }
 
-impl Shared {
+impl SourceState {
     /// A position after all commits that any reader could see. The log reaches it without further writes.
     ///
     /// The server sends only its durable log, but readers see asynchronous commits earlier. The commit of a marker makes
@@ -61,7 +61,7 @@ impl Shared {
     }
 
     /// Notes the transactions that are writing to the linked tables.
-    pub async fn add_writers(&self, control: &mut Session) -> Result<(), Error> {
+    pub async fn add_writers(&self, control: &mut PostgresSession) -> Result<(), Error> {
         let described = self.described.lock().clone();
         let oids: Vec<u32> = described.iter().flatten().flat_map(|table| &table.parts).copied().collect();
         self.visibility.add_writers(control, &oids).await
@@ -111,8 +111,8 @@ impl Shared {
     }
 
     /// Opens a further session to this server.
-    pub async fn open(&self, replicates: bool) -> Result<Session, Error> {
-        let mut session = Session::open(&self.database, &slot::session_name(&self.scope), replicates).await?;
+    pub async fn open(&self, replicates: bool) -> Result<PostgresSession, Error> {
+        let mut session = PostgresSession::open(&self.database, &slot::session_name(&self.scope), replicates).await?;
         if session.started != self.control.lock().await.started {
             return Err(Error::other_server());
         }
@@ -122,11 +122,11 @@ impl Shared {
 }
 
 /// The end of the log, including the part that is not durable yet.
-pub async fn inserted_end(session: &mut Session) -> Result<u64, Error> {
+pub async fn inserted_end(session: &mut PostgresSession) -> Result<u64, Error> {
     session.query("SELECT pg_current_wal_insert_lsn() - '0/0'", &[]).await
 }
 
 /// Commits an empty logical message, and returns its position.
-pub async fn commit_marker(session: &mut Session) -> Result<u64, Error> {
+pub async fn commit_marker(session: &mut PostgresSession) -> Result<u64, Error> {
     session.query("SELECT pg_logical_emit_message(true, 'trivet', '') - '0/0'", &[]).await
 }

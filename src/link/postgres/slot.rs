@@ -13,7 +13,7 @@ use trivet_base::types::RetainedLog;
 use super::catalog::publication;
 use super::connection::quoted;
 use super::errors::{Error, IN_USE, explained, gap};
-use super::session::{SILENCE_MAX, Session};
+use super::session::{PostgresSession, SILENCE_MAX};
 use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::Scope;
@@ -29,7 +29,7 @@ const VERSION_WITH_FAILOVER: u32 = 17;
 const LOST: &str = "has lost its log, as when it exceeds max_slot_wal_keep_size";
 
 #[derive(Deserialize)]
-struct State {
+struct SlotState {
     is_active: bool,
     is_in_database: bool,
     is_lost: bool,
@@ -52,7 +52,7 @@ pub fn session_name(scope: &Scope) -> String {
     format!("{} {}", name(scope), scope.context.token)
 }
 
-async fn state(session: &mut Session, scope: &Scope) -> Result<Option<State>, Error> {
+async fn state(session: &mut PostgresSession, scope: &Scope) -> Result<Option<SlotState>, Error> {
     let sql = "SELECT json_build_object(
             'is_active', active, 'is_in_database', (database = current_database()) IS TRUE,
             'is_lost', (wal_status = 'lost') IS TRUE, 'confirmed', confirmed_flush_lsn - '0/0',
@@ -65,7 +65,7 @@ async fn state(session: &mut Session, scope: &Scope) -> Result<Option<State>, Er
 
 /// Ends the sessions with smaller tokens and this start's own holder of the slot, and waits until the slot is free. A
 /// session that is blocked in a write needs a second signal.
-async fn evict(session: &mut Session, scope: &Scope, token: u64) -> Result<(), Error> {
+async fn evict(session: &mut PostgresSession, scope: &Scope, token: u64) -> Result<(), Error> {
     let sql = "WITH sessions AS (
             SELECT pid, substring(application_name FROM ' ([0-9]+)$')::numeric AS token FROM pg_stat_activity
             WHERE usename = session_user AND split_part(application_name, ' ', 1) = $1)
@@ -89,14 +89,14 @@ async fn evict(session: &mut Session, scope: &Scope, token: u64) -> Result<(), E
     Err(Error::Broken(format!("another session holds the slot {slot}: end the `active_pid` of pg_replication_slots")))
 }
 
-async fn drop_slot(session: &mut Session, scope: &Scope, token: u64) -> Result<(), Error> {
+async fn drop_slot(session: &mut PostgresSession, scope: &Scope, token: u64) -> Result<(), Error> {
     evict(session, scope, token).await?;
     let sql = "SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots WHERE slot_name = $1";
     session.query::<IgnoredAny>(sql, &[&name(scope)]).await.map(drop)
 }
 
 /// Replaces the slot by one at the end of the log, and returns its position.
-pub async fn create(session: &mut Session, scope: &Scope, version: u32) -> Result<u64, Error> {
+pub async fn create(session: &mut PostgresSession, scope: &Scope, version: u32) -> Result<u64, Error> {
     drop_slot(session, scope, scope.context.token).await?;
 
     // The creation waits for all open transactions, which can outlast the usual timeouts.
@@ -116,7 +116,7 @@ pub async fn create(session: &mut Session, scope: &Scope, version: u32) -> Resul
 }
 
 /// Frees the slot, and returns the position from which it can send the log. `None` without a slot.
-pub async fn confirmed(session: &mut Session, scope: &Scope) -> Result<Option<u64>, Error> {
+pub async fn confirmed(session: &mut PostgresSession, scope: &Scope) -> Result<Option<u64>, Error> {
     evict(session, scope, scope.context.token).await?;
     Ok(state(session, scope).await?.and_then(|state| state.confirmed))
 }
@@ -126,8 +126,8 @@ pub async fn confirmed(session: &mut Session, scope: &Scope) -> Result<Option<u6
 /// The slot may be behind, as after a crash of the server. If it is ahead, the server skips changes without an error.
 /// The check follows the start, because no other session can move the slot from then on.
 pub async fn acquire(
-    control: &mut Session,
-    replication: &mut Session,
+    control: &mut PostgresSession,
+    replication: &mut PostgresSession,
     scope: &Scope,
     from: u64,
 ) -> Result<(), Failure> {
@@ -162,7 +162,7 @@ pub async fn acquire(
 }
 
 /// A warning if the server holds the log back for a standby that is not connected. It reports no error to the link.
-pub async fn standby_warning(session: &mut Session, version: u32) -> Result<Option<String>, Error> {
+pub async fn standby_warning(session: &mut PostgresSession, version: u32) -> Result<Option<String>, Error> {
     if version < VERSION_WITH_FAILOVER {
         return Ok(None);
     }
@@ -181,7 +181,7 @@ pub async fn standby_warning(session: &mut Session, version: u32) -> Result<Opti
 
 /// The log that the server keeps for a link. `None` without a slot. Fails with a lost position if the slot is invalid.
 pub async fn retained(database: &Database, scope: Scope) -> Result<Option<RetainedLog>, Failure> {
-    let mut session = Session::open(database, "trivet", false).await?;
+    let mut session = PostgresSession::open(database, "trivet", false).await?;
     let state = state(&mut session, &scope).await?;
     session.close().await;
 
@@ -196,5 +196,5 @@ pub async fn retained(database: &Database, scope: Scope) -> Result<Option<Retain
 
 /// Ends all sessions of a dropped link, and removes its slot.
 pub async fn remove(database: &Database, scope: Scope) -> Result<(), Failure> {
-    Ok(drop_slot(&mut Session::open(database, "trivet", false).await?, &scope, u64::MAX).await?)
+    Ok(drop_slot(&mut PostgresSession::open(database, "trivet", false).await?, &scope, u64::MAX).await?)
 }

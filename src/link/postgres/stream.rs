@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use super::catalog::Catalog;
-use super::decoder::{Decoder, PartitionChange};
+use super::decoder::{PartitionChange, PgoutputDecoder};
 use super::errors::{Error, UNDEFINED, gap};
 use super::history::Witness;
-use super::pgoutput::{Change, Message, Relation};
-use super::receiver::Receiver;
-use super::session::Session;
-use super::shared::Shared;
+use super::pgoutput::{PgoutputMessage, Relation, TupleChange};
+use super::receiver::LogReceiver;
+use super::session::PostgresSession;
+use super::shared::SourceState;
 use super::types::Types;
 use crate::context::Failure;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Event, EventKind, Log, Point};
@@ -18,23 +18,24 @@ use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Event, EventKind, Log
 const SUBTRANSACTION_DISTANCE_MAX: u32 = 1 << 20;
 
 /// The log of a slot.
-pub struct Stream {
-    shared: Arc<Shared>,
-    decoder: Decoder,
+pub struct SlotStream {
+    shared: Arc<SourceState>,
+    decoder: PgoutputDecoder,
     /// `None` until a new session takes over.
-    receiver: Option<Receiver>,
+    receiver: Option<LogReceiver>,
     /// The newest witness that no event has yet.
     witness: Option<Witness>,
     /// Whether a copy of all tables must replace the log so far.
     must_skip: bool,
 }
 
-impl Stream {
+impl SlotStream {
     /// Acquires the slot with a session for replication, and reads the log after `from`.
-    pub async fn start(shared: Arc<Shared>, session: Session, from: Point) -> Result<Stream, Failure> {
-        let receiver = Some(Receiver::start(&shared, session, from.0).await?);
-        let decoder = Decoder::new(shared.scope.clone(), shared.timelines.clone(), shared.visibility.clone(), from);
-        Ok(Stream { shared, decoder, receiver, witness: None, must_skip: false })
+    pub async fn start(shared: Arc<SourceState>, session: PostgresSession, from: Point) -> Result<SlotStream, Failure> {
+        let receiver = Some(LogReceiver::start(&shared, session, from.0).await?);
+        let decoder =
+            PgoutputDecoder::new(shared.scope.clone(), shared.timelines.clone(), shared.visibility.clone(), from);
+        Ok(SlotStream { shared, decoder, receiver, witness: None, must_skip: false })
     }
 
     /// Makes the first events copy all tables, and pass the present end of the log.
@@ -43,7 +44,7 @@ impl Stream {
     }
 
     async fn decode(&mut self, data: &[u8], events: &mut Vec<Event>) -> Result<(), Failure> {
-        let message = Message::parse(data, &self.shared.charset).map_err(|_| self.unreadable())?;
+        let message = PgoutputMessage::parse(data, &self.shared.charset).map_err(|_| self.unreadable())?;
         if let Some(position) = self.due_renewal(&message) {
             self.decoder.emit(Point(position, 0), EventKind::Passed, events);
             self.receiver = None;
@@ -51,9 +52,9 @@ impl Stream {
         }
 
         match &message {
-            Message::Begin { commit, time, .. } => self.witness = Some(Witness::commit(*commit, *time)),
-            Message::Relation(relation) => self.announce(relation).await?,
-            Message::Change(change) => self.check_partition(change).await?,
+            PgoutputMessage::Begin { commit, time, .. } => self.witness = Some(Witness::commit(*commit, *time)),
+            PgoutputMessage::Relation(relation) => self.announce(relation).await?,
+            PgoutputMessage::Change(change) => self.check_partition(change).await?,
             _ => {}
         }
         self.decoder.decode(&message, events).map_err(|_| self.unreadable())
@@ -64,7 +65,7 @@ impl Stream {
     }
 
     /// The position from which a new session must read, if the log has reached it with this message.
-    fn due_renewal(&mut self, message: &Message<'_>) -> Option<u64> {
+    fn due_renewal(&mut self, message: &PgoutputMessage<'_>) -> Option<u64> {
         let reached = self.decoder.boundary(message)?;
         let receiver = self.receiver.as_mut()?;
         let mut renewals = self.shared.renewals.lock();
@@ -72,12 +73,12 @@ impl Stream {
             renewals.retain(|position| *position > reached);
         }
 
-        receiver.has_sent |= matches!(message, Message::Begin { .. });
+        receiver.has_sent |= matches!(message, PgoutputMessage::Begin { .. });
         if *renewals.first()? <= reached { renewals.pop_first() } else { None }
     }
 
     async fn announce(&mut self, relation: &Relation) -> Result<(), Failure> {
-        let Shared { control, version, scope, .. } = &*self.shared;
+        let SourceState { control, version, scope, .. } = &*self.shared;
         let mut types = Types::default();
         if let Some(table) = self.decoder.table(relation) {
             // Only the catalog shows that an excluded column has taken the name of another one.
@@ -97,7 +98,7 @@ impl Stream {
 
     /// Notices a partition that may have lost rows without a change of the fingerprint. It has either come and gone
     /// between two descriptions, or this transaction has created it, and so can truncate it without a new file.
-    async fn check_partition(&mut self, change: &Change<'_>) -> Result<(), Error> {
+    async fn check_partition(&mut self, change: &TupleChange<'_>) -> Result<(), Error> {
         let Some(PartitionChange { table, partition, xid }) = self.decoder.partition(change) else { return Ok(()) };
         let sql = "SELECT xmin::text::int8 FROM pg_inherits
             WHERE inhrelid = $1::oid AND $2::oid IN (SELECT pg_partition_ancestors($1::oid)::oid)";
@@ -126,7 +127,7 @@ impl Stream {
     }
 }
 
-impl Log for Stream {
+impl Log for SlotStream {
     fn next(&mut self) -> Call<'_, Vec<Event>> {
         Box::pin(async move {
             let mut events = Vec::<Event>::new();
@@ -141,7 +142,7 @@ impl Log for Stream {
                         break;
                     }
                     let session = self.shared.open(true).await?;
-                    self.receiver = Some(Receiver::start(&self.shared, session, self.decoder.restart()).await?);
+                    self.receiver = Some(LogReceiver::start(&self.shared, session, self.decoder.restart()).await?);
                     continue;
                 };
 

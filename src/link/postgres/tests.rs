@@ -5,11 +5,11 @@ use std::sync::Arc;
 use trivet_base::runtime::Clock;
 use trivet_base::types::LinkId;
 
-use super::catalog::{LinkedTable, Table};
-use super::decoder::Decoder;
+use super::catalog::{LinkedTable, PostgresTable};
+use super::decoder::PgoutputDecoder;
 use super::description::Description;
 use super::errors::Error;
-use super::pgoutput::Message;
+use super::pgoutput::PgoutputMessage;
 use super::session::refusal;
 use super::timelines::{Timelines, last_point};
 use super::types::Types;
@@ -137,7 +137,7 @@ fn description(partitions: &[(u32, bool)]) -> Description {
         "parts": Vec::from_iter([(1, false)].iter().chain(partitions).map(part)),
         "entries": [{ "is_listed": true, "is_filtered": false, "version": "1 7", "released_version": "1 7" }],
     });
-    let table: Table = serde_json::from_value(table).unwrap();
+    let table: PostgresTable = serde_json::from_value(table).unwrap();
     let types = Types::default();
     Description::new(&LinkedTable::new(&scope(), 0, table, &types).unwrap(), &types)
 }
@@ -154,12 +154,12 @@ fn a_table_continues_the_released_fingerprint_and_those_without_its_newest_empty
 }
 
 fn decode(scope: &Scope, log: &[Vec<u8>], from: Point) -> Result<Vec<Event>, Error> {
-    let mut decoder = Decoder::new(scope.clone(), promoted(), Arc::default(), from);
+    let mut decoder = PgoutputDecoder::new(scope.clone(), promoted(), Arc::default(), from);
     let mut events = Vec::new();
     let described = [Some(description(&[]))];
     for data in log {
-        match Message::parse(data, &Default::default())? {
-            Message::Relation(relation) => _ = decoder.announce(&relation, &Types::default(), &described),
+        match PgoutputMessage::parse(data, &Default::default())? {
+            PgoutputMessage::Relation(relation) => _ = decoder.announce(&relation, &Types::default(), &described),
             message => decoder.decode(&message, &mut events)?,
         }
     }

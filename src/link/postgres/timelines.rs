@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::errors::Error;
-use super::session::Session;
+use super::session::PostgresSession;
 use crate::source::{COMMIT_STREAM, Cursor, Point, Span};
 
 /// The history of a server.
@@ -19,7 +19,7 @@ pub struct Timelines {
 
 impl Timelines {
     /// Asks a session for replication.
-    pub async fn load(session: &mut Session) -> Result<Timelines, Error> {
+    pub async fn load(session: &mut PostgresSession) -> Result<Timelines, Error> {
         let [system, timeline] = session.command("IDENTIFY_SYSTEM").await?;
         let timeline: u32 = timeline.parse().map_err(|_| Error::malformed())?;
         let [_, history] = match timeline {

@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use super::charset::Charset;
 use super::errors::Error;
-use super::session::Session;
+use super::session::PostgresSession;
 use super::values::Kind;
 
 /// How many domains and arrays may enclose a type.
@@ -63,7 +63,7 @@ pub struct Types {
 
 impl Types {
     /// Reads the types with these ids, as far as they exist.
-    pub async fn load(session: &mut Session, oids: &BTreeSet<u32>) -> Result<Types, Error> {
+    pub async fn load(session: &mut PostgresSession, oids: &BTreeSet<u32>) -> Result<Types, Error> {
         let by_oid = session.query(QUERY, &[&serde_json::json!(oids).to_string()]).await?;
         Ok(Types { by_oid, money_scale: session.money_scale, charset: session.charset.clone() })
     }

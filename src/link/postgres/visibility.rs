@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use serde::Deserialize;
 
 use super::errors::Error;
-use super::session::Session;
+use super::session::PostgresSession;
 use crate::source::Point;
 
 /// The most decoded transactions that the link remembers. Each snapshot removes the visible ones.
@@ -36,10 +36,10 @@ impl Snapshot {
 
 /// The transactions that may still be invisible.
 #[derive(Default)]
-pub struct Visibility(Mutex<State>);
+pub struct Visibility(Mutex<PendingCommits>);
 
 #[derive(Default)]
-struct State {
+struct PendingCommits {
     /// The position of each commit, or zero if it is unknown, and the id of its transaction.
     pending: Vec<(u64, u32)>,
     /// Whether `pending` lacks transactions.
@@ -63,7 +63,7 @@ impl Visibility {
     }
 
     /// Notes the transactions that are writing to these tables.
-    pub async fn add_writers(&self, session: &mut Session, oids: &[u32]) -> Result<(), Error> {
+    pub async fn add_writers(&self, session: &mut PostgresSession, oids: &[u32]) -> Result<(), Error> {
         let sql = "WITH locks AS MATERIALIZED (SELECT * FROM pg_locks WHERE granted)
             SELECT to_json(ARRAY(
                 SELECT transactionid::text::int8 FROM locks
@@ -78,7 +78,7 @@ impl Visibility {
     }
 
     /// Takes a snapshot, and forgets the transactions that it sees.
-    pub async fn refresh(&self, session: &mut Session) -> Result<Snapshot, Error> {
+    pub async fn refresh(&self, session: &mut PostgresSession) -> Result<Snapshot, Error> {
         let sql = "SELECT json_build_object(
                 'xmax', pg_snapshot_xmax(s)::text::numeric, 'running', ARRAY(SELECT pg_snapshot_xip(s)::text::numeric),
                 'durable_end', CASE WHEN inserted <= pg_current_wal_flush_lsn() THEN inserted - '0/0' END)

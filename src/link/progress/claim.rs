@@ -22,7 +22,7 @@ use trivet_base::types::{
 };
 use trivet_client::{Client, Table};
 
-use super::{FedTables, Progress};
+use super::{FedTables, LinkProgress};
 use crate::letters::{self, DeadLetter, Letters, dead_letters};
 use crate::position::Position;
 use crate::source::Exclusions;
@@ -62,7 +62,7 @@ impl Claim {
     }
 
     /// Reads the saved progress of the link, which was created at `created_ms`.
-    pub async fn load(&self, created_ms: u64, clock: &Clock) -> Result<Progress> {
+    pub async fn load(&self, created_ms: u64, clock: &Clock) -> Result<LinkProgress> {
         let now = clock.now();
         let status = read::<LinkStatus>(&self.table, self.link.status_key()).await?;
         let (mut status, written) = status.unwrap_or((LinkStatus::default(), Timestamp::from_millis(created_ms)));
@@ -74,7 +74,7 @@ impl Claim {
         let letters = Letters::new(dead_letters(&self.client, self.link).await?);
         let (tables, _) = read(&self.table, self.link.key(TABLES)).await?.unwrap_or_default();
 
-        let mut progress = Progress::new(status, position, letters, now);
+        let mut progress = LinkProgress::new(status, position, letters, now);
         progress.fed = FedTables::new(tables);
         Ok(progress)
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Link, LinkCopy, Timestamp, Verification};
 
-use super::Progress;
+use super::LinkProgress;
 use crate::position::Phase;
 use crate::source::{Exclusions, LinkPart};
 
@@ -80,7 +80,7 @@ impl FedTables {
     }
 }
 
-impl Progress {
+impl LinkProgress {
     /// Prepares for the reports of the tables of this link, and forgets the dead letters of all others.
     pub fn begin_feeding(&mut self, link: &Link) {
         let is_schema = !link.tables.is_empty();

@@ -1,6 +1,6 @@
 //! The progress of a running link: its position, its dead letters and its status.
 //!
-//! [`Progress`] is a value without I/O. The `saver` stores it in the table of links, under a `claim` that fences former
+//! [`LinkProgress`] is a value without I/O. The `saver` stores it in the table of links, under a `claim` that fences former
 //! runners. A link from a source keeps its real position in the shards of its table, and only reports here.
 
 mod claim;
@@ -19,12 +19,12 @@ pub use self::saver::Saver;
 pub use self::table::{create_table, put_row};
 use crate::letters::{DeadLetter, LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
-use crate::reader::Chunk;
+use crate::reader::RecordChunk;
 use crate::record::Record;
 use crate::sink::{Context, Failure, Refused};
 
 /// What a link has done.
-pub struct Progress {
+pub struct LinkProgress {
     /// The position after the last delivered chunk.
     pub position: Position,
     /// The rows that the link could not copy.
@@ -51,16 +51,16 @@ pub struct Progress {
     lag_at: Instant,
 }
 
-impl Progress {
+impl LinkProgress {
     /// Continues after this status, whose lag refers to the time `now`.
-    pub fn new(status: LinkStatus, position: Position, letters: Letters, now: Instant) -> Progress {
+    pub fn new(status: LinkStatus, position: Position, letters: Letters, now: Instant) -> LinkProgress {
         let cause = status.cause().filter(|_| status.state == LinkState::Stopped);
         let LinkStatus { state, lag_ms, error, handled, retained, verification, mismatches, collisions, .. } = status;
         let paused = state == LinkState::Paused;
         let stopped = error.zip(cause).map(|(text, cause)| Failure::stop(text).because(cause));
         let is_new = position.records == 0;
 
-        Progress {
+        LinkProgress {
             position,
             letters,
             handled,
@@ -81,7 +81,7 @@ impl Progress {
 
     /// Applies the commands of operators, and returns whether the link is to run. Each new request ends a stop, except
     /// one for a verification.
-    pub fn obey(&mut self, paused: bool, requests: LinkRequests) -> bool {
+    pub fn follow_requests(&mut self, paused: bool, requests: LinkRequests) -> bool {
         if requests != (LinkRequests { verifies: requests.verifies, ..self.handled }) {
             self.stopped = None;
         }
@@ -131,7 +131,7 @@ impl Progress {
     }
 
     /// Notes that the target has a chunk, except for the refused rows. Fails if these rows stop the link.
-    pub fn note(&mut self, chunk: Chunk, refused: Vec<Refused>, context: &Context) -> Result<(), Failure> {
+    pub fn note(&mut self, chunk: RecordChunk, refused: Vec<Refused>, context: &Context) -> Result<(), Failure> {
         let has_bad_rows = refused.iter().any(|row| !row.is_retried);
         self.note_letters(&chunk.records, refused, context)?;
 
@@ -141,13 +141,13 @@ impl Progress {
             self.lag = Duration::ZERO;
             self.lag_at = complete_at;
         }
-        Progress::obey_on_bad_row(has_bad_rows, context)
+        LinkProgress::enforce_on_bad_row(has_bad_rows, context)
     }
 
     /// Fails if there are bad rows, and the link is to stop at them.
-    pub fn obey_on_bad_row(has_bad_rows: bool, context: &Context) -> Result<(), Failure> {
+    pub fn enforce_on_bad_row(has_bad_rows: bool, context: &Context) -> Result<(), Failure> {
         if has_bad_rows && context.link.on_bad_row == OnBadRow::Stop {
-            return Err(Progress::stop_at_letters(
+            return Err(LinkProgress::stop_at_letters(
                 LinkCause::BadRow,
                 "the receiver has refused a row",
                 "retry",
@@ -164,12 +164,12 @@ impl Progress {
         refused: Vec<Refused>,
         context: &Context,
     ) -> Result<(), Failure> {
-        Progress::stop_unless_recorded(self.letters.note(records, refused), context)
+        LinkProgress::stop_unless_recorded(self.letters.note(records, refused), context)
     }
 
     /// Notes a row that a sweep could not remove from the target.
     pub fn add_letter(&mut self, letter: DeadLetter, context: &Context) -> Result<(), Failure> {
-        Progress::stop_unless_recorded(self.letters.add(letter), context)
+        LinkProgress::stop_unless_recorded(self.letters.add(letter), context)
     }
 
     fn stop_unless_recorded(is_recorded: bool, context: &Context) -> Result<(), Failure> {
@@ -178,7 +178,7 @@ impl Progress {
         }
         // The position stays before the refused rows. Only a sweep reaches their corrected versions.
         let why = format!("the link has {LETTERS_MAX} dead letters");
-        Err(Progress::stop_at_letters(LinkCause::TooManyBadRows, &why, "sweep", context))
+        Err(LinkProgress::stop_at_letters(LinkCause::TooManyBadRows, &why, "sweep", context))
     }
 
     fn stop_at_letters(cause: LinkCause, why: &str, command: &str, Context { name, .. }: &Context) -> Failure {

@@ -3,13 +3,13 @@
 use parking_lot::Mutex;
 use trivet_base::types::{Error, LinkStatus, Reason, Result, Timestamp};
 
-use super::{Claim, Progress};
+use super::{Claim, LinkProgress};
 use crate::context::{Context, Failure};
 
 /// The progress of a link that this runner has claimed.
 pub struct Saver {
     /// The progress in memory, which may be ahead of the last save.
-    pub progress: Mutex<Progress>,
+    pub progress: Mutex<LinkProgress>,
     /// After a failed save, its error. The link then needs a new claim.
     claim: tokio::sync::Mutex<Result<Claim>>,
     runner: String,
@@ -18,7 +18,7 @@ pub struct Saver {
 
 impl Saver {
     /// Continues with the progress that the claim has loaded.
-    pub fn new(claim: Claim, progress: Progress, runner: &str, context: &Context) -> Saver {
+    pub fn new(claim: Claim, progress: LinkProgress, runner: &str, context: &Context) -> Saver {
         let progress = Mutex::new(progress);
         let claim = tokio::sync::Mutex::new(Ok(claim));
         Saver { progress, claim, runner: runner.to_owned(), context: context.clone() }

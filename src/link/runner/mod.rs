@@ -33,7 +33,7 @@ use trivet_client::Client;
 use self::pair::PairWorker;
 use self::successors::{offer_key, successors};
 use self::warnings::Warnings;
-use self::worker::{Desired, Worker};
+use self::worker::{DesiredState, Worker};
 use crate::connections::Connections;
 use crate::context::{Context, LastError, Notes};
 use crate::mirror::Peers;
@@ -63,11 +63,11 @@ pub struct Runner {
 }
 
 /// Sources that replace those of the connections.
-type Replaced = Option<Arc<dyn Sources>>;
+type SourcesOverride = Option<Arc<dyn Sources>>;
 /// A worker has one definition, so the key includes the number of alterations.
 type Workers = BTreeMap<(LinkId, u64), WorkerHandle>;
 /// Dropping the sender ends the worker's task.
-type WorkerHandle = (watch::Sender<Desired>, Task<()>);
+type WorkerHandle = (watch::Sender<DesiredState>, Task<()>);
 
 impl Runner {
     /// Runs until `end` completes. `connections` is the present content of the file.
@@ -82,7 +82,7 @@ impl Runner {
         self.serve(connections, Some(sources), end).await
     }
 
-    async fn serve(&self, connections: Connections, sources: Replaced, end: impl Future) -> Result<()> {
+    async fn serve(&self, connections: Connections, sources: SourcesOverride, end: impl Future) -> Result<()> {
         let connections = watch::Sender::new(connections);
         let mut workers = Workers::new();
         let peers = watch::Sender::new(Peers::new());
@@ -148,7 +148,7 @@ impl Runner {
     async fn keep_working(
         &self,
         connections: watch::Receiver<Connections>,
-        sources: &Replaced,
+        sources: &SourcesOverride,
         workers: &mut Workers,
     ) -> Error {
         let mut links = Vec::new();
@@ -174,11 +174,17 @@ impl Runner {
 
     /// Starts a worker for each new link, and sends each worker its desired state. All other workers end, because their
     /// senders are dropped.
-    fn reconcile(&self, links: &[LinkReport], connections: &Connections, sources: &Replaced, workers: &mut Workers) {
+    fn reconcile(
+        &self,
+        links: &[LinkReport],
+        connections: &Connections,
+        sources: &SourcesOverride,
+        workers: &mut Workers,
+    ) {
         let mut former = std::mem::take(workers);
         for report @ LinkReport { name, row, .. } in links {
-            let Ok(systems) = Systems::of(connections, name, &row.link) else { continue };
-            let desired = Desired { paused: row.paused, requests: row.requests, systems };
+            let Ok(systems) = Systems::for_link(connections, name, &row.link) else { continue };
+            let desired = DesiredState { paused: row.paused, requests: row.requests, systems };
             let key = (row.id, row.requests.alterations);
 
             let (sender, task) = former.remove(&key).unwrap_or_else(|| self.start_worker(report, &desired, sources));
@@ -187,7 +193,7 @@ impl Runner {
         }
     }
 
-    fn start_worker(&self, report: &LinkReport, desired: &Desired, sources: &Replaced) -> WorkerHandle {
+    fn start_worker(&self, report: &LinkReport, desired: &DesiredState, sources: &SourcesOverride) -> WorkerHandle {
         let context = Context {
             name: report.name.clone(),
             id: report.row.id,

@@ -14,7 +14,7 @@ use trivet_client::queue::Acquired;
 use super::successors::{others, successors};
 use super::warnings::Warnings;
 use super::worker::LEASE;
-use crate::mirror::{Duty, Peers, Schema, connection_for};
+use crate::mirror::{ClusterSchema, MirrorDuty, Peers, connection_for};
 
 const LEASE_NAME: &str = "lease.mirror";
 /// How often the task reads the cluster's role.
@@ -36,7 +36,7 @@ impl PairWorker {
     /// Serves the pair whenever no other runner does.
     pub async fn run(self) {
         let mut peers = self.peers.clone();
-        let mut schema = Schema::default();
+        let mut schema = ClusterSchema::default();
         let mut warnings = Warnings::default();
         while peers.has_changed().is_ok() {
             let error = self.run_if_free(&mut schema).await.err();
@@ -45,7 +45,7 @@ impl PairWorker {
         }
     }
 
-    async fn run_if_free(&self, schema: &mut Schema) -> Result<()> {
+    async fn run_if_free(&self, schema: &mut ClusterSchema) -> Result<()> {
         let leases = self.client.class(Class::Critical).leases_in(LINKS_TABLE);
         if self.row_to_serve(schema).await?.is_none() || leases.get(LEASE_NAME).await?.is_some() {
             return Ok(());
@@ -56,11 +56,11 @@ impl PairWorker {
         }
     }
 
-    async fn lead(&self, schema: &mut Schema, lease: u64) -> Result<()> {
+    async fn lead(&self, schema: &mut ClusterSchema, lease: u64) -> Result<()> {
         let PairWorker { client, runner, clock, peers } = self;
         while let Some(row) = self.row_to_serve(schema).await? {
             tracing::info!(role = row.role.as_str(), term = row.term, "this runner serves the mirror");
-            let duty = Duty { local: client, runner, clock, peers, lease };
+            let duty = MirrorDuty { local: client, runner, clock, peers, lease };
             tokio::select! {
                 ended = duty.run(&row) => ended?,
                 () = self.until_changed(schema, &row) => {}
@@ -70,7 +70,7 @@ impl PairWorker {
     }
 
     /// Waits until the role has ended, or until this runner should no longer serve it.
-    async fn until_changed(&self, schema: &mut Schema, row: &MirrorRow) {
+    async fn until_changed(&self, schema: &mut ClusterSchema, row: &MirrorRow) {
         loop {
             sleep(POLL_EVERY).await;
             if let Ok(now) = self.row_to_serve(schema).await
@@ -83,7 +83,7 @@ impl PairWorker {
 
     /// The mirror row, if this runner has a connection for it. A runner that is evacuated or cannot reach the peer
     /// leaves the work to one that can.
-    async fn row_to_serve(&self, schema: &mut Schema) -> Result<Option<MirrorRow>> {
+    async fn row_to_serve(&self, schema: &mut ClusterSchema) -> Result<Option<MirrorRow>> {
         if self.peers.has_changed().is_err() || self.peers.borrow().is_empty() {
             return Ok(None);
         }

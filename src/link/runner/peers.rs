@@ -15,7 +15,7 @@ use trivet_base::types::{Error, Result};
 use trivet_client::Client;
 
 use crate::connections::{Cluster, Connections, Secrets};
-use crate::mirror::{Peer, Peers};
+use crate::mirror::{PeerConnection, Peers};
 
 /// How often the runner probes a connection, and how long it waits for the answer.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
@@ -48,7 +48,7 @@ async fn keep_one(name: &str, cluster: &Cluster, peers: &watch::Sender<Peers>, c
     let mut known = None;
     loop {
         let error = probe(cluster, &mut known, clock).await.err();
-        let peer = Peer { client: known.as_ref().map(|(client, _)| client.clone()), error };
+        let peer = PeerConnection { client: known.as_ref().map(|(client, _)| client.clone()), error };
         peers.send_if_modified(|peers| {
             let offer = peer.offer();
             peers.insert(name.to_owned(), peer).is_none_or(|former| former.offer() != offer)

@@ -12,11 +12,11 @@ use trivet_base::types::{LinkRequests, OnBadRow, ReadLevel, Timestamp};
 use trivet_client::Client;
 
 use super::retries::{Retries, repetitions};
-use super::verifier::{Extras, Verifier};
+use super::verifier::{ExtraRowFinder, Verifier};
 use crate::letters::{DeadLetter, LETTERS_MAX};
 use crate::position::{Phase, Position};
-use crate::progress::{Progress, Saver};
-use crate::reader::{Chunk, Reader};
+use crate::progress::{LinkProgress, Saver};
+use crate::reader::{RecordChunk, RecordReader};
 use crate::record::Record;
 use crate::sink::{Context, Failure, Refused, Sent, Sink, TargetKey, add_twins};
 
@@ -30,7 +30,7 @@ pub struct Pump<'a> {
     /// The link, with the token of this start.
     pub context: &'a Context,
     /// Where the pump notes deliveries.
-    pub progress: &'a Mutex<Progress>,
+    pub progress: &'a Mutex<LinkProgress>,
     /// Requests a save of the progress.
     pub changed: &'a Notify,
     /// Saves the progress at once.
@@ -63,7 +63,8 @@ impl Pump<'_> {
             position = Position { sweeps: requests.sweeps, phase: Phase::SweepBegin, ..position };
         }
 
-        let mut reader = Reader::new(self.client, self.context, position).with_rows_max(self.transaction_rows_max());
+        let mut reader =
+            RecordReader::new(self.client, self.context, position).with_rows_max(self.transaction_rows_max());
         let mut verifier = self.progress.lock().needs_verification().then(|| Verifier::new(self.client, self.context));
         let mut chunk = reader.next().await?;
         let mut retries = Retries::new(self.context);
@@ -93,7 +94,7 @@ impl Pump<'_> {
         self.sink.as_table().and(self.context.link.to.batch_rows).map(|rows| rows as usize)
     }
 
-    async fn deliver(&mut self, mut chunk: Chunk, verifier: Option<&mut Verifier>) -> Result<(), Failure> {
+    async fn deliver(&mut self, mut chunk: RecordChunk, verifier: Option<&mut Verifier>) -> Result<(), Failure> {
         // Only a sweep that an operator has requested removes rows.
         let has_kept_rows = match (&chunk.records[..], chunk.after.sweeps) {
             ([Record::SweepEnd(version)], 1..) => self.remove_extras(*version).await?,
@@ -111,7 +112,7 @@ impl Pump<'_> {
             verifier.delivered(&chunk.records, &refused);
         }
         self.progress.lock().note(chunk, refused, self.context)?;
-        Progress::obey_on_bad_row(has_kept_rows, self.context)
+        LinkProgress::enforce_on_bad_row(has_kept_rows, self.context)
     }
 
     /// Removes the rows that the table did not have at this version. Returns whether any became a dead letter.
@@ -120,7 +121,7 @@ impl Pump<'_> {
         let Some(target) = self.sink.as_table() else { return Ok(false) };
         let link = &self.context.link;
         let table = self.client.table(&*link.from.table).at(ReadLevel::AsOf(version));
-        let mut extras = Extras::new(table, self.context);
+        let mut extras = ExtraRowFinder::new(table, self.context);
         let mut has_kept_rows = false;
 
         while let Some(keys) = extras.next(target).await? {
@@ -255,7 +256,7 @@ impl Pump<'_> {
             // Only its letter leads to such a row, so the letter must stay until the commit.
             let sent = self.sink.send(&records, position).await?;
             if let Some(refused) = self.finish(sent, position).await? {
-                let chunk = Chunk { records, after: position.clone(), complete_at: None };
+                let chunk = RecordChunk { records, after: position.clone(), complete_at: None };
                 self.progress.lock().note(chunk, refused, self.context)?;
             }
         }
@@ -264,7 +265,12 @@ impl Pump<'_> {
 }
 
 /// Restarts the link if this many new dead letters would stop it. A defective target must need no operator after its repair.
-fn wait_instead_of_stopping(progress: &Progress, context: &Context, count: usize, reason: &str) -> Result<(), Failure> {
+fn wait_instead_of_stopping(
+    progress: &LinkProgress,
+    context: &Context,
+    count: usize,
+    reason: &str,
+) -> Result<(), Failure> {
     if context.link.on_bad_row != OnBadRow::Stop && progress.letters.all().len() + count <= LETTERS_MAX {
         return Ok(());
     }

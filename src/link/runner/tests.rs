@@ -12,8 +12,8 @@ use trivet_wire::admin::NewTable;
 use crate::context::LastError;
 use crate::letters::{LETTERS_MAX, Letters};
 use crate::position::{Phase, Position};
-use crate::progress::{Claim, Progress};
-use crate::reader::{Chunk, Reader, read_failure};
+use crate::progress::{Claim, LinkProgress};
+use crate::reader::{RecordChunk, RecordReader, read_failure};
 use crate::record::Record;
 use crate::sink::{Context, Failure, Refused};
 
@@ -30,8 +30,8 @@ fn context() -> Context {
     }
 }
 
-fn progress(status: LinkStatus) -> Progress {
-    Progress::new(status, Position::default(), Letters::default(), Clock::system().now())
+fn progress(status: LinkStatus) -> LinkProgress {
+    LinkProgress::new(status, Position::default(), Letters::default(), Clock::system().now())
 }
 
 /// Connects a client whose deadlines are long enough for a busy machine.
@@ -91,7 +91,7 @@ async fn a_new_reader_at_every_position_returns_each_row_and_each_later_change_o
     let mut end = None;
     let read = async {
         while end.is_none_or(|end| position.phase != Phase::Changes || position.version < end) {
-            let chunk = Reader::new(&client, &context(), position.clone()).next().await.unwrap();
+            let chunk = RecordReader::new(&client, &context(), position.clone()).next().await.unwrap();
             records.extend(chunk.records);
             position = chunk.after;
             match later.next() {
@@ -120,10 +120,10 @@ fn a_stop_outlasts_a_change_of_runners_and_ends_with_the_next_request() {
     let mut first = progress(LinkStatus::default());
     first.stop(Failure::position_lost("why".into()), requests);
     let mut second = progress(first.status("first", &context()));
-    assert!(!second.obey(false, requests));
+    assert!(!second.follow_requests(false, requests));
     let status = second.status("second", &context());
     assert_eq!((status.state, status.cause), (LinkState::Stopped, Some(LinkCause::PositionLost)));
-    assert!(second.obey(false, LinkRequests { sweeps: 1, ..requests }));
+    assert!(second.follow_requests(false, LinkRequests { sweeps: 1, ..requests }));
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn the_position_does_not_pass_a_refused_row_without_a_dead_letter() {
         Record::Row(trivet_base::types::Row { key, timestamp, value: None, expires_ms: None })
     };
     let after = Position { records: 1, ..Position::default() };
-    let chunk = Chunk { records: (0..=LETTERS_MAX).map(row).collect(), after, complete_at: None };
+    let chunk = RecordChunk { records: (0..=LETTERS_MAX).map(row).collect(), after, complete_at: None };
     let refused = (0..=LETTERS_MAX).map(|index| Refused::bad_row(index, String::new())).collect();
     let mut progress = progress(LinkStatus::default());
     let failure = progress.note(chunk, refused, &context()).unwrap_err();
@@ -170,6 +170,6 @@ async fn a_path_outside_the_directory_of_the_connection_is_refused() {
     let text = format!("[c]\ntables = ['t']\nurl = 'file://{}/out'", folder.path().display());
     let connections = crate::connections::Connections::parse(&text).unwrap();
     let link = toml::from_str("from.table = 't'\nto = { connection = 'c', path = '../a' }").unwrap();
-    assert!(crate::systems::Systems::of(&connections, "out", &link).is_err());
+    assert!(crate::systems::Systems::for_link(&connections, "out", &link).is_err());
     assert!(crate::systems::check(&connections, "out", &link).await.unwrap_err().message.contains("`to.path`"));
 }

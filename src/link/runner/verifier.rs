@@ -21,16 +21,16 @@ const SUSPECTS_MAX: usize = 20_000;
 const LOOKUP_KEYS_MAX: usize = 128;
 
 /// Finds the rows that only the target has.
-pub struct Extras {
+pub struct ExtraRowFinder {
     table: Table,
     context: Context,
     after: Option<TargetKey>,
 }
 
-impl Extras {
+impl ExtraRowFinder {
     /// Compares with this table, at its read level.
-    pub fn new(table: Table, context: &Context) -> Extras {
-        Extras { table, context: context.clone(), after: None }
+    pub fn new(table: Table, context: &Context) -> ExtraRowFinder {
+        ExtraRowFinder { table, context: context.clone(), after: None }
     }
 
     /// Returns the extra rows of the target's next page, or `None` at its end.
@@ -82,7 +82,7 @@ pub struct Verifier {
     pub found: Verification,
     client: Client,
     pass: Pass,
-    extras: Extras,
+    extras: ExtraRowFinder,
     suspects: BTreeMap<Bytes, (Difference, Timestamp)>,
 }
 
@@ -90,7 +90,7 @@ impl Verifier {
     /// Begins a verification of this link.
     pub fn new(client: &Client, context: &Context) -> Verifier {
         let found = Verification::default();
-        let extras = Extras::new(client.table(&*context.link.from.table), context);
+        let extras = ExtraRowFinder::new(client.table(&*context.link.from.table), context);
         Verifier { found, client: client.clone(), pass: Pass::Rows(None), extras, suspects: BTreeMap::new() }
     }
 
@@ -121,7 +121,7 @@ impl Verifier {
         };
 
         if !differences.is_empty() {
-            let Extras { table, context, .. } = &self.extras;
+            let ExtraRowFinder { table, context, .. } = &self.extras;
             let snapshot =
                 self.client.snapshot(&[table.name()]).await.map_err(|error| read_failure(&error, context))?;
             self.suspects.extend(differences.into_iter().map(|(key, difference)| (key, (difference, snapshot))));
@@ -139,7 +139,7 @@ impl Verifier {
         target: &mut dyn TableSink,
         cursor: Option<Bytes>,
     ) -> Result<Vec<(Bytes, Difference)>, Failure> {
-        let Extras { table, context, .. } = &self.extras;
+        let ExtraRowFinder { table, context, .. } = &self.extras;
         let page = PageReader::new(table.clone()).page(cursor).await;
         let (rows, next) = page.map_err(|error| read_failure(&error, context))?;
 

@@ -9,7 +9,7 @@ pub struct Warnings {
 
 impl Warnings {
     /// Warnings that name this link.
-    pub fn of_link(name: &str) -> Warnings {
+    pub fn for_link(name: &str) -> Warnings {
         Warnings { link: Some(name.to_owned()), last: None }
     }
 

@@ -36,7 +36,7 @@ const PAUSE_LONGEST: Duration = Duration::from_secs(5);
 
 /// The desired state of a link. Each change restarts the link. The worker ends when the sender is dropped.
 #[derive(Clone, PartialEq)]
-pub struct Desired {
+pub struct DesiredState {
     /// Whether an operator has paused the link.
     pub paused: bool,
     /// The requests of operators.
@@ -62,7 +62,7 @@ pub struct Worker {
     /// The link. Each start gets a copy with a new token.
     pub context: Context,
     /// The state that operators have requested. The worker ends when the sender is dropped.
-    pub desired: watch::Receiver<Desired>,
+    pub desired: watch::Receiver<DesiredState>,
     /// Sources that replace those of the connections.
     pub sources: Option<Arc<dyn Sources>>,
 }
@@ -71,7 +71,7 @@ impl Worker {
     /// Runs the link whenever no other runner does.
     pub async fn run(self) {
         let mut desired = self.desired.clone();
-        let mut warnings = Warnings::of_link(&self.context.name);
+        let mut warnings = Warnings::for_link(&self.context.name);
         let mut stall = StallTimer::default();
         loop {
             let standby = self.run_if_free(&mut stall).await;
@@ -96,7 +96,7 @@ impl Worker {
         }
     }
 
-    fn sources<'a>(&'a self, desired: &'a Desired) -> &'a dyn Sources {
+    fn sources<'a>(&'a self, desired: &'a DesiredState) -> &'a dyn Sources {
         self.sources.as_deref().unwrap_or(&desired.systems)
     }
 
@@ -121,7 +121,7 @@ impl Worker {
     async fn lead(&self, critical: &Client, token: u64, stall: &mut StallTimer) -> Result<Standby> {
         // The former runner may have confirmed a pause that this one does not know yet.
         let links = self.client.admin().links().await?;
-        let Desired { paused, requests, .. } = *self.desired.borrow();
+        let DesiredState { paused, requests, .. } = *self.desired.borrow();
         let known = (self.context.id, paused, requests);
         let Some(report) = links.iter().find(|link| (link.row.id, link.row.paused, link.row.requests) == known) else {
             return Ok(Standby::Waiting);
@@ -133,21 +133,21 @@ impl Worker {
         tracing::info!(link = self.context.name, "this runner has the link");
 
         let changed = Notify::new();
-        let obey = async {
-            self.obey(&saver, &changed).await;
+        let follow_requests = async {
+            self.follow_requests(&saver, &changed).await;
             changed.notify_one();
             pending().await
         };
         tokio::select! {
             biased;
-            never = obey => never,
+            never = follow_requests => never,
             ended = self.keep_saving(&saver, &changed, stall) => ended,
         }
     }
 
     /// Saves the progress regularly, after each change of the state, and at the end of the worker.
     async fn keep_saving(&self, saver: &Saver, changed: &Notify, stall: &mut StallTimer) -> Result<Standby> {
-        let mut warnings = Warnings::of_link(&self.context.name);
+        let mut warnings = Warnings::for_link(&self.context.name);
         loop {
             timeout(SAVE_EVERY, changed.notified()).await;
             let is_last = self.desired.has_changed().is_err();
@@ -173,11 +173,11 @@ impl Worker {
     }
 
     /// Starts and stops the link, until the worker is to end.
-    async fn obey(&self, saver: &Saver, changed: &Notify) {
+    async fn follow_requests(&self, saver: &Saver, changed: &Notify) {
         let mut receiver = self.desired.clone();
         loop {
             let desired = receiver.borrow_and_update().clone();
-            let is_active = saver.progress.lock().obey(desired.paused, desired.requests);
+            let is_active = saver.progress.lock().follow_requests(desired.paused, desired.requests);
             self.context.error.clear();
             changed.notify_one();
 
@@ -194,7 +194,7 @@ impl Worker {
     }
 
     /// Returns why the link has stopped.
-    async fn work_until_stopped(&self, desired: &Desired, saver: &Saver, changed: &Notify) -> Failure {
+    async fn work_until_stopped(&self, desired: &DesiredState, saver: &Saver, changed: &Notify) -> Failure {
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         loop {
             let began = self.context.clock.now();
@@ -209,7 +209,7 @@ impl Worker {
         }
     }
 
-    async fn work(&self, desired: &Desired, saver: &Saver, changed: &Notify) -> Result<Infallible, Failure> {
+    async fn work(&self, desired: &DesiredState, saver: &Saver, changed: &Notify) -> Result<Infallible, Failure> {
         // Only the runner with the claim can save. So the version of a save fences all earlier starts, also its own.
         let (version, _) = saver.store().await?;
         let client = &self.client;

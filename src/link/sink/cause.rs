@@ -58,13 +58,13 @@ pub fn status(status: StatusCode) -> String {
 }
 
 /// Why a request got no response.
-pub fn of_connection(error: &(dyn Error + 'static)) -> String {
+pub fn describe_connection_error(error: &(dyn Error + 'static)) -> String {
     let other = "the server sent no complete HTTP response: check the address and the server's log";
-    of_socket(error).unwrap_or_else(|| other.to_owned())
+    describe_socket_error(error).unwrap_or_else(|| other.to_owned())
 }
 
 /// Why the network or TLS has failed, if the error says so.
-pub fn of_socket(error: &(dyn Error + 'static)) -> Option<String> {
+pub fn describe_socket_error(error: &(dyn Error + 'static)) -> Option<String> {
     let text: String = chain(error).map(ToString::to_string).collect();
     match (CONNECTION_ERRORS.iter().find(|(words, _)| text.contains(words)), os_error(error)) {
         (Some((_, meaning)), _) => Some((*meaning).to_owned()),
@@ -73,15 +73,15 @@ pub fn of_socket(error: &(dyn Error + 'static)) -> Option<String> {
 }
 
 /// Why a request to a directory failed.
-pub fn of_directory(error: &(dyn Error + 'static)) -> String {
+pub fn describe_directory_error(error: &(dyn Error + 'static)) -> String {
     let cause = os_error(error).map_or("the file system failed".to_owned(), |error| error.to_string());
     format!("{cause}: check the directory's permissions and free space, and that it supports hard links")
 }
 
 /// Why a request to a bucket failed.
-pub fn of_bucket(error: &(dyn Error + 'static)) -> String {
+pub fn describe_bucket_error(error: &(dyn Error + 'static)) -> String {
     if let Some(cause) = chain(error).find(|cause| cause.is::<HttpError>()) {
-        return of_connection(cause);
+        return describe_connection_error(cause);
     }
 
     let text = error.to_string();

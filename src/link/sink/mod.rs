@@ -32,7 +32,7 @@ mod webhook;
 
 pub use self::files::FileSink;
 pub use self::interface::*;
-pub use self::receiver::Receiver;
+pub use self::receiver::WebhookReceiver;
 pub use self::store::Folder;
 pub use self::trial::run as try_folder;
 pub use self::twins::add_twins;

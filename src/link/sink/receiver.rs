@@ -9,7 +9,7 @@ use trivet_base::runtime::Clock;
 
 use super::signer::Signer;
 use super::{cause, transport};
-use crate::connections::{Reloaded, Secrets, Webhook};
+use crate::connections::{ReloadingClient, Secrets, Webhook};
 use crate::record::Record;
 
 /// A response is read up to this size, only so that the next request can use the same connection.
@@ -20,9 +20,9 @@ const RETRY_AFTER_MAX: Duration = Duration::from_secs(300);
 const BODY_END: &[u8] = b"]}";
 
 /// The receiver of one link.
-pub struct Receiver {
+pub struct WebhookReceiver {
     url: Url,
-    client: Reloaded<(Client, Signer)>,
+    client: ReloadingClient<(Client, Signer)>,
     body_start: String,
     clock: Clock,
 }
@@ -36,11 +36,11 @@ pub enum Answer {
     /// The receiver refuses the size, for this reason.
     TooLarge(String),
     /// The request may succeed later.
-    Failed(Setback),
+    Failed(TransientFailure),
 }
 
 /// Why a request may succeed later.
-pub struct Setback {
+pub struct TransientFailure {
     /// The cause and the next step.
     pub why: String,
     /// The receiver requests at least this pause.
@@ -49,13 +49,13 @@ pub struct Setback {
     pub may_be_overload: bool,
 }
 
-impl Receiver {
+impl WebhookReceiver {
     /// The receiver of the link with this name.
-    pub fn new(webhook: &Webhook, name: &str, clock: Clock) -> Receiver {
+    pub fn new(webhook: &Webhook, name: &str, clock: Clock) -> WebhookReceiver {
         let settings = webhook.clone();
-        let client = Reloaded::new(webhook.files.clone(), move |secrets| client(&settings, secrets));
+        let client = ReloadingClient::new(webhook.files.clone(), move |secrets| client(&settings, secrets));
         let body_start = format!(r#"{{"link":{},"records":["#, serde_json::Value::from(name));
-        Receiver { url: webhook.url.clone(), client, body_start, clock }
+        WebhookReceiver { url: webhook.url.clone(), client, body_start, clock }
     }
 
     /// A body with as many of the first records as fit, and their number. The first record always fits.
@@ -91,7 +91,7 @@ impl Receiver {
     pub async fn check(&self) -> Result<(), String> {
         match self.post_empty().await {
             Answer::Accepted => Ok(()),
-            Answer::Refused(why) | Answer::TooLarge(why) | Answer::Failed(Setback { why, .. }) => Err(why),
+            Answer::Refused(why) | Answer::TooLarge(why) | Answer::Failed(TransientFailure { why, .. }) => Err(why),
         }
     }
 
@@ -123,15 +123,15 @@ impl Receiver {
         let header = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
         let pause = header.and_then(|text| retry_after(text, self.clock.wall_ms()));
         let may_be_overload = pause.is_none() && matches!(response.status().as_u16(), 408 | 500..);
-        Answer::Failed(Setback {
+        Answer::Failed(TransientFailure {
             why: format!("{answered}: {advice}"),
             pause: pause.unwrap_or_default(),
             may_be_overload,
         })
     }
 
-    async fn request(&self, body: Bytes) -> Result<reqwest::Response, Setback> {
-        let setback = |why, may_be_overload| Setback { why, pause: Duration::ZERO, may_be_overload };
+    async fn request(&self, body: Bytes) -> Result<reqwest::Response, TransientFailure> {
+        let setback = |why, may_be_overload| TransientFailure { why, pause: Duration::ZERO, may_be_overload };
         let (client, signer) = &*self.client.get().await.map_err(|why| setback(why, false))?;
 
         let mut request = client.post(self.url.clone());
@@ -141,7 +141,10 @@ impl Receiver {
 
         request.body(body).send().await.map_err(|error| {
             let has_connected = !error.is_connect();
-            setback(format!("cannot reach the receiver: {}", cause::of_connection(&error.without_url())), has_connected)
+            setback(
+                format!("cannot reach the receiver: {}", cause::describe_connection_error(&error.without_url())),
+                has_connected,
+            )
         })
     }
 }

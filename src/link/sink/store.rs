@@ -13,7 +13,7 @@ use trivet_base::runtime::spawn_blocking;
 use super::manifest::{MANIFEST_BYTES_MAX, MANIFESTS, Manifest};
 use super::{cause, transport};
 use crate::bucket::Bucket;
-use crate::connections::{Reloaded, S3, Secrets};
+use crate::connections::{ReloadingClient, S3, Secrets};
 use crate::file_store::{FileStore, join};
 
 /// The library hashes an upload without yielding. From this size on, that must not delay the renewal of leases.
@@ -47,7 +47,7 @@ pub struct Folder {
 
 enum Medium {
     Directory(PathBuf),
-    Bucket(Reloaded<Bucket>),
+    Bucket(ReloadingClient<Bucket>),
 }
 
 impl Folder {
@@ -59,7 +59,7 @@ impl Folder {
     /// A folder in a bucket.
     pub fn in_bucket(s3: &S3, path: &str) -> Folder {
         let settings = s3.clone();
-        let medium = Medium::Bucket(Reloaded::new(s3.files.clone(), move |secrets| bucket(&settings, secrets)));
+        let medium = Medium::Bucket(ReloadingClient::new(s3.files.clone(), move |secrets| bucket(&settings, secrets)));
         Folder { medium, path: join(&s3.prefix, path), is_expected: false }
     }
 
@@ -95,15 +95,15 @@ impl Folder {
             if let Some(path) = expected.filter(|path| !directory.join(path).is_dir()) {
                 return Err(format!("the link's folder {path} has vanished: mount it, or run `trivet link sweep`"));
             }
-            FileStore::in_directory(&directory, root).map_err(|error| cause::of_directory(&error))
+            FileStore::in_directory(&directory, root).map_err(|error| cause::describe_directory_error(&error))
         });
         local.await
     }
 
     fn error(&self, verb: &str, error: &(dyn StdError + 'static)) -> String {
         let cause = match self.medium {
-            Medium::Directory(_) => cause::of_directory(error),
-            Medium::Bucket(_) => cause::of_bucket(error),
+            Medium::Directory(_) => cause::describe_directory_error(error),
+            Medium::Bucket(_) => cause::describe_bucket_error(error),
         };
         format!("cannot {verb} files: {cause}")
     }

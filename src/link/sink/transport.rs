@@ -32,6 +32,6 @@ pub fn client(builder: ClientBuilder, uses_tls: bool, secrets: &Secrets) -> Resu
         let advice = "this machine trusts no authority: install the package ca-certificates, or set `ca_file`";
         return builder.build().map_err(|_| advice.into());
     };
-    let client = builder.tls_backend_preconfigured(Trust::of_file(pem)?.into_config()).build();
+    let client = builder.tls_backend_preconfigured(Trust::from_pem(pem)?.into_config()).build();
     client.map_err(|_| "the HTTP client cannot use `ca_file`: check its certificates".into())
 }

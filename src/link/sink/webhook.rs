@@ -18,7 +18,7 @@ use trivet_base::runtime::{Instant, sleep, sleep_until};
 
 use super::batch_size::{BYTES_MAX, BatchSize};
 use super::interface::{Context, Failure, Refused, Sent, Sink};
-use super::receiver::{Answer, Receiver, Setback};
+use super::receiver::{Answer, TransientFailure, WebhookReceiver};
 use super::transport;
 use crate::connections::Webhook;
 use crate::position::Position;
@@ -33,7 +33,7 @@ const FAILURES_MAX: usize = 5;
 
 /// Posts the records of a link.
 pub struct WebhookSink {
-    receiver: Receiver,
+    receiver: WebhookReceiver,
     context: Context,
     /// Maximum number of records in a request.
     records_max: usize,
@@ -48,7 +48,7 @@ pub struct WebhookSink {
 
 /// The requests that decide about a single record.
 #[derive(Clone, Copy)]
-enum Step {
+enum DeliveryStep {
     First,
     Empty,
     Again,
@@ -57,7 +57,7 @@ enum Step {
 impl WebhookSink {
     /// The sink of a link to this webhook.
     pub fn new(webhook: &Webhook, context: Context) -> WebhookSink {
-        let receiver = Receiver::new(webhook, &context.name, context.clock.clone());
+        let receiver = WebhookReceiver::new(webhook, &context.name, context.clock.clone());
         let quiet_until = Mutex::new(context.clock.now());
         let records_max = context.link.to.batch_rows.map_or(BATCH_RECORDS_DEFAULT, |rows| rows as usize);
         WebhookSink {
@@ -101,7 +101,7 @@ impl WebhookSink {
     /// and the reason of a refusal.
     async fn deliver(&self, records: &[Record], part: &[usize]) -> (usize, Result<(), String>) {
         let mut pauses = transport::pauses();
-        let mut step = Step::First;
+        let mut step = DeliveryStep::First;
         let mut probing = None;
         let mut last_count = 0;
         let is_down = || self.failures.load(Relaxed) >= FAILURES_MAX;
@@ -123,9 +123,9 @@ impl WebhookSink {
             }
 
             let (count, answer) = match step {
-                Step::First => self.post(records, part).await,
-                Step::Empty => (0, self.receiver.post_empty().await),
-                Step::Again => self.post(records, &part[..1]).await,
+                DeliveryStep::First => self.post(records, part).await,
+                DeliveryStep::Empty => (0, self.receiver.post_empty().await),
+                DeliveryStep::Again => self.post(records, &part[..1]).await,
             };
             drop(shared);
 
@@ -141,16 +141,16 @@ impl WebhookSink {
             }
 
             step = match (answer, step) {
-                (Answer::Accepted, Step::Empty) => Step::Again,
+                (Answer::Accepted, DeliveryStep::Empty) => DeliveryStep::Again,
                 (Answer::Accepted, _) => return (count, Ok(())),
-                (Answer::TooLarge(_), _) if count > 1 => Step::First,
-                (Answer::Refused(_) | Answer::TooLarge(_), Step::First) if count == 1 => Step::Empty,
-                (Answer::Refused(why), Step::Empty) => {
+                (Answer::TooLarge(_), _) if count > 1 => DeliveryStep::First,
+                (Answer::Refused(_) | Answer::TooLarge(_), DeliveryStep::First) if count == 1 => DeliveryStep::Empty,
+                (Answer::Refused(why), DeliveryStep::Empty) => {
                     self.fail(why, pauses.next()).await;
-                    Step::First
+                    DeliveryStep::First
                 }
                 (Answer::Refused(reason) | Answer::TooLarge(reason), _) => return (count, Err(reason)),
-                (Answer::Failed(Setback { why, pause, .. }), _) => {
+                (Answer::Failed(TransientFailure { why, pause, .. }), _) => {
                     let until = (self.context.clock.now() + pause).max(*self.quiet_until.lock());
                     *self.quiet_until.lock() = until;
                     self.fail(why, pauses.next()).await;
@@ -172,7 +172,7 @@ impl WebhookSink {
         match answer {
             Answer::Accepted => self.size.lock().note_accepted(allowance, bytes, count < offered.len()),
             Answer::TooLarge(_) if count > 1 => self.size.lock().note_too_large(allowance, bytes),
-            Answer::Failed(Setback { may_be_overload: true, .. }) if count > 1 => {
+            Answer::Failed(TransientFailure { may_be_overload: true, .. }) if count > 1 => {
                 self.size.lock().note_failed(allowance, bytes, self.context.clock.now());
             }
             _ => {}

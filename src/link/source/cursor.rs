@@ -77,7 +77,7 @@ impl Cursor {
     }
 
     fn has(&self, stream: &str, start: Point, end: Point) -> bool {
-        self.of(stream).iter().any(|it| it.0 <= start && end <= it.1)
+        self.intervals_of(stream).iter().any(|it| it.0 <= start && end <= it.1)
     }
 
     /// Whether the cursor has all rows of another one.
@@ -96,7 +96,7 @@ impl Cursor {
     pub fn intersection(&self, other: &Cursor) -> Cursor {
         let mut common = Cursor::default();
         for (stream, start, end) in self.intervals() {
-            other.of(stream).iter().for_each(|it| common.insert(stream, start.max(it.0), end.min(it.1)));
+            other.intervals_of(stream).iter().for_each(|it| common.insert(stream, start.max(it.0), end.min(it.1)));
         }
         common
     }
@@ -105,7 +105,7 @@ impl Cursor {
     pub fn difference(&self, other: &Cursor) -> Cursor {
         let mut rest = Cursor::default();
         for (stream, mut start, end) in self.intervals() {
-            for removed in other.of(stream) {
+            for removed in other.intervals_of(stream) {
                 rest.insert(stream, start, end.min(removed.0));
                 start = start.max(removed.1);
             }
@@ -125,7 +125,7 @@ impl Cursor {
 
     /// The point after the last row of a stream. `None` if the cursor has none of its rows.
     pub fn end(&self, stream: &str) -> Option<Point> {
-        self.of(stream).last().map(|it| it.1)
+        self.intervals_of(stream).last().map(|it| it.1)
     }
 
     /// Removes a stream, and returns its end.
@@ -143,7 +143,7 @@ impl Cursor {
         self.intervals().filter(|(stream, ..)| has_transactions(stream))
     }
 
-    fn of(&self, stream: &str) -> &[(Point, Point)] {
+    fn intervals_of(&self, stream: &str) -> &[(Point, Point)] {
         self.0.get(stream).map_or(&[], Vec::as_slice)
     }
 }

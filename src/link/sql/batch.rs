@@ -6,16 +6,16 @@ use bytes::Bytes;
 use trivet_base::types::{Difference, Row};
 
 use super::fault::Rejection;
-use super::isolation::{Item, Step};
+use super::isolation::{IndexedRow, RowOperation};
 use super::session::Value;
-use super::statements::Target;
+use super::statements::TargetTable;
 use crate::context::Failure;
 use crate::record::Record;
 use crate::sink::Refused;
 
 const SECOND_SPELLING: &str = "another key spells the same time differently, and has the row: delete one of the keys";
 
-impl Target {
+impl TargetTable {
     /// Applies the last record of each key. A refused record leaves its row as it was.
     pub async fn apply(&mut self, records: &[Record]) -> Result<Vec<Refused>, Failure> {
         let mut newest = BTreeMap::new();
@@ -48,29 +48,29 @@ impl Target {
         self.has_refused |= !refused.is_empty();
 
         // The database may consider two keys equal, such as 1.5 and 1.50. Only the stored spelling deletes the row.
-        let found = self.isolate(Step::Read(self.mapping.key_length), &deletions).await?;
+        let found = self.isolate(RowOperation::Read(self.mapping.key_length), &deletions).await?;
         deletions.retain(|(index, _)| found.stored.contains_key(index));
         // After any other refusal, the row may exist.
         let unread = found.refused.into_iter().filter(|(_, rejection)| !rejection.is_invalid_value);
 
-        let undeleted = self.isolate(Step::Delete, &deletions).await?.refused;
-        let unwritten = self.isolate(Step::Put, &puts).await?.refused;
+        let undeleted = self.isolate(RowOperation::Delete, &deletions).await?.refused;
+        let unwritten = self.isolate(RowOperation::Put, &puts).await?.refused;
         refused.extend(unread.chain(undeleted).chain(unwritten).map(refusal));
         Ok(refused)
     }
 
     /// Deletes the rows with these stored primary keys, and returns those that stay.
     pub async fn remove(&mut self, keys: Vec<Vec<Value>>) -> Result<Vec<Refused>, Failure> {
-        let keys: Vec<Item> = keys.into_iter().enumerate().collect();
-        let refused = self.isolate(Step::Delete, &keys).await?.refused;
+        let keys: Vec<IndexedRow> = keys.into_iter().enumerate().collect();
+        let refused = self.isolate(RowOperation::Delete, &keys).await?.refused;
         Ok(refused.into_iter().map(refusal).collect())
     }
 
     /// Returns the keys of the rows that the table lacks, or has with other values.
     pub async fn compare(&mut self, rows: &[Row]) -> Result<Vec<(Bytes, Difference)>, Failure> {
         let key = |index: usize| Some((index, self.mapping.primary_key(&rows[index].key).ok()?));
-        let keys: Vec<Item> = (0..rows.len()).filter_map(key).collect();
-        let found = self.isolate(Step::Read(self.mapping.columns.len()), &keys).await?;
+        let keys: Vec<IndexedRow> = (0..rows.len()).filter_map(key).collect();
+        let found = self.isolate(RowOperation::Read(self.mapping.columns.len()), &keys).await?;
 
         let is_unread = |index| found.refused.get(&index).is_some_and(|rejection| !rejection.is_invalid_value);
         let difference = |(index, row): (usize, &Row)| match (found.stored.get(&index), self.mapping.values(row)) {

@@ -28,7 +28,7 @@ const MYSQL_SERVER_ERRORS: [&[u16]; 6] = [
 const MYSQL_ERROR_FIRST: u16 = 1000;
 
 /// Why a statement has failed.
-pub enum Fault {
+pub enum SqlFault {
     /// The database has rejected a row.
     Rejected(Rejection),
     /// The error does not say whether a row or the server is the cause. It has a description for each case.
@@ -57,7 +57,7 @@ impl Rejection {
         Rejection { reason, hint: String::new(), is_invalid_value: false, is_retried: false }
     }
 
-    fn of_state(state: &str, hint: &str) -> Rejection {
+    fn from_sqlstate(state: &str, hint: &str) -> Rejection {
         let cause = match state {
             "22001" => "a value is too long",
             "22003" | "22008" => "a value is out of range",
@@ -75,7 +75,7 @@ impl Rejection {
             "23000" | "23514" => "the row violates a constraint",
             "42000" | "54000" => "the row is too large for the table or an index",
             "54001" => "a value or a trigger is nested too deeply",
-            "45000" | "P0001" => return Rejection::of_trigger(state, false),
+            "45000" | "P0001" => return Rejection::by_trigger(state, false),
             _ => "the database has rejected a value",
         };
         let reason = format!("{cause} (SQLSTATE {state})");
@@ -83,7 +83,7 @@ impl Rejection {
     }
 
     /// A trigger that chooses no usual code for a bad row may report a temporary state.
-    fn of_trigger(state: &str, is_retried: bool) -> Rejection {
+    fn by_trigger(state: &str, is_retried: bool) -> Rejection {
         Rejection { is_retried, ..Rejection::because(format!("a trigger has refused the row (SQLSTATE {state})")) }
     }
 
@@ -96,13 +96,13 @@ impl Rejection {
     }
 }
 
-impl From<Fault> for Failure {
-    fn from(fault: Fault) -> Failure {
+impl From<SqlFault> for Failure {
+    fn from(fault: SqlFault) -> Failure {
         match fault {
-            Fault::Rejected(Rejection { reason, .. }) => {
+            SqlFault::Rejected(Rejection { reason, .. }) => {
                 Failure::restart(format!("{reason}: see the log of the database"))
             }
-            Fault::Unexplained(_, failure) | Fault::Denied(failure) | Fault::Failed(failure) => failure,
+            SqlFault::Unexplained(_, failure) | SqlFault::Denied(failure) | SqlFault::Failed(failure) => failure,
         }
     }
 }
@@ -111,22 +111,22 @@ fn describes_server(state: &str) -> bool {
     SERVER_STATES.iter().any(|prefix| state.starts_with(prefix))
 }
 
-impl From<mysql_async::Error> for Fault {
-    fn from(error: mysql_async::Error) -> Fault {
-        let mysql_async::Error::Server(server) = &error else { return Fault::Failed(mysql::failure(error)) };
+impl From<mysql_async::Error> for SqlFault {
+    fn from(error: mysql_async::Error) -> SqlFault {
+        let mysql_async::Error::Server(server) = &error else { return SqlFault::Failed(mysql::failure(error)) };
         let code = server.code;
         let state = server.state.as_str();
         let hint = server.message.as_str();
         let is_listed = code < MYSQL_ERROR_FIRST || MYSQL_SERVER_ERRORS.iter().any(|codes| codes.contains(&code));
 
-        Fault::Rejected(match (code, state.get(..2)) {
-            (1142 | 1143, _) => return Fault::Denied(mysql::failure(error)),
+        SqlFault::Rejected(match (code, state.get(..2)) {
+            (1142 | 1143, _) => return SqlFault::Denied(mysql::failure(error)),
             // A trigger that signals class 45 may choose any number.
-            (_, Some("45")) => Rejection::of_trigger(state, false),
-            _ if is_listed || describes_server(state) => return Fault::Failed(mysql::failure(error)),
-            (1643 | 1644, class) => Rejection::of_trigger(state, !matches!(class, Some("22" | "23"))),
+            (_, Some("45")) => Rejection::by_trigger(state, false),
+            _ if is_listed || describes_server(state) => return SqlFault::Failed(mysql::failure(error)),
+            (1643 | 1644, class) => Rejection::by_trigger(state, !matches!(class, Some("22" | "23"))),
             // No default, no partition, or a failed check.
-            (1364 | 1526 | 3819, _) => Rejection::of_state("23000", hint),
+            (1364 | 1526 | 3819, _) => Rejection::from_sqlstate("23000", hint),
             (1267 | 1270 | 1271 | 1300 | 1366 | 1525 | 3854 | 3988, _) => Rejection {
                 reason: format!(
                     "a value is not valid for the type or the character set of its column (SQLSTATE {state})"
@@ -136,37 +136,37 @@ impl From<mysql_async::Error> for Fault {
                 is_retried: false,
             },
             // A value that would be cut.
-            (1265, _) => Rejection { is_invalid_value: true, ..Rejection::of_state(state, hint) },
+            (1265, _) => Rejection { is_invalid_value: true, ..Rejection::from_sqlstate(state, hint) },
             // 1118 is a row that is too large.
-            (1118, _) | (_, Some("22" | "23")) => Rejection::of_state(state, hint),
-            _ => return Fault::Unexplained(Rejection::unexplained(&format!("error {code}")), mysql::failure(error)),
+            (1118, _) | (_, Some("22" | "23")) => Rejection::from_sqlstate(state, hint),
+            _ => return SqlFault::Unexplained(Rejection::unexplained(&format!("error {code}")), mysql::failure(error)),
         })
     }
 }
 
-impl From<tokio_postgres::Error> for Fault {
-    fn from(error: tokio_postgres::Error) -> Fault {
-        let Some(server) = error.as_db_error() else { return Fault::Failed(postgres::failure(error)) };
+impl From<tokio_postgres::Error> for SqlFault {
+    fn from(error: tokio_postgres::Error) -> SqlFault {
+        let Some(server) = error.as_db_error() else { return SqlFault::Failed(postgres::failure(error)) };
         let state = server.code().code();
         let place = server.where_().unwrap_or_default();
         let describes_row = matches!(state.get(..2), Some("21" | "22" | "23" | "54" | "P0"));
         let is_raised = server.routine() == Some("exec_stmt_raise");
 
-        Fault::Rejected(match state {
-            _ if describes_server(state) => return Fault::Failed(postgres::failure(error)),
-            _ if is_raised => Rejection::of_trigger(state, !describes_row),
+        SqlFault::Rejected(match state {
+            _ if describes_server(state) => return SqlFault::Failed(postgres::failure(error)),
+            _ if is_raised => Rejection::by_trigger(state, !describes_row),
             _ if server.routine() == Some("check_enable_rls") => {
                 let advice = "give the user BYPASSRLS, or disable row security for that table";
-                return Fault::Denied(Failure::stop(format!("{}: {advice}", server.message())));
+                return SqlFault::Denied(Failure::stop(format!("{}: {advice}", server.message())));
             }
-            "42501" => return Fault::Denied(postgres::failure(error)),
+            "42501" => return SqlFault::Denied(postgres::failure(error)),
             // The parsers of some types report a bad parameter as a syntax error or an internal error.
             "42601" | "XX000" if place.contains('$') => {
-                Rejection { is_invalid_value: true, ..Rejection::of_state(state, place) }
+                Rejection { is_invalid_value: true, ..Rejection::from_sqlstate(state, place) }
             }
-            _ if describes_row => Rejection::of_state(state, place),
+            _ if describes_row => Rejection::from_sqlstate(state, place),
             _ => {
-                return Fault::Unexplained(
+                return SqlFault::Unexplained(
                     Rejection::unexplained(&format!("SQLSTATE {state}")),
                     postgres::failure(error),
                 );

@@ -6,9 +6,9 @@
 
 use trivet_base::types::SourceTable;
 
-use super::fault::Fault;
-use super::session::{Dialect, Session};
-use super::statements::Target;
+use super::fault::SqlFault;
+use super::session::{Dialect, SqlSession};
+use super::statements::TargetTable;
 use crate::context::{Context, Failure};
 use crate::position::Position;
 
@@ -33,7 +33,7 @@ pub struct Fence {
 }
 
 impl Fence {
-    async fn read(Target { session, mapping, .. }: &mut Target) -> Result<Option<Fence>, Fault> {
+    async fn read(TargetTable { session, mapping, .. }: &mut TargetTable) -> Result<Option<Fence>, SqlFault> {
         let dialect = session.dialect();
         let target = mapping.table.clone();
         let table = dialect.table(&table_for(&target));
@@ -44,7 +44,7 @@ impl Fence {
     }
 
     /// Fails if a link with this name could not begin. A definition has no id, so a row with its name may be its own.
-    pub async fn check(target: &mut Target, name: &str) -> Result<(), Failure> {
+    pub async fn check(target: &mut TargetTable, name: &str) -> Result<(), Failure> {
         match Fence::read(target).await? {
             Some(found) if found.link == name => Ok(()),
             found => Fence::admit(target, found.as_ref(), name).await,
@@ -52,7 +52,7 @@ impl Fence {
     }
 
     /// A new link needs an empty table that no other link writes to.
-    async fn admit(target: &mut Target, found: Option<&Fence>, name: &str) -> Result<(), Failure> {
+    async fn admit(target: &mut TargetTable, found: Option<&Fence>, name: &str) -> Result<(), Failure> {
         let cause = match found {
             Some(other) if other.link != name => format!("belongs to the link {}: choose another table", other.link),
             _ if target.keys(&[]).await?.is_empty() => return Ok(()),
@@ -67,7 +67,7 @@ impl Fence {
 
     /// Makes this runner the only writer, and returns the position at which it continues.
     pub async fn claim(
-        target: &mut Target,
+        target: &mut TargetTable,
         context: &Context,
         saved: Position,
         will_sweep: bool,
@@ -117,12 +117,12 @@ impl Fence {
     }
 
     /// Fails unless the row is as this runner left it.
-    pub async fn confirm(&self, session: &mut Session) -> Result<(), Failure> {
+    pub async fn confirm(&self, session: &mut SqlSession) -> Result<(), Failure> {
         self.find(session, "").await
     }
 
     /// Begins a transaction, and locks the row. Fails like [`Fence::confirm`].
-    pub async fn begin(&self, session: &mut Session) -> Result<(), Failure> {
+    pub async fn begin(&self, session: &mut SqlSession) -> Result<(), Failure> {
         // A deferred trigger must fail with its row, not with the commit.
         let is_mysql = session.dialect() == Dialect::Mysql;
         session.run(if is_mysql { "BEGIN" } else { "BEGIN; SET CONSTRAINTS ALL IMMEDIATE" }).await?;
@@ -130,7 +130,7 @@ impl Fence {
     }
 
     /// Stores a position in the open transaction.
-    pub async fn advance(&mut self, session: &mut Session, position: &Position) -> Result<(), Fault> {
+    pub async fn advance(&mut self, session: &mut SqlSession, position: &Position) -> Result<(), SqlFault> {
         let next = Fence { progress: json(position), ..self.clone() };
         self.replace(session, &next).await?;
         *self = next;
@@ -141,7 +141,7 @@ impl Fence {
         [&self.target.name, &self.link, &self.link_id, &self.token, &self.progress]
     }
 
-    async fn find(&self, session: &mut Session, lock: &str) -> Result<(), Failure> {
+    async fn find(&self, session: &mut SqlSession, lock: &str) -> Result<(), Failure> {
         let dialect = session.dialect();
         let table = table_for(&self.target);
         let condition = equations(dialect.placeholders()).join(" AND ");
@@ -152,7 +152,7 @@ impl Fence {
         Ok(())
     }
 
-    async fn insert(&self, session: &mut Session) -> Result<(), Fault> {
+    async fn insert(&self, session: &mut SqlSession) -> Result<(), SqlFault> {
         let table = session.dialect().table(&table_for(&self.target));
         let mut next = session.dialect().placeholders();
         let insert =
@@ -161,7 +161,7 @@ impl Fence {
     }
 
     /// Has no effect if the row has changed.
-    async fn replace(&self, session: &mut Session, new: &Fence) -> Result<(), Fault> {
+    async fn replace(&self, session: &mut SqlSession, new: &Fence) -> Result<(), SqlFault> {
         let table = session.dialect().table(&table_for(&self.target));
         let mut next = session.dialect().placeholders();
         let set = equations(&mut next).join(", ");
@@ -174,7 +174,7 @@ impl Fence {
         format!("trivet_{}_{}", self.link_id, self.token)
     }
 
-    async fn name_session(&self, session: &mut Session) -> Result<(), Fault> {
+    async fn name_session(&self, session: &mut SqlSession) -> Result<(), SqlFault> {
         let statement = match session.dialect() {
             Dialect::Mysql => "SELECT get_lock(?, 0)",
             Dialect::Postgres => "SELECT set_config('application_name', $1, false)",
@@ -183,7 +183,7 @@ impl Fence {
     }
 
     /// Ignores errors: the session may just have ended, and that of another user ends by its timeout.
-    async fn end_session(&self, session: &mut Session) {
+    async fn end_session(&self, session: &mut SqlSession) {
         let name = self.session_name();
         if session.dialect() == Dialect::Postgres {
             let end = "SELECT pg_terminate_backend(pid)::text FROM pg_stat_activity WHERE application_name = $1";

@@ -9,10 +9,10 @@
 
 use std::collections::BTreeMap;
 
-use super::fault::{Fault, Rejection};
-use super::schema::Column;
+use super::fault::{Rejection, SqlFault};
+use super::schema::TargetColumn;
 use super::session::{Cells, Dialect, Value};
-use super::statements::{End, Target};
+use super::statements::{End, TargetTable};
 use crate::context::Failure;
 
 /// Maximum number of rows of one attempt.
@@ -21,11 +21,11 @@ const ATTEMPT_ROWS_MAX: usize = 512;
 const SUSPECTS_MAX: usize = 32;
 
 /// The values of a row, and its index in the caller's list.
-pub type Item = (usize, Vec<Value>);
+pub type IndexedRow = (usize, Vec<Value>);
 
 /// What to do with the rows.
 #[derive(Clone, Copy)]
-pub enum Step {
+pub enum RowOperation {
     /// Writes rows, and reads them back.
     Put,
     /// Deletes rows, and checks that they are gone.
@@ -36,7 +36,7 @@ pub enum Step {
 
 /// The results of an operation, by the index of the row.
 #[derive(Default)]
-pub struct Results {
+pub struct OperationResults {
     /// The rows that a read has found.
     pub stored: BTreeMap<usize, Cells>,
     /// The rows for which the operation had no effect.
@@ -44,36 +44,41 @@ pub struct Results {
 }
 
 /// The rows of one attempt.
-struct Part<'a> {
-    items: Vec<&'a Item>,
+struct AttemptRows<'a> {
+    items: Vec<&'a IndexedRow>,
     /// Whether this is the second attempt of a suspect.
     is_last_chance: bool,
 }
 
-impl<'a> Part<'a> {
-    fn of(items: Vec<&'a Item>) -> Part<'a> {
-        Part { items, is_last_chance: false }
+impl<'a> AttemptRows<'a> {
+    fn new(items: Vec<&'a IndexedRow>) -> AttemptRows<'a> {
+        AttemptRows { items, is_last_chance: false }
     }
 }
 
-impl Target {
+impl TargetTable {
     /// Runs an operation for all rows except the bad ones.
-    pub async fn isolate(&mut self, step: Step, items: &[Item]) -> Result<Results, Failure> {
-        let mut parts: Vec<Part<'_>> = items.chunks(ATTEMPT_ROWS_MAX).rev().map(Vec::from_iter).map(Part::of).collect();
-        let mut results = Results::default();
+    pub async fn isolate(
+        &mut self,
+        operation: RowOperation,
+        items: &[IndexedRow],
+    ) -> Result<OperationResults, Failure> {
+        let mut parts: Vec<AttemptRows<'_>> =
+            items.chunks(ATTEMPT_ROWS_MAX).rev().map(Vec::from_iter).map(AttemptRows::new).collect();
+        let mut results = OperationResults::default();
         let mut suspects = Vec::new();
         let mut has_taken_rows = false;
-        while let Some(Part { mut items, is_last_chance }) = parts.pop() {
+        while let Some(AttemptRows { mut items, is_last_chance }) = parts.pop() {
             self.session.run("SAVEPOINT attempt").await?;
             let count = items.len();
-            match self.attempt(step, &items, &mut results).await {
+            match self.attempt(operation, &items, &mut results).await {
                 Ok(()) => {}
-                Err(Fault::Denied(failure) | Fault::Failed(failure)) => return Err(failure),
-                Err(_) if count > 1 => parts.push(Part::of(items.split_off(count / 2))),
-                Err(Fault::Unexplained(_, failure)) if !is_last_chance && !self.is_repeating => {
+                Err(SqlFault::Denied(failure) | SqlFault::Failed(failure)) => return Err(failure),
+                Err(_) if count > 1 => parts.push(AttemptRows::new(items.split_off(count / 2))),
+                Err(SqlFault::Unexplained(_, failure)) if !is_last_chance && !self.is_repeating => {
                     suspects.push((items.remove(0), failure))
                 }
-                Err(Fault::Rejected(rejection) | Fault::Unexplained(rejection, _)) => {
+                Err(SqlFault::Rejected(rejection) | SqlFault::Unexplained(rejection, _)) => {
                     results.refused.insert(items[0].0, self.with_column(rejection));
                 }
             }
@@ -82,7 +87,7 @@ impl Target {
             items.retain(|(index, _)| !results.refused.contains_key(index));
             if items.len() < count {
                 self.session.run("ROLLBACK TO SAVEPOINT attempt").await?;
-                parts.extend((!items.is_empty()).then(|| Part::of(items)));
+                parts.extend((!items.is_empty()).then(|| AttemptRows::new(items)));
             } else {
                 has_taken_rows = true;
             }
@@ -92,7 +97,9 @@ impl Target {
                 if !std::mem::take(&mut has_taken_rows) && !self.takes_a_stored_row().await? {
                     return Err(suspects.swap_remove(0).1);
                 }
-                parts.extend(suspects.drain(..).map(|(item, _)| Part { items: vec![item], is_last_chance: true }));
+                parts.extend(
+                    suspects.drain(..).map(|(item, _)| AttemptRows { items: vec![item], is_last_chance: true }),
+                );
             }
         }
 
@@ -105,10 +112,10 @@ impl Target {
         for end in [End::First, End::Last] {
             self.session.run("SAVEPOINT attempt").await?;
             let is_taken = match self.rewrite(end).await {
-                Err(Fault::Denied(failure) | Fault::Failed(failure)) => return Err(failure),
-                Err(Fault::Unexplained(..)) => false,
+                Err(SqlFault::Denied(failure) | SqlFault::Failed(failure)) => return Err(failure),
+                Err(SqlFault::Unexplained(..)) => false,
                 // A working table may reject every update.
-                Ok(()) | Err(Fault::Rejected(_)) => true,
+                Ok(()) | Err(SqlFault::Rejected(_)) => true,
             };
 
             self.session.run("ROLLBACK TO SAVEPOINT attempt").await?;
@@ -120,10 +127,15 @@ impl Target {
         Ok(false)
     }
 
-    async fn attempt(&mut self, step: Step, part: &[&Item], results: &mut Results) -> Result<(), Fault> {
+    async fn attempt(
+        &mut self,
+        operation: RowOperation,
+        part: &[&IndexedRow],
+        results: &mut OperationResults,
+    ) -> Result<(), SqlFault> {
         let (indexes, rows): (Vec<usize>, Vec<&[Value]>) = part.iter().map(|(index, row)| (*index, &row[..])).unzip();
-        match step {
-            Step::Delete => {
+        match operation {
+            RowOperation::Delete => {
                 self.delete(&rows).await?;
                 let stored = self.read(&rows, self.mapping.key_length).await?;
                 for (index, _) in indexes.into_iter().zip(stored).filter(|(_, row)| row.is_some()) {
@@ -131,11 +143,11 @@ impl Target {
                     results.refused.insert(index, Rejection::because(reason.to_owned()));
                 }
             }
-            Step::Read(width) => {
+            RowOperation::Read(width) => {
                 let stored = self.read(&rows, width).await?;
                 results.stored.extend(indexes.into_iter().zip(stored).filter_map(|(index, row)| Some((index, row?))));
             }
-            Step::Put => {
+            RowOperation::Put => {
                 self.upsert(&rows).await?;
                 let stored = self.read(&rows, self.mapping.columns.len()).await?;
                 // A row whose key has changed may have overwritten a good one, so the others are judged without it.
@@ -154,7 +166,7 @@ impl Target {
     }
 
     /// The reason for a row that reads back with another value in this column.
-    fn why_changed(&self, Column { name, is_fixed, .. }: &Column) -> String {
+    fn why_changed(&self, TargetColumn { name, is_fixed, .. }: &TargetColumn) -> String {
         if *is_fixed {
             return format!(
                 "the identity column '{name}' keeps its first value: make it GENERATED BY DEFAULT, or name it in \

@@ -14,8 +14,8 @@
 use bytes::Bytes;
 
 use super::kind::Kind;
-use super::mapping::Mapping;
-use super::schema::Column;
+use super::mapping::TableMapping;
+use super::schema::TargetColumn;
 use super::session::Value;
 
 /// Stands for text that separates no fields.
@@ -24,7 +24,7 @@ const MASK: &str = "\0";
 const ESCAPE: u8 = 0xff;
 const WRONG_FORM: &str = "the key does not have the form of `to.key`";
 
-impl Mapping {
+impl TableMapping {
     /// The primary key of a key's row, or why it has none.
     pub fn primary_key(&self, key: &[u8]) -> Result<Vec<Value>, String> {
         let parse = |parts: Option<Vec<&str>>| self.parse_parts(key, &parts.ok_or(WRONG_FORM)?);
@@ -48,7 +48,7 @@ impl Mapping {
     /// Converts the parts of a key, one for each field of the template.
     fn parse_parts(&self, key: &[u8], parts: &[&str]) -> Result<Vec<Value>, String> {
         let part = |name: &str| parts[self.template.fields().position(|it| it == name).expect("checked by `new`")];
-        let value = |Column { name, kind, .. }: &Column| {
+        let value = |TargetColumn { name, kind, .. }: &TargetColumn| {
             let part = part(name);
             let parsed = if *kind == Kind::Bytes { kind.parse(&part.replace('_', "/")) } else { kind.parse(part) };
             parsed.map_err(|need| format!("the key column '{name}' needs {need}"))
@@ -104,7 +104,7 @@ impl Mapping {
 
     /// The text of each column of a primary key.
     fn spell(&self, primary_key: &[Value]) -> Vec<String> {
-        let text = |(index, (column, value)): (usize, (&Column, &Value))| {
+        let text = |(index, (column, value)): (usize, (&TargetColumn, &Value))| {
             let text = column.kind.in_key(value, column.decimals);
             let ends_early = || {
                 let mut alone = vec![MASK; self.key_length];

@@ -6,7 +6,7 @@ use trivet_base::types::{Link, Row, SourceTable, Template};
 
 use super::kind::Kind;
 use super::numbers::Fields;
-use super::schema::{Column, Schema};
+use super::schema::{TargetColumn, TargetSchema};
 use super::session::{Cells, Value};
 use crate::source::{ALSO_FIELD, FROM_FIELD};
 
@@ -14,11 +14,11 @@ use crate::source::{ALSO_FIELD, FROM_FIELD};
 const NAME_CHARS_MAX: usize = 64;
 
 /// How a link fills a table.
-pub struct Mapping {
+pub struct TableMapping {
     /// The table in the database that gets the rows.
     pub table: SourceTable,
     /// The columns that the link writes, beginning with the primary key. The values of a row have this order.
-    pub columns: Vec<Column>,
+    pub columns: Vec<TargetColumn>,
     /// The number of columns of the primary key.
     pub key_length: usize,
     /// The template of `to.key`.
@@ -27,9 +27,9 @@ pub struct Mapping {
     link: Link,
 }
 
-impl Mapping {
+impl TableMapping {
     /// Fits a definition to a table, or returns all problems.
-    pub fn new(link: &Link, table: &SourceTable, schema: &Schema) -> Result<Mapping, Vec<String>> {
+    pub fn new(link: &Link, table: &SourceTable, schema: &TargetSchema) -> Result<TableMapping, Vec<String>> {
         let template = Template::parse(link.to.key.as_deref().unwrap_or_default()).map_err(|why| vec![why])?;
         let mut problems = Vec::new();
         let mut columns = Vec::new();
@@ -70,11 +70,11 @@ impl Mapping {
         if !problems.is_empty() {
             return Err(problems);
         }
-        Ok(Mapping { table: table.clone(), columns, key_length, template, generated, link: link.clone() })
+        Ok(TableMapping { table: table.clone(), columns, key_length, template, generated, link: link.clone() })
     }
 
     /// The columns of the primary key.
-    pub fn key_columns(&self) -> &[Column] {
+    pub fn key_columns(&self) -> &[TargetColumn] {
         &self.columns[..self.key_length]
     }
 
@@ -87,7 +87,7 @@ impl Mapping {
 
         let document = row.value.as_deref().unwrap_or_default();
         let mut fields: Fields<'_> = serde_json::from_slice(document).map_err(|_| "the value is not a JSON object")?;
-        for (index, Column { name, kind, is_nullable, has_default, .. }) in self.columns.iter().enumerate() {
+        for (index, TargetColumn { name, kind, is_nullable, has_default, .. }) in self.columns.iter().enumerate() {
             let field = fields.remove(name).map(|json| kind.encode(json.get())).transpose();
             match (field.map_err(|need| format!("the column '{name}' needs {need}"))?, values.get(index)) {
                 (Some(Value::Text(field)), Some(Value::Text(key))) if kind.same(key, &field) => {}
@@ -121,7 +121,7 @@ impl Mapping {
     }
 
     /// The first column in which a stored row differs from these values.
-    pub fn difference(&self, stored: &Cells, values: &[Value]) -> Option<&Column> {
+    pub fn difference(&self, stored: &Cells, values: &[Value]) -> Option<&TargetColumn> {
         let mut columns = self.columns.iter().zip(stored).zip(values);
         columns
             .find(|((column, cell), value)| !column.kind.holds(cell.as_deref(), value, column.rounding))

@@ -5,10 +5,10 @@
 
 use trivet_base::types::SourceTable;
 
-use super::fault::Fault;
+use super::fault::SqlFault;
 use super::kind::Kind;
 use super::numbers::Rounding;
-use super::session::{Dialect, Session};
+use super::session::{Dialect, SqlSession};
 
 // The queries for columns return name, type, a detail of the type, flags, and the exact type. The flags are `k` in the
 // primary key, `n` nullable, `g` generated, `f` fixed, `d` has a default, `i` compared inexactly.
@@ -85,7 +85,7 @@ const MYSQL_SHAPES: [&str; 9] = [
 
 /// A column of the target, with all that the sink needs to write and compare its values.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Column {
+pub struct TargetColumn {
     /// The name, without quotes.
     pub name: String,
     /// How its values are converted.
@@ -112,9 +112,9 @@ pub struct Column {
 
 /// The description of a target table. A difference between two of them shows that the table was altered.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Schema {
+pub struct TargetSchema {
     /// Its columns. Empty if the user sees no such table.
-    pub columns: Vec<Column>,
+    pub columns: Vec<TargetColumn>,
     /// The columns of the primary key, in its order.
     pub key: Vec<String>,
     /// The triggers that can change a row before it is stored, as far as the user sees them.
@@ -126,8 +126,8 @@ pub struct Schema {
 }
 
 /// Reads the columns, the primary key and the triggers of a table, and lists its problems.
-pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Schema, Fault> {
-    let mut schema = Schema::default();
+pub async fn describe(session: &mut SqlSession, table: &SourceTable) -> Result<TargetSchema, SqlFault> {
+    let mut schema = TargetSchema::default();
     add_columns(session, table, &mut schema).await?;
     add_facts(session, table, &mut schema).await?;
     schema.problems.dedup();
@@ -135,16 +135,18 @@ pub async fn describe(session: &mut Session, table: &SourceTable) -> Result<Sche
 }
 
 /// Adds the columns, and the problems of the key columns among them.
-async fn add_columns(session: &mut Session, table: &SourceTable, schema: &mut Schema) -> Result<(), Fault> {
+async fn add_columns(session: &mut SqlSession, table: &SourceTable, schema: &mut TargetSchema) -> Result<(), SqlFault> {
     let dialect = session.dialect();
-    for [name, mut of_type, detail, flags, declared] in ask(session, table, MYSQL_COLUMNS, POSTGRES_COLUMNS).await? {
-        let rounding = rounding(dialect, &of_type, &detail);
-        if dialect == Dialect::Mysql && of_type == "longtext" && has_json_check(session, table, &name).await? {
-            of_type = "json".to_owned();
+    for [name, mut type_name, detail, flags, declared] in
+        query_catalog(session, table, MYSQL_COLUMNS, POSTGRES_COLUMNS).await?
+    {
+        let rounding = rounding(dialect, &type_name, &detail);
+        if dialect == Dialect::Mysql && type_name == "longtext" && has_json_check(session, table, &name).await? {
+            type_name = "json".to_owned();
         }
-        let (kind, read) = conversion(dialect, &of_type, &detail, &format!("t.{}", dialect.quoted(&name)));
+        let (kind, read) = conversion(dialect, &type_name, &detail, &format!("t.{}", dialect.quoted(&name)));
         if flags.contains('k') {
-            let problem = key_problem(dialect, &kind, &of_type, &flags);
+            let problem = key_problem(dialect, &kind, &type_name, &flags);
             schema.problems.extend(problem.map(|problem| format!("the key column '{name}' of {table} {problem}")));
         }
 
@@ -152,7 +154,7 @@ async fn add_columns(session: &mut Session, table: &SourceTable, schema: &mut Sc
         let [is_nullable, is_generated, is_fixed, has_default] = ['n', 'g', 'f', 'd'].map(|flag| flags.contains(flag));
         let is_time = matches!(kind, Kind::Local | Kind::Instant);
         let decimals = detail.parse().ok().filter(|_| is_time).unwrap_or(0);
-        schema.columns.push(Column {
+        schema.columns.push(TargetColumn {
             name,
             kind,
             declared,
@@ -171,10 +173,10 @@ async fn add_columns(session: &mut Session, table: &SourceTable, schema: &mut Sc
 }
 
 /// Adds the primary key and the triggers, and the problems of indexes, rules and storage.
-async fn add_facts(session: &mut Session, table: &SourceTable, schema: &mut Schema) -> Result<(), Fault> {
+async fn add_facts(session: &mut SqlSession, table: &SourceTable, schema: &mut TargetSchema) -> Result<(), SqlFault> {
     let alter = format!("\nALTER TABLE {}", session.dialect().table(table));
     for (mysql, postgres) in MYSQL_FACTS.into_iter().zip(POSTGRES_FACTS) {
-        for [fact, name] in ask(session, table, mysql, postgres).await? {
+        for [fact, name] in query_catalog(session, table, mysql, postgres).await? {
             schema.key.extend(matches!(&*fact, "key" | "prefix").then(|| name.clone()));
             schema.triggers.extend((fact == "trigger").then(|| name.clone()));
             let problem = match &*fact {
@@ -199,14 +201,14 @@ async fn add_facts(session: &mut Session, table: &SourceTable, schema: &mut Sche
 }
 
 /// MariaDB's JSON is a text with this constraint.
-async fn has_json_check(session: &mut Session, table: &SourceTable, column: &str) -> Result<bool, Fault> {
+async fn has_json_check(session: &mut SqlSession, table: &SourceTable, column: &str) -> Result<bool, SqlFault> {
     let constraint = format!("CHECK (json_valid({}))", Dialect::Mysql.quoted(column));
     let found = session.texts(&format!("SHOW CREATE TABLE {}", Dialect::Mysql.table(table)), &[]).await?;
     Ok(found.iter().any(|[_, definition]| definition.contains(&constraint)))
 }
 
 /// Reports the foreign keys from and to a table as problems. MariaDB opens all tables for this.
-pub async fn foreign_keys(session: &mut Session, table: &SourceTable) -> Result<Vec<String>, Fault> {
+pub async fn foreign_keys(session: &mut SqlSession, table: &SourceTable) -> Result<Vec<String>, SqlFault> {
     let dialect = session.dialect();
     let problem = |[schema, name, constraint]: [String; 3]| {
         format!(
@@ -216,17 +218,21 @@ pub async fn foreign_keys(session: &mut Session, table: &SourceTable) -> Result<
             dialect.quoted(&constraint)
         )
     };
-    Ok(ask(session, table, MYSQL_FOREIGN_KEYS, POSTGRES_FOREIGN_KEYS).await?.into_iter().map(problem).collect())
+    Ok(query_catalog(session, table, MYSQL_FOREIGN_KEYS, POSTGRES_FOREIGN_KEYS)
+        .await?
+        .into_iter()
+        .map(problem)
+        .collect())
 }
 
 /// Reports which of these rights the user lacks on a table with this column. `EXPLAIN` checks rights and changes nothing.
 pub async fn rights(
-    session: &mut Session,
+    session: &mut SqlSession,
     table: &SourceTable,
     column: &str,
     needed: &[&str],
     user: &str,
-) -> Result<Option<String>, Fault> {
+) -> Result<Option<String>, SqlFault> {
     let dialect = session.dialect();
     let name = dialect.table(table);
     let column = dialect.quoted(column);
@@ -251,8 +257,8 @@ pub async fn rights(
             _ => format!("DELETE FROM {name} WHERE false"),
         };
         match session.run(&format!("EXPLAIN {statement}")).await {
-            Ok(()) | Err(Fault::Rejected(_)) => {}
-            Err(Fault::Denied(_)) => missing.push(right),
+            Ok(()) | Err(SqlFault::Rejected(_)) => {}
+            Err(SqlFault::Denied(_)) => missing.push(right),
             Err(fault) => return Err(fault),
         }
     }
@@ -264,24 +270,24 @@ pub async fn rights(
     Ok((!missing.is_empty()).then_some(text))
 }
 
-async fn ask<const N: usize>(
-    session: &mut Session,
+async fn query_catalog<const N: usize>(
+    session: &mut SqlSession,
     table: &SourceTable,
     mysql: &str,
     postgres: &str,
-) -> Result<Vec<[String; N]>, Fault> {
+) -> Result<Vec<[String; N]>, SqlFault> {
     let query =
         if session.dialect() == Dialect::Mysql { mysql.to_owned() } else { format!("{POSTGRES_TABLE} {postgres}") };
     session.texts(&query, &[&table.schema, &table.name]).await
 }
 
-fn key_problem(dialect: Dialect, kind: &Kind, of_type: &str, flags: &str) -> Option<&'static str> {
+fn key_problem(dialect: Dialect, kind: &Kind, type_name: &str, flags: &str) -> Option<&'static str> {
     if matches!(kind, Kind::Float | Kind::Double | Kind::Json | Kind::Array(_))
-        || matches!(of_type, "enum" | "set" | "bit" | "money")
+        || matches!(type_name, "enum" | "set" | "bit" | "money")
     {
         return Some("has a type that cannot hold keys: use an integer, a decimal, a text, bytes, a UUID or a time");
     }
-    (flags.contains('i') || *kind == Kind::Padded || of_type == "citext").then_some(match dialect {
+    (flags.contains('i') || *kind == Kind::Padded || type_name == "citext").then_some(match dialect {
         Dialect::Mysql => {
             "can ignore case or trailing spaces, so two keys could share a row: make it a VARCHAR with COLLATE \
              utf8mb4_0900_bin (MySQL) or utf8mb4_nopad_bin (MariaDB)"
@@ -293,9 +299,9 @@ fn key_problem(dialect: Dialect, kind: &Kind, of_type: &str, flags: &str) -> Opt
     })
 }
 
-fn rounding(dialect: Dialect, of_type: &str, detail: &str) -> Rounding {
+fn rounding(dialect: Dialect, type_name: &str, detail: &str) -> Rounding {
     let scale = detail.split_once(',').and_then(|(_, scale)| scale.parse().ok());
-    match (dialect, of_type, scale) {
+    match (dialect, type_name, scale) {
         (Dialect::Mysql, "float" | "double", Some(decimals)) => Rounding::Decimals(decimals),
         (Dialect::Mysql, "json", _) => Rounding::MysqlJson,
         _ => Rounding::None,
@@ -303,9 +309,9 @@ fn rounding(dialect: Dialect, of_type: &str, detail: &str) -> Rounding {
 }
 
 /// The kind of a column, and the expression that reads it.
-fn conversion(dialect: Dialect, of_type: &str, detail: &str, column: &str) -> (Kind, String) {
+fn conversion(dialect: Dialect, type_name: &str, detail: &str, column: &str) -> (Kind, String) {
     let is_mysql = dialect == Dialect::Mysql;
-    let kind = match of_type {
+    let kind = match type_name {
         "bit" | "year" if is_mysql => return (Kind::Integer, format!("CAST({column} AS UNSIGNED)")),
         "tinyint" | "smallint" | "mediumint" | "int" | "bigint" | "int2" | "int4" | "int8" => Kind::Integer,
         "decimal" | "numeric" | "money" => Kind::Decimal,
@@ -315,7 +321,7 @@ fn conversion(dialect: Dialect, of_type: &str, detail: &str, column: &str) -> (K
         "char" | "bpchar" => Kind::Padded,
         "uuid" => Kind::Uuid,
         "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" | "bytea" => Kind::Bytes,
-        _ if is_mysql && (of_type == "vector" || MYSQL_SHAPES.contains(&of_type)) => Kind::Bytes,
+        _ if is_mysql && (type_name == "vector" || MYSQL_SHAPES.contains(&type_name)) => Kind::Bytes,
         "json" | "jsonb" => Kind::Json,
         "timestamp" if is_mysql => Kind::Instant,
         "timestamptz" => Kind::Instant,
@@ -327,7 +333,7 @@ fn conversion(dialect: Dialect, of_type: &str, detail: &str, column: &str) -> (K
     let read = match (dialect, &kind) {
         (Dialect::Mysql, Kind::Local | Kind::Instant) => format!("CAST({column} AS CHAR)"),
         (Dialect::Mysql, _) | (_, Kind::Bytes) => column.to_owned(),
-        _ if of_type == "money" => format!("{column}::numeric{detail}::text"),
+        _ if type_name == "money" => format!("{column}::numeric{detail}::text"),
         // Unlike a cast, `concat` prints every type as the log does.
         _ => format!("CASE WHEN num_nulls({column}) = 0 THEN concat({column}) END"),
     };

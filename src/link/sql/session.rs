@@ -9,7 +9,7 @@ use tokio_postgres::types::{Format, FromSql, IsNull, ToSql, Type, to_sql_checked
 use trivet_base::runtime::timeout;
 use trivet_base::types::SourceTable;
 
-use super::fault::Fault;
+use super::fault::SqlFault;
 use crate::connections::Database;
 use crate::context::Failure;
 use crate::{mysql, postgres};
@@ -72,24 +72,25 @@ pub enum Value {
 pub type Cells = Vec<Option<Vec<u8>>>;
 
 /// A connection of a sink, with its prepared statements.
-pub enum Session {
+pub enum SqlSession {
     /// The library caches the prepared statements.
     Mysql(mysql_async::Conn),
     /// With the prepared statements. A link has a few dozen.
     Postgres(Box<tokio_postgres::Client>, HashMap<String, tokio_postgres::Statement>),
 }
 
-impl Session {
+impl SqlSession {
     /// Connects, and overrides the server's defaults on which the sink depends.
-    pub async fn open(dialect: Dialect, database: &Database) -> Result<Session, Failure> {
+    pub async fn open(dialect: Dialect, database: &Database) -> Result<SqlSession, Failure> {
         let (mut session, settings): (_, &[&str]) = match dialect {
             Dialect::Mysql => (
-                Session::Mysql(mysql::connect(database).await?),
+                SqlSession::Mysql(mysql::connect(database).await?),
                 &[MYSQL_SETTINGS, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"],
             ),
-            Dialect::Postgres => {
-                (Session::Postgres(Box::new(postgres::connect(database).await?), HashMap::new()), &[POSTGRES_SETTINGS])
-            }
+            Dialect::Postgres => (
+                SqlSession::Postgres(Box::new(postgres::connect(database).await?), HashMap::new()),
+                &[POSTGRES_SETTINGS],
+            ),
         };
 
         for setting in settings {
@@ -100,11 +101,11 @@ impl Session {
 
     /// The kind of database.
     pub fn dialect(&self) -> Dialect {
-        if matches!(self, Session::Mysql(_)) { Dialect::Mysql } else { Dialect::Postgres }
+        if matches!(self, SqlSession::Mysql(_)) { Dialect::Mysql } else { Dialect::Postgres }
     }
 
     /// MySQL closes a session that sends a larger packet. The limit is fixed when the session begins.
-    pub async fn packet_bytes_max(&mut self) -> Result<usize, Fault> {
+    pub async fn packet_bytes_max(&mut self) -> Result<usize, SqlFault> {
         let found = match self.dialect() {
             Dialect::Mysql => self.texts("SELECT @@max_allowed_packet", &[]).await?.pop(),
             Dialect::Postgres => None,
@@ -113,22 +114,22 @@ impl Session {
     }
 
     /// Runs a statement without parameters.
-    pub async fn run(&mut self, statement: &str) -> Result<(), Fault> {
+    pub async fn run(&mut self, statement: &str) -> Result<(), SqlFault> {
         match self {
-            Session::Mysql(connection) => answered(connection.query_drop(statement)).await,
-            Session::Postgres(client, _) => answered(client.batch_execute(statement)).await,
+            SqlSession::Mysql(connection) => answered(connection.query_drop(statement)).await,
+            SqlSession::Postgres(client, _) => answered(client.batch_execute(statement)).await,
         }
     }
 
     /// Runs a prepared statement. On PostgreSQL, its results must be texts or bytes.
-    pub async fn query(&mut self, statement: &str, values: &[&Value]) -> Result<Vec<Cells>, Fault> {
+    pub async fn query(&mut self, statement: &str, values: &[&Value]) -> Result<Vec<Cells>, SqlFault> {
         match self {
-            Session::Mysql(connection) => {
+            SqlSession::Mysql(connection) => {
                 let values: Vec<_> = values.iter().copied().map(to_mysql).collect();
                 let rows: Vec<mysql_async::Row> = answered(connection.exec(statement, values)).await?;
                 Ok(rows.into_iter().map(|row| row.unwrap().into_iter().map(from_mysql).collect()).collect())
             }
-            Session::Postgres(client, prepared) => {
+            SqlSession::Postgres(client, prepared) => {
                 if !prepared.contains_key(statement) {
                     prepared.insert(statement.to_owned(), answered(client.prepare(statement)).await?);
                 }
@@ -143,7 +144,11 @@ impl Session {
     }
 
     /// Runs a statement whose parameters and results are texts. NULL becomes the empty text.
-    pub async fn texts<const N: usize>(&mut self, statement: &str, texts: &[&str]) -> Result<Vec<[String; N]>, Fault> {
+    pub async fn texts<const N: usize>(
+        &mut self,
+        statement: &str,
+        texts: &[&str],
+    ) -> Result<Vec<[String; N]>, SqlFault> {
         let values: Vec<Value> = texts.iter().map(|&text| Value::Text(text.to_owned())).collect();
         let rows = self.query(statement, &Vec::from_iter(&values)).await?;
         let text = |row: &Cells, index: usize| {
@@ -153,9 +158,9 @@ impl Session {
     }
 }
 
-async fn answered<T, E: Into<Fault>>(call: impl Future<Output = Result<T, E>>) -> Result<T, Fault> {
+async fn answered<T, E: Into<SqlFault>>(call: impl Future<Output = Result<T, E>>) -> Result<T, SqlFault> {
     let silent = || format!("the database has not answered within {ANSWER_MAX:?}: check its load and the network");
-    timeout(ANSWER_MAX, call).await.ok_or_else(|| Fault::Failed(Failure::restart(silent())))?.map_err(Into::into)
+    timeout(ANSWER_MAX, call).await.ok_or_else(|| SqlFault::Failed(Failure::restart(silent())))?.map_err(Into::into)
 }
 
 fn to_mysql(value: &Value) -> mysql_async::Value {

@@ -3,10 +3,10 @@
 
 use std::collections::HashMap;
 
-use super::fault::{Fault, Rejection};
-use super::mapping::Mapping;
-use super::schema::{Column, Schema};
-use super::session::{Cells, Dialect, Session, Value};
+use super::fault::{Rejection, SqlFault};
+use super::mapping::TableMapping;
+use super::schema::{TargetColumn, TargetSchema};
+use super::session::{Cells, Dialect, SqlSession, Value};
 
 /// The limits of one statement. A single row may exceed the bytes.
 const ROWS_MAX: usize = 256;
@@ -19,14 +19,14 @@ const PARAMETER_OVERHEAD: usize = 12;
 const PAGE_KEYS: usize = 2_000;
 
 /// A table in a session. Rows are slices of values that begin with the primary key.
-pub struct Target {
+pub struct TargetTable {
     /// The connection, on which the caller begins and ends transactions.
-    pub session: Session,
+    pub session: SqlSession,
     /// The table for which the session has prepared its statements. They keep the types of their parameters.
-    pub schema: Schema,
+    pub schema: TargetSchema,
     /// How the link fills it.
-    pub mapping: Mapping,
-    /// See [`Session::packet_bytes_max`].
+    pub mapping: TableMapping,
+    /// See [`SqlSession::packet_bytes_max`].
     pub packet_bytes_max: usize,
     /// Whether a row or a key has not fitted the table since `schema` was last confirmed.
     pub has_refused: bool,
@@ -43,10 +43,10 @@ pub enum End {
     Last,
 }
 
-impl Target {
+impl TargetTable {
     /// Inserts or updates rows.
-    pub async fn upsert(&mut self, rows: &[&[Value]]) -> Result<(), Fault> {
-        let statement = |dialect: Dialect, mapping: &Mapping, count| {
+    pub async fn upsert(&mut self, rows: &[&[Value]]) -> Result<(), SqlFault> {
+        let statement = |dialect: Dialect, mapping: &TableMapping, count| {
             let mut next = dialect.placeholders();
             let rows = joined(0..count, ",", |_| format!("({})", joined(&mapping.columns, ",", |_| next())));
             upsert(dialect, mapping, &format!("VALUES {rows}"))
@@ -55,10 +55,10 @@ impl Target {
     }
 
     /// Writes the row at one end of the table again. In an empty table, the statement runs without a row.
-    pub async fn rewrite(&mut self, end: End) -> Result<(), Fault> {
+    pub async fn rewrite(&mut self, end: End) -> Result<(), SqlFault> {
         let dialect = self.session.dialect();
         let mapping = &self.mapping;
-        let name = |column: &Column| format!("t.{}", dialect.quoted(&column.name));
+        let name = |column: &TargetColumn| format!("t.{}", dialect.quoted(&column.name));
         let direction = if matches!(end, End::First) { "ASC" } else { "DESC" };
         let order = joined(mapping.key_columns(), ", ", |column| format!("{} {direction}", name(column)));
 
@@ -70,16 +70,16 @@ impl Target {
     }
 
     /// Deletes rows by the primary keys that they are stored with.
-    pub async fn delete(&mut self, rows: &[&[Value]]) -> Result<(), Fault> {
-        let statement = |dialect: Dialect, mapping: &Mapping, count| {
+    pub async fn delete(&mut self, rows: &[&[Value]]) -> Result<(), SqlFault> {
+        let statement = |dialect: Dialect, mapping: &TableMapping, count| {
             format!("DELETE FROM {} WHERE {}", dialect.table(&mapping.table), has_key(dialect, mapping, count))
         };
         self.for_rows(rows, self.mapping.key_length, statement).await.map(drop)
     }
 
     /// For each row, reads the first `width` columns of the stored row with exactly the same primary key.
-    pub async fn read(&mut self, rows: &[&[Value]], width: usize) -> Result<Vec<Option<Cells>>, Fault> {
-        let statement = |dialect, mapping: &Mapping, count| {
+    pub async fn read(&mut self, rows: &[&[Value]], width: usize) -> Result<Vec<Option<Cells>>, SqlFault> {
+        let statement = |dialect, mapping: &TableMapping, count| {
             format!("{} WHERE {}", select(dialect, mapping, width), has_key(dialect, mapping, count))
         };
         let found = self.for_rows(rows, self.mapping.key_length, statement).await?.into_iter();
@@ -88,10 +88,10 @@ impl Target {
     }
 
     /// Lists the primary keys that follow this one, or the first ones if it is empty.
-    pub async fn keys(&mut self, after: &[Value]) -> Result<Vec<Cells>, Fault> {
+    pub async fn keys(&mut self, after: &[Value]) -> Result<Vec<Cells>, SqlFault> {
         let dialect = self.session.dialect();
         let columns = self.mapping.key_columns();
-        let name = |column: &Column| format!("t.{}", dialect.quoted(&column.name));
+        let name = |column: &TargetColumn| format!("t.{}", dialect.quoted(&column.name));
         let order = joined(columns, ", ", name);
 
         let mut next = parameters(dialect);
@@ -123,8 +123,8 @@ impl Target {
         &mut self,
         mut rows: &[&[Value]],
         width: usize,
-        statement: impl Fn(Dialect, &Mapping, usize) -> String,
-    ) -> Result<Vec<Cells>, Fault> {
+        statement: impl Fn(Dialect, &TableMapping, usize) -> String,
+    ) -> Result<Vec<Cells>, SqlFault> {
         let mut found = Vec::new();
         while !rows.is_empty() {
             let most = rows_in_statement(rows, width, BYTES_MAX.min(self.packet_bytes_max));
@@ -136,7 +136,7 @@ impl Target {
             let Some((count, statement)) = fitting.filter(|_| self.can_send(&rows[0][..width])) else {
                 let limit = self.packet_bytes_max;
                 let reason = format!("the row exceeds the database's max_allowed_packet of {limit} bytes: raise it");
-                return Err(Fault::Rejected(Rejection::because(reason)));
+                return Err(SqlFault::Rejected(Rejection::because(reason)));
             };
 
             let (part, rest) = rows.split_at(count);
@@ -173,7 +173,7 @@ fn joined<T>(items: impl IntoIterator<Item = T>, separator: &str, text: impl FnM
 }
 
 /// Yields the placeholders for comparisons with columns.
-fn parameters(dialect: Dialect) -> impl FnMut(&Column) -> String {
+fn parameters(dialect: Dialect) -> impl FnMut(&TargetColumn) -> String {
     let mut next = dialect.placeholders();
     move |column| match &column.cast {
         Some(cast) => format!("CAST({} AS {cast})", next()),
@@ -181,12 +181,12 @@ fn parameters(dialect: Dialect) -> impl FnMut(&Column) -> String {
     }
 }
 
-fn select(dialect: Dialect, mapping: &Mapping, width: usize) -> String {
+fn select(dialect: Dialect, mapping: &TableMapping, width: usize) -> String {
     let columns = joined(&mapping.columns[..width], ", ", |column| column.read.clone());
     format!("SELECT {columns} FROM {} t", dialect.table(&mapping.table))
 }
 
-fn has_key(dialect: Dialect, mapping: &Mapping, count: usize) -> String {
+fn has_key(dialect: Dialect, mapping: &TableMapping, count: usize) -> String {
     let mut next = parameters(dialect);
     match mapping.key_columns() {
         [only] => format!("{} IN ({})", dialect.quoted(&only.name), joined(0..count, ",", |_| next(only))),
@@ -197,8 +197,8 @@ fn has_key(dialect: Dialect, mapping: &Mapping, count: usize) -> String {
 }
 
 /// `rows` is a list of values, or a query.
-fn upsert(dialect: Dialect, mapping: &Mapping, rows: &str) -> String {
-    let name = |column: &Column| dialect.quoted(&column.name);
+fn upsert(dialect: Dialect, mapping: &TableMapping, rows: &str) -> String {
+    let name = |column: &TargetColumn| dialect.quoted(&column.name);
     let insert = format!("INSERT INTO {} ({})", dialect.table(&mapping.table), joined(&mapping.columns, ", ", name));
     let key: Vec<String> = mapping.key_columns().iter().map(name).collect();
     let others: Vec<String> =

@@ -6,15 +6,15 @@
 use bytes::Bytes;
 
 use super::kind::Kind;
-use super::mapping::Mapping;
-use super::schema::Column;
+use super::mapping::TableMapping;
+use super::schema::TargetColumn;
 use super::session::Value;
 
-impl Mapping {
+impl TableMapping {
     /// The primary key of a key in the uniform spelling.
     pub fn parse_uniform(&self, key: &[u8]) -> Option<Vec<Value>> {
         let parts = self.template.values(str::from_utf8(key).ok().filter(|_| self.has_time_in_key())?)?;
-        let value = |column: &Column| {
+        let value = |column: &TargetColumn| {
             let part = parts[self.template.fields().position(|field| field == column.name)?];
             column.kind.parse(part).ok().filter(|value| spell(column, value) == part)
         };
@@ -43,7 +43,7 @@ impl Mapping {
     }
 }
 
-fn spell(Column { kind, decimals, .. }: &Column, value: &Value) -> String {
+fn spell(TargetColumn { kind, decimals, .. }: &TargetColumn, value: &Value) -> String {
     let (Kind::Local | Kind::Instant, Value::Text(text)) = (kind, value) else {
         return kind.in_key(value, *decimals).into_owned();
     };

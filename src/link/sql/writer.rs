@@ -9,10 +9,10 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{Difference, Row, SourceTable};
 
 use super::fence::{self, Fence};
-use super::mapping::Mapping;
+use super::mapping::TableMapping;
 use super::schema;
-use super::session::{Cells, Dialect, Session};
-use super::statements::Target;
+use super::session::{Cells, Dialect, SqlSession};
+use super::statements::TargetTable;
 use crate::connections::Database;
 use crate::context::{Context, Failure};
 use crate::position::Position;
@@ -27,7 +27,7 @@ const RIGHTS: [&str; 4] = ["SELECT", "INSERT", "UPDATE", "DELETE"];
 /// Creates the sink of a link. Opens no connection.
 pub fn sink(dialect: Dialect, database: &Database, context: Context) -> Result<Box<dyn Sink>, Failure> {
     let table = SourceTable::parse(&context.link.to.table).map_err(|error| Failure::stop(error.message))?;
-    Ok(Box::new(Writer { dialect, database: database.clone(), table, context, will_sweep: false, open: None }))
+    Ok(Box::new(SqlSink { dialect, database: database.clone(), table, context, will_sweep: false, open: None }))
 }
 
 /// Checks the tables and the rights of a link. Changes nothing.
@@ -51,11 +51,11 @@ async fn connect(
     database: &Database,
     table: &SourceTable,
     context: &Context,
-) -> Result<Target, Failure> {
-    let mut session = Session::open(dialect, database).await?;
+) -> Result<TargetTable, Failure> {
+    let mut session = SqlSession::open(dialect, database).await?;
     let user = &database.user;
     let schema = schema::describe(&mut session, table).await?;
-    let mapping = Mapping::new(&context.link, table, &schema);
+    let mapping = TableMapping::new(&context.link, table, &schema);
 
     let mut problems = schema.problems.clone();
     problems.extend(mapping.as_ref().err().into_iter().flatten().cloned());
@@ -90,32 +90,32 @@ async fn connect(
     let packet_bytes_max = session.packet_bytes_max().await?;
     match mapping {
         Ok(mapping) if problems.is_empty() => {
-            Ok(Target { session, schema, mapping, packet_bytes_max, has_refused: false, is_repeating: false })
+            Ok(TargetTable { session, schema, mapping, packet_bytes_max, has_refused: false, is_repeating: false })
         }
         _ => Err(Failure::stop(problems.join("\n"))),
     }
 }
 
-struct Writer {
+struct SqlSink {
     dialect: Dialect,
     database: Database,
     table: SourceTable,
     context: Context,
     will_sweep: bool,
-    open: Option<Open>,
+    open: Option<OpenTarget>,
 }
 
-struct Open {
-    target: Target,
+struct OpenTarget {
+    target: TargetTable,
     fence: Fence,
     described_at: Instant,
 }
 
-impl Open {
+impl OpenTarget {
     /// Restarts the link, and so prepares new statements, if the table was altered. Asks the database only after a
     /// refusal, or when that is due.
     async fn confirm_schema(&mut self, now: Instant) -> Result<(), Failure> {
-        let Target { session, schema, mapping, has_refused, .. } = &mut self.target;
+        let TargetTable { session, schema, mapping, has_refused, .. } = &mut self.target;
         if !*has_refused && now < self.described_at + DESCRIBE_EVERY {
             return Ok(());
         }
@@ -138,22 +138,22 @@ fn at<'a, T>(
     Box::pin(async move { call.await.map_err(|failure| failure.at(&connection)) })
 }
 
-impl Writer {
+impl SqlSink {
     fn connection(&self) -> String {
         self.context.link.to.connection.clone()
     }
 
-    fn open(&mut self) -> &mut Open {
+    fn open(&mut self) -> &mut OpenTarget {
         self.open.as_mut().expect("the runner resumes a sink before it uses it")
     }
 }
 
-impl Sink for Writer {
+impl Sink for SqlSink {
     fn resume(&mut self, saved: Position) -> BoxFuture<'_, Result<Position, Failure>> {
         at(self.connection(), async move {
             let mut target = connect(self.dialect, &self.database, &self.table, &self.context).await?;
             let (fence, position) = Fence::claim(&mut target, &self.context, saved, self.will_sweep).await?;
-            self.open = Some(Open { target, fence, described_at: self.context.clock.now() });
+            self.open = Some(OpenTarget { target, fence, described_at: self.context.clock.now() });
             Ok(position)
         })
     }
@@ -180,7 +180,7 @@ impl Sink for Writer {
     }
 }
 
-impl TableSink for Writer {
+impl TableSink for SqlSink {
     fn expect_sweep(&mut self) {
         self.will_sweep = true;
     }

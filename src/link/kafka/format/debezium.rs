@@ -7,22 +7,22 @@
 use bytes::Bytes;
 use serde_json::Value;
 
-use super::decoder::{Decoder, changed, deletion, letter, place};
+use super::decoder::{RecordDecoder, changed, deletion, letter, place};
 use super::envelope::Envelope;
 use super::mapping::{Fields, RecordKey};
 use super::object::{Object, text};
-use super::schema::{Encoding, Schema};
-use super::warnings::{Lasting, Warning};
+use super::schema::{ConnectSchema, Encoding};
+use super::warnings::{LastingWarning, Warning};
 use crate::context::Failure;
-use crate::kafka::message::Message;
+use crate::kafka::message::TopicMessage;
 use crate::source::{EventKind, FieldTexts, SourceKey, VagueDeletion};
 
 /// Debezium adds fields with this prefix to the keys of merged tables. No row has them.
 const ADDED_PREFIX: &str = "__dbz__";
 
-impl Decoder {
+impl RecordDecoder {
     /// The effect of a tombstone.
-    pub(super) fn tombstone(&mut self, message: &Message<'_>, key: &RecordKey<'_>) -> EventKind {
+    pub(super) fn tombstone(&mut self, message: &TopicMessage<'_>, key: &RecordKey<'_>) -> EventKind {
         let follows_deletion = self.history.note(key, false);
         match self.key_alone(key) {
             Ok(key) if self.mapping.may_give(&key) => changed(Some(key), None),
@@ -41,7 +41,7 @@ impl Decoder {
     /// A deletion whose row the runner searches by the fields of the record's key, unless it has the `probable` key.
     fn vague_deletion(
         &mut self,
-        message: &Message<'_>,
+        message: &TopicMessage<'_>,
         key: &RecordKey<'_>,
         probable: Option<Bytes>,
         why: &str,
@@ -51,7 +51,7 @@ impl Decoder {
         fields.retain(|name, _| !name.starts_with(ADDED_PREFIX) && !self.mapping.link.excludes(name));
 
         if fields.is_empty() {
-            self.warnings.keep(Lasting::UnnamedRow);
+            self.warnings.keep(LastingWarning::UnnamedRow);
             return probable.map_or(EventKind::Passed, |key| changed(Some(key), None));
         }
         EventKind::VaguelyDeleted(Box::new(VagueDeletion {
@@ -79,10 +79,10 @@ impl Decoder {
     /// The effect of a record with a value.
     pub(super) fn event(
         &mut self,
-        message: &Message<'_>,
+        message: &TopicMessage<'_>,
         key: &RecordKey<'_>,
         event: &Object<'_>,
-        schema: &Schema,
+        schema: &ConnectSchema,
     ) -> Result<EventKind, Failure> {
         let operation = event.get("op").and_then(text).unwrap_or_default();
         self.history.note(key, operation == "d");
@@ -90,7 +90,7 @@ impl Decoder {
             "c" | "r" | "u" | "d" => {}
             "m" => return Ok(EventKind::Passed),
             "t" => return self.truncation(message, event),
-            _ if Envelope::of(event) == Some(Envelope::Unsupported) => {
+            _ if Envelope::recognise(event) == Some(Envelope::Unsupported) => {
                 let why =
                     "links cannot apply the events of Canal or Maxwell: link the database itself, or use Debezium";
                 return Ok(self.bad(message, key, why));
@@ -149,25 +149,25 @@ impl Decoder {
 
     /// Warns if a null in an update without an old row may stand for an unchanged value. PostgreSQL's log omits such a value
     /// if it is stored outside its row. For numbers, bits and many arrays, Debezium then sends the same null as for NULL.
-    fn warn_of_nulls(&mut self, row: Fields<'_>, schema: &Schema) {
+    fn warn_of_nulls(&mut self, row: Fields<'_>, schema: &ConnectSchema) {
         let is_doubtful = |name: &str| match schema.encoding {
             Encoding::Plain => self.mapping.encoding(row, name).may_lack_placeholder(),
             _ => schema.columns.get(name).is_some_and(|column| column.may_lack_placeholder),
         };
         let mut nulls = row.object.fields().filter(|(_, json)| *json == "null");
         if nulls.any(|(name, _)| !self.mapping.link.excludes(name) && is_doubtful(name)) {
-            self.warnings.keep(Lasting::DoubtfulNull);
+            self.warnings.keep(LastingWarning::DoubtfulNull);
         }
     }
 
     /// The effect of the event `d`.
     fn deleted(
         &mut self,
-        message: &Message<'_>,
+        message: &TopicMessage<'_>,
         key: &RecordKey<'_>,
         before: Option<Fields<'_>>,
         event: &Object<'_>,
-        schema: &Schema,
+        schema: &ConnectSchema,
     ) -> EventKind {
         let partial = before.filter(|row| !is_whole(*row, event, schema));
         self.history.partial_deletion = partial.and_then(|_| log_position(event));
@@ -194,7 +194,13 @@ impl Decoder {
     }
 
     /// Whether `to.key` may have taken a filler from the old row of a deletion.
-    fn may_have_filler(&self, key: &RecordKey<'_>, row: Fields<'_>, event: &Object<'_>, schema: &Schema) -> bool {
+    fn may_have_filler(
+        &self,
+        key: &RecordKey<'_>,
+        row: Fields<'_>,
+        event: &Object<'_>,
+        schema: &ConnectSchema,
+    ) -> bool {
         let no_fields = Object::default();
         let in_key = match key {
             RecordKey::Fields(fields) => fields.object,
@@ -218,7 +224,7 @@ impl Decoder {
 
     /// The effect of `TRUNCATE`. The event has no order with the records of other partitions, and a topic with another name
     /// than Debezium's own may have the rows of further tables.
-    fn truncation(&self, message: &Message<'_>, event: &Object<'_>) -> Result<EventKind, Failure> {
+    fn truncation(&self, message: &TopicMessage<'_>, event: &Object<'_>) -> Result<EventKind, Failure> {
         let field = |name| source_field(event, name);
         let names = [field("name"), field("schema").or_else(|| field("db")), field("table")];
         let own_topic = names.into_iter().collect::<Option<Vec<_>>>().map(|names| names.join("."));
@@ -238,7 +244,7 @@ impl Decoder {
 }
 
 /// Whether the old row of a deletion certainly has no filler. A replica identity other than `FULL` has no nullable column.
-fn is_whole(row: Fields<'_>, event: &Object<'_>, schema: &Schema) -> bool {
+fn is_whole(row: Fields<'_>, event: &Object<'_>, schema: &ConnectSchema) -> bool {
     let is_real = |(name, json): &(String, &str)| {
         let column = schema.columns.get(name).filter(|column| column.is_nullable && *json != "null");
         column.is_some_and(|column| column.default.is_none() || column.default != serde_json::from_str(json).ok())

@@ -9,18 +9,18 @@ use bytes::Bytes;
 use trivet_base::types::TopicFormat;
 
 use super::envelope::{Envelope, without_excluded};
-use super::history::History;
-use super::mapping::{Fields, Mapping, RecordKey, key_text};
+use super::history::DebeziumHistory;
+use super::mapping::{Fields, RecordKey, RecordMapping, key_text};
 use super::object::{Object, text};
-use super::schema::{Encoding, LastSchema, Schema};
+use super::schema::{ConnectSchema, Encoding, LastSchema};
 use super::warnings::{Warning, Warnings};
 use crate::context::{Context, Failure};
-use crate::kafka::message::Message;
+use crate::kafka::message::TopicMessage;
 use crate::source::{EventKind, SourceKey, SourceRow};
 
 /// Decodes the records of one link.
 #[derive(Clone)]
-pub struct Decoder {
+pub struct RecordDecoder {
     /// Whether `to.key` has given a row another key than a tombstone of its record would get. From then on, a plain key
     /// names no row, because the topic may have the id of a user where the template expects that of an order.
     pub keys_differ: bool,
@@ -29,28 +29,28 @@ pub struct Decoder {
     /// The warnings about the records so far.
     pub warnings: Warnings,
     pub(super) is_check: bool,
-    pub(super) mapping: Mapping,
-    pub(super) history: History,
+    pub(super) mapping: RecordMapping,
+    pub(super) history: DebeziumHistory,
     key_schema: LastSchema,
     value_schema: LastSchema,
 }
 
 /// The key or the value of a record, without its wrapper.
-struct Part<'a> {
+struct RecordPart<'a> {
     json: &'a str,
     object: Option<Object<'a>>,
     /// The schema in the wrapper.
-    schema: Option<Arc<Schema>>,
+    schema: Option<Arc<ConnectSchema>>,
 }
 
-impl<'a> Part<'a> {
-    fn parse(bytes: Option<&'a [u8]>, may_be_wrapped: bool, last: &mut LastSchema) -> Part<'a> {
+impl<'a> RecordPart<'a> {
+    fn parse(bytes: Option<&'a [u8]>, may_be_wrapped: bool, last: &mut LastSchema) -> RecordPart<'a> {
         let json = bytes.and_then(|bytes| str::from_utf8(bytes).ok()).unwrap_or_default();
         let parse = |json: &'a str| if json.trim_start().starts_with('{') { Object::parse(json) } else { None };
         let object = parse(json);
         match object.as_ref().filter(|_| may_be_wrapped).and_then(Object::unwrapped) {
-            Some((schema, json)) => Part { json, object: parse(json), schema: Some(last.parse(schema)) },
-            None => Part { json, object, schema: None },
+            Some((schema, json)) => RecordPart { json, object: parse(json), schema: Some(last.parse(schema)) },
+            None => RecordPart { json, object, schema: None },
         }
     }
 
@@ -59,26 +59,26 @@ impl<'a> Part<'a> {
     }
 }
 
-impl Decoder {
+impl RecordDecoder {
     /// The decoder of a link. Stops the link if its definition is invalid.
-    pub fn new(context: &Context) -> Result<Decoder, Failure> {
-        Ok(Decoder {
+    pub fn new(context: &Context) -> Result<RecordDecoder, Failure> {
+        Ok(RecordDecoder {
             keys_differ: false,
             partitions: 0,
             warnings: Warnings::new(context.notes.clone()),
             is_check: context.is_check(),
-            mapping: Mapping::new(&context.link).map_err(Failure::stop)?,
-            history: History::default(),
+            mapping: RecordMapping::new(&context.link).map_err(Failure::stop)?,
+            history: DebeziumHistory::default(),
             key_schema: LastSchema::default(),
             value_schema: LastSchema::default(),
         })
     }
 
     /// The effect of a record.
-    pub fn decode(&mut self, message: &Message<'_>) -> Result<EventKind, Failure> {
+    pub fn decode(&mut self, message: &TopicMessage<'_>) -> Result<EventKind, Failure> {
         let is_foreign = message.stamp.is_none();
-        let key = Part::parse(message.key, is_foreign, &mut self.key_schema);
-        let value = Part::parse(message.value, is_foreign, &mut self.value_schema);
+        let key = RecordPart::parse(message.key, is_foreign, &mut self.key_schema);
+        let value = RecordPart::parse(message.value, is_foreign, &mut self.value_schema);
         let is_debezium = self.mapping.link.from.format == Some(TopicFormat::Debezium);
         let key = record_key(message, &key, is_debezium || self.mapping.link.to.key.is_some());
 
@@ -94,14 +94,14 @@ impl Decoder {
             return Ok(self.bad(message, &key, "the value is not a JSON object: write it with a JSON serializer"));
         };
         if is_debezium {
-            return self.event(message, &key, object, value.schema.as_deref().unwrap_or(&Schema::default()));
+            return self.event(message, &key, object, value.schema.as_deref().unwrap_or(&ConnectSchema::default()));
         }
         let fields = Fields { object, encoding: value.encoding() };
         Ok(changed(None, Some(self.plain_row(message, &key, value.json, fields))))
     }
 
     /// Reads the last record that an earlier start has applied, because the next one may depend on it.
-    pub fn recall(&mut self, message: &Message<'_>) {
+    pub fn recall(&mut self, message: &TopicMessage<'_>) {
         let keys_differ = self.keys_differ;
         // The record has had its effect, and the cursor has its consequences for keys.
         let _ = self.decode(message);
@@ -109,8 +109,8 @@ impl Decoder {
     }
 
     /// The row of a record in the format `json`.
-    fn plain_row(&mut self, message: &Message<'_>, key: &RecordKey<'_>, json: &str, row: Fields<'_>) -> SourceRow {
-        let Some(envelope) = Envelope::of(row.object) else { return self.row(message, key, json, row) };
+    fn plain_row(&mut self, message: &TopicMessage<'_>, key: &RecordKey<'_>, json: &str, row: Fields<'_>) -> SourceRow {
+        let Some(envelope) = Envelope::recognise(row.object) else { return self.row(message, key, json, row) };
         if self.is_check || self.mapping.link.from.format.is_none() {
             self.warnings.add(Warning::Envelope(envelope));
         }
@@ -125,7 +125,13 @@ impl Decoder {
     }
 
     /// The key and the document of a row.
-    pub(super) fn row(&mut self, message: &Message<'_>, key: &RecordKey<'_>, json: &str, row: Fields<'_>) -> SourceRow {
+    pub(super) fn row(
+        &mut self,
+        message: &TopicMessage<'_>,
+        key: &RecordKey<'_>,
+        json: &str,
+        row: Fields<'_>,
+    ) -> SourceRow {
         let built = match self.mapping.key_of_row(key, row) {
             Ok(built) => built,
             Err(why) => return letter(message, self.key_alone(key).ok(), why),
@@ -156,12 +162,12 @@ impl Decoder {
         self.mapping.key_of_record(key)
     }
 
-    pub(super) fn bad(&self, message: &Message<'_>, key: &RecordKey<'_>, why: &str) -> EventKind {
+    pub(super) fn bad(&self, message: &TopicMessage<'_>, key: &RecordKey<'_>, why: &str) -> EventKind {
         changed(None, Some(letter(message, self.key_alone(key).ok(), why.into())))
     }
 }
 
-fn record_key<'a>(message: &Message<'_>, key: &'a Part<'a>, may_be_json: bool) -> RecordKey<'a> {
+fn record_key<'a>(message: &TopicMessage<'_>, key: &'a RecordPart<'a>, may_be_json: bool) -> RecordKey<'a> {
     let raw = || message.key.map(Bytes::copy_from_slice);
     let plain = match (&key.object, &key.schema) {
         (_, None) if !may_be_json => raw(),
@@ -176,15 +182,15 @@ pub(super) fn changed(old: Option<Bytes>, new: Option<SourceRow>) -> EventKind {
     EventKind::Changed { table: 0, old: old.map(SourceKey::Valid), new }
 }
 
-pub(super) fn deletion(message: &Message<'_>, key: Result<Bytes, String>) -> EventKind {
+pub(super) fn deletion(message: &TopicMessage<'_>, key: Result<Bytes, String>) -> EventKind {
     key.map_or_else(|why| changed(None, Some(letter(message, None, why))), |key| changed(Some(key), None))
 }
 
-pub(super) fn letter(message: &Message<'_>, key: Option<Bytes>, why: String) -> SourceRow {
+pub(super) fn letter(message: &TopicMessage<'_>, key: Option<Bytes>, why: String) -> SourceRow {
     let key = key.map_or_else(|| SourceKey::Missing(place(message)), SourceKey::Valid);
     SourceRow { key, value: Err(why), kept: Vec::new() }
 }
 
-pub(super) fn place(message: &Message<'_>) -> String {
+pub(super) fn place(message: &TopicMessage<'_>) -> String {
     format!("partition {} offset {}", message.partition, message.offset)
 }

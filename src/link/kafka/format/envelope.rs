@@ -20,7 +20,7 @@ pub enum Envelope {
 
 impl Envelope {
     /// `None` if the object is a plain row.
-    pub fn of(object: &Object<'_>) -> Option<Envelope> {
+    pub fn recognise(object: &Object<'_>) -> Option<Envelope> {
         let has = |name: &str| object.get(name).is_some();
         let has_operation = matches!(object.get("op"), Some("\"c\"" | "\"r\"" | "\"u\"" | "\"d\"" | "\"t\""));
         if has_operation && (has("before") || has("after")) {
@@ -32,7 +32,7 @@ impl Envelope {
 
 /// A stored row or event without its excluded fields. `None` if it has none.
 pub fn document_without_excluded(json: &str, link: &Link) -> Option<String> {
-    let event = Envelope::of(&Object::parse(json)?).and_then(|_| without_excluded(json, link));
+    let event = Envelope::recognise(&Object::parse(json)?).and_then(|_| without_excluded(json, link));
     without_fields(event.as_deref().unwrap_or(json), link, 1).or(event)
 }
 
@@ -42,11 +42,13 @@ pub fn without_excluded(event: &str, link: &Link) -> Option<String> {
     if link.to.exclude.is_empty() {
         return None;
     }
-    let statement = |json: &str| (!matches!(json, "null" | "\"\"")).then_some(Change::Remove);
+    let statement = |json: &str| (!matches!(json, "null" | "\"\"")).then_some(FieldChange::Remove);
     edit_object(event, |name, json| match name {
         "sql" => statement(json),
-        "source" => edit_object(json, |name, json| statement(json).filter(|_| name == "query")).map(Change::Replace),
-        _ => without_fields(json, link, DEPTH_MAX).map(Change::Replace),
+        "source" => {
+            edit_object(json, |name, json| statement(json).filter(|_| name == "query")).map(FieldChange::Replace)
+        }
+        _ => without_fields(json, link, DEPTH_MAX).map(FieldChange::Replace),
     })
 }
 
@@ -56,8 +58,8 @@ fn without_fields(json: &str, link: &Link, depth: usize) -> Option<String> {
     let inner = |json: &str| without_fields(json, link, depth);
     match json.as_bytes() {
         [b'{', ..] => edit_object(json, |name, json| match link.excludes(name) {
-            true => Some(Change::Remove),
-            false => inner(json).map(Change::Replace),
+            true => Some(FieldChange::Remove),
+            false => inner(json).map(FieldChange::Replace),
         }),
         [b'[', ..] => {
             let items: Vec<&RawValue> = serde_json::from_str(json).ok()?;
@@ -72,15 +74,15 @@ fn without_fields(json: &str, link: &Link, depth: usize) -> Option<String> {
 }
 
 /// What happens to a field.
-enum Change {
+enum FieldChange {
     Remove,
     Replace(String),
 }
 
 /// An object after the changes of its fields. `None` if no field changes.
-fn edit_object(json: &str, change: impl Fn(&str, &str) -> Option<Change>) -> Option<String> {
+fn edit_object(json: &str, change: impl Fn(&str, &str) -> Option<FieldChange>) -> Option<String> {
     let fields = Object::parse(json)?.0;
-    let changes: Vec<Option<Change>> = fields.iter().map(|(name, json)| change(name, json)).collect();
+    let changes: Vec<Option<FieldChange>> = fields.iter().map(|(name, json)| change(name, json)).collect();
     if changes.iter().all(Option::is_none) {
         return None;
     }
@@ -89,8 +91,8 @@ fn edit_object(json: &str, change: impl Fn(&str, &str) -> Option<Change>) -> Opt
     for ((name, json), change) in fields.into_iter().zip(changes) {
         match change {
             None => members.push(format!("{}:{json}", Value::String(name))),
-            Some(Change::Replace(json)) => members.push(format!("{}:{json}", Value::String(name))),
-            Some(Change::Remove) => {}
+            Some(FieldChange::Replace(json)) => members.push(format!("{}:{json}", Value::String(name))),
+            Some(FieldChange::Remove) => {}
         }
     }
     Some(format!("{{{}}}", members.join(",")))

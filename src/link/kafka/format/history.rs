@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use super::mapping::{Fields, Mapping, RecordKey};
+use super::mapping::{Fields, RecordKey, RecordMapping};
 
 /// Maximum number of deletions that wait for their tombstones. Debezium can be configured to send none.
 const DELETIONS_MAX: usize = 10_000;
 
 /// The history of one start. It has the hashes of the records' keys.
 #[derive(Clone, Default)]
-pub struct History {
+pub struct DebeziumHistory {
     /// The keys whose last record is a deletion.
     deletions: BTreeSet<u64>,
     /// The columns that have had the value of each plain key. `None` before the first such key.
@@ -21,7 +21,7 @@ pub struct History {
     pub partial_deletion: Option<u64>,
 }
 
-impl History {
+impl DebeziumHistory {
     /// Notes a record. Returns whether the last one with its key was a deletion.
     pub fn note(&mut self, key: &RecordKey<'_>, is_deletion: bool) -> bool {
         let follows_deletion = !self.deletions.is_empty() && self.deletions.remove(&hash(key));
@@ -35,7 +35,7 @@ impl History {
     }
 
     /// Notes which columns of a row have the value of its plain key.
-    pub fn note_key_columns(&mut self, key: &RecordKey<'_>, row: Fields<'_>, mapping: &Mapping) {
+    pub fn note_key_columns(&mut self, key: &RecordKey<'_>, row: Fields<'_>, mapping: &RecordMapping) {
         let RecordKey::Plain(key) = key else { return };
         let columns =
             self.key_columns.get_or_insert_with(|| row.object.fields().map(|(name, _)| name.clone()).collect());

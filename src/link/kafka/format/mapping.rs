@@ -31,16 +31,16 @@ pub enum RecordKey<'a> {
 
 /// The rules of one link.
 #[derive(Clone)]
-pub struct Mapping {
+pub struct RecordMapping {
     /// The definition of the link, for its excluded fields and its format.
     pub link: Link,
     template: Option<Template>,
     declared: BTreeMap<String, Encoding>,
 }
 
-impl Mapping {
+impl RecordMapping {
     /// Parses the template and the types of a link.
-    pub fn new(link: &Link) -> Result<Mapping, String> {
+    pub fn new(link: &Link) -> Result<RecordMapping, String> {
         let types = &link.from.types;
         let declared = types.iter().filter_map(|(field, name)| Some((field.clone(), Encoding::declared(name)?)));
         let declared: BTreeMap<_, _> = declared.collect();
@@ -49,7 +49,11 @@ impl Mapping {
         if !unknown.is_empty() {
             return Err(format!("`from.types` has an unknown type for '{}': use {TYPE_NAMES}", unknown.join("', '")));
         }
-        Ok(Mapping { link: link.clone(), template: link.to.key.as_deref().map(Template::parse).transpose()?, declared })
+        Ok(RecordMapping {
+            link: link.clone(),
+            template: link.to.key.as_deref().map(Template::parse).transpose()?,
+            declared,
+        })
     }
 
     /// The key that follows from the key of a record alone, as for a tombstone.

@@ -22,6 +22,6 @@ mod schema;
 mod values;
 mod warnings;
 
-pub use self::decoder::Decoder;
+pub use self::decoder::RecordDecoder;
 pub use self::envelope::document_without_excluded;
-pub use self::warnings::Lasting;
+pub use self::warnings::LastingWarning;

@@ -66,7 +66,7 @@ impl Encoding {
     }
 
     /// The parser of `Value` bounds the depth of this recursion.
-    fn of_schema(schema: &Value) -> Encoding {
+    fn from_schema(schema: &Value) -> Encoding {
         let name = schema["name"].as_str().unwrap_or_default();
         let packages = ["org.apache.kafka.connect.data.", "io.debezium.time.", "io.debezium.data."];
         match packages.iter().find_map(|package| name.strip_prefix(package)).unwrap_or_default() {
@@ -86,15 +86,15 @@ impl Encoding {
             "IsoDate" | "IsoTimestamp" => Encoding::TimeText,
             "Json" => Encoding::Json,
             "Bits" => Encoding::Bits,
-            _ if schema["type"] == "array" => Encoding::Array(Box::new(Encoding::of_schema(&schema["items"]))),
+            _ if schema["type"] == "array" => Encoding::Array(Box::new(Encoding::from_schema(&schema["items"]))),
             _ => schema["fields"].as_array().map_or(Encoding::Plain, |fields| {
-                let field = |it: &Value| Some((it["field"].as_str()?.to_owned(), Encoding::of_schema(it)));
+                let field = |it: &Value| Some((it["field"].as_str()?.to_owned(), Encoding::from_schema(it)));
                 Encoding::Struct(fields.iter().filter_map(field).filter(|it| it.1 != Encoding::Plain).collect())
             }),
         }
     }
 
-    /// Like [`Column::may_lack_placeholder`], for a field of an event without a schema.
+    /// Like [`DebeziumColumn::may_lack_placeholder`], for a field of an event without a schema.
     pub fn may_lack_placeholder(&self) -> bool {
         match self {
             Encoding::Plain | Encoding::Decimal(_) | Encoding::AnyDecimal | Encoding::Bits => true,
@@ -116,15 +116,15 @@ impl Encoding {
 
 /// What a schema of Kafka Connect says about a key or a value.
 #[derive(Default)]
-pub struct Schema {
+pub struct ConnectSchema {
     /// The encoding of the whole key or value.
     pub encoding: Encoding,
     /// For an event of Debezium: the columns of its table.
-    pub columns: BTreeMap<String, Column>,
+    pub columns: BTreeMap<String, DebeziumColumn>,
 }
 
 /// A column in an event of Debezium.
-pub struct Column {
+pub struct DebeziumColumn {
     /// The default value, which Debezium can send in place of an unknown old value.
     pub default: Option<Value>,
     /// Whether it may be NULL.
@@ -133,14 +133,14 @@ pub struct Column {
     pub may_lack_placeholder: bool,
 }
 
-impl Schema {
-    fn parse(json: &str) -> Schema {
+impl ConnectSchema {
+    fn parse(json: &str) -> ConnectSchema {
         let Ok(value) = serde_json::from_str::<Value>(json) else {
-            return Schema { encoding: Encoding::Invalid, ..Schema::default() };
+            return ConnectSchema { encoding: Encoding::Invalid, ..ConnectSchema::default() };
         };
 
         let column = |schema: &Value| {
-            let column = Column {
+            let column = DebeziumColumn {
                 default: schema.get("default").cloned(),
                 is_nullable: schema["optional"] == true,
                 may_lack_placeholder: may_lack_placeholder(schema),
@@ -148,7 +148,7 @@ impl Schema {
             (schema["field"].as_str().unwrap_or_default().to_owned(), column)
         };
         let columns = fields_of(&value).filter(|it| it["field"] == "after").flat_map(fields_of).map(column).collect();
-        Schema { encoding: Encoding::of_schema(&value), columns }
+        ConnectSchema { encoding: Encoding::from_schema(&value), columns }
     }
 }
 
@@ -165,7 +165,7 @@ fn may_lack_placeholder(column: &Value) -> bool {
     let has_known_items = items["name"] == "io.debezium.data.Uuid"
         || (items["name"].is_null() && matches!(items["type"].as_str(), Some("int32" | "bytes")));
 
-    match Encoding::of_schema(column) {
+    match Encoding::from_schema(column) {
         Encoding::Plain => false,
         Encoding::Decimal(_) => !is_below("connect.decimal.precision", NUMBER_DIGITS_MIN),
         Encoding::Bits => !is_below("length", BITS_MIN),
@@ -175,13 +175,13 @@ fn may_lack_placeholder(column: &Value) -> bool {
 
 /// The last schema. Each record repeats it, and it is much larger than the row.
 #[derive(Clone, Default)]
-pub struct LastSchema(String, Arc<Schema>);
+pub struct LastSchema(String, Arc<ConnectSchema>);
 
 impl LastSchema {
     /// The schema with this JSON.
-    pub fn parse(&mut self, json: &str) -> Arc<Schema> {
+    pub fn parse(&mut self, json: &str) -> Arc<ConnectSchema> {
         if self.0 != json {
-            *self = LastSchema(json.to_owned(), Arc::new(Schema::parse(json)));
+            *self = LastSchema(json.to_owned(), Arc::new(ConnectSchema::parse(json)));
         }
         self.1.clone()
     }

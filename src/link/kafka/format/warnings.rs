@@ -6,7 +6,7 @@ use std::collections::btree_map::Entry;
 use super::decoder::place;
 use super::envelope::Envelope;
 use crate::context::Notes;
-use crate::kafka::message::Message;
+use crate::kafka::message::TopicMessage;
 
 /// The subject of the notes.
 const SUBJECT: &str = "topic";
@@ -23,7 +23,7 @@ pub enum Warning<'a> {
         /// The name of its field.
         field: &'a str,
         /// The record that has the value.
-        message: &'a Message<'a>,
+        message: &'a TopicMessage<'a>,
     },
     /// `to.key` has this field, and the keys of Debezium lack it.
     FieldOutsideKey(&'a str),
@@ -31,7 +31,7 @@ pub enum Warning<'a> {
 
 /// A warning that no later record can disprove. The cursor keeps it until the next sweep.
 #[derive(Clone, Copy)]
-pub enum Lasting {
+pub enum LastingWarning {
     /// An update has a null that may stand for an unchanged value.
     DoubtfulNull,
     /// A deletion names neither the key nor a stored field of its row.
@@ -40,30 +40,31 @@ pub enum Lasting {
     LateOrCopied,
 }
 
-impl Lasting {
-    const ALL: [Lasting; 3] = [Lasting::DoubtfulNull, Lasting::UnnamedRow, Lasting::LateOrCopied];
+impl LastingWarning {
+    const ALL: [LastingWarning; 3] =
+        [LastingWarning::DoubtfulNull, LastingWarning::UnnamedRow, LastingWarning::LateOrCopied];
 
     /// The name of the stream that stores this warning in a cursor.
     pub fn name(self) -> &'static str {
         match self {
-            Lasting::DoubtfulNull => "null",
-            Lasting::UnnamedRow => "unnamed",
-            Lasting::LateOrCopied => "late",
+            LastingWarning::DoubtfulNull => "null",
+            LastingWarning::UnnamedRow => "unnamed",
+            LastingWarning::LateOrCopied => "late",
         }
     }
 
     fn text(self) -> &'static str {
         match self {
-            Lasting::DoubtfulNull => {
+            LastingWarning::DoubtfulNull => {
                 "an update without its old row has a null, which Debezium also sends for a large array or number that \
                  has not changed: if the source table has such values, give it REPLICA IDENTITY FULL or let Debezium \
                  reselect columns"
             }
-            Lasting::UnnamedRow => {
+            LastingWarning::UnnamedRow => {
                 "a deletion names no field that the documents have, so its row may remain: use JSON objects as the keys \
                  of the records, exclude none of their fields, and start with an empty table"
             }
-            Lasting::LateOrCopied => {
+            LastingWarning::LateOrCopied => {
                 "the link has ignored records of a replaced runner of release 0.4.0: if a program has copied them from \
                  other partitions, rows may differ, so upgrade the runners of the writing link and sweep that link"
             }
@@ -113,7 +114,7 @@ pub struct Warnings {
     notes: Notes,
     texts: BTreeMap<&'static str, String>,
     /// The lasting warnings that the cursor lacks.
-    unsaved: Vec<Lasting>,
+    unsaved: Vec<LastingWarning>,
 }
 
 impl Warnings {
@@ -128,21 +129,21 @@ impl Warnings {
     }
 
     /// Shows a warning that later starts must show too.
-    pub fn keep(&mut self, warning: Lasting) {
+    pub fn keep(&mut self, warning: LastingWarning) {
         if self.show(warning.name(), || warning.text().into()) {
             self.unsaved.push(warning);
         }
     }
 
     /// Shows the lasting warnings that earlier starts have saved.
-    pub fn restore(&mut self, is_saved: impl Fn(&Lasting) -> bool) {
-        for warning in Lasting::ALL.into_iter().filter(is_saved) {
+    pub fn restore(&mut self, is_saved: impl Fn(&LastingWarning) -> bool) {
+        for warning in LastingWarning::ALL.into_iter().filter(is_saved) {
             self.show(warning.name(), || warning.text().into());
         }
     }
 
     /// The new lasting warnings since the last call.
-    pub fn take_unsaved(&mut self) -> impl Iterator<Item = Lasting> {
+    pub fn take_unsaved(&mut self) -> impl Iterator<Item = LastingWarning> {
         self.unsaved.drain(..)
     }
 

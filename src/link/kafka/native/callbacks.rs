@@ -26,16 +26,16 @@ unsafe extern "C" {
 }
 
 /// The state of the callbacks of one client.
-pub struct Shared {
+pub struct CallbackState {
     /// The hosts and ports that the client may reach.
     pub brokers: BTreeSet<(String, u16)>,
     /// The threads of librdkafka write here, and the client reads.
-    pub notes: Mutex<Notes>,
+    pub notes: Mutex<CallbackNotes>,
 }
 
 /// What the callbacks have noted.
 #[derive(Default)]
-pub struct Notes {
+pub struct CallbackNotes {
     /// The brokers that Kafka has advertised, and that are not listed.
     pub unlisted: BTreeSet<(String, u16)>,
     /// The last error of a connection.
@@ -46,7 +46,7 @@ pub struct Notes {
     pub reports: Vec<(usize, Code)>,
 }
 
-impl Shared {
+impl CallbackState {
     /// Whether the connection lists a broker. Notes a refusal.
     pub fn permits(&self, host: &CStr, port: u16) -> bool {
         let broker = (host.to_string_lossy().trim_matches(['[', ']']).to_ascii_lowercase(), port);
@@ -89,14 +89,14 @@ unsafe extern "C" fn resolve(
             return 0;
         }
         let number = CStr::from_ptr(port).to_string_lossy().parse().unwrap_or(0);
-        let is_listed = (*shared.cast::<Shared>()).permits(CStr::from_ptr(host), number);
+        let is_listed = (*shared.cast::<CallbackState>()).permits(CStr::from_ptr(host), number);
         if is_listed { getaddrinfo(host, port, hints, found) } else { EAI_NONAME }
     }
 }
 
 unsafe extern "C" fn note_error(_: *mut rd_kafka_t, code: c_int, reason: *const c_char, shared: *mut c_void) {
     // SAFETY: `install` has set the pointer, and the reason is valid during the call.
-    let (mut notes, reason) = unsafe { ((*shared.cast::<Shared>()).notes.lock(), CStr::from_ptr(reason)) };
+    let (mut notes, reason) = unsafe { ((*shared.cast::<CallbackState>()).notes.lock(), CStr::from_ptr(reason)) };
     match code_of(code) {
         Code::AllBrokersDown => notes.outages += 1,
         // If a broker answers very fast, librdkafka gives this error the code of a broken connection.
@@ -109,7 +109,7 @@ unsafe extern "C" fn note_delivery(_: *mut rd_kafka_t, message: *const rd_kafka_
     // SAFETY: `install` has set the pointer, and the message is valid during the call.
     unsafe {
         let report = ((*message)._private.addr(), code_at(&raw const (*message).err));
-        (*shared.cast::<Shared>()).notes.lock().reports.push(report);
+        (*shared.cast::<CallbackState>()).notes.lock().reports.push(report);
     }
 }
 

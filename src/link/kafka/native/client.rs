@@ -9,7 +9,7 @@ use rdkafka::ClientConfig;
 use rdkafka::bindings::*;
 
 use super::Owned;
-use super::callbacks::Shared;
+use super::callbacks::CallbackState;
 use crate::connections::{Kafka, Secrets};
 
 const COMMON: &[(&str, &str)] = &[
@@ -59,7 +59,7 @@ unsafe extern "C" {
 
 /// What a client does with records.
 #[derive(Clone, Copy)]
-pub enum Role {
+pub enum ClientRole {
     /// It reads committed records, without a consumer group.
     Consumer,
     /// It reads all records. An open transaction of another producer must not hide those of a sweep.
@@ -78,7 +78,7 @@ pub(super) struct Handles {
     pub queue: Owned<rd_kafka_queue_t>,
     pub topic: Owned<rd_kafka_topic_t>,
     pub client: Owned<rd_kafka_t>,
-    pub shared: Arc<Shared>,
+    pub shared: Arc<CallbackState>,
     pub name: CString,
     /// The partitions that a consumer reads.
     pub started: Mutex<Vec<i32>>,
@@ -91,17 +91,19 @@ unsafe impl Sync for Handles {}
 
 impl Client {
     /// Creates a client, which connects in the background. Errors omit the texts of librdkafka, which repeat settings.
-    pub fn new(kafka: &Kafka, secrets: &Secrets, topic: &str, role: Role) -> Result<Client, String> {
+    pub fn new(kafka: &Kafka, secrets: &Secrets, topic: &str, role: ClientRole) -> Result<Client, String> {
         let (kind, own) = match role {
-            Role::Consumer | Role::Searcher | Role::Scout => (rd_kafka_type_t::RD_KAFKA_CONSUMER, CONSUMER),
-            Role::Producer => (rd_kafka_type_t::RD_KAFKA_PRODUCER, PRODUCER),
+            ClientRole::Consumer | ClientRole::Searcher | ClientRole::Scout => {
+                (rd_kafka_type_t::RD_KAFKA_CONSUMER, CONSUMER)
+            }
+            ClientRole::Producer => (rd_kafka_type_t::RD_KAFKA_PRODUCER, PRODUCER),
         };
         let mut settings = access(kafka, secrets)?;
         settings.extend(COMMON.iter().chain(own).map(|&(name, value)| (name.to_owned(), value.to_owned())));
-        if matches!(role, Role::Searcher) {
+        if matches!(role, ClientRole::Searcher) {
             settings.set("isolation.level", "read_uncommitted");
         }
-        if matches!(role, Role::Scout) {
+        if matches!(role, ClientRole::Scout) {
             settings.set("enable.sparse.connections", "false");
         }
 
@@ -110,7 +112,7 @@ impl Client {
         let invalid = "the name of the topic is invalid: correct it";
         let name = CString::new(topic).map_err(|_| invalid)?;
 
-        let shared = Arc::new(Shared { brokers: kafka.brokers.clone(), notes: Mutex::default() });
+        let shared = Arc::new(CallbackState { brokers: kafka.brokers.clone(), notes: Mutex::default() });
         let mut reason = [0; 512];
         // SAFETY: `shared` outlives the client. A client that was created owns its settings.
         unsafe {

@@ -11,11 +11,11 @@ use super::{Client, Code, Owned, Right, slice};
 /// How long a request may take.
 const REQUEST_MS_MAX: c_int = 10_000;
 /// How often a waiting request looks for failed connections.
-const LOOK_EVERY_MS: c_int = 50;
+const POLL_EVERY_MS: c_int = 50;
 
 /// What Kafka says about a topic.
 #[derive(Clone, Debug, Default)]
-pub struct Description {
+pub struct TopicDescription {
     /// The id, which changes if the topic is created again. Zero before Kafka 2.8.
     pub id: u128,
     /// The number of partitions.
@@ -33,7 +33,7 @@ pub enum Edge {
 
 impl Client {
     /// Describes the topic. Fails if the user lacks one of these rights, or if an unlisted broker has a replica.
-    pub fn describe(&self, rights: &[Right]) -> Result<Description, Code> {
+    pub fn describe(&self, rights: &[Right]) -> Result<TopicDescription, Code> {
         let answer = self.request_description(!rights.is_empty())?;
         // SAFETY: all pointers belong to the answer, which lives until the end of the function.
         unsafe {
@@ -64,7 +64,7 @@ impl Client {
             let id = rd_kafka_TopicDescription_topic_id(topic);
             let halves = [rd_kafka_Uuid_most_significant_bits(id), rd_kafka_Uuid_least_significant_bits(id)];
             let [high, low] = halves.map(|half| u128::from(half.cast_unsigned()));
-            Ok(Description { id: (high << 64) | low, partitions: partitions.len() })
+            Ok(TopicDescription { id: (high << 64) | low, partitions: partitions.len() })
         }
     }
 
@@ -85,8 +85,8 @@ impl Client {
             rd_kafka_AdminOptions_set_include_authorized_operations(options.0, with_rights.into());
             rd_kafka_DescribeTopics(client, names.0, options.0, queue.0);
 
-            for _ in 0..REQUEST_MS_MAX / LOOK_EVERY_MS {
-                let answer = Owned(rd_kafka_queue_poll(queue.0, LOOK_EVERY_MS), rd_kafka_event_destroy);
+            for _ in 0..REQUEST_MS_MAX / POLL_EVERY_MS {
+                let answer = Owned(rd_kafka_queue_poll(queue.0, POLL_EVERY_MS), rd_kafka_event_destroy);
                 self.serve(0)?;
                 if !answer.0.is_null() {
                     return Ok(answer);

@@ -13,8 +13,8 @@ mod records;
 pub use rdkafka::bindings::rd_kafka_AclOperation_t as Right;
 pub use rdkafka::types::RDKafkaErrorCode as Code;
 
-pub use self::client::{Client, Role, address};
-pub use self::metadata::{Description, Edge};
+pub use self::client::{Client, ClientRole, address};
+pub use self::metadata::{Edge, TopicDescription};
 
 /// An object of librdkafka, and the function that destroys it. The pointer may be null.
 struct Owned<T>(*mut T, unsafe extern "C" fn(*mut T));

@@ -9,7 +9,7 @@ use trivet_base::types::Row;
 
 use super::callbacks::code_at;
 use super::{Client, Code, Owned, slice};
-use crate::kafka::message::{Fetched, Message, Origin, Writer, stamp};
+use crate::kafka::message::{Fetched, Origin, TopicMessage, TopicWriter, stamp};
 use crate::source::CHUNK_ROWS_MAX;
 
 /// How long a call waits for its first record or report. A dropped link keeps its client for this long.
@@ -45,7 +45,7 @@ impl Client {
     }
 
     /// Queues the record of a row, in a topic with this many partitions. Exactly one report with this number follows.
-    pub fn produce(&self, number: usize, row: &Row, writer: Writer, partitions: usize) {
+    pub fn produce(&self, number: usize, row: &Row, writer: TopicWriter, partitions: usize) {
         let handles = self.handles();
         let partitions = i32::try_from(partitions).unwrap_or(i32::MAX).max(1);
         let (value, length) = row.value.as_ref().map_or((null(), 0), |value| (value.as_ptr(), value.len()));
@@ -116,14 +116,14 @@ fn read<'a>(message: &'a Owned<rd_kafka_message_t>, topic: &CStr) -> Result<Fetc
             slice(value.cast::<u8>(), length)
         };
 
-        Ok(Fetched::Record(Message {
+        Ok(Fetched::Record(TopicMessage {
             partition,
             offset,
             time_ms: rd_kafka_message_timestamp(message, null_mut()),
             key: slice((*message).key.cast_const().cast(), (*message).key_len),
             value: slice((*message).payload.cast_const().cast(), (*message).len),
             stamp: if headers.is_null() { None } else { stamp(header) },
-            origin: if headers.is_null() { Origin::Unknown } else { Origin::of(header, topic, partition) },
+            origin: if headers.is_null() { Origin::Unknown } else { Origin::from_headers(header, topic, partition) },
         }))
     }
 }

@@ -5,16 +5,16 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
 use serde_json::value::RawValue;
 
-use super::{Decoder, EventKind, Failure, context, decoder, shown};
+use super::{EventKind, Failure, RecordDecoder, context, decoder, shown};
 use crate::kafka::format::document_without_excluded;
-use crate::kafka::message::Message;
+use crate::kafka::message::TopicMessage;
 
 const DEBEZIUM: &str = "from.format = 'debezium'\nfrom.types.id = 'plain'\n";
 
 /// `-` stands for a missing key or value.
-fn decode(decoder: &mut Decoder, key: &str, value: &str) -> String {
+fn decode(decoder: &mut RecordDecoder, key: &str, value: &str) -> String {
     let [key, value] = [key, value].map(|text| (text != "-").then_some(text.as_bytes()));
-    let decoded = decoder.decode(&Message { key, value, ..Message::default() });
+    let decoded = decoder.decode(&TopicMessage { key, value, ..TopicMessage::default() });
     decoded.map_or_else(
         |failure| format!("{}: {}", if failure.stops { "stop" } else { "restart" }, failure.text),
         |kind| shown(&kind),
@@ -25,7 +25,7 @@ fn decode(decoder: &mut Decoder, key: &str, value: &str) -> String {
 #[track_caller]
 fn check(link: &str, lines: &str) -> String {
     let context = context("t", link);
-    let mut decoder = Decoder::new(&context).unwrap();
+    let mut decoder = RecordDecoder::new(&context).unwrap();
     for line in lines.lines() {
         let cells: Vec<&str> = line.split('|').map(str::trim).collect();
         let found = decode(&mut decoder, cells[0], cells[1]);
@@ -98,7 +98,7 @@ fn a_stored_document_loses_the_same_fields_as_a_record() {
 fn a_row_that_a_link_has_written_keeps_its_bytes() {
     let value = r#" {"schema":null, "payload":"__debezium_unavailable_value"}"#;
     let stamp = Some(Default::default());
-    let message = Message { key: Some(b"k"), value: Some(value.as_bytes()), stamp, ..Message::default() };
+    let message = TopicMessage { key: Some(b"k"), value: Some(value.as_bytes()), stamp, ..TopicMessage::default() };
     assert_eq!(shown(&decoder("").unwrap().decode(&message).unwrap()), format!("k={value}"));
 }
 
@@ -272,7 +272,7 @@ fn a_damaged_record_never_gives_an_invalid_document() {
     let deep = wrapped("", 0, &("[".repeat(100_000) + &"]".repeat(100_000))).into_bytes();
     let mut documents = 0;
     for value in (0..whole.len()).flat_map(damage).chain([deep]) {
-        let decoded = decoder.decode(&Message { key: Some(b"k"), value: Some(&value), ..Message::default() });
+        let decoded = decoder.decode(&TopicMessage { key: Some(b"k"), value: Some(&value), ..TopicMessage::default() });
         let Ok(EventKind::Changed { new: Some(row), .. }) = decoded else { panic!("{decoded:?}") };
         if let Ok(document) = row.value {
             serde_json::from_slice::<&RawValue>(&document).unwrap();

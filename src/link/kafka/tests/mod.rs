@@ -6,7 +6,7 @@ mod recorded;
 
 use trivet_base::types::LinkId;
 
-use super::format::Decoder;
+use super::format::RecordDecoder;
 use crate::context::{Context, Failure};
 use crate::source::EventKind;
 
@@ -17,8 +17,8 @@ fn context(topic: &str, more: &str) -> Context {
 }
 
 /// The decoder of a link with these further lines of TOML.
-fn decoder(more: &str) -> Result<Decoder, Failure> {
-    Decoder::new(&context("t", more))
+fn decoder(more: &str) -> Result<RecordDecoder, Failure> {
+    RecordDecoder::new(&context("t", more))
 }
 
 /// `-KEY` for a deletion, `-KEY?` or `-FIELDS?` for a vague one, `KEY=DOCUMENT` for a put and `KEY! REASON` for a dead letter.

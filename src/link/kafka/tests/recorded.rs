@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-use super::{Decoder, EventKind, context, shown};
-use crate::kafka::message::Message;
+use super::{EventKind, RecordDecoder, context, shown};
+use crate::kafka::message::TopicMessage;
 
 const DEBEZIUM: &str = "from.format = 'debezium'\n";
 
@@ -26,13 +26,13 @@ fn records(topic: &str) -> Vec<[String; 2]> {
 /// The effect of each record in a topic with one partition, and the warnings.
 fn read(topic: &str, link: &str) -> (Vec<String>, String) {
     let context = context(topic, link);
-    let mut decoder = Decoder::new(&context).unwrap();
+    let mut decoder = RecordDecoder::new(&context).unwrap();
     decoder.partitions = 1;
 
     let mut effects = Vec::new();
     for record in records(topic) {
         let [key, value] = record.each_ref().map(|text| (text != "-").then_some(text.as_bytes()));
-        effects.push(shown(&decoder.decode(&Message { key, value, ..Message::default() }).unwrap()));
+        effects.push(shown(&decoder.decode(&TopicMessage { key, value, ..TopicMessage::default() }).unwrap()));
     }
     (effects, context.notes.all().join("\n"))
 }
@@ -110,16 +110,16 @@ fn unchanged_large_values_are_kept_or_reported() {
 }
 
 /// Decodes a record that has a key and a value.
-fn decode(decoder: &mut Decoder, record: &[String; 2]) -> EventKind {
+fn decode(decoder: &mut RecordDecoder, record: &[String; 2]) -> EventKind {
     let [key, value] = record.each_ref().map(|text| Some(text.as_bytes()));
-    decoder.decode(&Message { key, value, ..Message::default() }).unwrap()
+    decoder.decode(&TopicMessage { key, value, ..TopicMessage::default() }).unwrap()
 }
 
 #[test]
 fn a_null_in_an_insertion_is_doubtful_only_after_the_deletion_of_its_former_key() {
     let records = records("manual.shop.large");
     let context = context("t", DEBEZIUM);
-    let mut decoder = Decoder::new(&context).unwrap();
+    let mut decoder = RecordDecoder::new(&context).unwrap();
     let warnings = [4, 2, 4].map(|line| {
         decode(&mut decoder, &records[line]);
         context.notes.all().len()
@@ -131,7 +131,7 @@ fn a_null_in_an_insertion_is_doubtful_only_after_the_deletion_of_its_former_key(
 fn a_value_in_a_nullable_column_proves_that_a_zero_is_no_filler() {
     let deletion =
         records("manual.shop.orders_full").remove(4).map(|it| it.replace(r#""user_id":7"#, r#""user_id":0"#));
-    let mut decoder = Decoder::new(&context("t", &format!("{DEBEZIUM}to.key = '{{user_id}}/{{id}}'"))).unwrap();
+    let mut decoder = RecordDecoder::new(&context("t", &format!("{DEBEZIUM}to.key = '{{user_id}}/{{id}}'"))).unwrap();
     assert_eq!(shown(&decode(&mut decoder, &deletion)), "-0/2");
 }
 
@@ -152,9 +152,10 @@ fn only_the_settings_of_the_manual_deliver_null_and_truncate() {
 fn a_truncation_stops_the_link_unless_it_covers_exactly_the_earlier_records() {
     let [_, event] = &records("manual.shop.orders")[8];
     for (topic, partitions, words) in [("manual.shop.orders", 2, "several partitions"), ("orders", 1, "other tables")] {
-        let mut decoder = Decoder::new(&context(topic, DEBEZIUM)).unwrap();
+        let mut decoder = RecordDecoder::new(&context(topic, DEBEZIUM)).unwrap();
         decoder.partitions = partitions;
-        let failure = decoder.decode(&Message { value: Some(event.as_bytes()), ..Message::default() }).unwrap_err();
+        let failure =
+            decoder.decode(&TopicMessage { value: Some(event.as_bytes()), ..TopicMessage::default() }).unwrap_err();
         assert!(failure.stops && failure.text.contains(words), "{failure:?}");
     }
 }

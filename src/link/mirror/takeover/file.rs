@@ -28,7 +28,7 @@ pub struct Saved {
 }
 
 /// A file that does not have its name yet. Dropping it removes the draft.
-pub struct Draft {
+pub struct DraftFile {
     path: PathBuf,
     draft: PathBuf,
     out: BufWriter<File>,
@@ -36,9 +36,9 @@ pub struct Draft {
     pub saved: Saved,
 }
 
-impl Draft {
+impl DraftFile {
     /// Begins the file with this line.
-    pub fn create(path: &Path, first: &Value) -> Result<Draft> {
+    pub fn create(path: &Path, first: &Value) -> Result<DraftFile> {
         if path.symlink_metadata().is_ok() {
             return Err(failed(path, &io::ErrorKind::AlreadyExists.into()));
         }
@@ -48,7 +48,7 @@ impl Draft {
         let file = File::options().write(true).create_new(true).mode(0o600).open(&draft);
         let out = BufWriter::new(file.map_err(|error| failed(path, &error))?);
 
-        let mut draft = Draft { path: path.to_owned(), draft: draft.into(), out, saved: Saved::default() };
+        let mut draft = DraftFile { path: path.to_owned(), draft: draft.into(), out, saved: Saved::default() };
         draft.line(first)?;
         Ok(draft)
     }
@@ -84,7 +84,7 @@ impl Draft {
     }
 }
 
-impl Drop for Draft {
+impl Drop for DraftFile {
     fn drop(&mut self) {
         // A draft that stays only takes space.
         let _ = std::fs::remove_file(&self.draft);

@@ -14,10 +14,10 @@ use trivet_base::types::{CutSchema, Error, MirrorCut, Result, Row, TableDescript
 use trivet_client::Client;
 use trivet_client::bulk::is_history_gone;
 
-use super::file::Draft;
+use super::file::DraftFile;
 use crate::mirror::compare::{Mismatch, compare};
-use crate::mirror::rows::Side;
-use crate::mirror::schema::Schema;
+use crate::mirror::rows::TableSnapshot;
+use crate::mirror::schema::ClusterSchema;
 use crate::mirror::views;
 
 /// Writes the losses of a claimed cluster to a file.
@@ -29,12 +29,12 @@ pub struct Losses<'a> {
     /// The cut at which the peer was promoted.
     pub cut: &'a MirrorCut,
     /// Gets one line for each lost change.
-    pub file: &'a mut Draft,
+    pub file: &'a mut DraftFile,
 }
 
 impl Losses<'_> {
     /// Saves the changes of the schema, and then those of the rows up to the snapshot `now`.
-    pub async fn save(mut self, schema: &Schema, now: Timestamp) -> Result<()> {
+    pub async fn save(mut self, schema: &ClusterSchema, now: Timestamp) -> Result<()> {
         for line in schema_changes(&self.cut.schema, schema) {
             self.file.line(&line)?;
             self.file.saved.schema_changes += 1;
@@ -42,7 +42,7 @@ impl Losses<'_> {
 
         let unchanged_until = self.unchanged_until(schema.history_from);
         for table in schema.tables() {
-            let side = Side::new(self.local, table, now);
+            let side = TableSnapshot::new(self.local, table, now);
             let source = self.cut.tables.get(&table.id).copied();
             let after = if source.is_some() { unchanged_until } else { Timestamp::ZERO };
             match self.save_versions(&side, after).await {
@@ -68,7 +68,7 @@ impl Losses<'_> {
         if is_snapshot { self.cut.local.max(own_from) } else { self.cut.local }
     }
 
-    async fn save_versions(&mut self, side: &Side, after: Timestamp) -> Result<()> {
+    async fn save_versions(&mut self, side: &TableSnapshot, after: Timestamp) -> Result<()> {
         let mut pages = side.changes(after);
         while let Some(rows) = pages.try_next().await? {
             rows.into_iter().try_for_each(|row| self.file.row(&side.table.name, row))?;
@@ -76,7 +76,7 @@ impl Losses<'_> {
         Ok(())
     }
 
-    async fn save_rows(&mut self, side: &Side, after: Timestamp) -> Result<()> {
+    async fn save_rows(&mut self, side: &TableSnapshot, after: Timestamp) -> Result<()> {
         let mut next = Some(Layout::of(&side.table).table_range().0);
         while let Some(start) = next {
             let rows;
@@ -88,7 +88,7 @@ impl Losses<'_> {
         Ok(())
     }
 
-    async fn save_deletions(&mut self, side: &Side, source: TableId) -> Result<()> {
+    async fn save_deletions(&mut self, side: &TableSnapshot, source: TableId) -> Result<()> {
         let peer = self.peer.ok_or_else(|| {
             Error::invalid(format!(
                 "{} lacks the history since the cut, so it must be compared with the new primary: pass --connections",
@@ -96,22 +96,22 @@ impl Losses<'_> {
             ))
         })?;
 
-        let mut theirs = Schema::default();
+        let mut theirs = ClusterSchema::default();
         theirs.refresh(peer).await?;
         // If the new primary has dropped or truncated the table, it has deleted these keys too.
         let Some(table) = theirs.tables().into_iter().find(|table| table.id == source) else { return Ok(()) };
 
-        match self.save_missing(side, &Side::new(peer, table, self.cut.source)).await {
+        match self.save_missing(side, &TableSnapshot::new(peer, table, self.cut.source)).await {
             Err(error) if is_history_gone(&error) => {
                 let now = peer.beyond_cut().snapshot(&[&table.name]).await?;
-                self.save_missing(side, &Side::new(peer, table, now)).await
+                self.save_missing(side, &TableSnapshot::new(peer, table, now)).await
             }
             saved => saved,
         }
     }
 
     /// Saves the keys that only the new primary has.
-    async fn save_missing(&mut self, ours: &Side, theirs: &Side) -> Result<()> {
+    async fn save_missing(&mut self, ours: &TableSnapshot, theirs: &TableSnapshot) -> Result<()> {
         let table = &ours.table.name;
         let mut results = compare(ours, theirs);
         while let Some(compared) = results.try_next().await? {
@@ -131,7 +131,7 @@ impl Losses<'_> {
 }
 
 /// One line for each table and view that differs from the cut.
-fn schema_changes(then: &CutSchema, now: &Schema) -> Vec<Value> {
+fn schema_changes(then: &CutSchema, now: &ClusterSchema) -> Vec<Value> {
     let mut gone = then.names.clone();
     let mut lines = Vec::new();
     let tables: Vec<_> = now.tables().into_iter().map(|table| (table, gone.remove(&table.id))).collect();

@@ -16,11 +16,11 @@ use trivet_base::types::{Error, MirrorChange, MirrorCut, MirrorRole, MirrorRow, 
 use trivet_client::Client;
 
 use super::fence::{supersede, supersedes};
-use super::file::{Draft, Saved, recognise};
+use super::file::{DraftFile, Saved, recognise};
 use super::losses::Losses;
 use super::rollback::{Rollback, Undone};
 use super::steps::{claim_all, read_peer_row, read_row, repeat_on_conflict, role_changed};
-use crate::mirror::schema::Schema;
+use crate::mirror::schema::ClusterSchema;
 
 /// The outcome of a rejoin.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -70,7 +70,7 @@ async fn attempt(local: &Client, peer: Option<&Client>, path: &Path) -> Result<R
 
     if rejoined.saved.is_none() && !newest.rejoining {
         let written = async {
-            let mut file = Draft::create(path, &first)?;
+            let mut file = DraftFile::create(path, &first)?;
             Losses { local, peer, cut, file: &mut file }.save(&claimed.schema, now).await?;
             file.finish()
         };
@@ -120,7 +120,7 @@ async fn learn_of_promotion(local: &Client, peer: Option<&Client>) -> Result<Mir
 }
 
 /// Whether no drop, truncation or recovery has removed rows of the cut.
-fn has_all_rows(schema: &Schema, cut: &MirrorCut) -> bool {
+fn has_all_rows(schema: &ClusterSchema, cut: &MirrorCut) -> bool {
     let kept = schema.tables().into_iter().filter(|table| cut.tables.contains_key(&table.id)).count();
     kept == cut.tables.len() && schema.recovered_ms <= cut.local.millis()
 }

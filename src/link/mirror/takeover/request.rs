@@ -13,7 +13,7 @@ use super::steps::{read_report, read_row, refused, role_changed};
 /// A mirror with a greater lag refuses the request.
 const LAG_MAX: Duration = Duration::from_secs(15);
 /// How often a command looks for the outcome.
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_EVERY: Duration = Duration::from_millis(50);
 /// How long the withdrawal of a request waits for the runner's reaction.
 const WITHDRAWAL_WAIT_MAX: Duration = Duration::from_secs(3);
 
@@ -67,7 +67,7 @@ pub async fn switch(local: &Client) -> Result<Switched> {
     }
 
     loop {
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_EVERY).await;
         let report = read_report(local).await?;
         let row = &report.row;
         // A promotion can lose writes, so it is no success of a switch.
@@ -118,7 +118,7 @@ pub async fn cancel_switch(local: &Client) -> Result<bool> {
             if report.state() == MirrorState::NotRunning || report.cut.is_none_or(|it| it.requested_ms > withdrawn_ms) {
                 return Ok(true);
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_EVERY).await;
         }
     };
     timeout(WITHDRAWAL_WAIT_MAX, next_round).await.unwrap_or(Ok(true))

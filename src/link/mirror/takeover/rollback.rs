@@ -19,11 +19,11 @@ use trivet_base::types::{
 use trivet_client::Client;
 use trivet_client::bulk::is_history_gone;
 
-use super::steps::{Claimed, as_conflict, claim_all, refused};
-use crate::mirror::rows::Side;
-use crate::mirror::schema::Schema;
+use super::steps::{ClaimedCluster, as_conflict, claim_all, refused};
+use crate::mirror::rows::TableSnapshot;
+use crate::mirror::schema::ClusterSchema;
 use crate::mirror::tables;
-use crate::mirror::writer::Writer;
+use crate::mirror::writer::MirrorWriter;
 
 /// Maximum number of tables that are rolled back at once.
 const TABLES_MAX: usize = 16;
@@ -62,13 +62,13 @@ pub struct Rollback<'a> {
 
 impl Rollback<'_> {
     /// Restores the rows of the tables of the cut. Returns the names of those that lack the history for this.
-    pub async fn restore_rows(&mut self, claimed: &mut Claimed) -> Result<Vec<String>> {
+    pub async fn restore_rows(&mut self, claimed: &mut ClaimedCluster) -> Result<Vec<String>> {
         let now = claimed.schema.snapshot(self.client).await.map_err(as_conflict)?;
         let then = self.cut.local;
         let mut jobs = Vec::new();
         for (table, writer) in &mut claimed.tables {
             if self.cut.tables.contains_key(&table.id) {
-                let side = Side::new(self.client, table, now.max(then));
+                let side = TableSnapshot::new(self.client, table, now.max(then));
                 jobs.push(async move { (restore_table(&side, then, writer).await, side.table.name) });
             }
         }
@@ -86,7 +86,7 @@ impl Rollback<'_> {
     }
 
     /// Restores names, settings and views, and drops the tables that the cut lacks. Returns a warning after a refusal.
-    pub async fn restore_schema(&mut self, before: &Schema) -> Result<Option<String>> {
+    pub async fn restore_schema(&mut self, before: &ClusterSchema) -> Result<Option<String>> {
         let mut schema = before.clone();
         let mut refusal = None;
         for _ in 0..SCHEMA_ATTEMPTS_MAX {
@@ -119,7 +119,7 @@ impl Rollback<'_> {
         Ok(None)
     }
 
-    async fn align(&self, schema: &mut Schema) -> Result<()> {
+    async fn align(&self, schema: &mut ClusterSchema) -> Result<()> {
         tables::align(self.client, self.row.link, schema, &self.cut.schema).await?;
         tables::drop_outgoing(self.client, self.row.link, schema, &self.cut.tables).await
     }
@@ -145,12 +145,12 @@ impl Rollback<'_> {
 }
 
 /// Gives each key that has changed after `then` its value of that version. Returns the number of writes.
-async fn restore_table(side: &Side, then: Timestamp, writer: &mut Writer) -> Result<u64> {
+async fn restore_table(side: &TableSnapshot, then: Timestamp, writer: &mut MirrorWriter) -> Result<u64> {
     let table = side.client.table_with_id(&side.table.name, side.table.id).await?;
     let past = table.at(ReadLevel::AsOf(then));
     let mut pages = side.changes(then);
     let mut written = 0;
-    let mut schema = Schema::default();
+    let mut schema = ClusterSchema::default();
     let mut count = KEYS_FIRST;
 
     while let Some(page) = pages.try_next().await? {

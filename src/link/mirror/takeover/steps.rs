@@ -8,9 +8,9 @@ use trivet_base::runtime::{Backoff, sleep};
 use trivet_base::types::{Error, LEASES_TABLE, MirrorReport, MirrorRow, Reason, Result, TableDescriptor, no_mirror};
 use trivet_client::Client;
 
-use crate::mirror::schema::Schema;
+use crate::mirror::schema::ClusterSchema;
 use crate::mirror::transfer::TABLES_MAX;
-use crate::mirror::writer::Writer;
+use crate::mirror::writer::MirrorWriter;
 
 /// The token of all claims. The processes that work on one role write the same rows, so none must exclude another.
 const TOKEN: u64 = 1;
@@ -20,17 +20,17 @@ const PAUSE_FIRST: Duration = Duration::from_millis(20);
 const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 
 /// A cluster whose shards are claimed for its role. Neither clients nor an earlier role can change its tables.
-pub struct Claimed {
+pub struct ClaimedCluster {
     /// The tables and views.
-    pub schema: Schema,
+    pub schema: ClusterSchema,
     /// Each table with its writer.
-    pub tables: Vec<(TableDescriptor, Writer)>,
+    pub tables: Vec<(TableDescriptor, MirrorWriter)>,
 }
 
 /// Claims all shards. This waits for prepared transactions, and stops the writes through nodes with an outdated
 /// catalog.
-pub async fn claim_all(client: &Client, row: &MirrorRow) -> Result<Claimed> {
-    let mut schema = Schema::default();
+pub async fn claim_all(client: &Client, row: &MirrorRow) -> Result<ClaimedCluster> {
+    let mut schema = ClusterSchema::default();
     schema.refresh(client).await?;
     if schema.row.as_ref().is_none_or(|now| now.link != row.link) {
         return Err(role_changed());
@@ -38,13 +38,15 @@ pub async fn claim_all(client: &Client, row: &MirrorRow) -> Result<Claimed> {
 
     let mut claims = Vec::new();
     for table in schema.tables().into_iter().cloned() {
-        claims.push(async move { Writer::claim(client, &table, row.link, TOKEN).await.map(|writer| (table, writer)) });
+        claims.push(
+            async move { MirrorWriter::claim(client, &table, row.link, TOKEN).await.map(|writer| (table, writer)) },
+        );
     }
     let tables = stream::iter(claims).buffered(TABLES_MAX).try_collect().await.map_err(as_conflict)?;
     if let Some(leases) = schema.own_table(LEASES_TABLE) {
-        Writer::claim(client, leases, row.link, TOKEN).await.map_err(as_conflict)?;
+        MirrorWriter::claim(client, leases, row.link, TOKEN).await.map_err(as_conflict)?;
     }
-    Ok(Claimed { schema, tables })
+    Ok(ClaimedCluster { schema, tables })
 }
 
 /// Reads the mirror row. This needs only the catalog.

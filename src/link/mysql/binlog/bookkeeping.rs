@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use trivet_base::runtime::Instant;
 
-use super::targets::Targets;
+use super::targets::StatementTargets;
 use crate::context::Failure;
 use crate::mysql::foreign_keys::{TableName, table_name};
 use crate::mysql::server::Server;
@@ -31,7 +31,7 @@ impl Bookkeeping {
     pub async fn has_side_effects(
         &mut self,
         server: &Server,
-        targets: &Targets,
+        targets: &StatementTargets,
         now: Instant,
     ) -> Result<bool, Failure> {
         if self.valid_until.is_none_or(|until| now >= until) {
@@ -48,7 +48,7 @@ impl Bookkeeping {
 
     /// Notes a statement that has ended in this second. Returns whether it may have removed a view or a trigger between
     /// some bookkeeping and the read of the lists.
-    pub fn note_statement(&mut self, targets: &Targets, ended: u32) -> bool {
+    pub fn note_statement(&mut self, targets: &StatementTargets, ended: u32) -> bool {
         if targets.is_grant || targets.changes_objects {
             self.valid_until = None;
         }

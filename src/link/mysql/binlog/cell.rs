@@ -8,7 +8,7 @@ use mysql_async::Value;
 use super::input::Input;
 use super::{json, packed};
 use crate::mysql::gtid::uuid;
-use crate::mysql::value::Kind;
+use crate::mysql::value::MysqlType;
 
 /// How a row stores a value.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub enum Storage {
 #[derive(Clone)]
 pub struct Cell {
     /// The SQL type, which decides how the bytes are decoded.
-    pub kind: Kind,
+    pub kind: MysqlType,
     /// How many bytes of a row a value takes.
     pub storage: Storage,
     /// The labels of an ENUM or a SET, in its character set.
@@ -58,27 +58,27 @@ impl Cell {
             (_, Storage::Year) => Value::UInt(little().map(|year| if year == 0 { 0 } else { 1900 + year })?),
             (_, Storage::Padded(length)) => self.padded(bytes, length)?,
             (_, Storage::Compressed(_)) => Input(bytes).inflate_column()?.into(),
-            (Kind::Integer, _) => Value::UInt(little()?),
-            (Kind::Float, _) => Value::Float(f32::from_bits(little()? as u32)),
-            (Kind::Double | Kind::Rounded(_), _) => Value::Double(f64::from_bits(little()?)),
-            (Kind::Decimal(precision, scale), _) => packed::decimal(bytes, precision, scale)?.into(),
-            (Kind::Date, _) => packed::date(little()?),
-            (Kind::Datetime(decimals), _) => {
+            (MysqlType::Integer, _) => Value::UInt(little()?),
+            (MysqlType::Float, _) => Value::Float(f32::from_bits(little()? as u32)),
+            (MysqlType::Double | MysqlType::Rounded(_), _) => Value::Double(f64::from_bits(little()?)),
+            (MysqlType::Decimal(precision, scale), _) => packed::decimal(bytes, precision, scale)?.into(),
+            (MysqlType::Date, _) => packed::date(little()?),
+            (MysqlType::Datetime(decimals), _) => {
                 split(big()?, decimals).map(|(whole, micros)| packed::datetime(whole, micros))?
             }
-            (Kind::Timestamp(decimals), _) => timestamp(split(big()?, decimals)?)?,
-            (Kind::Time(decimals), _) => {
+            (MysqlType::Timestamp(decimals), _) => timestamp(split(big()?, decimals)?)?,
+            (MysqlType::Time(decimals), _) => {
                 // The time and its fraction form one number, and the middle of its range is zero.
                 let number = big()?;
                 let zero = 1 << (8 * bytes.len()).checked_sub(1)?;
                 let (whole, micros) = split(number.abs_diff(zero), decimals)?;
                 packed::time(number < zero, whole, micros)
             }
-            (Kind::Enum(..), _) => match (little()? as usize).checked_sub(1) {
+            (MysqlType::Enum(..), _) => match (little()? as usize).checked_sub(1) {
                 Some(index) => self.labels.get(index)?.clone().into(),
                 None => "".into(),
             },
-            (Kind::Set(charset), _) => {
+            (MysqlType::Set(charset), _) => {
                 let members = little()?;
                 let labels = self.labels.iter().zip(0..64).filter(|(_, bit)| (members >> bit) & 1 == 1);
                 // The server prints no comma after an empty first label.
@@ -86,7 +86,7 @@ impl Cell {
                     labels.map(|(label, _)| &label[..]).skip_while(|label| label.is_empty()).collect();
                 labels.join(&charset.spellings(",").list.first()?[..]).into()
             }
-            (Kind::Json, _) => json::text(bytes)?.into(),
+            (MysqlType::Json, _) => json::text(bytes)?.into(),
             _ => bytes.into(),
         })
     }
@@ -95,9 +95,9 @@ impl Cell {
         let mut bytes = bytes.to_vec();
         bytes.resize(length, 0);
         Some(match self.kind {
-            Kind::Uuid => uuid(bytes.try_into().ok()?).into(),
-            Kind::Inet if length == 4 => IpAddr::from(<[u8; 4]>::try_from(bytes).ok()?).to_string().into(),
-            Kind::Inet => IpAddr::from(<[u8; 16]>::try_from(bytes).ok()?).to_string().into(),
+            MysqlType::Uuid => uuid(bytes.try_into().ok()?).into(),
+            MysqlType::Inet if length == 4 => IpAddr::from(<[u8; 4]>::try_from(bytes).ok()?).to_string().into(),
+            MysqlType::Inet => IpAddr::from(<[u8; 16]>::try_from(bytes).ok()?).to_string().into(),
             _ => bytes.into(),
         })
     }

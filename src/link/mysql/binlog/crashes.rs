@@ -11,7 +11,7 @@ use trivet_base::runtime::yield_now;
 use super::frames::{FORMAT, Frame, Frames};
 use super::requests::{LOG_UNAVAILABLE, connect, dump_file};
 use super::trail::NEWEST_FILE;
-use super::wire::Wire;
+use super::wire::ReplicaConnection;
 use crate::context::Failure;
 use crate::mysql::connect::{code, failure};
 use crate::mysql::server::Server;
@@ -57,13 +57,13 @@ pub async fn may_have_lost_commits(
 
 /// Whether a start of the server may have opened a file.
 async fn follows_start(server: &Server, file: &str) -> Result<bool, Failure> {
-    let first = Reader::open(server, file).await?.find(&[FORMAT]).await?;
+    let first = BinlogFileReader::open(server, file).await?.find(&[FORMAT]).await?;
     Ok(first.is_none_or(|(_, body)| body.get(START_TIME) != Some(&[0; 4])))
 }
 
 /// Reads a whole file that has a successor. A guessed offset would make the server parse arbitrary bytes as an event.
 async fn ends_with_shutdown(server: &Server, file: &str) -> Result<bool, Failure> {
-    let mut reader = Reader::open(server, file).await?;
+    let mut reader = BinlogFileReader::open(server, file).await?;
     if reader.find(&[FORMAT]).await?.is_none() {
         return Ok(false);
     }
@@ -84,16 +84,16 @@ async fn has_restarted(server: &Server, applied: &Cursor) -> Result<bool, Failur
 }
 
 /// The events from the start of a file.
-struct Reader {
-    wire: Wire,
+struct BinlogFileReader {
+    wire: ReplicaConnection,
     frames: Frames,
 }
 
-impl Reader {
-    async fn open(server: &Server, file: &str) -> Result<Reader, Failure> {
+impl BinlogFileReader {
+    async fn open(server: &Server, file: &str) -> Result<BinlogFileReader, Failure> {
         let mut wire = connect(server).await?;
         answer(wire.command(&dump_file(file))).await?;
-        Ok(Reader { wire, frames: Frames::default() })
+        Ok(BinlogFileReader { wire, frames: Frames::default() })
     }
 
     /// The next event of one of these types. `None` if the log is damaged or gone before it.

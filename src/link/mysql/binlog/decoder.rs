@@ -7,24 +7,24 @@ use parking_lot::Mutex;
 use trivet_base::types::SourceTable;
 
 use super::bookkeeping::Bookkeeping;
-use super::fault::Fault;
+use super::fault::BinlogFault;
 use super::frames::{FORMAT, Header, PAYLOAD};
-use super::images::Form;
+use super::images::RowEventForm;
 use super::input::Input;
 use super::parents::Parent;
-use super::rows::Layout;
+use super::rows::RowLayout;
 use super::statement::{COMPRESSED_QUERY, LOAD_QUERY, QUERY, Statement, end_second};
 use super::table_map::{self, Columns};
-use super::targets::{Effect, Targets};
+use super::targets::{StatementTargets, TableEffect};
 use super::trail::Trail;
 use super::transactions::Transactions;
-use crate::mysql::catalog::Names;
+use crate::mysql::catalog::TableNameIndex;
 use crate::mysql::charset::Charsets;
 use crate::mysql::foreign_keys::{ForeignKeys, Reach, TableName, table_name};
 use crate::mysql::gtid::{Flavor, file_number, uuid};
 use crate::mysql::server::version_numbers;
-use crate::mysql::table::Table;
-use crate::mysql::unlogged::Finding;
+use crate::mysql::table::MysqlTable;
+use crate::mysql::unlogged::UnloggedChange;
 use crate::mysql::xa::XaCommits;
 use crate::source::{Event, EventKind, Point, Scope, Span};
 
@@ -55,24 +55,24 @@ const TWIN_ENDINGS: [&str; 2] = ["_gho", "_new"];
 const PARENTS_MAX: usize = 4_096;
 
 /// Gives the present definition of a table.
-pub type Definitions<'a> = &'a dyn Fn(usize) -> Option<Arc<Table>>;
+pub type Definitions<'a> = &'a dyn Fn(usize) -> Option<Arc<MysqlTable>>;
 
 /// A layout, and what it was built from.
-struct Cached {
+struct CachedLayout {
     map: Vec<u8>,
-    present: Option<Arc<Table>>,
-    layout: Layout,
+    present: Option<Arc<MysqlTable>>,
+    layout: RowLayout,
 }
 
 /// The roles of a table in the open transaction.
-struct Mapped {
+struct MappedTable {
     linked: Option<usize>,
     parent: Option<Arc<Parent>>,
 }
 
 /// The definitions that statements have changed. The next event needs the new ones.
 #[derive(Default, PartialEq, Eq)]
-pub struct Outdated {
+pub struct OutdatedDefinitions {
     /// The linked tables whose columns may have changed.
     pub tables: BTreeSet<usize>,
     /// The tables whose foreign keys have changed.
@@ -80,11 +80,11 @@ pub struct Outdated {
     /// The linked tables that a statement outside the log has changed.
     pub unlogged: BTreeSet<usize>,
     /// The bookkeeping whose views and triggers the open transaction needs.
-    pub bookkeeping: Option<Targets>,
+    pub bookkeeping: Option<StatementTargets>,
 }
 
 /// The state of one pass over the log.
-pub struct Decoder {
+pub struct BinlogDecoder {
     /// Holds the decoded events until their commit, and then offers them to the runner.
     pub transactions: Transactions,
     /// The file and the offset up to which all transactions are decoded.
@@ -93,7 +93,7 @@ pub struct Decoder {
     /// later in the log, and raises doubts about their children.
     pub foreign_keys: ForeignKeys,
     /// What the caller must read again.
-    pub outdated: Outdated,
+    pub outdated: OutdatedDefinitions,
     /// Gets MariaDB's XA commits.
     pub xa_commits: Arc<Mutex<XaCommits>>,
     /// Checks the bookkeeping of tools.
@@ -103,29 +103,29 @@ pub struct Decoder {
     scope: Scope,
     flavor: Flavor,
     charsets: Charsets,
-    names: Names,
-    names_in_any_case: Names,
+    names: TableNameIndex,
+    names_in_any_case: TableNameIndex,
     trail: Trail,
     /// The id of the server that has written the present file.
     writer: u64,
     years_have_signs: bool,
     /// The tables of the open transaction, by their ids.
-    ids: HashMap<u64, Mapped>,
-    layouts: HashMap<usize, Cached>,
+    ids: HashMap<u64, MappedTable>,
+    layouts: HashMap<usize, CachedLayout>,
     /// The parent tables, each with its table map.
     parents: HashMap<TableName, (Vec<u8>, Arc<Parent>)>,
 }
 
-impl Decoder {
+impl BinlogDecoder {
     /// Decodes the log that continues a trail.
-    pub fn new(scope: Scope, flavor: Flavor, charsets: Charsets, names: Names, trail: Trail) -> Decoder {
-        Decoder {
+    pub fn new(scope: Scope, flavor: Flavor, charsets: Charsets, names: TableNameIndex, trail: Trail) -> BinlogDecoder {
+        BinlogDecoder {
             transactions: Transactions::new(scope.tables.len()),
             offset: Point::default(),
             foreign_keys: ForeignKeys::default(),
-            outdated: Outdated::default(),
+            outdated: OutdatedDefinitions::default(),
             xa_commits: Arc::default(),
-            names_in_any_case: Names::new(&scope.tables, true),
+            names_in_any_case: TableNameIndex::new(&scope.tables, true),
             bookkeeping: Bookkeeping::default(),
             touched: HashMap::new(),
             writer: 0,
@@ -142,22 +142,24 @@ impl Decoder {
     }
 
     /// Decodes one event. Its effects appear in `transactions` and `outdated`.
-    pub fn decode(&mut self, header: Header, body: &[u8], definitions: Definitions<'_>) -> Result<(), Fault> {
+    pub fn decode(&mut self, header: Header, body: &[u8], definitions: Definitions<'_>) -> Result<(), BinlogFault> {
         let mut input = Input(body);
         match header.kind {
             ROTATE => {
                 let number = body.get(8..).and_then(|name| file_number(&String::from_utf8_lossy(name)));
-                self.offset = Point(number.ok_or(Fault::Damaged)?.into(), 0);
+                self.offset = Point(number.ok_or(BinlogFault::Damaged)?.into(), 0);
                 return Ok(());
             }
             FORMAT => self.open_file(header, body)?,
-            MARIADB_GTID_LIST => self.transactions.ready.extend(self.trail.pass_list(input).ok_or(Fault::Damaged)?),
+            MARIADB_GTID_LIST => {
+                self.transactions.ready.extend(self.trail.pass_list(input).ok_or(BinlogFault::Damaged)?)
+            }
             GTID | TAGGED_GTID | MARIADB_GTID => self.begin(header, input)?,
             QUERY | LOAD_QUERY | COMPRESSED_QUERY => {
-                let statement = Statement::parse(header.kind, input, &self.charsets).ok_or(Fault::Damaged)?;
+                let statement = Statement::parse(header.kind, input, &self.charsets).ok_or(BinlogFault::Damaged)?;
                 match &statement {
                     Statement::Other(targets) => {
-                        self.change_tables(targets, end_second(header, input).ok_or(Fault::Damaged)?)?
+                        self.change_tables(targets, end_second(header, input).ok_or(BinlogFault::Damaged)?)?
                     }
                     Statement::XaCommit(id) if self.flavor == Flavor::Mariadb => self.xa_commits.lock().add(id),
                     Statement::XaEnd(id) => self.xa_commits.lock().remove(id),
@@ -167,17 +169,17 @@ impl Decoder {
             }
             XID => self.apply(Statement::Commit)?,
             XA_PREPARE => {
-                let has_one_phase = input.byte().ok_or(Fault::Damaged)? != 0;
+                let has_one_phase = input.byte().ok_or(BinlogFault::Damaged)? != 0;
                 self.apply(if has_one_phase { Statement::Commit } else { Statement::XaPrepare })?;
             }
             TABLE_MAP => self.map_table(input, definitions)?,
-            ANONYMOUS_GTID => return Err(Fault::NoGtid),
-            INCIDENT => return Err(Fault::Incident),
+            ANONYMOUS_GTID => return Err(BinlogFault::NoGtid),
+            INCIDENT => return Err(BinlogFault::Incident),
             HEARTBEAT | PAYLOAD => {}
-            kind => match Form::of(kind) {
+            kind => match RowEventForm::for_event_type(kind) {
                 Some(form) => self.change_rows(header, form, input)?,
                 None if header.is_ignorable || WITHOUT_EFFECT.contains(&kind) => {}
-                None => return Err(Fault::Unknown(kind)),
+                None => return Err(BinlogFault::Unknown(kind)),
             },
         }
 
@@ -189,7 +191,7 @@ impl Decoder {
     }
 
     /// Doubts the tables of a finding that no logged statement explains.
-    pub fn add_finding(&mut self, Finding { created, covers_all, span, .. }: Finding) {
+    pub fn add_finding(&mut self, UnloggedChange { created, covers_all, span, .. }: UnloggedChange) {
         let mut doubted = BTreeSet::new();
         for (table, second) in created {
             // The two times come from different readings of the clock.
@@ -215,12 +217,12 @@ impl Decoder {
     }
 
     /// Notes that the open transaction may have changed any row.
-    pub fn doubt_all(&mut self) -> Result<(), Fault> {
+    pub fn doubt_all(&mut self) -> Result<(), BinlogFault> {
         self.transactions.cascades()?.add_tables(&Vec::from_iter(0..self.scope.tables.len()));
         Ok(())
     }
 
-    fn open_file(&mut self, header: Header, body: &[u8]) -> Result<(), Fault> {
+    fn open_file(&mut self, header: Header, body: &[u8]) -> Result<(), BinlogFault> {
         self.transactions.abandon()?;
         self.transactions.ready.extend(self.trail.open_file(header, self.offset.0)?);
 
@@ -232,9 +234,9 @@ impl Decoder {
         Ok(())
     }
 
-    fn begin(&mut self, header: Header, input: Input<'_>) -> Result<(), Fault> {
-        let (stream, number, flags) = gtid(header, input).ok_or(Fault::Damaged)?;
-        let span = self.flavor.span(stream.into(), number).ok_or(Fault::Damaged)?;
+    fn begin(&mut self, header: Header, input: Input<'_>) -> Result<(), BinlogFault> {
+        let (stream, number, flags) = gtid(header, input).ok_or(BinlogFault::Damaged)?;
+        let span = self.flavor.span(stream.into(), number).ok_or(BinlogFault::Damaged)?;
         self.trail.check(&span)?;
 
         self.ids.clear();
@@ -246,7 +248,7 @@ impl Decoder {
         }
     }
 
-    fn apply(&mut self, statement: Statement) -> Result<(), Fault> {
+    fn apply(&mut self, statement: Statement) -> Result<(), BinlogFault> {
         if let Some(span) = self.transactions.statement(statement)? {
             self.trail.pass(&span);
         }
@@ -254,7 +256,7 @@ impl Decoder {
     }
 
     /// Notes the effects of a statement that the log has without its rows.
-    fn change_tables(&mut self, targets: &Targets, ended: u32) -> Result<(), Fault> {
+    fn change_tables(&mut self, targets: &StatementTargets, ended: u32) -> Result<(), BinlogFault> {
         for (schema, name) in &targets.touched {
             self.touched.extend(self.names_in_any_case.find(schema, name).iter().map(|table| (*table, ended)));
         }
@@ -271,7 +273,7 @@ impl Decoder {
         }
 
         let keys = &self.foreign_keys;
-        let has_keys = |name: &TableName| targets.effect_on(name).has(Effect::KEYS);
+        let has_keys = |name: &TableName| targets.effect_on(name).has(TableEffect::KEYS);
         let changes_keys = !targets.databases.is_empty() || targets.tables.keys().any(has_keys);
         let rekeyed = if changes_keys { keys.named(has_keys) } else { Vec::new() };
         let mut names: BTreeSet<TableName> = rekeyed.iter().map(|it| table_name(&it.schema, &it.name)).collect();
@@ -282,32 +284,32 @@ impl Decoder {
         for name in &names {
             let effect = targets.effect_on(name);
             let linked = self.names_in_any_case.find(&name.0, &name.1);
-            if effect.has(Effect::ROWS) {
+            if effect.has(TableEffect::ROWS) {
                 self.transactions.alter(linked)?;
             }
-            if effect.has(Effect::COLUMNS) {
+            if effect.has(TableEffect::COLUMNS) {
                 self.outdated.tables.extend(linked);
             }
 
             let cascades = self.transactions.cascades()?;
-            if effect.has(Effect::CASCADES) {
+            if effect.has(TableEffect::CASCADES) {
                 cascades.add_tables(keys.descendants(name).iter().chain(&keys.hidden.on_delete));
             }
             // A key that the link has never seen may have acted before this statement.
-            if effect.has(Effect::KEYS) {
+            if effect.has(TableEffect::KEYS) {
                 cascades.add_tables(keys.descendants(name).iter().chain(linked));
                 self.outdated.keys.extend(keys.children(name).cloned());
             }
         }
 
-        if self.outdated != Outdated::default() {
+        if self.outdated != OutdatedDefinitions::default() {
             self.parents.clear();
         }
         Ok(())
     }
 
     /// Keeps renamed columns excluded. gh-ost and pt-online-schema-change alter a twin, and then swap it in.
-    fn rename_columns(&mut self, targets: &Targets) {
+    fn rename_columns(&mut self, targets: &StatementTargets) {
         let mut parts = BTreeSet::new();
         for (schema, name) in targets.tables.keys() {
             let original = TWIN_ENDINGS.iter().find_map(|end| name.trim_start_matches('_').strip_suffix(end));
@@ -322,20 +324,20 @@ impl Decoder {
         self.layouts.clear();
     }
 
-    fn map_table(&mut self, mut input: Input<'_>, definitions: Definitions<'_>) -> Result<(), Fault> {
-        let (id, schema, name) = table_map::table(&mut input).ok_or(Fault::Damaged)?;
+    fn map_table(&mut self, mut input: Input<'_>, definitions: Definitions<'_>) -> Result<(), BinlogFault> {
+        let (id, schema, name) = table_map::table(&mut input).ok_or(BinlogFault::Damaged)?;
         let linked = self.names.find(schema, name).first().copied();
         let parent =
             if self.foreign_keys.is_empty() { None } else { self.parent(table_name(schema, name), input, definitions) };
-        self.ids.insert(id, Mapped { linked, parent });
+        self.ids.insert(id, MappedTable { linked, parent });
 
         let Some(table) = linked else { return Ok(()) };
         let present = definitions(table);
-        let address = |table: &Option<Arc<Table>>| table.as_ref().map(Arc::as_ptr);
+        let address = |table: &Option<Arc<MysqlTable>>| table.as_ref().map(Arc::as_ptr);
         if self.layouts.get(&table).is_none_or(|it| it.map != input.0 || address(&it.present) != address(&present)) {
-            let columns = self.columns(input).ok_or(Fault::Damaged)?;
-            let layout = Layout::new(&self.scope, table, &columns, present.as_deref())?;
-            self.layouts.insert(table, Cached { map: input.0.to_vec(), present, layout });
+            let columns = self.columns(input).ok_or(BinlogFault::Damaged)?;
+            let layout = RowLayout::new(&self.scope, table, &columns, present.as_deref())?;
+            self.layouts.insert(table, CachedLayout { map: input.0.to_vec(), present, layout });
         }
         Ok(())
     }
@@ -363,15 +365,15 @@ impl Decoder {
         Some(parent)
     }
 
-    fn change_rows(&mut self, header: Header, form: Form, mut input: Input<'_>) -> Result<(), Fault> {
-        let (id, flags) = input.little(6).zip(input.little(2)).ok_or(Fault::Damaged)?;
-        let Mapped { linked, parent } = self.ids.get(&id).ok_or(Fault::Damaged)?;
+    fn change_rows(&mut self, header: Header, form: RowEventForm, mut input: Input<'_>) -> Result<(), BinlogFault> {
+        let (id, flags) = input.little(6).zip(input.little(2)).ok_or(BinlogFault::Damaged)?;
+        let MappedTable { linked, parent } = self.ids.get(&id).ok_or(BinlogFault::Damaged)?;
         if let Some(parent) = parent.as_ref().filter(|_| flags & NO_FOREIGN_KEY_CHECKS == 0) {
             parent.add_effects(form, input, self.transactions.cascades()?);
         }
 
         let Some(table) = linked else { return Ok(()) };
-        let layout = &self.layouts.get(table).ok_or(Fault::Damaged)?.layout;
+        let layout = &self.layouts.get(table).ok_or(BinlogFault::Damaged)?.layout;
         let is_replicated = header.server != self.writer;
         if is_replicated && layout.has_virtual_key {
             self.transactions.cascades()?.add_tables([table]);

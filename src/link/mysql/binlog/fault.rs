@@ -5,7 +5,7 @@ use crate::source::Scope;
 
 /// A reason to stop. Tables are named by their index.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum BinlogFault {
     /// An event has a wrong checksum or form.
     Damaged,
     /// An event has this unknown type.
@@ -26,30 +26,32 @@ pub enum Fault {
     Diverged,
 }
 
-impl Fault {
+impl BinlogFault {
     /// The cause and the next step.
     pub fn failure(self, scope: &Scope) -> Failure {
         let cause = match self {
-            Fault::Damaged => "the binary log has an event that links cannot read:".into(),
-            Fault::Unknown(kind) => format!("the binary log has an event of the unknown type {kind}:"),
-            Fault::Incident => "the server reports that its binary log lacks changes:".into(),
-            Fault::NoGtid => "the binary log has a transaction without a new GTID: keep gtid_mode (MySQL) or \
+            BinlogFault::Damaged => "the binary log has an event that links cannot read:".into(),
+            BinlogFault::Unknown(kind) => format!("the binary log has an event of the unknown type {kind}:"),
+            BinlogFault::Incident => "the server reports that its binary log lacks changes:".into(),
+            BinlogFault::NoGtid => "the binary log has a transaction without a new GTID: keep gtid_mode (MySQL) or \
                               gtid_strict_mode (MariaDB) on, and"
                 .into(),
-            Fault::PartialRow(table) => format!(
+            BinlogFault::PartialRow(table) => format!(
                 "the binary log has a partial row of {}: make all sessions use binlog_row_image = FULL without \
                  PARTIAL_JSON, and",
                 scope.tables[table]
             ),
-            Fault::NoNames(table) => {
+            BinlogFault::NoNames(table) => {
                 format!(
                     "the binary log does not name the columns of {}: set binlog_row_metadata = FULL, and",
                     scope.tables[table]
                 )
             }
-            Fault::LateRollback => "a large transaction has rolled back rows that the table may already have:".into(),
-            Fault::Purged => "the server has purged or lost the binary log after the link's position:".into(),
-            Fault::Diverged => {
+            BinlogFault::LateRollback => {
+                "a large transaction has rolled back rows that the table may already have:".into()
+            }
+            BinlogFault::Purged => "the server has purged or lost the binary log after the link's position:".into(),
+            BinlogFault::Diverged => {
                 "the server lacks transactions that the link has applied, as after a failover or a reset \
                                 of its log: resume the link when the server has them, or"
                     .into()

@@ -6,7 +6,7 @@
 use bytes::{Buf, BytesMut};
 use zstd::stream::raw::{Decoder, Operation};
 
-use super::fault::Fault;
+use super::fault::BinlogFault;
 use super::input::Input;
 
 /// The first event of a file.
@@ -78,7 +78,7 @@ impl Frames {
     }
 
     /// The next event. `None` if it needs more bytes.
-    pub fn pop(&mut self) -> Result<Option<Frame>, Fault> {
+    pub fn pop(&mut self) -> Result<Option<Frame>, BinlogFault> {
         if let Some(payload) = &mut self.payload {
             let frame = payload.pop(&mut self.input, self.checksum_bytes)?;
             self.payload.take_if(|_| frame.as_ref().is_some_and(|(header, _)| header.kind == PAYLOAD));
@@ -87,17 +87,17 @@ impl Frames {
 
         match Header::parse(&self.input) {
             Some(header) if header.kind == PAYLOAD && self.input.len() >= header.size.min(PAYLOAD_HEADER_BYTES_MAX) => {
-                self.payload = Some(self.open_payload(header).ok_or(Fault::Damaged)?);
+                self.payload = Some(self.open_payload(header).ok_or(BinlogFault::Damaged)?);
                 self.pop()
             }
             Some(header) if header.kind == FORMAT => {
                 // The server changes flags of this event after it has computed the checksum.
-                let Some(frame) = cut(&mut self.input, 0)? else { return Ok(None) };
-                let algorithm = frame.1.iter().nth_back(4).filter(|it| **it <= 1).ok_or(Fault::Damaged)?;
+                let Some(frame) = take_frame(&mut self.input, 0)? else { return Ok(None) };
+                let algorithm = frame.1.iter().nth_back(4).filter(|it| **it <= 1).ok_or(BinlogFault::Damaged)?;
                 self.checksum_bytes = 4 * usize::from(*algorithm);
                 Ok(Some(frame))
             }
-            _ => cut(&mut self.input, self.checksum_bytes),
+            _ => take_frame(&mut self.input, self.checksum_bytes),
         }
     }
 
@@ -117,11 +117,11 @@ impl Frames {
 }
 
 impl Payload {
-    fn pop(&mut self, input: &mut BytesMut, checksum_bytes: usize) -> Result<Option<Frame>, Fault> {
+    fn pop(&mut self, input: &mut BytesMut, checksum_bytes: usize) -> Result<Option<Frame>, BinlogFault> {
         loop {
-            if let Some((header, body)) = cut(&mut self.expanded, 0)? {
+            if let Some((header, body)) = take_frame(&mut self.expanded, 0)? {
                 return if header.kind == PAYLOAD {
-                    Err(Fault::Damaged)
+                    Err(BinlogFault::Damaged)
                 } else {
                     Ok(Some((Header { end: 0, ..header }, body)))
                 };
@@ -134,12 +134,12 @@ impl Payload {
 
             let compressed = &input[..self.left.min(input.len())];
             let mut buffer = [0; EXPANDED_BYTES];
-            let step = self.decoder.run_on_buffers(compressed, &mut buffer).map_err(|_| Fault::Damaged)?;
+            let step = self.decoder.run_on_buffers(compressed, &mut buffer).map_err(|_| BinlogFault::Damaged)?;
             self.expanded.extend_from_slice(&buffer[..step.bytes_written]);
             self.checksum.update(&input.split_to(step.bytes_read));
             self.left -= step.bytes_read;
             if self.left == 0 && !input.starts_with(&self.checksum.clone().finalize().to_le_bytes()[..checksum_bytes]) {
-                return Err(Fault::Damaged);
+                return Err(BinlogFault::Damaged);
             }
 
             match (step.bytes_read + step.bytes_written, self.left) {
@@ -149,21 +149,21 @@ impl Payload {
                     input.advance(checksum_bytes);
                     return Ok(Some((self.header, BytesMut::new())));
                 }
-                (0, 0) => return Err(Fault::Damaged),
+                (0, 0) => return Err(BinlogFault::Damaged),
             }
         }
     }
 }
 
-fn cut(input: &mut BytesMut, checksum_bytes: usize) -> Result<Option<Frame>, Fault> {
+fn take_frame(input: &mut BytesMut, checksum_bytes: usize) -> Result<Option<Frame>, BinlogFault> {
     let Some(header) = Header::parse(input).filter(|header| header.size <= input.len()) else { return Ok(None) };
     if header.size < HEADER_BYTES + checksum_bytes {
-        return Err(Fault::Damaged);
+        return Err(BinlogFault::Damaged);
     }
 
     let mut event = input.split_to(header.size - checksum_bytes);
     if checksum_bytes > 0 && input.get_u32_le() != crc32fast::hash(&event) {
-        return Err(Fault::Damaged);
+        return Err(BinlogFault::Damaged);
     }
     event.advance(HEADER_BYTES);
     Ok(Some((header, event)))

@@ -17,7 +17,7 @@ use std::time::Duration;
 use trivet_base::runtime::Attempts;
 
 use super::crashes::may_have_lost_commits;
-use super::fault::Fault;
+use super::fault::BinlogFault;
 use super::trail::{LAST_FILE, NEWEST_FILE, Trail, split_file_id};
 use crate::context::Failure;
 use crate::mysql::catalog::Catalog;
@@ -37,7 +37,7 @@ const LAG_WAIT: Duration = Duration::from_secs(600);
 const LAG_PAUSE: Duration = Duration::from_millis(500);
 
 /// The start of a pass over the log.
-pub struct Start {
+pub struct BinlogStart {
     /// The transactions after which the server must begin.
     pub position: Cursor,
     /// The events before those of the log.
@@ -64,7 +64,12 @@ pub async fn begin(server: &Server, scope: &Scope) -> Result<Cursor, Failure> {
 }
 
 /// Prepares a pass after `from`. Some shards already have `applied`.
-pub async fn resume(server: &Server, catalog: &Catalog, from: &Cursor, applied: &Cursor) -> Result<Start, Failure> {
+pub async fn resume(
+    server: &Server,
+    catalog: &Catalog,
+    from: &Cursor,
+    applied: &Cursor,
+) -> Result<BinlogStart, Failure> {
     let scope = &catalog.scope;
     let last_file = last_file(applied);
     let has_moved = last_file.is_some_and(|(writer, _)| writer != server.id);
@@ -105,7 +110,7 @@ pub async fn resume(server: &Server, catalog: &Catalog, from: &Cursor, applied: 
 
     let position = match server.flavor {
         Flavor::Mysql => from.union(&omitted),
-        Flavor::Mariadb => mariadb_start(server, from).await?.ok_or_else(|| Fault::Diverged.failure(scope))?,
+        Flavor::Mariadb => mariadb_start(server, from).await?.ok_or_else(|| BinlogFault::Diverged.failure(scope))?,
     };
     server.adjust_ends(omitted, Cursor::from_iter([doubts]));
 
@@ -118,7 +123,7 @@ pub async fn resume(server: &Server, catalog: &Catalog, from: &Cursor, applied: 
         moves: count(applied, LAST_FILE) + u64::from(has_moved),
         omits_former_servers: from.end(LAST_FILE).is_none() && !has_moved,
     };
-    Ok(Start { position, events, trail, has_moved })
+    Ok(BinlogStart { position, events, trail, has_moved })
 }
 
 fn count(cursor: &Cursor, stream: &str) -> u64 {
@@ -160,7 +165,7 @@ async fn wait_for(server: &Server, scope: &Scope, applied: &Cursor, has_lost: bo
         // Without the proof of a loss, nothing would reveal later that the server's own GTIDs have another meaning.
         let was_reset = !has_lost && !history.includes(&only(applied, |stream| server.is_own(stream)));
         if was_reset || attempts.time_left().is_zero() {
-            return Err(Fault::Diverged.failure(scope));
+            return Err(BinlogFault::Diverged.failure(scope));
         }
 
         let text = format!(
@@ -171,7 +176,7 @@ async fn wait_for(server: &Server, scope: &Scope, applied: &Cursor, has_lost: bo
         );
         context.error.note(Failure::restart(text).at(&scope.connection));
         if !attempts.wait_for_next().await {
-            return Err(Fault::Diverged.failure(scope));
+            return Err(BinlogFault::Diverged.failure(scope));
         }
 
         // The address may lead to another server by now.

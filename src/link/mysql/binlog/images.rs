@@ -20,7 +20,7 @@ pub enum Unreadable {
 
 /// The form of an event with rows.
 #[derive(Clone, Copy)]
-pub struct Form {
+pub struct RowEventForm {
     /// Whether it updates or deletes.
     pub has_old: bool,
     /// Whether it inserts or updates.
@@ -30,9 +30,9 @@ pub struct Form {
     is_partial: bool,
 }
 
-impl Form {
+impl RowEventForm {
     /// The form of a type of event, if it has rows. The types come in threes: insertion, update and deletion.
-    pub fn of(kind: u8) -> Option<Form> {
+    pub fn for_event_type(kind: u8) -> Option<RowEventForm> {
         let (operation, has_extra_header, is_compressed) = match kind {
             23..=25 => (kind - 23, false, false),
             30..=32 => (kind - 30, true, false),
@@ -42,14 +42,20 @@ impl Form {
             _ => return None,
         };
         let is_partial = kind == PARTIAL_UPDATE;
-        Some(Form { has_old: operation > 0, has_new: operation < 2, has_extra_header, is_compressed, is_partial })
+        Some(RowEventForm {
+            has_old: operation > 0,
+            has_new: operation < 2,
+            has_extra_header,
+            is_compressed,
+            is_partial,
+        })
     }
 }
 
 /// Visits the old and the new image of each row, in the part of an event after its table id and its flags.
 pub fn for_each_row(
     cells: &[Cell],
-    form: Form,
+    form: RowEventForm,
     mut input: Input<'_>,
     mut visit: impl FnMut(Option<&Image<'_>>, Option<&Image<'_>>),
 ) -> Result<(), Unreadable> {
@@ -69,7 +75,7 @@ pub fn for_each_row(
     Ok(())
 }
 
-fn has_all_columns(count: usize, form: Form, input: &mut Input<'_>) -> Option<bool> {
+fn has_all_columns(count: usize, form: RowEventForm, input: &mut Input<'_>) -> Option<bool> {
     if form.has_extra_header {
         let length = input.little(2)?;
         input.take(length.checked_sub(2)?)?;

@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 
 use super::input::Input;
 use super::packed;
-use crate::mysql::value::{Kind, write_decimal};
+use crate::mysql::value::{MysqlType, write_decimal};
 use crate::source::write_text;
 
 /// The server's limit for nested arrays and objects.
@@ -128,9 +128,9 @@ fn opaque(kind: u8, bytes: &[u8], out: &mut Vec<u8>) -> Option<()> {
             let whole = number.unsigned_abs() >> 24;
             let micros = number.unsigned_abs() as u32 & 0xff_ffff;
             let written = match kind {
-                10 => Kind::Date.write(&packed::datetime(whole, 0), out),
-                11 => Kind::Time(6).write(&packed::time(number < 0, whole, micros), out),
-                _ => Kind::Datetime(6).write(&packed::datetime(whole, micros), out),
+                10 => MysqlType::Date.write(&packed::datetime(whole, 0), out),
+                11 => MysqlType::Time(6).write(&packed::time(number < 0, whole, micros), out),
+                _ => MysqlType::Datetime(6).write(&packed::datetime(whole, micros), out),
             };
             out[start..].iter_mut().filter(|byte| **byte == b'T').for_each(|byte| *byte = b' ');
             written.ok()

@@ -7,19 +7,19 @@ use std::time::Duration;
 
 use trivet_base::runtime::{Instant, yield_now};
 
-use super::decoder::{Decoder, HEARTBEAT, Outdated};
-use super::fault::Fault;
+use super::decoder::{BinlogDecoder, HEARTBEAT, OutdatedDefinitions};
+use super::fault::BinlogFault;
 use super::frames::Frames;
-use super::history::{self, Start};
+use super::history::{self, BinlogStart};
 use super::requests::{LOG_UNAVAILABLE, connect, dump_after, dump_file};
-use super::wire::Wire;
+use super::wire::ReplicaConnection;
 use crate::context::Failure;
 use crate::mysql::catalog::Catalog;
 use crate::mysql::connect::{code, failure, within};
 use crate::mysql::gtid::{Flavor, mariadb_position, mysql_set};
 use crate::mysql::server::Server;
 use crate::mysql::session::answer;
-use crate::mysql::unlogged::Watch;
+use crate::mysql::unlogged::UnloggedWatch;
 use crate::source::{CHUNK_BYTES_MAX, CHUNK_ROWS_MAX, Call, Cursor, Event, EventKind, Log, Point, Span};
 
 /// The time without any byte after which the connection counts as lost.
@@ -34,10 +34,10 @@ const TURN_BYTES_MAX: usize = 1 << 20;
 struct Binlog {
     server: Arc<Server>,
     catalog: Arc<Catalog>,
-    watch: Arc<Watch>,
-    wire: Wire,
+    watch: Arc<UnloggedWatch>,
+    wire: ReplicaConnection,
     frames: Frames,
-    decoder: Decoder,
+    decoder: BinlogDecoder,
     /// All that the runner has received.
     read: Cursor,
     /// Whether the server has accepted the position.
@@ -53,19 +53,25 @@ struct Binlog {
 pub async fn follow(
     server: Arc<Server>,
     catalog: Arc<Catalog>,
-    watch: Arc<Watch>,
+    watch: Arc<UnloggedWatch>,
     from: &Cursor,
     applied: &Cursor,
 ) -> Result<Box<dyn Log>, Failure> {
-    let diverged = || Fault::Diverged.failure(&catalog.scope);
-    let Start { position, mut events, trail, has_moved } = history::resume(&server, &catalog, from, applied).await?;
+    let diverged = || BinlogFault::Diverged.failure(&catalog.scope);
+    let BinlogStart { position, mut events, trail, has_moved } =
+        history::resume(&server, &catalog, from, applied).await?;
     let span = watch.resume(&server, &catalog, from, applied, has_moved).await?;
     events.push(Event { span, kind: EventKind::Passed });
 
     // DDL between the last refresh and a new cursor does not appear in the log.
     catalog.refresh().await?;
-    let mut decoder =
-        Decoder::new(catalog.scope.clone(), server.flavor, catalog.charsets.clone(), catalog.names.clone(), trail);
+    let mut decoder = BinlogDecoder::new(
+        catalog.scope.clone(),
+        server.flavor,
+        catalog.charsets.clone(),
+        catalog.names.clone(),
+        trail,
+    );
     decoder.xa_commits = server.xa_commits.clone();
     decoder.foreign_keys.refresh(&catalog, &Default::default()).await?;
 
@@ -167,7 +173,7 @@ impl Binlog {
 
     /// Reads the definitions that statements have changed or used.
     async fn refresh(&mut self) -> Result<(), Failure> {
-        let Outdated { tables, keys, unlogged, bookkeeping } = std::mem::take(&mut self.decoder.outdated);
+        let OutdatedDefinitions { tables, keys, unlogged, bookkeeping } = std::mem::take(&mut self.decoder.outdated);
         let scope = &self.catalog.scope;
         if let Some(targets) = bookkeeping
             && self.decoder.bookkeeping.has_side_effects(&self.server, &targets, scope.context.clock.now()).await?
@@ -190,15 +196,15 @@ impl Binlog {
     fn decode_received(&mut self) -> Result<bool, Failure> {
         let catalog = self.catalog.clone();
         let mut bytes = 0;
-        let stop = |fault: Fault| fault.failure(&catalog.scope);
-        while bytes < TURN_BYTES_MAX && self.decoder.outdated == Outdated::default() {
+        let stop = |fault: BinlogFault| fault.failure(&catalog.scope);
+        while bytes < TURN_BYTES_MAX && self.decoder.outdated == OutdatedDefinitions::default() {
             let Some((header, body)) = self.frames.pop().map_err(stop)? else {
                 match self.wire.log_bytes() {
                     Ok(Some(received)) => self.frames.push(&received),
                     Ok(None) => return Ok(true),
                     // A later error may pass: the next start skips the end of a file that a crash has torn.
                     Err(error) if code(&error) == Some(LOG_UNAVAILABLE) && !self.is_accepted => {
-                        return Err(stop(Fault::Purged));
+                        return Err(stop(BinlogFault::Purged));
                     }
                     Err(error) => return Err(failure(error)),
                 }

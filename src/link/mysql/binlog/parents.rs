@@ -7,11 +7,11 @@ use std::sync::Arc;
 use super::cascades::Cascades;
 use super::cell::Cell;
 use super::decoder::Definitions;
-use super::images::{Form, Image, for_each_row};
+use super::images::{Image, RowEventForm, for_each_row};
 use super::input::Input;
 use super::table_map::Columns;
 use crate::mysql::foreign_keys::{Reach, Relation};
-use crate::mysql::value::Kind;
+use crate::mysql::value::MysqlType;
 use crate::source::Reference;
 
 /// The logged columns of a parent table, with the keys that refer to it.
@@ -60,7 +60,7 @@ impl Parent {
     }
 
     /// Adds the effects of the part of an event after its table id and its flags.
-    pub fn add_effects(&self, form: Form, input: Input<'_>, cascades: &mut Cascades) {
+    pub fn add_effects(&self, form: RowEventForm, input: Input<'_>, cascades: &mut Cascades) {
         match (form.has_old, form.has_new) {
             (true, false) => self.add_deletions(form, input, cascades),
             (true, true) => self.add_updates(form, input, cascades),
@@ -68,7 +68,7 @@ impl Parent {
         }
     }
 
-    fn add_deletions(&self, form: Form, input: Input<'_>, cascades: &mut Cascades) {
+    fn add_deletions(&self, form: RowEventForm, input: Input<'_>, cascades: &mut Cascades) {
         self.keys.iter().for_each(|key| cascades.add_tables(&key.reach.on_delete));
         let all = || self.keys.iter().flat_map(|key| key.children.iter().map(move |children| (key, children)));
         if all().next().is_none() {
@@ -90,7 +90,7 @@ impl Parent {
         }
     }
 
-    fn add_updates(&self, form: Form, input: Input<'_>, cascades: &mut Cascades) {
+    fn add_updates(&self, form: RowEventForm, input: Input<'_>, cascades: &mut Cascades) {
         let mut unchanged: Vec<&Key> = self.keys.iter().filter(|key| !key.reach.on_update.is_empty()).collect();
         if unchanged.is_empty() {
             return;
@@ -135,8 +135,13 @@ impl Children {
             let cell = logged.cell_as(index, column);
             let is_comparable = match cell.kind {
                 // The server compares labels by their numbers, and has two zeros of a float.
-                Kind::Enum(..) | Kind::Set(_) | Kind::Float | Kind::Double | Kind::Rounded(_) | Kind::Other => false,
-                Kind::Text(_) => matches!(column.kind, Kind::Text(_)),
+                MysqlType::Enum(..)
+                | MysqlType::Set(_)
+                | MysqlType::Float
+                | MysqlType::Double
+                | MysqlType::Rounded(_)
+                | MysqlType::Other => false,
+                MysqlType::Text(_) => matches!(column.kind, MysqlType::Text(_)),
                 kind => kind == column.kind,
             };
             columns.push(column.name.clone());
@@ -152,7 +157,7 @@ impl Children {
             String::from_utf8(out).ok()
         };
         let values = self.cells.iter().zip(values).map(json).collect::<Option<_>>()?;
-        let is_exact = !self.cells.iter().any(|cell| matches!(cell.kind, Kind::Text(_)));
+        let is_exact = !self.cells.iter().any(|cell| matches!(cell.kind, MysqlType::Text(_)));
         Some(Reference { columns: self.columns.clone(), values, is_exact })
     }
 }

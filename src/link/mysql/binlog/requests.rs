@@ -3,7 +3,7 @@
 use bytes::BufMut;
 use trivet_base::runtime::random_u64;
 
-use super::wire::Wire;
+use super::wire::ReplicaConnection;
 use crate::context::Failure;
 use crate::mysql::connect::{CONNECT_TIMEOUT, code, failure, is_denied, within};
 use crate::mysql::server::{Server, identity_query};
@@ -31,14 +31,15 @@ pub async fn may_read(server: &Server) -> Result<bool, Failure> {
 }
 
 /// Opens a connection for one request.
-pub async fn connect(server: &Server) -> Result<Wire, Failure> {
+pub async fn connect(server: &Server) -> Result<ReplicaConnection, Failure> {
     let database = &server.database;
     let secrets = database.files.load().await.map_err(Failure::restart)?;
     let tls =
         if database.uses_tls { Some(database.connector(&secrets).await.map_err(Failure::restart)?) } else { None };
     let password = secrets.password.unwrap_or_default();
 
-    let mut wire = within(CONNECT_TIMEOUT, Wire::open(database, &password, tls)).await?.map_err(failure)?;
+    let mut wire =
+        within(CONNECT_TIMEOUT, ReplicaConnection::open(database, &password, tls)).await?.map_err(failure)?;
     server.recognize(&answer(wire.query(identity_query(server.flavor))).await?)?;
     answer(wire.query(SETTINGS)).await?;
     Ok(wire)

@@ -3,19 +3,19 @@
 use mysql_async::Value;
 
 use super::cell::Cell;
-use super::fault::Fault;
-use super::images::{Form, Image, Unreadable, for_each_row};
+use super::fault::BinlogFault;
+use super::images::{Image, RowEventForm, Unreadable, for_each_row};
 use super::input::Input;
 use super::table_map::Columns;
-use crate::mysql::table::{Table, key_fields, shape_of};
-use crate::mysql::value::{INVALID, Kind};
+use crate::mysql::table::{MysqlTable, key_fields, shape_of};
+use crate::mysql::value::{INVALID, MysqlType};
 use crate::source::{EventKind, Scope, Shape, SourceRow};
 
 /// The beginnings of the names of the columns that the servers add for long unique keys and for indexes on expressions.
 const HIDDEN: [&str; 2] = ["DB_ROW_HASH_", "!hidden!"];
 
 /// The logged columns of a linked table.
-pub struct Layout {
+pub struct RowLayout {
     table: usize,
     cells: Vec<Cell>,
     /// For each column of the shape, its cell and whether the key needs it.
@@ -27,12 +27,17 @@ pub struct Layout {
     pub has_virtual_key: bool,
 }
 
-impl Layout {
+impl RowLayout {
     /// Combines the logged columns with the present definition. If the definition is newer than the rows, its statement
     /// follows in the log and starts a sweep.
-    pub fn new(scope: &Scope, table: usize, logged: &Columns, present: Option<&Table>) -> Result<Layout, Fault> {
+    pub fn new(
+        scope: &Scope,
+        table: usize,
+        logged: &Columns,
+        present: Option<&MysqlTable>,
+    ) -> Result<RowLayout, BinlogFault> {
         if logged.names.is_empty() {
-            return Err(Fault::NoNames(table));
+            return Err(BinlogFault::NoNames(table));
         }
 
         let declared = || present.iter().flat_map(|table| &table.columns);
@@ -55,7 +60,7 @@ impl Layout {
         let may_reveal = has_former_name && declared().any(|it| !it.is_needed && !logged.names.contains(&it.name));
         let shape = if may_reveal { None } else { shape_of(scope, table, columns).ok() };
 
-        Ok(Layout {
+        Ok(RowLayout {
             table,
             cells,
             visible,
@@ -73,7 +78,12 @@ impl Layout {
 
     /// The changes in the part of an event after its table id and its flags. `is_replicated` says that they come from
     /// another server.
-    pub fn changes(&self, form: Form, input: Input<'_>, is_replicated: bool) -> Result<Vec<EventKind>, Fault> {
+    pub fn changes(
+        &self,
+        form: RowEventForm,
+        input: Input<'_>,
+        is_replicated: bool,
+    ) -> Result<Vec<EventKind>, BinlogFault> {
         let mut changes = Vec::new();
         let read = for_each_row(&self.cells, form, input, |old, new| {
             // The later rows of the transaction must keep their numbers.
@@ -84,8 +94,8 @@ impl Layout {
         });
         match read {
             Ok(()) => Ok(changes),
-            Err(Unreadable::Partial) => Err(Fault::PartialRow(self.table)),
-            Err(Unreadable::Damaged) => Err(Fault::Damaged),
+            Err(Unreadable::Partial) => Err(BinlogFault::PartialRow(self.table)),
+            Err(Unreadable::Damaged) => Err(BinlogFault::Damaged),
         }
     }
 
@@ -102,7 +112,7 @@ impl Layout {
         let cell = &self.cells[index];
         let value = match image[index] {
             None => Some(Value::NULL),
-            Some(_) if cell.kind == Kind::Other => None,
+            Some(_) if cell.kind == MysqlType::Other => None,
             Some(bytes) => cell.decode(bytes),
         };
 

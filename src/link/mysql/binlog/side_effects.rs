@@ -5,7 +5,7 @@
 //! their own bookkeeping, and write it constantly: checksums of replicas, and heartbeats. Such a statement must call
 //! no stored function, and `bookkeeping` checks its views and triggers.
 
-use crate::mysql::tokens::Token;
+use crate::mysql::tokens::SqlToken;
 
 /// The server logs the call of a function that writes as `SELECT`.
 const WRITING_VERBS: [&str; 8] = ["insert", "replace", "update", "delete", "load", "with", "select", "do"];
@@ -33,18 +33,18 @@ pub enum SideEffects {
 
 impl SideEffects {
     /// The side effects of a statement that ran with this default database.
-    pub fn of(tokens: impl Iterator<Item = Token>, default: &str) -> SideEffects {
+    pub fn for_statement(tokens: impl Iterator<Item = SqlToken>, default: &str) -> SideEffects {
         // MariaDB's `SET STATEMENT … FOR` and `ANALYZE FORMAT = JSON` run the statement that follows them.
         let mut rest = tokens.peekable();
         if rest.next_if(|token| token.word() == "set").is_some() {
             rest.find(|token| token.word() == "for");
         }
         let is_prefix =
-            |token: &Token| matches!(token.word(), "analyze" | "format" | "json") || *token == Token::Sign('=');
+            |token: &SqlToken| matches!(token.word(), "analyze" | "format" | "json") || *token == SqlToken::Sign('=');
         let mut rest = rest.skip_while(is_prefix);
 
-        let start: Vec<Token> = rest.by_ref().take(START_TOKENS_MAX).collect();
-        let words: Vec<&str> = start.iter().map(Token::word).collect();
+        let start: Vec<SqlToken> = rest.by_ref().take(START_TOKENS_MAX).collect();
+        let words: Vec<&str> = start.iter().map(SqlToken::word).collect();
         match words[..] {
             ["create", "table" | "temporary", ..] | ["create", "or", "replace", "table" | "temporary", ..] => {
                 let selects = words.contains(&"select") || rest.any(|token| token.word() == "select");
@@ -61,24 +61,24 @@ impl SideEffects {
 }
 
 /// The tokens after the verb and its options.
-fn from_table(start: &[Token]) -> &[Token] {
+fn from_table(start: &[SqlToken]) -> &[SqlToken] {
     let options = start[1..].iter().take_while(|token| OPTIONS.contains(&token.word())).count();
     &start[1 + options..]
 }
 
 /// The tokens after the first table, whose list of columns would look like a call.
-fn after_table(start: &[Token]) -> impl Iterator<Item = &Token> {
+fn after_table(start: &[SqlToken]) -> impl Iterator<Item = &SqlToken> {
     let tokens = from_table(start);
-    tokens.iter().skip(if tokens.get(1) == Some(&Token::Sign('.')) { 3 } else { 1 })
+    tokens.iter().skip(if tokens.get(1) == Some(&SqlToken::Sign('.')) { 3 } else { 1 })
 }
 
 /// Whether the tokens may call a stored function. With its database, that can have the name of a built-in one.
-fn calls_function(tokens: impl Iterator<Item = Token>) -> bool {
-    let mut before = Token::Sign(' ');
-    let mut last = Token::Sign(' ');
+fn calls_function(tokens: impl Iterator<Item = SqlToken>) -> bool {
+    let mut before = SqlToken::Sign(' ');
+    let mut last = SqlToken::Sign(' ');
     for token in tokens {
-        let is_call = token == Token::Sign('(') && last.name().is_some();
-        if is_call && (before == Token::Sign('.') || !BUILT_IN.split(' ').any(|name| name == last.word())) {
+        let is_call = token == SqlToken::Sign('(') && last.name().is_some();
+        if is_call && (before == SqlToken::Sign('.') || !BUILT_IN.split(' ').any(|name| name == last.word())) {
             return true;
         }
         before = std::mem::replace(&mut last, token);
@@ -86,16 +86,16 @@ fn calls_function(tokens: impl Iterator<Item = Token>) -> bool {
     false
 }
 
-fn is_bookkeeping(start: &[Token], default: &str) -> bool {
+fn is_bookkeeping(start: &[SqlToken], default: &str) -> bool {
     let verb = start[0].word();
-    let is_count = |it: &[Token]| it[0].word() == "count" && it[1..] == [Token::Sign('('), Token::Sign('*')];
+    let is_count = |it: &[SqlToken]| it[0].word() == "count" && it[1..] == [SqlToken::Sign('('), SqlToken::Sign('*')];
     if matches!(verb, "insert" | "replace") && start.windows(3).any(is_count) {
         return true;
     }
 
     let (database, table) = match from_table(start) {
         _ if matches!(verb, "load" | "with" | "select" | "do") => return false,
-        [database, Token::Sign('.'), table, ..] => (database.name().unwrap_or(default), table),
+        [database, SqlToken::Sign('.'), table, ..] => (database.name().unwrap_or(default), table),
         [table, ..] => (default, table),
         [] => return false,
     };
@@ -131,7 +131,7 @@ mod tests {
             ("REPLACE INTO sums (tbl, n) SELECT 't', COUNT(*) FROM t", false),
             ("DELETE FROM `tools`.`checksums` WHERE tbl = 't'", false),
         ] {
-            assert_eq!(SideEffects::of(tokens(text, 0), "shop") == SideEffects::Any, expected, "{text}");
+            assert_eq!(SideEffects::for_statement(tokens(text, 0), "shop") == SideEffects::Any, expected, "{text}");
         }
     }
 }

@@ -3,9 +3,9 @@
 use super::frames::Header;
 use super::input::Input;
 use super::side_effects::SideEffects;
-use super::targets::{Targets, all_names};
+use super::targets::{StatementTargets, all_names};
 use crate::mysql::charset::Charsets;
-use crate::mysql::tokens::{Token, tokens};
+use crate::mysql::tokens::{SqlToken, tokens};
 
 /// The event for a statement.
 pub const QUERY: u8 = 2;
@@ -38,7 +38,7 @@ pub enum Statement {
     /// `XA ROLLBACK` of a prepared transaction.
     XaRollback(String),
     /// Any other statement, with the tables that it may change.
-    Other(Targets),
+    Other(StatementTargets),
 }
 
 impl Statement {
@@ -67,12 +67,12 @@ impl Statement {
 
     /// Classifies a text that ran with this `sql_mode` and this default database.
     pub fn classify(text: &str, mode: u64, schema: &str) -> Statement {
-        let start: Vec<Token> = tokens(text, mode).take(5).collect();
-        let name = |at: usize| start.get(at).and_then(Token::name).unwrap_or_default().to_lowercase();
+        let start: Vec<SqlToken> = tokens(text, mode).take(5).collect();
+        let name = |at: usize| start.get(at).and_then(SqlToken::name).unwrap_or_default().to_lowercase();
         // The server writes an id in one form, without spaces.
         let id = || text.split(' ').nth(2).unwrap_or_default().to_owned();
 
-        match start.iter().map(Token::word).collect::<Vec<_>>()[..] {
+        match start.iter().map(SqlToken::word).collect::<Vec<_>>()[..] {
             ["begin"] => Statement::Begin,
             ["commit"] => Statement::Commit,
             ["rollback"] => Statement::Rollback,
@@ -83,8 +83,8 @@ impl Statement {
             ["xa", "commit", ..] => Statement::XaCommit(id()),
             ["xa", "rollback", ..] => Statement::XaRollback(id()),
             _ => {
-                let mut targets = Targets::of(tokens(text, mode), schema);
-                match SideEffects::of(tokens(text, mode), schema) {
+                let mut targets = StatementTargets::for_statement(tokens(text, mode), schema);
+                match SideEffects::for_statement(tokens(text, mode), schema) {
                     SideEffects::None => {}
                     SideEffects::Bookkeeping => targets.bookkeeping = all_names(tokens(text, mode), schema),
                     SideEffects::Any => targets.has_side_effects = true,

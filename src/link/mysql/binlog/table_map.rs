@@ -10,8 +10,8 @@ use super::input::Input;
 use super::packed::decimal_bytes;
 use crate::mysql::charset::Charsets;
 use crate::mysql::gtid::Flavor;
-use crate::mysql::table::Column;
-use crate::mysql::value::Kind;
+use crate::mysql::table::MysqlColumn;
+use crate::mysql::value::MysqlType;
 
 const BINARY_COLLATION: u64 = 63;
 
@@ -56,16 +56,16 @@ pub struct Columns {
 
 impl Columns {
     /// The format of a column, with what only a definition knows: MariaDB logs JSON as text, and UUID and INET as BINARY.
-    pub fn cell_as(&self, index: usize, declared: &Column) -> Cell {
+    pub fn cell_as(&self, index: usize, declared: &MysqlColumn) -> Cell {
         let mut cell = self.cells[index].clone();
         cell.kind = match (declared.kind, cell.kind, cell.storage) {
-            (Kind::JsonText(_), Kind::Text(charset), _) => Kind::JsonText(charset),
-            (Kind::Uuid, _, Storage::Padded(16)) | (Kind::Inet, _, Storage::Padded(4 | 16)) => declared.kind,
-            (Kind::Rounded(_), Kind::Double, _) | (Kind::Other, ..) => declared.kind,
+            (MysqlType::JsonText(_), MysqlType::Text(charset), _) => MysqlType::JsonText(charset),
+            (MysqlType::Uuid, _, Storage::Padded(16)) | (MysqlType::Inet, _, Storage::Padded(4 | 16)) => declared.kind,
+            (MysqlType::Rounded(_), MysqlType::Double, _) | (MysqlType::Other, ..) => declared.kind,
             (_, logged, _) => logged,
         };
 
-        if let (Kind::Integer, Storage::Fixed(bytes) | Storage::Signed(bytes)) = (cell.kind, cell.storage)
+        if let (MysqlType::Integer, Storage::Fixed(bytes) | Storage::Signed(bytes)) = (cell.kind, cell.storage)
             && self.has_uncertain_signs
         {
             cell.storage =
@@ -169,31 +169,31 @@ impl Lists<'_> {
         let varchar_bytes = if second == 0 { 1 } else { 2 };
 
         let (kind, storage) = match code {
-            TINY => (Kind::Integer, integer(1)),
-            SHORT => (Kind::Integer, integer(2)),
-            INT24 => (Kind::Integer, integer(3)),
-            LONG => (Kind::Integer, integer(4)),
-            LONGLONG => (Kind::Integer, integer(8)),
-            YEAR => (Kind::Integer, Storage::Year),
-            FLOAT => (Kind::Float, Storage::Fixed(4)),
-            DOUBLE => (Kind::Double, Storage::Fixed(8)),
-            DECIMAL => (Kind::Decimal(first, second), Storage::Fixed(decimal_bytes(first, second)?)),
-            BIT => (Kind::Bit, Storage::Fixed(usize::from(second) + usize::from(first > 0))),
-            DATE => (Kind::Date, Storage::Fixed(3)),
-            TIME => (Kind::Time(first), time(3)),
-            TIMESTAMP => (Kind::Timestamp(first), time(4)),
-            DATETIME => (Kind::Datetime(first), time(5)),
-            JSON => (Kind::Json, blob),
+            TINY => (MysqlType::Integer, integer(1)),
+            SHORT => (MysqlType::Integer, integer(2)),
+            INT24 => (MysqlType::Integer, integer(3)),
+            LONG => (MysqlType::Integer, integer(4)),
+            LONGLONG => (MysqlType::Integer, integer(8)),
+            YEAR => (MysqlType::Integer, Storage::Year),
+            FLOAT => (MysqlType::Float, Storage::Fixed(4)),
+            DOUBLE => (MysqlType::Double, Storage::Fixed(8)),
+            DECIMAL => (MysqlType::Decimal(first, second), Storage::Fixed(decimal_bytes(first, second)?)),
+            BIT => (MysqlType::Bit, Storage::Fixed(usize::from(second) + usize::from(first > 0))),
+            DATE => (MysqlType::Date, Storage::Fixed(3)),
+            TIME => (MysqlType::Time(first), time(3)),
+            TIMESTAMP => (MysqlType::Timestamp(first), time(4)),
+            DATETIME => (MysqlType::Datetime(first), time(5)),
+            JSON => (MysqlType::Json, blob),
             BLOB => (self.text(charsets)?, blob),
             VARCHAR => (self.text(charsets)?, Storage::Counted(varchar_bytes)),
             STRING if first == ENUM || first == SET => return self.labelled(first, second, charsets),
             STRING => match self.text(charsets)? {
-                Kind::Bytes => (Kind::Bytes, Storage::Padded(second.into())),
+                MysqlType::Bytes => (MysqlType::Bytes, Storage::Padded(second.into())),
                 // A length above 255 changes bits of the first parameter.
                 kind => (kind, Storage::Counted(if first == STRING { 1 } else { 2 })),
             },
-            GEOMETRY if flavor == Flavor::Mysql => (Kind::Bytes, blob),
-            GEOMETRY | VECTOR => self.of_texts.take().map(|_| (Kind::Bytes, blob))?,
+            GEOMETRY if flavor == Flavor::Mysql => (MysqlType::Bytes, blob),
+            GEOMETRY | VECTOR => self.of_texts.take().map(|_| (MysqlType::Bytes, blob))?,
             COMPRESSED_BLOB => (self.text(charsets)?, Storage::Compressed(first.into())),
             COMPRESSED_VARCHAR => (self.text(charsets)?, Storage::Compressed(varchar_bytes)),
             _ => return None,
@@ -207,10 +207,10 @@ impl Lists<'_> {
         Some(bit != 0)
     }
 
-    fn text(&mut self, charsets: &Charsets) -> Option<Kind> {
+    fn text(&mut self, charsets: &Charsets) -> Option<MysqlType> {
         Some(match self.of_texts.take()? {
-            BINARY_COLLATION => Kind::Bytes,
-            collation => charsets.get(collation).map_or(Kind::Other, Kind::Text),
+            BINARY_COLLATION => MysqlType::Bytes,
+            collation => charsets.get(collation).map_or(MysqlType::Other, MysqlType::Text),
         })
     }
 
@@ -218,9 +218,9 @@ impl Lists<'_> {
         let list = if code == ENUM { &mut self.enums } else { &mut self.sets };
         let labels = (0..list.number()?).map(|_| list.string().map(Vec::from)).collect::<Option<Vec<_>>>()?;
         let kind = match charsets.get(self.of_labels.take()?) {
-            Some(charset) if code == ENUM => Kind::Enum(charset, labels.len()),
-            Some(charset) => Kind::Set(charset),
-            None => Kind::Other,
+            Some(charset) if code == ENUM => MysqlType::Enum(charset, labels.len()),
+            Some(charset) => MysqlType::Set(charset),
+            None => MysqlType::Other,
         };
         Some(Cell { kind, storage: Storage::Fixed(bytes.into()), labels })
     }

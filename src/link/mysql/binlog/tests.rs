@@ -6,19 +6,19 @@ use trivet_base::runtime::Clock;
 use trivet_base::types::LinkId;
 
 use super::cell::{Cell, Storage};
-use super::decoder::Decoder;
-use super::fault::Fault;
+use super::decoder::BinlogDecoder;
+use super::fault::BinlogFault;
 use super::frames::Frames;
 use super::statement::Statement;
-use super::targets::{Effect, Targets};
+use super::targets::{StatementTargets, TableEffect};
 use super::trail::Trail;
 use super::transactions::{HELD_BYTES_MAX, Transactions};
 use crate::context::Context;
-use crate::mysql::catalog::Names;
+use crate::mysql::catalog::TableNameIndex;
 use crate::mysql::charset::{Charset, Charsets};
 use crate::mysql::foreign_keys::table_name;
 use crate::mysql::gtid::Flavor;
-use crate::mysql::value::Kind;
+use crate::mysql::value::MysqlType;
 use crate::source::{Cursor, Event, EventKind, Point, Reference, Scope, SourceKey};
 
 fn scope() -> Scope {
@@ -76,10 +76,10 @@ fn log(sums: bool) -> Vec<u8> {
     .concat()
 }
 
-fn documents(scope: &Scope, log: &[u8], piece_bytes: usize) -> Result<Vec<String>, Fault> {
+fn documents(scope: &Scope, log: &[u8], piece_bytes: usize) -> Result<Vec<String>, BinlogFault> {
     let charsets = Charsets { names: [(8, "latin1".into())].into(), ..Charsets::default() };
-    let names = Names::new(&scope.tables, false);
-    let mut decoder = Decoder::new(scope.clone(), Flavor::Mysql, charsets, names, Trail::default());
+    let names = TableNameIndex::new(&scope.tables, false);
+    let mut decoder = BinlogDecoder::new(scope.clone(), Flavor::Mysql, charsets, names, Trail::default());
     let mut frames = Frames::default();
     for piece in log.chunks(piece_bytes) {
         frames.push(piece);
@@ -121,7 +121,7 @@ fn changed_bytes_give_no_panic_and_checksums_no_wrong_row() {
 
 #[test]
 fn random_cells_give_valid_json_or_none() {
-    use Kind::*;
+    use MysqlType::*;
     let state = &mut 1;
     let set = Charset::Standard(encoding_rs::UTF_8);
     for _ in 0..10_000 {
@@ -144,7 +144,12 @@ fn random_cells_give_valid_json_or_none() {
 
 #[test]
 fn unknown_events_incidents_and_repeated_gtids_stop_the_link() {
-    for (kind, fault) in [(99, Fault::Unknown(99)), (26, Fault::Incident), (34, Fault::NoGtid), (33, Fault::NoGtid)] {
+    for (kind, fault) in [
+        (99, BinlogFault::Unknown(99)),
+        (26, BinlogFault::Incident),
+        (34, BinlogFault::NoGtid),
+        (33, BinlogFault::NoGtid),
+    ] {
         assert_eq!(documents(&scope(), &[log(true), event(kind, &[1; 25], true)].concat(), 100), Err(fault));
     }
 }
@@ -160,7 +165,7 @@ fn a_compressed_transaction_gives_events_before_its_end_arrives() {
     assert!(counts[0] > 100 && counts[0] + counts[1] == 1_001, "{counts:?}");
 }
 
-fn targets(text: &str, mode: u64, schema: &str) -> Targets {
+fn targets(text: &str, mode: u64, schema: &str) -> StatementTargets {
     let Statement::Other(targets) = Statement::classify(text, mode, schema) else { panic!("{text}") };
     targets
 }
@@ -195,7 +200,7 @@ fn statements_name_their_tables() {
         ("DELETE t FROM (SELECT 1 FROM x WHERE 1) y, t WHERE id IN (SELECT id FROM u)", 0, "shop", "t"),
     ] {
         let found = targets(text, mode, schema);
-        let is_changed = |name: &&str| found.effect_on(&table_name("shop", name)).has(Effect::ROWS);
+        let is_changed = |name: &&str| found.effect_on(&table_name("shop", name)).has(TableEffect::ROWS);
         assert_eq!(["t", "u"].into_iter().filter(is_changed).collect::<String>(), expected, "{text}");
         text.char_indices().for_each(|(at, _)| drop(targets(&text[..at], mode, schema)));
     }
@@ -226,7 +231,7 @@ fn only_some_statements_change_rows_or_foreign_keys() {
         ("SET STATEMENT max_statement_time = 1 FOR DELETE FROM t", "rows cascades keys"),
     ] {
         let effect = targets(text, 0, "shop").effect_on(&table_name("shop", "t"));
-        let parts = [(Effect::ROWS, "rows"), (Effect::CASCADES, "cascades"), (Effect::KEYS, "keys")];
+        let parts = [(TableEffect::ROWS, "rows"), (TableEffect::CASCADES, "cascades"), (TableEffect::KEYS, "keys")];
         let found: Vec<&str> = parts.iter().filter(|(part, _)| effect.has(*part)).map(|(_, name)| *name).collect();
         assert_eq!(found.join(" "), expected, "{text}");
     }
@@ -331,5 +336,5 @@ fn large_transactions_hold_back_a_bounded_part() {
     begin(&mut log, 4, Statement::Begin);
     (0..256).for_each(|_| log.change(large.clone()).unwrap());
     assert_eq!(log.ready.len(), 253);
-    assert_eq!(log.statement(Statement::Rollback), Err(Fault::LateRollback));
+    assert_eq!(log.statement(Statement::Rollback), Err(BinlogFault::LateRollback));
 }

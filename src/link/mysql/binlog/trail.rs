@@ -1,6 +1,6 @@
 //! Checks that the log continues the history that the link has applied, and records its files in the cursor.
 
-use super::fault::Fault;
+use super::fault::BinlogFault;
 use super::frames::Header;
 use super::input::Input;
 use crate::mysql::gtid::Flavor;
@@ -45,12 +45,12 @@ pub struct Trail {
 impl Trail {
     /// The events for the start of a file. After a reset of its log, a server uses the same GTIDs again. The times of its
     /// files reveal that.
-    pub fn open_file(&mut self, header: Header, number: u64) -> Result<[Event; 2], Fault> {
+    pub fn open_file(&mut self, header: Header, number: u64) -> Result<[Event; 2], BinlogFault> {
         let file = Point(header.seconds, file_id(header.server, number));
         if let Some(known) = self.known_file.take().filter(|known| split_file_id(known.1).0 == header.server)
             && ((file.1 == known.1 && file.0 != known.0) || (file.1 < known.1 && file.0 > known.0))
         {
-            return Err(Fault::Diverged);
+            return Err(BinlogFault::Diverged);
         }
 
         let event = |stream: &str, end| Event { span: Span::until(&stream.into(), end), kind: EventKind::Passed };
@@ -58,12 +58,12 @@ impl Trail {
     }
 
     /// Checks a transaction at its start.
-    pub fn check(&self, transaction: &Span) -> Result<(), Fault> {
+    pub fn check(&self, transaction: &Span) -> Result<(), BinlogFault> {
         if self.passed.contains(transaction) {
-            return Err(Fault::NoGtid);
+            return Err(BinlogFault::NoGtid);
         }
         let alone = Span { start: Point(transaction.end.0 - 1, 0), ..transaction.clone() };
-        if self.lacking.contains(&alone) { Err(Fault::Diverged) } else { Ok(()) }
+        if self.lacking.contains(&alone) { Err(BinlogFault::Diverged) } else { Ok(()) }
     }
 
     /// Notes a complete transaction.

@@ -9,7 +9,7 @@
 use std::collections::{BTreeSet, HashMap, VecDeque};
 
 use super::cascades::Cascades;
-use super::fault::Fault;
+use super::fault::BinlogFault;
 use super::statement::Statement;
 use crate::source::{Event, EventKind, Point, Span};
 
@@ -20,21 +20,21 @@ const NAMES_MAX: usize = 65_536;
 
 /// The effects of a transaction that have not been released.
 #[derive(Default)]
-struct Held {
+struct HeldEffects {
     rows: VecDeque<Event>,
     bytes: usize,
     altered: BTreeSet<usize>,
     cascades: Cascades,
 }
 
-struct Open {
+struct OpenTransaction {
     /// The span of the complete transaction.
     span: Span,
     /// Whether it ends with its first statement, like DDL.
     is_single: bool,
     /// The id of an XA transaction. It is empty before `XA END`.
     xa: Option<String>,
-    held: Held,
+    held: HeldEffects,
     /// The number of the last row. Rollbacks do not lower it.
     rows: u64,
     /// The number of the last released row.
@@ -48,8 +48,8 @@ pub struct Transactions {
     /// The events for the runner.
     pub ready: VecDeque<Event>,
     tables: usize,
-    open: Option<Open>,
-    prepared: HashMap<String, Held>,
+    open: Option<OpenTransaction>,
+    prepared: HashMap<String, HeldEffects>,
     prepared_bytes: usize,
 }
 
@@ -70,15 +70,15 @@ impl Transactions {
     }
 
     /// Begins a transaction at its GTID.
-    pub fn begin(&mut self, span: Span) -> Result<(), Fault> {
+    pub fn begin(&mut self, span: Span) -> Result<(), BinlogFault> {
         if self.is_open() {
-            return Err(Fault::Damaged);
+            return Err(BinlogFault::Damaged);
         }
-        self.open = Some(Open {
+        self.open = Some(OpenTransaction {
             span,
             is_single: true,
             xa: None,
-            held: Held::default(),
+            held: HeldEffects::default(),
             rows: 0,
             released: 0,
             savepoints: HashMap::new(),
@@ -87,13 +87,13 @@ impl Transactions {
     }
 
     /// Forgets a transaction that a crash has cut off at the end of a file.
-    pub fn abandon(&mut self) -> Result<(), Fault> {
+    pub fn abandon(&mut self) -> Result<(), BinlogFault> {
         self.open.take().map_or(Ok(()), |mut open| open.roll_back(0))
     }
 
     /// Adds a changed row.
-    pub fn change(&mut self, change: EventKind) -> Result<(), Fault> {
-        let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
+    pub fn change(&mut self, change: EventKind) -> Result<(), BinlogFault> {
+        let open = self.open.as_mut().ok_or(BinlogFault::NoGtid)?;
         open.hold(change);
         if open.xa.is_some() && open.held.bytes > HELD_BYTES_MAX {
             open.held.replace_by_sweeps();
@@ -111,19 +111,19 @@ impl Transactions {
     }
 
     /// Notes that a statement of the open transaction has changed these tables.
-    pub fn alter(&mut self, tables: &[usize]) -> Result<(), Fault> {
-        self.open.as_mut().ok_or(Fault::NoGtid)?.held.altered.extend(tables);
+    pub fn alter(&mut self, tables: &[usize]) -> Result<(), BinlogFault> {
+        self.open.as_mut().ok_or(BinlogFault::NoGtid)?.held.altered.extend(tables);
         Ok(())
     }
 
     /// The cascades of the open transaction. A rollback keeps them, because they only make the runner look rows up.
-    pub fn cascades(&mut self) -> Result<&mut Cascades, Fault> {
-        Ok(&mut self.open.as_mut().ok_or(Fault::NoGtid)?.held.cascades)
+    pub fn cascades(&mut self) -> Result<&mut Cascades, BinlogFault> {
+        Ok(&mut self.open.as_mut().ok_or(BinlogFault::NoGtid)?.held.cascades)
     }
 
     /// Applies a statement. Returns the span of the transaction if that ends it.
-    pub fn statement(&mut self, statement: Statement) -> Result<Option<Span>, Fault> {
-        let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
+    pub fn statement(&mut self, statement: Statement) -> Result<Option<Span>, BinlogFault> {
+        let open = self.open.as_mut().ok_or(BinlogFault::NoGtid)?;
         let ends = match statement {
             Statement::Commit | Statement::Rollback => true,
             Statement::XaPrepare | Statement::XaCommit(_) | Statement::XaRollback(_) => true,
@@ -144,12 +144,12 @@ impl Transactions {
             Statement::RollbackTo(name) => match open.savepoints.get(&name) {
                 Some(&row) => open.roll_back(row)?,
                 None if open.released == 0 => open.held.replace_by_sweeps(),
-                None => return Err(Fault::LateRollback),
+                None => return Err(BinlogFault::LateRollback),
             },
             Statement::XaStart => open.xa = Some(String::new()),
             Statement::XaEnd(id) => open.xa = Some(id),
             Statement::XaPrepare => {
-                let id = open.xa.take().ok_or(Fault::Damaged)?;
+                let id = open.xa.take().ok_or(BinlogFault::Damaged)?;
                 let mut held = std::mem::take(&mut open.held);
                 self.take_prepared(&id);
                 if self.prepared_bytes + held.size() > HELD_BYTES_MAX {
@@ -168,7 +168,7 @@ impl Transactions {
     }
 
     /// Makes the events of an ended transaction ready, and returns its span.
-    fn release(&mut self, Open { span, held, rows, .. }: Open) -> Span {
+    fn release(&mut self, OpenTransaction { span, held, rows, .. }: OpenTransaction) -> Span {
         self.ready.extend(held.rows);
 
         let cascades = held.cascades.into_events(&held.altered);
@@ -186,14 +186,15 @@ impl Transactions {
         span
     }
 
-    fn take_prepared(&mut self, id: &str) -> Option<Held> {
+    fn take_prepared(&mut self, id: &str) -> Option<HeldEffects> {
         self.prepared.remove(id).inspect(|held| self.prepared_bytes -= held.size())
     }
 
-    fn commit_prepared(&mut self, id: &str) -> Result<(), Fault> {
-        let held =
-            self.take_prepared(id).unwrap_or_else(|| Held { altered: (0..self.tables).collect(), ..Held::default() });
-        let open = self.open.as_mut().ok_or(Fault::NoGtid)?;
+    fn commit_prepared(&mut self, id: &str) -> Result<(), BinlogFault> {
+        let held = self
+            .take_prepared(id)
+            .unwrap_or_else(|| HeldEffects { altered: (0..self.tables).collect(), ..HeldEffects::default() });
+        let open = self.open.as_mut().ok_or(BinlogFault::NoGtid)?;
         open.held.altered.extend(held.altered);
         open.held.cascades = held.cascades;
         held.rows.into_iter().for_each(|row| open.hold(row.kind));
@@ -201,7 +202,7 @@ impl Transactions {
     }
 }
 
-impl Open {
+impl OpenTransaction {
     fn hold(&mut self, kind: EventKind) {
         self.rows += 1;
         if matches!(&kind, EventKind::Changed { table, .. } if self.xa.is_some() && self.held.altered.contains(table)) {
@@ -213,14 +214,14 @@ impl Open {
     }
 
     /// Removes the rows after this one.
-    fn roll_back(&mut self, row: u64) -> Result<(), Fault> {
+    fn roll_back(&mut self, row: u64) -> Result<(), BinlogFault> {
         let kept = self.held.rows.partition_point(|held| held.span.end.1 <= row);
         self.held.bytes -= self.held.rows.drain(kept..).map(|row| memory(&row)).sum::<usize>();
-        if row < self.released { Err(Fault::LateRollback) } else { Ok(()) }
+        if row < self.released { Err(BinlogFault::LateRollback) } else { Ok(()) }
     }
 }
 
-impl Held {
+impl HeldEffects {
     fn size(&self) -> usize {
         self.bytes + self.cascades.bytes
     }

@@ -34,7 +34,7 @@ trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
 
 /// A connection. Its callers set the timeouts.
-pub struct Wire {
+pub struct ReplicaConnection {
     socket: Box<dyn Socket>,
     received: BytesMut,
     sequence: u8,
@@ -42,12 +42,13 @@ pub struct Wire {
     continues: bool,
 }
 
-impl Wire {
+impl ReplicaConnection {
     /// Connects and logs in.
-    pub async fn open(database: &Database, password: &[u8], tls: Option<TlsConnector>) -> Result<Wire> {
+    pub async fn open(database: &Database, password: &[u8], tls: Option<TlsConnector>) -> Result<ReplicaConnection> {
         let socket = TcpStream::connect((database.host.as_str(), database.port)).await?;
         socket.set_nodelay(true)?;
-        let mut wire = Wire { socket: Box::new(socket), received: BytesMut::new(), sequence: 0, continues: false };
+        let mut wire =
+            ReplicaConnection { socket: Box::new(socket), received: BytesMut::new(), sequence: 0, continues: false };
         let (method, nonce) = greeting(&wire.receive().await?).ok_or_else(unexpected)?;
 
         let mut login = Vec::new();

@@ -16,8 +16,8 @@ use tempfile::TempDir;
 use trivet_base::runtime::{Clock, sleep, timeout};
 use trivet_base::types::{LinkId, Row, Timestamp};
 
-use super::{Context, Failure, FileSink, Folder, Receiver, Sent, Sink, WebhookSink, try_folder};
-use crate::connections::{Connections, Target};
+use super::{Context, Failure, FileSink, Folder, Sent, Sink, WebhookReceiver, WebhookSink, try_folder};
+use crate::connections::{ConnectionTarget, Connections};
 use crate::context::LastError;
 use crate::position::Position;
 use crate::record::Record;
@@ -58,22 +58,22 @@ impl Setup {
         std::fs::write(self.folder.path().join(name), content).unwrap();
     }
 
-    fn target(&self) -> Target {
+    fn target(&self) -> ConnectionTarget {
         self.connections.for_link(&self.context.link).unwrap()["c"].target.clone()
     }
 
     fn store(&self) -> Folder {
         let path = self.context.link.path(&self.context.name);
         match self.target() {
-            Target::Files(directory) => Folder::in_directory(&directory, path),
-            Target::S3(s3) => Folder::in_bucket(&s3, path),
+            ConnectionTarget::Files(directory) => Folder::in_directory(&directory, path),
+            ConnectionTarget::S3(s3) => Folder::in_bucket(&s3, path),
             _ => panic!("the connection has no files"),
         }
     }
 
     fn open(&self) -> Box<dyn Sink> {
         match self.target() {
-            Target::Webhook(webhook) => Box::new(WebhookSink::new(&webhook, self.context.clone())),
+            ConnectionTarget::Webhook(webhook) => Box::new(WebhookSink::new(&webhook, self.context.clone())),
             _ => Box::new(FileSink::new(self.store(), self.context.clone())),
         }
     }
@@ -88,7 +88,9 @@ impl Setup {
     async fn check(&self) -> Result<(), String> {
         let Context { name, link, clock, .. } = &self.context;
         match self.target() {
-            Target::Webhook(webhook) => soon(Receiver::new(&webhook, name, clock.clone()).check()).await,
+            ConnectionTarget::Webhook(webhook) => {
+                soon(WebhookReceiver::new(&webhook, name, clock.clone()).check()).await
+            }
             _ => soon(try_folder(self.store(), name, link)).await,
         }
     }

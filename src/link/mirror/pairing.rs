@@ -17,7 +17,7 @@ const RESTORING: &str = ".restoring-";
 const REPLACED: &str = ".replaced-";
 
 /// The local tables for the next cut.
-pub struct Plan<'a> {
+pub struct TablePairing<'a> {
     /// Each table of the primary, with its local table unless that must be created.
     pub pairs: Vec<(&'a TableDescriptor, Option<&'a TableDescriptor>)>,
     /// The local tables without a source, except for the temporary ones of restores and of the runner.
@@ -30,12 +30,12 @@ pub fn incoming(source: TableId) -> String {
 }
 
 /// Pairs the tables. `followed` has the last source of each local table. The tables in `kept` get no other source.
-pub fn plan<'a>(
+pub fn pair_tables<'a>(
     sources: &[&'a TableDescriptor],
     locals: &[&'a TableDescriptor],
     followed: &BTreeMap<TableId, TableId>,
     kept: &BTreeSet<TableId>,
-) -> Plan<'a> {
+) -> TablePairing<'a> {
     let by_source: BTreeMap<_, _> = locals.iter().filter_map(|&it| Some((*followed.get(&it.id)?, it))).collect();
     let mut free: BTreeMap<&str, _> = locals.iter().map(|&local| (local.name.as_str(), local)).collect();
 
@@ -61,7 +61,7 @@ pub fn plan<'a>(
     let paired = pairs.iter().filter(|(_, local)| local.is_some()).count();
     assert_eq!(paired + free.len(), locals.len(), "each local table follows at most one source");
     let orphans = free.into_values().filter(is_orphan).collect();
-    Plan { pairs, orphans }
+    TablePairing { pairs, orphans }
 }
 
 /// Whether a name ends with this word and a number.
