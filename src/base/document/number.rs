@@ -40,6 +40,21 @@ impl<'a> Number<'a> {
         Some(Number { negative: json.starts_with(b"-"), whole, fraction, exponent })
     }
 
+    /// A number that another syntax has spelled with these digits before and after its point. `None` if `whole` is
+    /// empty, or if a byte is no digit.
+    pub fn from_parts(negative: bool, whole: &'a [u8], fraction: &'a [u8], exponent: i32) -> Option<Number<'a>> {
+        let is_valid = !whole.is_empty() && whole.iter().chain(fraction).all(u8::is_ascii_digit);
+        is_valid.then_some(Number { negative, whole, fraction, exponent: exponent.into() })
+    }
+
+    /// The number as an integer, if it is one and its absolute value fits.
+    pub fn integer(self) -> Option<i128> {
+        let (sign, power, digits) = self.normalized();
+        let zeros = u32::try_from(power - digits.len() as i64).ok()?;
+        let size = digits.iter().try_fold(0_i128, |size, &digit| size.checked_mul(10)?.checked_add(digit.into()))?;
+        Some(size.checked_mul(10_i128.checked_pow(zeros)?)? * i128::from(sign))
+    }
+
     /// Whether every number can be compared with this one exactly.
     pub fn is_comparable(self) -> bool {
         self.exponent.abs() <= EXPONENT_MAX

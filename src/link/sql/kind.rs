@@ -9,7 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde_json::value::RawValue;
 use trivet_base::types::hex_bytes;
 
-use super::numbers::{Number, Rounding, same_json, same_mysql_json, same_number};
+use super::numbers::{Rounding, parse_number, same_json, same_mysql_json, same_number};
 use super::session::Value;
 
 /// PostgreSQL's limit for arrays.
@@ -68,12 +68,12 @@ impl Kind {
         Ok(Value::Text(match (self, text) {
             (Kind::Integer, "true" | "false") => return Ok(Value::Integer((text == "true").into())),
             (Kind::Integer, _) => {
-                let number = text.parse().ok().or_else(|| Number::parse(text)?.integer());
+                let number = text.parse().ok().or_else(|| parse_number(text)?.integer());
                 return number.map(Value::Integer).ok_or("an integer");
             }
             (Kind::Bytes, _) => return STANDARD.decode(text).map(Value::Bytes).map_err(|_| "a text in base64"),
             (Kind::Decimal | Kind::Float | Kind::Double, _) if NOT_FINITE.contains(&text) => text.to_owned(),
-            (Kind::Decimal, _) => Number::parse(text).map(|_| text.to_owned()).ok_or("a number")?,
+            (Kind::Decimal, _) => parse_number(text).map(|_| text.to_owned()).ok_or("a number")?,
             (Kind::Float | Kind::Double, _) => {
                 let fits = |number: &f64| number.is_finite() && (*number != 0.0 || same_number(text, "0"));
                 format!("{:e}", self.float(text).filter(fits).ok_or("a number in its range")?)

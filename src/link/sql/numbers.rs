@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::value::RawValue;
+use trivet_base::document::Number;
 
 /// JSON that is nested deeper is equal only if its text is.
 const DEPTH_MAX: usize = 100;
@@ -23,46 +24,17 @@ pub enum Rounding {
 /// The fields of a JSON object, each with its original text.
 pub type Fields<'a> = BTreeMap<String, &'a RawValue>;
 
-/// A decimal number. Equal numbers have equal fields.
-#[derive(Debug, Default, PartialEq, Eq)]
-pub struct Number {
-    is_negative: bool,
-    /// Without leading and trailing zeros.
-    digits: String,
-    exponent: i64,
-}
-
-impl Number {
-    /// Parses a number such as `-1.50e3`.
-    pub fn parse(text: &str) -> Option<Number> {
-        let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
-        let unsigned = mantissa.strip_prefix('-').unwrap_or(mantissa);
-        let exponent = exponent.parse::<i32>().ok()?;
-        let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
-        let all = [whole, fraction].concat();
-        if whole.is_empty() || !all.bytes().all(|byte| byte.is_ascii_digit()) {
-            return None;
-        }
-
-        let leading = all.trim_end_matches('0');
-        if leading.is_empty() {
-            return Some(Number::default());
-        }
-        let exponent = i64::from(exponent) + i64::try_from(whole.len()).ok()? - i64::try_from(leading.len()).ok()?;
-        Some(Number { is_negative: text.starts_with('-'), digits: leading.trim_start_matches('0').into(), exponent })
-    }
-
-    /// The number as an integer, if it is one and fits.
-    pub fn integer(&self) -> Option<i128> {
-        let digits: i128 = if self.digits.is_empty() { 0 } else { self.digits.parse().ok()? };
-        let size = digits.checked_mul(10_i128.checked_pow(self.exponent.try_into().ok()?)?)?;
-        Some(if self.is_negative { -size } else { size })
-    }
+/// Parses a number such as `-1.50e3`. Unlike JSON, SQL also allows `007` and `7.`.
+pub fn parse_number(text: &str) -> Option<Number<'_>> {
+    let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
+    let unsigned = mantissa.strip_prefix('-').unwrap_or(mantissa);
+    let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
+    Number::from_parts(text.starts_with('-'), whole.as_bytes(), fraction.as_bytes(), exponent.parse().ok()?)
 }
 
 /// Whether two texts are the same number.
 pub fn same_number(one: &str, other: &str) -> bool {
-    Number::parse(one).is_some_and(|one| Some(one) == Number::parse(other))
+    parse_number(one).zip(parse_number(other)).is_some_and(|(one, other)| one.compare(other).is_eq())
 }
 
 /// Whether two texts are the same JSON, apart from spaces, escapes, the order of fields and the spelling of numbers.
@@ -145,8 +117,10 @@ mod tests {
 
     #[test]
     fn only_whole_numbers_that_fit_are_integers() {
-        let integer = |text| Number::parse(text)?.integer();
+        let integer = |text| parse_number(text)?.integer();
         assert_eq!(["-1.20e2", "0.0", "7"].map(integer), [Some(-120), Some(0), Some(7)]);
+        assert_eq!(["007", "7.", "0.07e+2"].map(integer), [Some(7); 3]);
+        assert_eq!(integer("170141183460469231731687303715884105727.00"), Some(i128::MAX));
         assert_eq!(["1.5", "1e39", "1e2147483647", "", "-", "1x"].map(integer), [None; 6]);
     }
 }
