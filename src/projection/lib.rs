@@ -63,6 +63,7 @@ mod tests;
 mod time_order;
 mod time_text;
 mod time_zone;
+mod validation;
 mod warnings;
 mod window;
 

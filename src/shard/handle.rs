@@ -1,5 +1,5 @@
-//! The handle through which a node uses one of its replicas: writes, splits and merges, checksums, view maintenance,
-//! and stopping. `replicas::start` creates the handle, and `reads` has its reads.
+//! The handle through which a node uses one of its replicas: it reports the replica's role, commits writes and view
+//! updates, and stops the replica. `replicas::start` creates the handle, and each feature adds its own methods.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -24,12 +24,10 @@ use crate::changes::searches::Searches;
 use crate::changes::trimming::Pins;
 use crate::proposing::command::Command;
 use crate::proposing::line::Line;
-use crate::proposing::proposal::{Abandon, Absorb, Exchange, Seal, Split};
 use crate::proposing::proposer::{PendingEntry, PendingKind, ShardQueue};
 use crate::reads::gate::GateRequest;
-use crate::replicas::checksum::{self, Checksum};
 use crate::resizing::load::Load;
-use crate::shared::{ChecksumMark, SharedState};
+use crate::shared::SharedState;
 use crate::state::State;
 use crate::transactions::{Coordination, CoveredProofs, Turns};
 use crate::views::{RoundCommand, ViewCommand};
@@ -410,120 +408,6 @@ impl Shard {
                 "the deadline passed while the write was in flight; it may or may not take effect: repeat it with the same request id",
             )),
         }
-    }
-
-    /// Splits the shard. `CONFLICT` and `WRONG_EPOCH` mean that the shard has changed since the split was planned, and
-    /// that nothing happened.
-    pub async fn split(&self, split: &Split, deadline: Instant) -> Result<()> {
-        self.change(PendingKind::Split(split.to_log()), deadline).await
-    }
-
-    /// Seals the shard, so that the adjacent shard on the left can absorb it. `CONFLICT` and `WRONG_EPOCH` mean that
-    /// the shard has changed since the merge was planned, and that nothing happened.
-    pub async fn seal(&self, seal: Seal, deadline: Instant) -> Result<()> {
-        self.change(PendingKind::Seal(seal.to_log()), deadline).await
-    }
-
-    /// Absorbs the adjacent shard on the right. On the node of every member of this group, a replica of that shard must
-    /// be durably sealed. `CONFLICT` and `WRONG_EPOCH` mean that the shard has changed since the merge was planned, and
-    /// that nothing happened.
-    pub async fn absorb(&self, absorb: &Absorb, deadline: Instant) -> Result<()> {
-        self.change(PendingKind::Absorb(absorb.to_log()), deadline).await
-    }
-
-    /// Aborts a merge: the shard continues with its own range, under a later epoch. `WRONG_EPOCH` means that the shard
-    /// has changed since, and that nothing happened.
-    pub async fn abandon(&self, abandon: Abandon, deadline: Instant) -> Result<()> {
-        self.change(PendingKind::Abandon(abandon.to_log()), deadline).await
-    }
-
-    /// Changes the guests of a carrier. On the node of every member of this group, each joining shard must be durably
-    /// sealed. `CONFLICT` and `WRONG_EPOCH` mean that the carrier has changed since, and that nothing happened.
-    pub async fn exchange(&self, exchange: &Exchange, deadline: Instant) -> Result<()> {
-        self.change(PendingKind::Exchange(exchange.to_log()), deadline).await
-    }
-
-    /// Commits an entry that changes the range, the epoch or the guests of a shard with its own group.
-    async fn change(&self, kind: PendingKind, deadline: Instant) -> Result<()> {
-        if self.carrier().is_some() {
-            return Err(self.wrong_epoch());
-        }
-        if !self.is_leader() {
-            return Err(self.not_leader());
-        }
-        self.enqueue(kind, 0, deadline).await.map(|_| ())
-    }
-
-    /// Whether this replica's log still holds entries from before the last change of the range.
-    pub fn has_log_of_the_past(&self) -> bool {
-        let divided_at = self.state().divided_at;
-        divided_at > 0 && self.line.group.status().purged.is_none_or(|purged| purged < divided_at)
-    }
-
-    /// Removes the log entries from before the last change of the range, because a replica that is created later could
-    /// not apply them.
-    pub async fn forget_the_past(&self) {
-        if self.has_log_of_the_past() {
-            self.line.group.purge_through(self.state().divided_at).await;
-        }
-    }
-
-    /// Marks a log position for a checksum, under this name. Every replica can then compute its checksum at this
-    /// position.
-    pub async fn note_checksum(&self, name: u64, deadline: Instant) -> Result<()> {
-        if !self.is_leader() {
-            return Err(self.not_leader());
-        }
-        self.enqueue(PendingKind::Checksum(name), 0, deadline).await.map(|_| ())
-    }
-
-    /// Waits until this replica has applied the log position that was marked as `name`.
-    pub(super) async fn wait_for_mark(&self, name: u64, deadline: Instant) -> Result<Arc<ChecksumMark>> {
-        let mut marked = self.shared.marked.subscribe();
-        loop {
-            marked.borrow_and_update();
-            let found = self.shared.marks.lock().iter().find(|mark| mark.name == name).cloned();
-            if let Some(mark) = found {
-                return Ok(mark);
-            }
-
-            if self.has_ended() {
-                return Err(self.ended());
-            }
-            let waited = timeout_at(deadline, marked.changed()).await;
-            if !matches!(waited, Some(Ok(()))) {
-                return Err(Error::new(
-                    Reason::DeadlineExceeded,
-                    "the replica did not reach the log position of the checksum before the deadline; try again later",
-                ));
-            }
-        }
-    }
-
-    pub(super) fn forget_mark(&self, name: u64) {
-        self.shared.marks.lock().retain(|kept| kept.name != name);
-    }
-
-    /// Computes the checksum at the log position that was marked as `name`. First waits until this replica has applied
-    /// that position.
-    pub async fn checksum(&self, name: u64, deadline: Instant) -> Result<Checksum> {
-        let mark = self.wait_for_mark(name, deadline).await?;
-        let sum = {
-            let mark = mark.clone();
-            let group = self.group().shard();
-            WHOLE_SHARDS
-                .run(move || {
-                    checksum::read_log(&*mark.reader, group)?;
-                    checksum::of_shard(&mark)
-                })
-                .await
-                .ok_or_else(|| {
-                    Error::internal("a checksum did not finish: the node is stopping or has failed; see its log")
-                })??
-        };
-
-        self.forget_mark(name);
-        Ok(sum)
     }
 
     /// Stops the replica. Its data stays, but reads that are still running fail, because the caller may remove the data

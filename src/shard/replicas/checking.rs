@@ -1,16 +1,77 @@
-//! What the background checks of a node need from a replica: the checksum of one piece of its content, and a flag that
-//! keeps a damaged replica from serving.
+//! What the checks of a node need from a replica: the checksum of its content or of one piece, and a flag that keeps a
+//! damaged replica from serving.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use trivet_base::runtime::Instant;
+use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{Error, Reason, Result};
 
 use crate::handle::{Shard, WHOLE_SHARDS};
-use crate::replicas::checksum::{self, PieceBounds, PieceSum};
+use crate::proposing::proposer::PendingKind;
+use crate::replicas::checksum::{self, Checksum, PieceBounds, PieceSum};
+use crate::shared::ChecksumMark;
 
 impl Shard {
+    /// Marks a log position for a checksum, under this name. Every replica can then compute its checksum at this
+    /// position.
+    pub async fn note_checksum(&self, name: u64, deadline: Instant) -> Result<()> {
+        if !self.is_leader() {
+            return Err(self.not_leader());
+        }
+        self.enqueue(PendingKind::Checksum(name), 0, deadline).await.map(|_| ())
+    }
+
+    /// Waits until this replica has applied the log position that was marked as `name`.
+    async fn wait_for_mark(&self, name: u64, deadline: Instant) -> Result<Arc<ChecksumMark>> {
+        let mut marked = self.shared.marked.subscribe();
+        loop {
+            marked.borrow_and_update();
+            let found = self.shared.marks.lock().iter().find(|mark| mark.name == name).cloned();
+            if let Some(mark) = found {
+                return Ok(mark);
+            }
+
+            if self.has_ended() {
+                return Err(self.ended());
+            }
+            let waited = timeout_at(deadline, marked.changed()).await;
+            if !matches!(waited, Some(Ok(()))) {
+                return Err(Error::new(
+                    Reason::DeadlineExceeded,
+                    "the replica did not reach the log position of the checksum before the deadline; try again later",
+                ));
+            }
+        }
+    }
+
+    fn forget_mark(&self, name: u64) {
+        self.shared.marks.lock().retain(|kept| kept.name != name);
+    }
+
+    /// Computes the checksum at the log position that was marked as `name`. First waits until this replica has applied
+    /// that position.
+    pub async fn checksum(&self, name: u64, deadline: Instant) -> Result<Checksum> {
+        let mark = self.wait_for_mark(name, deadline).await?;
+        let sum = {
+            let mark = mark.clone();
+            let group = self.group().shard();
+            WHOLE_SHARDS
+                .run(move || {
+                    checksum::read_log(&*mark.reader, group)?;
+                    checksum::of_shard(&mark)
+                })
+                .await
+                .ok_or_else(|| {
+                    Error::internal("a checksum did not finish: the node is stopping or has failed; see its log")
+                })??
+        };
+
+        self.forget_mark(name);
+        Ok(sum)
+    }
+
     /// Like [`Shard::checksum`], for one piece. Also returns how long the reading took.
     pub async fn piece_checksum(
         &self,
