@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::catalog::SeenRequests;
-use trivet_base::runtime::{Instant, sleep, spawn_blocking};
+use trivet_base::runtime::{Attempts, Instant, spawn_blocking};
 use trivet_base::types::{Epoch, Error, Reason, Result, Timestamp};
 
 use crate::applying::ledger::{ApplyBatch, Ledger};
@@ -79,11 +79,11 @@ impl Shard {
     pub async fn settle_behind_fence(&self, epoch: Epoch, deadline: Instant) -> Result<SeenRequests> {
         // Read this first: an equal epoch afterwards shows that the summary covers the whole range.
         let seen = self.shared.before_fence.lock().clone();
+        let mut attempts = Attempts::until(&self.clock, deadline, DELIVERY_POLL);
         while self.has_open_transactions(&*self.serving_state(epoch)?) {
-            if self.clock.now() >= deadline {
+            if !attempts.wait_for_next().await {
                 return Err(Error::new(Reason::Conflict, "one of its transactions waits for another shard"));
             }
-            sleep(DELIVERY_POLL).await;
         }
 
         // A date this far ahead comes from `redating`, not from a client. Reporting it would block the table's name for

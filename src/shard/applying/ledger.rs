@@ -21,7 +21,7 @@ use crate::applying::scratch::{Scratch, run_step};
 use crate::applying::work_limits::{ENTRY_READ_BYTES_MAX, deferral};
 use crate::changes::tail::AppliedChanges;
 use crate::proposing::command::Command;
-use crate::proposing::proposal::Proposal;
+use crate::proposing::proposal::{Absorb, Proposal, Split};
 use crate::resizing::merging;
 use crate::resizing::splitting::{self, Home, ReplicaEvent};
 use crate::shared::{ChecksumMark, SharedState};
@@ -280,12 +280,20 @@ impl Ledger {
         }
         match (command.step.as_deref(), neighbours) {
             (Some(TransactionStep::Joint { others, now }), Some(neighbours)) => {
-                return self.apply_joint(command, (others, *now), stamped, neighbours, work);
+                self.apply_joint(command, (others, *now), stamped, neighbours, work)
             }
-            (Some(step), _) => return self.apply_step(command, step, stamped, work),
-            (None, _) => {}
+            (Some(step), _) => self.apply_step(command, step, stamped, work),
+            (None, _) => self.apply_write(command, proposal, work),
         }
+    }
 
+    /// Applies a client's write whose keys all lie in this shard. The caller has admitted the command.
+    fn apply_write(
+        &mut self,
+        command: &Command,
+        proposal: &Proposal,
+        work: &mut ApplyBatch<'_>,
+    ) -> storage::Result<Verdict> {
         let write = &command.write;
         let Some(anchor) = write.keys().next() else {
             return Ok(Err(Error::new(Reason::BatchTooLarge, "a batch needs at least one operation or condition")));
@@ -307,7 +315,7 @@ impl Ledger {
         }
 
         // From here on, the outcome is final: it is stored in the same batch as the versions.
-        let timestamp = self.advance(stamped);
+        let timestamp = self.advance(proposal.stamped);
         let Evaluated { verdict, versions, .. } = self.evaluate(command, timestamp, work)?;
         let carry = proposal.versions_carry_outcomes && outcomes::is_carried(write, timestamp);
         let origin = write.request.filter(|_| carry).map(|request| Origin { request, fingerprint });
@@ -443,47 +451,75 @@ impl Ledger {
             self.state.keeps_expired_after.get_or_insert(self.state.last_timestamp.max(self.state.horizon));
         }
         if let Some(horizon) = proposal.horizon {
-            self.state.requests_from_ms = self.state.requests_from_ms.max(requests_from(proposal.stamped));
-            // Keep versions that carry outcomes until their requests can no longer be repeated, even if the table's
-            // history window is shorter.
-            let carried_from = outcomes::carried_from(self.state.requests_from_ms);
-            let limit = if self.state.carried_until < carried_from { Timestamp::MAX } else { carried_from.previous() };
-            self.state.raise_horizon(horizon.min(self.state.horizon_max()).min(limit));
+            self.apply_horizon(horizon, proposal.stamped);
         }
 
         if let Some(split) = &proposal.split {
-            outcomes.push(match splitting::divide(self.shard, &mut self.state, split, index, members_at) {
-                Ok(child) => {
-                    // Pass the horizon to compaction again, for the narrower range. The right part keeps its horizon
-                    // until the child passes its own.
-                    self.published = None;
-                    let batch = if planted::is(Bug::TornSplit) { &mut work.late } else { &mut work.batch };
-                    let created = work.home.create_child_replica(work.engine, self.shard, split, child, batch)?;
-                    work.events.extend(created.map(ReplicaEvent::Born));
-                    Ok(self.done())
-                }
-                Err(refusal) => Err(refusal),
-            });
+            outcomes.push(self.apply_split(split, (index, members_at), work)?);
         }
         if let Some(seal) = &proposal.seal {
             outcomes.push(merging::seal(self.shard, &mut self.state, seal, members_at).map(|()| self.done()));
         }
         if let Some(absorb) = &proposal.absorb {
-            let position = (index, members_at);
-            let absorbed =
-                merging::absorb(work.engine, self.shard, &mut self.state, absorb, position, &mut work.batch)?;
-            if absorbed.is_ok() {
-                self.published = None;
-                work.recent.forget_until(self.state.issued_max_ms);
-                // This shard's log does not contain the recent changes of the absorbed shard, so the tail must restart.
-                if !planted::is(Bug::TailAcrossAGap) {
-                    self.followed = None;
-                }
-                work.events.push(ReplicaEvent::Absorbed(absorb.right));
-            }
-            outcomes.push(absorbed.map(|()| self.done()));
+            outcomes.push(self.apply_absorb(absorb, (index, members_at), work)?);
         }
         Ok(())
+    }
+
+    /// Lets old requests expire, and raises the horizon as far towards `horizon` as the shard allows.
+    fn apply_horizon(&mut self, horizon: Timestamp, stamped: Timestamp) {
+        self.state.requests_from_ms = self.state.requests_from_ms.max(requests_from(stamped));
+
+        // Keep versions that carry outcomes until their requests can no longer be repeated, even if the table's
+        // history window is shorter.
+        let carried_from = outcomes::carried_from(self.state.requests_from_ms);
+        let limit = if self.state.carried_until < carried_from { Timestamp::MAX } else { carried_from.previous() };
+        self.state.raise_horizon(horizon.min(self.state.horizon_max()).min(limit));
+    }
+
+    /// Narrows the range, and creates this node's replica of the child in the same batch.
+    fn apply_split(
+        &mut self,
+        split: &Split,
+        (index, members_at): (u64, u64),
+        work: &mut ApplyBatch<'_>,
+    ) -> storage::Result<Verdict> {
+        let child = match splitting::divide(self.shard, &mut self.state, split, index, members_at) {
+            Ok(child) => child,
+            Err(refusal) => return Ok(Err(refusal)),
+        };
+
+        // Pass the horizon to compaction again, for the narrower range. The right part keeps its horizon until the
+        // child passes its own.
+        self.published = None;
+
+        let batch = if planted::is(Bug::TornSplit) { &mut work.late } else { &mut work.batch };
+        let created = work.home.create_child_replica(work.engine, self.shard, split, child, batch)?;
+        work.events.extend(created.map(ReplicaEvent::Born));
+        Ok(Ok(self.done()))
+    }
+
+    /// Widens the range by that of the sealed shard on the right.
+    fn apply_absorb(
+        &mut self,
+        absorb: &Absorb,
+        position: (u64, u64),
+        work: &mut ApplyBatch<'_>,
+    ) -> storage::Result<Verdict> {
+        let absorbed = merging::absorb(work.engine, self.shard, &mut self.state, absorb, position, &mut work.batch)?;
+        if let Err(refusal) = absorbed {
+            return Ok(Err(refusal));
+        }
+
+        // Compaction, the cache of outcomes and the tail know only the former range.
+        self.published = None;
+        work.recent.forget_until(self.state.issued_max_ms);
+        if !planted::is(Bug::TailAcrossAGap) {
+            self.followed = None;
+        }
+
+        work.events.push(ReplicaEvent::Absorbed(absorb.right));
+        Ok(Ok(self.done()))
     }
 
     /// The outcome of an entry without commands that took effect.

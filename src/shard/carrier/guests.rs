@@ -159,7 +159,8 @@ impl LockedGuests<'_> {
         }
 
         if let Some(exchange) = &proposal.exchange {
-            let advanced = advance(self.carrier, &mut carrier.state, exchange, position.1);
+            let (_, members_at) = position;
+            let advanced = advance(self.carrier, &mut carrier.state, exchange, members_at);
             if advanced.is_ok() {
                 self.exchange(exchange, work)?;
             }

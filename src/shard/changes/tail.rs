@@ -158,7 +158,8 @@ impl Tail {
                 released_at: now,
             }
         });
-        (kept.last_read_at, kept.needed) = (now, kept.needed.min(position));
+        kept.last_read_at = now;
+        kept.needed = kept.needed.min(position);
         kept
     }
 

@@ -84,7 +84,8 @@ impl Feeds {
     ) -> Result<()> {
         let is_same = self.link() == Some(link);
         if is_same && (token >= self.token || planted::is(Bug::OldFeedToken)) {
-            (self.token, self.revision) = (token, self.revision.max(revision));
+            self.token = token;
+            self.revision = self.revision.max(revision);
         } else if !is_same && revision > self.revision {
             *self = Feeds { revision, link, token, parts: vec![FedPart::unfed(start, end)] };
         } else {

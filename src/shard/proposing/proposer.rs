@@ -119,15 +119,15 @@ pub struct PendingEntry {
     pub kind: PendingKind,
     /// Approximate size in bytes.
     pub bytes: usize,
-    /// When it was queued.
+    /// When the entry was queued. The shard refuses writes if entries wait too long.
     pub since: Instant,
-    /// Receives the outcome.
+    /// Receives the outcome. If the caller has dropped the receiver, a command is not proposed.
     pub answer: oneshot::Sender<Result<Outcome, Error>>,
 }
 
 /// Kinds of entries that can be proposed.
 pub enum PendingKind {
-    /// A client's command.
+    /// A write, or a command of a transaction, a view or a link. One proposal can hold many.
     Command(log::Command),
     /// Trim versions that were replaced at or before this timestamp.
     Horizon(Timestamp),

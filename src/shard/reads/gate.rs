@@ -134,30 +134,7 @@ impl Gate {
             // Take the time before the confirmation begins: the index covers all writes acknowledged until then.
             let requested_at = self.clock.now();
             self.proofs.begin(requested_at);
-            let leads = self.group.watch().borrow().is_leader();
-            let awaited = waiting.iter().any(GateRequest::is_awaited);
-            let index = if leads {
-                if awaited {
-                    self.awaited.note();
-                }
-                let index = if waiting.iter().any(|one| matches!(one, GateRequest::Replica { .. })) {
-                    self.group.read_index_for_followers().await
-                } else {
-                    self.group.read_index().await
-                };
-                if awaited {
-                    // The reader also waits for changes that were written during the confirmation, so record the time
-                    // again.
-                    self.awaited.note();
-                }
-                index.map_err(|error| refusal(&error))
-            } else {
-                // During an election, each of two replicas may believe that the other one leads. Refuse requests of
-                // other replicas at once, so that the two do not wait for each other.
-                let refused = Err(Error::new(Reason::NotLeader, "this replica does not lead the shard"));
-                waiting.retain_mut(|one| !one.answer_replica(&refused));
-                self.request_index(awaited).await
-            };
+            let index = self.confirmed_index(&mut waiting).await;
 
             // Other replicas need only the index. This replica's readers also wait until it is applied here.
             for mut one in waiting.drain(..) {
@@ -180,6 +157,35 @@ impl Gate {
             }
             wake_in_waves(&mut readers, &proof).await;
         }
+    }
+
+    /// Obtains a confirmed index for the waiting requests: from a quorum if this replica leads, or else from the
+    /// leader.
+    async fn confirmed_index(&self, waiting: &mut Vec<GateRequest>) -> Result<u64, Error> {
+        let leads = self.group.watch().borrow().is_leader();
+        let awaited = waiting.iter().any(GateRequest::is_awaited);
+        if !leads {
+            // During an election, each of two replicas may believe that the other one leads. Refuse requests of
+            // other replicas at once, so that the two do not wait for each other.
+            let refused = Err(Error::new(Reason::NotLeader, "this replica does not lead the shard"));
+            waiting.retain_mut(|one| !one.answer_replica(&refused));
+            return self.request_index(awaited).await;
+        }
+
+        if awaited {
+            self.awaited.note();
+        }
+        let index = if waiting.iter().any(|one| matches!(one, GateRequest::Replica { .. })) {
+            self.group.read_index_for_followers().await
+        } else {
+            self.group.read_index().await
+        };
+
+        // The reader also waits for changes that were written during the confirmation, so record the time again.
+        if awaited {
+            self.awaited.note();
+        }
+        index.map_err(|error| refusal(&error))
     }
 
     /// Requests a confirmed index from the leader.

@@ -65,7 +65,8 @@ impl Shard {
 
     /// The delivered attempts that still have commit records.
     pub fn delivered(&self) -> BTreeSet<Attempt> {
-        let (state, mut delivered) = (self.state(), self.coordination.delivered.lock());
+        let state = self.state();
+        let mut delivered = self.coordination.delivered.lock();
         delivered.retain(|attempt| state.pending.decision(attempt).is_some());
         delivered.clone()
     }

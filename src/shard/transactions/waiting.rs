@@ -76,13 +76,12 @@ impl Shard {
                 return Ok(());
             }
 
-            if !matches!(
-                timeout_at(latest, waiting(Wait::Replication, std::pin::pin!(applied.changed()))).await,
-                Some(Ok(()))
-            ) {
+            let changed = timeout_at(latest, waiting(Wait::Replication, std::pin::pin!(applied.changed()))).await;
+            if !matches!(changed, Some(Ok(()))) {
                 let mut error = locked();
                 if !self.is_leader() {
-                    (error.reason, error.leader) = (Reason::TooStale, self.leader().map(|(_, node)| node));
+                    error.reason = Reason::TooStale;
+                    error.leader = self.leader().map(|(_, node)| node);
                 }
                 return Err(error);
             }
@@ -150,7 +149,8 @@ impl CoveredProofs {
     /// Takes the newest proof and a state that was read after it. Returns a proof, and the position that a page needs
     /// for it.
     pub fn advance(&self, proof: AgeProof, state: &State) -> Option<(AgeProof, Timestamp)> {
-        let (mut stages, resolved) = (self.0.lock(), state.resolved());
+        let mut stages = self.0.lock();
+        let resolved = state.resolved();
 
         let is_reached = |(_, at): &mut (AgeProof, Timestamp)| *at <= resolved;
         stages.reached = stages.finished.take_if(is_reached).or(stages.reached);

@@ -245,8 +245,9 @@ pub(crate) fn interim_versions(
     for (key, _) in written {
         if layout(state.table).decode_shared(key).is_ok_and(|key| !hides(&key)) {
             let former = scratch.newest(key, Timestamp::MAX, state.horizon)?;
-            interim
-                .extend(former.filter(|former| former.timestamp > cut).map(|former| (former.timestamp, key.clone())));
+            if let Some(former) = former.filter(|former| former.timestamp > cut) {
+                interim.push((former.timestamp, key.clone()));
+            }
         }
     }
     Ok(interim)
