@@ -112,35 +112,24 @@ impl TryFrom<FullSource> for Source {
     type Error = Error;
 
     fn try_from(full: FullSource) -> Result<Source> {
-        let FullSource {
-            table,
-            counter,
-            filter,
-            for_each,
-            distinct,
-            partition_by,
-            partition_values,
-            order_by,
-            include,
-            part,
-            ..
-        } = full.clone();
+        let copy = full.clone();
         let basic = Source {
-            table,
-            counter,
-            filter,
-            for_each,
-            distinct,
-            partition_by,
-            partition_values,
-            order_by,
-            include,
-            part,
+            table: copy.table,
+            counter: copy.counter,
+            filter: copy.filter,
+            for_each: copy.for_each,
+            distinct: copy.distinct,
+            partition_by: copy.partition_by,
+            partition_values: copy.partition_values,
+            order_by: copy.order_by,
+            include: copy.include,
+            part: copy.part,
         };
         without_loss(basic, &full)
     }
 }
 
+/// Accepts `basic` only if it converts back to `full`. So a new field of the full type needs no check here.
 fn without_loss<Basic: Clone, Full: From<Basic> + PartialEq>(basic: Basic, full: &Full) -> Result<Basic> {
     if Full::from(basic.clone()) == *full {
         return Ok(basic);

@@ -142,12 +142,12 @@ impl Effect {
                 put_bytes(&mut out, label.as_bytes());
                 out.put_i64(*count);
                 put_count(&mut out, values.len());
-                for values in values {
-                    match values.shares_with {
-                        Some(place) => out.extend([values.what as u8 | SHARES_MEMBERS, place]),
-                        None => out.push(values.what as u8),
+                for value in values {
+                    match value.shares_with {
+                        Some(place) => out.extend([value.what as u8 | SHARES_MEMBERS, place]),
+                        None => out.push(value.what as u8),
                     }
-                    put_bytes(&mut out, values.name.as_bytes());
+                    put_bytes(&mut out, value.name.as_bytes());
                 }
                 put_count(&mut out, sums.len());
                 sums.iter().for_each(|sum| out.put_slice(&sum.to_bytes()));
@@ -193,18 +193,7 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
             let count = from.try_get_i64().ok()?;
             let mut values = Vec::new();
             for _ in 0..take_count(from).filter(|&count| count <= VALUES_MAX)? {
-                let kind = from.try_get_u8().ok()?;
-                let shares_with = if kind & SHARES_MEMBERS == 0 { None } else { Some(from.try_get_u8().ok()?) };
-                let what = match kind & !SHARES_MEMBERS {
-                    0 => FunctionKind::Count,
-                    1 => FunctionKind::Sum,
-                    2 => FunctionKind::Min,
-                    3 => FunctionKind::Max,
-                    4 => FunctionKind::Avg,
-                    5 => FunctionKind::Label,
-                    _ => return None,
-                };
-                values.push(GroupValue { name: take_text(from)?, what, shares_with });
+                values.push(take_group_value(from)?);
             }
 
             let mut sums = Vec::new();
@@ -226,6 +215,21 @@ fn take_effect(from: &mut Bytes) -> Option<Effect> {
         _ => return None,
     };
     Some(Effect { tag, change })
+}
+
+fn take_group_value(from: &mut Bytes) -> Option<GroupValue> {
+    let kind = from.try_get_u8().ok()?;
+    let shares_with = if kind & SHARES_MEMBERS == 0 { None } else { Some(from.try_get_u8().ok()?) };
+    let what = match kind & !SHARES_MEMBERS {
+        0 => FunctionKind::Count,
+        1 => FunctionKind::Sum,
+        2 => FunctionKind::Min,
+        3 => FunctionKind::Max,
+        4 => FunctionKind::Avg,
+        5 => FunctionKind::Label,
+        _ => return None,
+    };
+    Some(GroupValue { name: take_text(from)?, what, shares_with })
 }
 
 fn put_count(out: &mut Vec<u8>, count: usize) {
@@ -294,7 +298,7 @@ impl Effect {
         match &self.change {
             RowChange::Put { .. } | RowChange::Delete { .. } => false,
             RowChange::Group { told: values, .. } => {
-                values.iter().any(|values| matches!(values.what, FunctionKind::Min | FunctionKind::Max))
+                values.iter().any(|value| matches!(value.what, FunctionKind::Min | FunctionKind::Max))
             }
             RowChange::Merge { .. } => true,
         }

@@ -70,7 +70,11 @@ impl JoinSide {
 
         let (rest, row) = if self.is_theirs {
             let found = bad.map_or_else(|| self.as_match(key, value, &document), Err);
-            let (order, row) = found.unwrap_or_else(|why| Some((String::new(), marked_bad(&why, b"{}"))))?;
+            let (order, row) = match found {
+                Ok(Some(found)) => found,
+                Ok(None) => return None,
+                Err(why) => (String::new(), marked_bad(&why, b"{}")),
+            };
             ([&[MATCH], order.as_bytes(), b"/", &stored_key].concat(), row)
         } else {
             let kept = self.kept_fields(&document);

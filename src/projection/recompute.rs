@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use bytes::Bytes;
+use trivet_base::keyspace::prefix_end;
 use trivet_base::types::{Edition, Error, Result};
 
 use super::apply::{Members, apply};
@@ -76,12 +77,4 @@ impl Members for MemoryRows {
         let found = self.0.range::<[u8], _>((Bound::Included(prefix), to)).next_back();
         Ok(found.map(|(key, value)| (key.clone(), value.clone())))
     }
-}
-
-/// The first key that is greater than every key beginning with `prefix`; `None` if the prefix is empty or all `FF`.
-fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
-    let last = prefix.iter().rposition(|&byte| byte != 0xFF)?;
-    let mut end = prefix[..=last].to_vec();
-    end[last] += 1;
-    Some(end)
 }

@@ -167,7 +167,12 @@ impl ReplacementSample {
         let has_rows = !new.rows().is_empty();
         let mut losses = Vec::new();
 
-        for found in new.matches().filter(|it| it.finds_nothing() && (has_rows || it.unmatched > 0) || it.lacks_on()) {
+        for found in new.matches() {
+            let is_unmatched = found.finds_nothing() && (has_rows || found.unmatched > 0);
+            if !is_unmatched && !found.lacks_on() {
+                continue;
+            }
+
             let mut former = old.matches().filter(|former| former.name == found.name);
             if former.any(|former| former.condition != found.condition && !former.finds_nothing()) {
                 losses.push(format!(

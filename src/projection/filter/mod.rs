@@ -43,7 +43,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 use std::sync::{Arc, LazyLock};
 
-use cel::common::ast::{Expr, IdedExpr, LiteralValue, operators};
+use cel::common::ast::{CallExpr, Expr, IdedExpr, LiteralValue, operators};
 use cel::{Env, Value};
 use trivet_base::types::{Edition, Error, Result};
 
@@ -214,19 +214,7 @@ impl Filter {
             usage.adapt(part, written).map_err(|error| usage.locate(error))?;
             let Expr::Call(call) = part else { return Ok(()) };
             patterns.replace(call);
-            if edition >= Edition::Third {
-                times::replace(call);
-            }
-            if edition.reads_time_texts() {
-                time_texts::replace(call);
-            }
-            if edition.is_first() {
-                if TIMES.contains(&call.func_name.as_str()) {
-                    call.func_name = UNKNOWN.to_owned();
-                }
-            } else if let Some(name) = numbers::replace(&call.func_name, edition) {
-                call.func_name = name.to_owned();
-            }
+            replace_for_edition(call, edition);
             Ok(())
         })?;
 
@@ -350,6 +338,24 @@ impl Filter {
     fn read(&self, value: &[u8]) -> Option<serde_json::Value> {
         let selected = self.selected.as_ref().and_then(|names| select(value, names));
         selected.or_else(|| serde_json::from_slice(value).ok())
+    }
+}
+
+/// Gives a call the times and the arithmetic of an edition. The order matters: `time_texts` takes over comparisons that
+/// `numbers` would replace otherwise.
+fn replace_for_edition(call: &mut CallExpr, edition: Edition) {
+    if edition >= Edition::Third {
+        times::replace(call);
+    }
+    if edition.reads_time_texts() {
+        time_texts::replace(call);
+    }
+    if edition.is_first() {
+        if TIMES.contains(&call.func_name.as_str()) {
+            call.func_name = UNKNOWN.to_owned();
+        }
+    } else if let Some(name) = numbers::replace(&call.func_name, edition) {
+        call.func_name = name.to_owned();
     }
 }
 

@@ -125,38 +125,37 @@ impl<'a> FilterRun<'a> {
             Err(ExecutionError::NoSuchKey(name)) if filter.fields.contains(name.as_str()) => {
                 Err(format!("the field {name}, which {place} needs, is missing"))
             }
-            Err(ExecutionError::FunctionError { function, .. }) if function == "matches" => {
-                Err(format!("{place} calls matches with a pattern that is invalid or too large"))
-            }
-            Err(ExecutionError::FunctionError { function, .. }) if TIMES.contains(&function.as_str()) => {
-                Err(format!("{place} calls {function} with a value that is no valid {function}"))
-            }
-            Err(ExecutionError::FunctionError { function, .. }) if function == tags::EXACT => {
-                Err(tags::inexact_reason())
-            }
-            Err(ExecutionError::FunctionError { function, .. }) if function == "date" => Err(format!(
-                "{place} calls date with a value that is no time in the years 1 to 9998: use whole milliseconds since \
-                 1970, a day such as 2026-03-02, or an RFC 3339 text with Z or an offset such as '+02:00' instead of \
-                 the name of a time zone"
-            )),
-            Err(ExecutionError::FunctionError { function, .. }) if function == time_texts::DATE => Err(format!(
-                "{place} calls date with a value that is no time in the years 1 to 9999: use whole milliseconds since \
-                 1970, a day such as 2026-03-02, or a time such as 2026-03-02T12:00:00, with or without Z or an offset"
-            )),
-            Err(ExecutionError::FunctionError { function, .. }) if tags::NAMES.contains(&function.as_str()) => {
-                Err(format!("{place} calls {function} with a value of another type, or out of range"))
-            }
-            // The error may contain user values.
-            Err(error) => {
-                if let ExecutionError::FunctionError { function, .. } = &error
-                    && let Some(cause) = exact::cause_of(function)
-                {
-                    return Err(format!("{place} {cause}"));
-                }
-                Err(format!("{place} cannot be evaluated for the document: a field may be missing or of another type"))
-            }
+            Err(ExecutionError::FunctionError { function, .. }) => Err(explain_failed_call(place, &function)),
+            Err(_) => Err(not_evaluable(place)),
         }
     }
+}
+
+/// Why a document is bad if the function with this name has failed for it.
+fn explain_failed_call(place: &ExpressionPlace, function: &str) -> String {
+    match function {
+        "matches" => format!("{place} calls matches with a pattern that is invalid or too large"),
+        _ if TIMES.contains(&function) => format!("{place} calls {function} with a value that is no valid {function}"),
+        tags::EXACT => tags::inexact_reason(),
+        "date" => format!(
+            "{place} calls date with a value that is no time in the years 1 to 9998: use whole milliseconds since \
+             1970, a day such as 2026-03-02, or an RFC 3339 text with Z or an offset such as '+02:00' instead of \
+             the name of a time zone"
+        ),
+        time_texts::DATE => format!(
+            "{place} calls date with a value that is no time in the years 1 to 9999: use whole milliseconds since \
+             1970, a day such as 2026-03-02, or a time such as 2026-03-02T12:00:00, with or without Z or an offset"
+        ),
+        _ if tags::NAMES.contains(&function) => {
+            format!("{place} calls {function} with a value of another type, or out of range")
+        }
+        _ => exact::cause_of(function).map_or_else(|| not_evaluable(place), |cause| format!("{place} {cause}")),
+    }
+}
+
+/// The reason for any other failure. It leaves out the interpreter's error, which may contain user values.
+fn not_evaluable(place: &ExpressionPlace) -> String {
+    format!("{place} cannot be evaluated for the document: a field may be missing or of another type")
 }
 
 /// The document is known to be JSON. Reading it fails only for a number beyond the floating-point range, or for deep
