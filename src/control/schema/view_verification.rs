@@ -268,3 +268,43 @@ pub async fn repair_view(node: &Node, id: TableId) -> Result<()> {
 fn is_elsewhere(error: &Error) -> bool {
     matches!(error.reason, Reason::NotLeader | Reason::ShardNotHere | Reason::NotReady)
 }
+
+#[cfg(test)]
+mod tests {
+    use trivet_base::keyspace::{Layout, ShardMap};
+    use trivet_base::types::{Epoch, Partitioning, TableDescriptor, TableState};
+
+    use super::*;
+
+    /// A table whose only shard has this epoch.
+    fn table_at(epoch: Epoch) -> TableEntry {
+        let descriptor = TableDescriptor {
+            id: TableId(1),
+            name: "totals".to_owned(),
+            partitioning: Partitioning::Hash,
+            replication: 1,
+            desired_replication: None,
+            read_replicas: 0,
+            read_replica_zone: None,
+            history_ms: 0,
+            default_ttl_ms: None,
+            state: TableState::Ready,
+            view: None,
+        };
+        let layout = Layout { table: descriptor.id, partitioning: Partitioning::Hash };
+
+        let (start, end) = layout.table_range();
+        let shard = ShardDescriptor::new(ShardId(7), descriptor.id, (start.to_vec(), end.to_vec()), Vec::new());
+        let shards = ShardMap::new([ShardDescriptor { epoch, ..shard }], &layout).expect("the shard covers the table");
+        TableEntry { descriptor, layout, shards }
+    }
+
+    #[test]
+    fn a_split_followed_by_a_merge_counts_as_a_change_of_ranges() {
+        let known = table_at(Epoch(1));
+        assert!(!ranges_have_changed(&known, &table_at(Epoch(1))));
+
+        // The merge has restored the shard's range under the same id, so only the epoch differs.
+        assert!(ranges_have_changed(&known, &table_at(Epoch(4))));
+    }
+}
