@@ -13,12 +13,12 @@ use trivet_base::types::{LINKS_TABLE, NodeId, Result, TableId};
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::nodes::recovery;
 use crate::requests::report_of;
-use crate::schema::views::{look_after_view, unready_views};
+use crate::schema::views::{mark_ready_if_verified, unready_views};
 use crate::sharding::copies;
 use crate::{links, zones};
 
 /// Interval between checks of the catalog.
-const LOOK_WAIT: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long the catalog keeps the request ids of a former table. An id may be dated one retention time ahead, and is valid
 /// for another. The third is a margin for the clocks of the nodes.
 const FORMER_REQUESTS_KEPT_MS: u64 = 3 * trivet_shard::REQUEST_RETENTION_MS;
@@ -38,7 +38,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
     let mut for_links = None;
     let mut for_mirror = None;
     while !node.member().life().is_stopping() {
-        sleep(LOOK_WAIT).await;
+        sleep(POLL_INTERVAL).await;
         if !node.member().leads_system() {
             continue;
         }
@@ -51,7 +51,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
             for_mirror = Some(spawn(crate::mirror::keep_releasing(writer.clone())));
         }
 
-        if let Err(error) = look(&writer).await {
+        if let Err(error) = maintain_catalog(&writer).await {
             tracing::debug!(%error, "automatic work on the catalog failed; retrying");
         }
     }
@@ -67,7 +67,7 @@ pub async fn lift_fences(writer: Arc<CatalogWriter>) {
     let mut changes = member.directory_changes();
     let lifting = async {
         while changes.wait_for(|_| member.directory().fenced_tables().next().is_some()).await.is_ok() {
-            sleep(LOOK_WAIT).await;
+            sleep(POLL_INTERVAL).await;
             if member.leads_system()
                 && let Err(error) = writer.lift_abandoned_fences().await
             {
@@ -81,31 +81,31 @@ pub async fn lift_fences(writer: Arc<CatalogWriter>) {
 /// Checks new views until the node begins to stop. This is a separate task because comparing a view with its sources
 /// may take long. Several views are checked at the same time, so that a view with unreachable sources does not block
 /// the others.
-pub async fn look_after_views(writer: Arc<CatalogWriter>) {
+pub async fn check_new_views(writer: Arc<CatalogWriter>) {
     let node = writer.node();
-    let mut looking = FuturesUnordered::new();
+    let mut checks = FuturesUnordered::new();
     let mut busy: HashSet<TableId> = HashSet::new();
-    let mut looked: HashMap<TableId, Instant> = HashMap::new();
+    let mut last_checked: HashMap<TableId, Instant> = HashMap::new();
     loop {
         tokio::select! {
-            Some(view) = looking.next() => { busy.remove(&view); }
+            Some(view) = checks.next() => { busy.remove(&view); }
             () = sleep(VIEWS_WAIT) => {}
             () = node.member().life().stopping() => return,
         }
 
         let mut unready = if node.member().leads_system() { unready_views(node) } else { Vec::new() };
-        looked.retain(|view, _| unready.contains(view));
+        last_checked.retain(|view, _| unready.contains(view));
         unready.retain(|view| !busy.contains(view));
         // The view that was checked longest ago comes first.
-        unready.sort_by_key(|view| looked.get(view).copied());
+        unready.sort_by_key(|view| last_checked.get(view).copied());
 
         for view in unready.into_iter().take(VIEWS_AT_ONCE - busy.len()) {
             busy.insert(view);
-            looked.insert(view, node.clock().now());
+            last_checked.insert(view, node.clock().now());
             let writer = &writer;
-            looking.push(async move {
+            checks.push(async move {
                 let began = node.clock().now();
-                let wait = match look_after_view(writer, view).await {
+                let wait = match mark_ready_if_verified(writer, view).await {
                     Ok(()) => VIEWS_WAIT,
                     Err(error) if node.clock().now() - began >= LONG_CHECK => {
                         tracing::warn!(%view, %error, "a long comparison of a new view failed; it begins again");
@@ -123,13 +123,13 @@ pub async fn look_after_views(writer: Arc<CatalogWriter>) {
     }
 }
 
-async fn look(writer: &CatalogWriter) -> Result<()> {
+async fn maintain_catalog(writer: &CatalogWriter) -> Result<()> {
     let directory = writer.node().directory();
     if directory.cluster().is_none() {
-        return found(writer).await;
+        return bootstrap_catalog(writer).await;
     }
 
-    if let Err(error) = recovery::look(writer).await {
+    if let Err(error) = recovery::advance_recovery(writer).await {
         tracing::debug!(%error, "a recovery could not continue; retrying");
     }
 
@@ -156,7 +156,7 @@ async fn look(writer: &CatalogWriter) -> Result<()> {
 }
 
 /// Writes the first rows of a cluster: its id, its first member, and shard 0.
-async fn found(writer: &CatalogWriter) -> Result<()> {
+async fn bootstrap_catalog(writer: &CatalogWriter) -> Result<()> {
     let node = writer.node();
     let deadline = node.clock().now() + STEP_TIMEOUT;
     let directory = writer.fresh_directory(deadline).await?;

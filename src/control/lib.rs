@@ -80,7 +80,7 @@ impl Control {
         control.node.set_control(control.clone());
         *control.duties.lock() = vec![
             spawn(duties::run(control.writer.clone())),
-            spawn(duties::look_after_views(control.writer.clone())),
+            spawn(duties::check_new_views(control.writer.clone())),
             spawn(duties::lift_fences(control.writer.clone())),
             spawn(schema::editions::run(control.node.clone())),
             spawn(policies::switches::run(control.writer.clone())),

@@ -12,7 +12,7 @@ use crate::catalog_writes::conditions::{ConditionalAsk, Conditions};
 use crate::catalog_writes::turns;
 
 /// Timeout of a request for a change, on the node that received it from the client. It allows for elections.
-pub const VERB_TIMEOUT: Duration = Duration::from_secs(20);
+pub const CHANGE_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long to wait for each node in [`gather`]. A client asks another node after two seconds.
 pub const GATHER_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Timeout of a request to a node that was silent lately and may be down.
@@ -24,14 +24,14 @@ pub async fn ask_leader<Q: Question>(node: &Node, question: &Q) -> Result<Q::Ans
         let body = String::from_utf8_lossy(&encode(question)).into_owned();
         let wrapped = encode(&ConditionalAsk { conditions, kind: Q::KIND.to_owned(), body });
         let too_old = || Error::invalid("the leader of the catalog runs an older release: upgrade all nodes first");
-        let answer = turns::send(node, ConditionalAsk::KIND, &wrapped, VERB_TIMEOUT).await?.ok_or_else(too_old)?;
+        let answer = turns::send(node, ConditionalAsk::KIND, &wrapped, CHANGE_TIMEOUT).await?.ok_or_else(too_old)?;
         return decode(answer.as_bytes());
     }
 
     // A leader of a release without turns gets the bare request.
-    match turns::send(node, Q::KIND, &encode(question), VERB_TIMEOUT).await? {
+    match turns::send(node, Q::KIND, &encode(question), CHANGE_TIMEOUT).await? {
         Some(answer) => decode(answer.as_bytes()),
-        None => node.member().ask_system_leader_for(question, VERB_TIMEOUT).await,
+        None => node.member().ask_system_leader_for(question, CHANGE_TIMEOUT).await,
     }
 }
 

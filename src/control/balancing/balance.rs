@@ -22,10 +22,10 @@ use trivet_node::replicas::TransferAsk;
 use trivet_node::{Node, NodeReport, ShardReport};
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
-use crate::balancing::carriers::{Planned, any_is_abandoned, plan_carriers};
+use crate::balancing::carriers::{BalancerActivity, any_is_abandoned, plan_carriers};
 use crate::balancing::measurements::Measurements;
 use crate::balancing::sizes::{SizeHistory, plan_sizes};
-use crate::balancing::table_groups::{self, GroupDecisions, Together};
+use crate::balancing::table_groups::{self, GatheredTables, GroupDecisions};
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::handle::Control;
 use crate::nodes::node_states::put_spare_into_service;
@@ -33,13 +33,13 @@ use crate::placement::balance::{self, Bounds, Faults, Inventory, NodeEntry, Plan
 use crate::placement::carriers::Planner;
 use crate::requests::{led_by, report_of};
 use crate::sharding::guests::{carrier_of, leave_carriers};
-use crate::sharding::moves::is_free_for;
+use crate::sharding::moves::check_move_target;
 use crate::zones::outranked;
 
 /// Interval between rounds while there is something to do.
-const LOOK_WAIT: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between rounds while there is nothing to do.
-const REST_WAIT: Duration = Duration::from_secs(3);
+const IDLE_INTERVAL: Duration = Duration::from_secs(3);
 /// How long the leader of shard 0 may take to report the balance.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -105,18 +105,18 @@ impl Balancer {
         // A stopping node does not wait for the round to end. Changes that have begun continue without this node.
         let rounds = async {
             loop {
-                self.turn(&mut planner).await;
+                self.round_and_pause(&mut planner).await;
             }
         };
         self.writer.node().member().life().run_until_stopping(rounds).await;
     }
 
     /// Does one round if this node leads shard 0, then waits.
-    async fn turn(&self, planner: &mut Planner) {
-        let mut wait = LOOK_WAIT;
+    async fn round_and_pause(&self, planner: &mut Planner) {
+        let mut wait = POLL_INTERVAL;
         if self.writer.node().member().leads_system() {
-            match self.look(planner).await {
-                Ok(true) => wait = REST_WAIT,
+            match self.run_round(planner).await {
+                Ok(true) => wait = IDLE_INTERVAL,
                 Ok(false) => {}
                 Err(error) => tracing::debug!(%error, "the cluster could not be balanced yet"),
             }
@@ -133,7 +133,7 @@ impl Balancer {
     }
 
     /// Plans and begins the next steps. Returns true if nothing is left to do.
-    async fn look(&self, planner: &mut Planner) -> Result<bool> {
+    async fn run_round(&self, planner: &mut Planner) -> Result<bool> {
         let writer = &*self.writer;
         let node = self.writer.node();
         let directory = node.directory();
@@ -141,23 +141,23 @@ impl Balancer {
             return Ok(true);
         }
 
-        let (picture, lost, reports) = self.picture(&directory, None).await;
+        let (inventory, lost, reports) = self.inventory(&directory, None).await;
         let faults = faults(node, &reports);
         planner.avoid_leaders(faults.not_leading.clone());
 
         table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
-        let group_may_change = self.observe_groups(&directory, &picture);
-        let together = self.together(&directory, &picture);
-        let bound = picture.shards.iter().filter(|shard| together.bound.contains(&shard.table));
+        let group_may_change = self.observe_groups(&directory, &inventory);
+        let together = self.together(&directory, &inventory);
+        let bound = inventory.shards.iter().filter(|shard| together.bound.contains(&shard.table));
         let bound: BTreeSet<ShardId> = bound.map(|shard| shard.shard).collect();
         planner.bind(bound.clone());
         self.sizes.lock().bind(bound);
 
-        let plan = balance::plan_around(&faults, &together.groups, &picture, &bounds(node));
+        let plan = balance::plan_around(&faults, &together.groups, &inventory, &bounds(node));
         let spreading = self.sizes.lock().spreading();
         if directory.balancing_is_paused() {
-            let planned = Planned { steps: &[], spreading: &spreading };
-            return Ok(!plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await);
+            let planned = BalancerActivity { steps: &[], spreading: &spreading };
+            return Ok(!plan_carriers(writer, planner, self.started, &directory, &inventory, &reports, planned).await);
         }
 
         if let Some(successor) = successor(node.id(), &directory, &reports, &faults) {
@@ -178,28 +178,28 @@ impl Balancer {
         if let Err(error) = leave_carriers(writer, &changed.collect::<Vec<_>>(), STEP_TIMEOUT).await {
             tracing::debug!(%error, "guests cannot leave their carriers now; the next round plans again");
         }
-        join_all(plan.steps.iter().map(|step| take(writer, step, &picture))).await;
+        join_all(plan.steps.iter().map(|step| begin_balance_step(writer, step, &inventory))).await;
 
-        let planned = Planned { steps: &plan.steps, spreading: &spreading };
-        let gathers = plan_carriers(writer, planner, self.started, &directory, &picture, &reports, planned).await;
-        let watched = plan_sizes(writer, &self.sizes, &directory, &picture).await?;
-        Ok(plan.settled && !watched && !gathers && !group_may_change)
+        let planned = BalancerActivity { steps: &plan.steps, spreading: &spreading };
+        let gathers = plan_carriers(writer, planner, self.started, &directory, &inventory, &reports, planned).await;
+        let has_hot_shards = plan_sizes(writer, &self.sizes, &directory, &inventory).await?;
+        Ok(plan.settled && !has_hot_shards && !gathers && !group_may_change)
     }
 
     /// Measures the table groups. Returns whether the next rounds may gather or spread one.
-    fn observe_groups(&self, directory: &Directory, picture: &Inventory) -> bool {
+    fn observe_groups(&self, directory: &Directory, inventory: &Inventory) -> bool {
         let node = self.writer.node();
         let groups = table_groups::find(node, directory);
         let now = node.clock().now().saturating_duration_since(self.started);
-        self.state.lock().groups.observe(&groups, picture, &node.tuning().sizes.get(), now)
+        self.state.lock().groups.observe(&groups, inventory, &node.tuning().sizes.get(), now)
     }
 
     /// The tables that belong on the same nodes now.
-    fn together(&self, directory: &Directory, picture: &Inventory) -> Together {
+    fn together(&self, directory: &Directory, inventory: &Inventory) -> GatheredTables {
         let node = self.writer.node();
         let groups = table_groups::find(node, directory);
         let now = node.clock().now().saturating_duration_since(self.started);
-        self.state.lock().groups.together(&groups, picture, &node.tuning().sizes.get(), now)
+        self.state.lock().groups.together(&groups, inventory, &node.tuning().sizes.get(), now)
     }
 
     /// Computes the report for [`balance()`], on the leader of shard 0.
@@ -210,18 +210,18 @@ impl Balancer {
             change::set_node_state(&directory, id, state)?;
         }
 
-        let (picture, _, reports) = self.picture(&directory, what_if).await;
+        let (inventory, _, reports) = self.inventory(&directory, what_if).await;
         table_groups::exchange_partners(node, &directory, reports.keys().copied()).await;
-        let Together { groups, will_gather, .. } = self.together(&directory, &picture);
+        let GatheredTables { groups, will_gather, .. } = self.together(&directory, &inventory);
         let together = groups.iter().flatten().copied().collect();
-        let plan = balance::plan_around(&faults(node, &reports), &groups, &picture, &bounds(node));
+        let plan = balance::plan_around(&faults(node, &reports), &groups, &inventory, &bounds(node));
 
         let now = node.clock().now();
         let delay = node.tuning().replace_lost_after.get();
-        let memory = self.state.lock();
+        let observed = self.state.lock();
         let sizes = self.sizes.lock();
-        let silent = |node: NodeId| memory.silent.get(&node).map(|&since| now.saturating_duration_since(since));
-        let nodes = shares(&directory, &picture, &plan).map(|share| NodeShare {
+        let silent = |node: NodeId| observed.silent.get(&node).map(|&since| now.saturating_duration_since(since));
+        let nodes = shares(&directory, &inventory, &plan).map(|share| NodeShare {
             silent: silent(share.node),
             replaced_in: silent(share.node).map(|silent| delay.saturating_sub(silent)),
             ..share
@@ -232,15 +232,20 @@ impl Balancer {
             paused: directory.balancing_is_paused(),
             // A draining node is empty only when the carriers that its shards have left are gone too.
             settled: plan.settled && !will_gather && !any_is_abandoned(&directory),
-            moving: picture.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
-            steps: plan.steps.iter().map(|step| describe(step, &directory, &together)).chain(gathering).collect(),
+            moving: inventory.shards.iter().filter(|shard| shard.is_busy()).map(|shard| shard.shard).collect(),
+            steps: plan
+                .steps
+                .iter()
+                .map(|step| describe_balance_step(step, &directory, &together))
+                .chain(gathering)
+                .collect(),
             nodes: nodes.collect(),
             stuck: plan.stuck.into_iter().chain(sizes.notes().cloned()).collect(),
         })
     }
 
     /// The inventory for the planner, the nodes that count as lost, and the reports of the nodes that respond.
-    async fn picture(
+    async fn inventory(
         &self,
         directory: &Directory,
         what_if: Option<(NodeId, catalog::NodeState)>,
@@ -256,15 +261,15 @@ impl Balancer {
 
         // A node is lost once it has been silent for the whole delay, or at once if a recovery has given it up.
         let now = node.clock().now();
-        let mut memory = self.state.lock();
-        memory.silent.retain(|node, _| directory.node(*node).is_some() && !reports.contains_key(node));
+        let mut observed = self.state.lock();
+        observed.silent.retain(|node, _| directory.node(*node).is_some() && !reports.contains_key(node));
         for row in directory.nodes().filter(|row| !reports.contains_key(&row.id)) {
-            memory.silent.entry(row.id).or_insert(now);
+            observed.silent.entry(row.id).or_insert(now);
         }
 
         let delay = node.tuning().replace_lost_after.get();
         let is_lost = |row: &&catalog::NodeRow| {
-            let silent = memory.silent.get(&row.id).map(|&since| now.saturating_duration_since(since));
+            let silent = observed.silent.get(&row.id).map(|&since| now.saturating_duration_since(since));
             let given_up = directory.recovery().is_some_and(|recovery| recovery.has_lost(row.id, row.incarnation));
             silent.is_some_and(|silent| silent >= delay || given_up)
         };
@@ -284,7 +289,7 @@ impl Balancer {
                 reachable: reports.contains_key(&row.id),
                 leaves: state == catalog::NodeState::Draining,
                 spare: state == catalog::NodeState::Spare,
-                processors: reports.get(&row.id).and_then(|report| memory.measured.processors(report)),
+                processors: reports.get(&row.id).and_then(|report| observed.measured.processors(report)),
             }
         });
         let nodes = nodes.collect();
@@ -303,12 +308,12 @@ impl Balancer {
             .filter(serves)
             .map(|shard| {
                 let led = led_by(shard.id, &reports);
-                let load = led.map_or(0.0, |(leader, report)| memory.measured.rate(shard, leader, report, now));
+                let load = led.map_or(0.0, |(leader, report)| observed.measured.rate(shard, leader, report, now));
                 shard_entry(directory, shard, led, load as u64, &lost)
             })
             .collect();
 
-        memory.measured.forget_others(directory, &reports);
+        observed.measured.forget_others(directory, &reports);
         (Inventory { nodes, shards }, lost, reports)
     }
 }
@@ -386,7 +391,7 @@ fn successor(
 }
 
 /// A step in the operator's terms.
-fn describe(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) -> String {
+fn describe_balance_step(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) -> String {
     let row = directory.shard(step.shard());
     let table = row.and_then(|row| directory.descriptor(row.table));
     let node_of = |replica: ReplicaId| Some(row?.replicas.iter().find(|one| one.id == replica)?.node.0);
@@ -409,12 +414,12 @@ fn describe(step: &Step, directory: &Directory, together: &BTreeSet<TableId>) ->
 }
 
 /// Begins one step of a plan. If it cannot be done now, the next round plans again.
-async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
+async fn begin_balance_step(writer: &CatalogWriter, step: &Step, inventory: &Inventory) {
     let node = writer.node();
     tracing::info!(%step, "beginning a balancing step");
 
     if let Step::Move { shard, to, .. } | Step::Add { shard, to, .. } = *step
-        && let Err(error) = is_free_for(node, shard, to).await
+        && let Err(error) = check_move_target(node, shard, to).await
     {
         tracing::debug!(%step, %error, "the target node cannot take the replica now; the next round plans again");
         return;
@@ -430,7 +435,7 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
 
     // A shard that has just left its carrier has new replicas on the same nodes.
     let present = |directory: &Directory, shard: ShardId, planned: ReplicaId| {
-        let known = picture.shards.iter().find(|known| known.shard == shard && known.carrier.is_some());
+        let known = inventory.shards.iter().find(|known| known.shard == shard && known.carrier.is_some());
         let former = known.and_then(|known| known.replicas.iter().find(|known| known.replica == planned));
         let own = former.and_then(|known| directory.shard(shard)?.replica_on(known.node));
         own.map_or(planned, |own| own.id)
@@ -460,7 +465,7 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
             removed.await.map(|_| ())
         }
         Step::Transfer { shard, to, .. } => {
-            let leader = picture.shards.iter().find(|known| known.shard == shard).and_then(|known| known.leader);
+            let leader = inventory.shards.iter().find(|known| known.shard == shard).and_then(|known| known.leader);
             let Some(leader) = leader else { return };
             node.member().peers().ask(leader, &TransferAsk { shard, to }).await
         }
@@ -474,10 +479,10 @@ async fn take(writer: &CatalogWriter, step: &Step, picture: &Inventory) {
 /// Compares each node's replicas and load with its fair share.
 fn shares<'a>(
     directory: &'a Directory,
-    picture: &'a Inventory,
+    inventory: &'a Inventory,
     plan: &'a Plan,
 ) -> impl Iterator<Item = NodeShare> + use<'a> {
-    picture.nodes.iter().zip(&plan.nodes).filter_map(|(node, parts)| {
+    inventory.nodes.iter().zip(&plan.nodes).filter_map(|(node, parts)| {
         let row = directory.node(node.node)?;
         assert_eq!(node.node, parts.node, "both lists are in the order of the ids");
         Some(NodeShare {

@@ -27,7 +27,7 @@ pub fn any_is_abandoned(directory: &Directory) -> bool {
 
 /// What the balancer is doing with shards.
 #[derive(Clone, Copy)]
-pub struct Planned<'a> {
+pub struct BalancerActivity<'a> {
     /// The steps of this round.
     pub steps: &'a [balance::Step],
     /// The parts of busy shards that are being spread over the nodes. They count as hot.
@@ -41,16 +41,16 @@ pub async fn plan_carriers(
     planner: &mut Planner,
     started: Instant,
     directory: &Directory,
-    picture: &Inventory,
+    inventory: &Inventory,
     reports: &Reports,
-    planned: Planned<'_>,
+    planned: BalancerActivity<'_>,
 ) -> bool {
     let node = writer.node();
     if directory.level().level < Level::CARRIERS {
         return false;
     }
 
-    let (shards, carriers) = groups(node, directory, picture, reports, planned);
+    let (shards, carriers) = groups(node, directory, inventory, reports, planned);
     let now = node.clock().now().saturating_duration_since(started);
     let mut plan = planner.plan(&shards, &carriers, &node.tuning().sizes.get(), now);
     if directory.balancing_is_paused() {
@@ -70,18 +70,18 @@ pub async fn plan_carriers(
 fn groups(
     node: &Node,
     directory: &Directory,
-    picture: &Inventory,
+    inventory: &Inventory,
     reports: &Reports,
-    planned: Planned<'_>,
+    planned: BalancerActivity<'_>,
 ) -> (Vec<Shard>, Vec<Carrier>) {
     let sizes = node.tuning().sizes.get();
-    let folded = folded(picture);
+    let folded = folded(inventory);
     let work = balance::work(&folded);
     let loads: BTreeMap<ShardId, u64> = folded.shards.iter().map(|entry| (entry.shard, entry.load)).collect();
 
     // A join needs a write on every member. With a full or stalled disk, it would pause the shards and then fail.
     let serves = |node: NodeId| {
-        let is_serving = picture.nodes.iter().any(|one| one.node == node && one.standing == NodeState::Serving);
+        let is_serving = inventory.nodes.iter().any(|one| one.node == node && one.standing == NodeState::Serving);
         is_serving && reports.get(&node).is_some_and(|report| report.disk.is_none())
     };
 
@@ -100,7 +100,7 @@ fn groups(
         Group { id: row.id, members, leader: led.map(|(leader, _)| leader), is_steady, is_hot }
     };
 
-    let shards = picture.shards.iter().filter_map(|entry| {
+    let shards = inventory.shards.iter().filter_map(|entry| {
         let row = directory.shard(entry.shard)?;
         let carrier = row.carrier;
         let epoch = row.epoch;

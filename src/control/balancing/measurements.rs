@@ -20,13 +20,13 @@ const RATE_AFTER: f64 = 0.5;
 #[derive(Default)]
 pub struct Measurements {
     /// Requests per second of each shard, measured at its leader.
-    rates: HashMap<ShardId, Rate>,
+    rates: HashMap<ShardId, RequestRate>,
     /// Processor use of each node.
-    processors: HashMap<NodeId, Busy>,
+    processors: HashMap<NodeId, ProcessorUse>,
 }
 
 /// Requests per second to the leader of a shard, smoothed.
-struct Rate {
+struct RequestRate {
     leader: NodeId,
     requests: u64,
     at: Instant,
@@ -39,7 +39,7 @@ struct Rate {
 }
 
 /// Processor use of a node: `used` in cores, `idle` as a fraction of the machine.
-struct Busy {
+struct ProcessorUse {
     read: ProcessorTime,
     used: f64,
     idle: f64,
@@ -56,7 +56,7 @@ impl Measurements {
     /// use.
     pub fn processors(&mut self, report: &NodeReport) -> Option<Processors> {
         let ProcessorReport { threads, time } = report.processors?;
-        let fresh = Busy { read: time, used: f64::NAN, idle: f64::NAN };
+        let fresh = ProcessorUse { read: time, used: f64::NAN, idle: f64::NAN };
         let busy = self.processors.entry(report.node).or_insert(fresh);
 
         let since = |now: u64, before: u64| now.checked_sub(before).map(|ms| ms as f64 / 1_000.0);
@@ -72,7 +72,8 @@ impl Measurements {
                     false => kept * known + (1.0 - kept) * seen,
                 };
                 let idle = idle / (passed * f64::from(time.cores.max(1)));
-                *busy = Busy { read: time, used: smooth(busy.used, used / passed), idle: smooth(busy.idle, idle) };
+                *busy =
+                    ProcessorUse { read: time, used: smooth(busy.used, used / passed), idle: smooth(busy.idle, idle) };
             }
             (Some(_), Some(_), Some(_)) => {}
             // The counters cannot be compared, for example because the process was restarted.
@@ -91,12 +92,12 @@ impl Measurements {
     pub fn rate(&mut self, shard: &ShardDescriptor, leader: NodeId, report: &ShardReport, now: Instant) -> f64 {
         let requests = report.requests;
         let end = &shard.end;
-        let fresh = || Rate { leader, requests, at: now, per_second: 0.0, measured: 0.0, end: end.clone() };
+        let fresh = || RequestRate { leader, requests, at: now, per_second: 0.0, measured: 0.0, end: end.clone() };
         let rate = self.rates.entry(shard.id).or_insert_with(fresh);
 
         let passed = now.saturating_duration_since(rate.at).as_secs_f64();
         if rate.end != *end {
-            *rate = Rate { per_second: rate.per_second, ..fresh() };
+            *rate = RequestRate { per_second: rate.per_second, ..fresh() };
         } else if rate.leader != leader || requests < rate.requests {
             // Another replica leads, with a counter of its own, or the leader restarted. The known rate of the shard
             // stays valid for now.

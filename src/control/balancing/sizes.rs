@@ -21,7 +21,7 @@ use crate::balancing::hot_keys::HotKey;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::placement::balance::{self, Inventory, ShardEntry, Work};
 use crate::placement::sizing::{self, HotFor, Neighbours, Observed, Split};
-use crate::requests::VERB_TIMEOUT;
+use crate::requests::CHANGE_TIMEOUT;
 use crate::sharding::merges::{MergeAsk, merge_here};
 use crate::sharding::splits::begin_split;
 
@@ -33,7 +33,7 @@ const SPREADING_LASTS: Duration = Duration::from_secs(120);
 const PART_SAMPLE_MIN: u64 = 2 * sizing::SAMPLE_MIN;
 
 /// A part of a shard that was divided because it kept its leader busy.
-struct Part {
+struct SpreadingPart {
     /// How many more times the part is halved.
     halvings: u32,
     /// The requested keys that have been sampled since the last split, with their counts.
@@ -54,7 +54,7 @@ pub struct SizeHistory {
     /// gets most of its requests.
     hot_keys: BTreeMap<ShardId, String>,
     /// The parts that are being spread.
-    parts: HashMap<ShardId, Part>,
+    parts: HashMap<ShardId, SpreadingPart>,
 }
 
 impl SizeHistory {
@@ -75,7 +75,7 @@ impl SizeHistory {
 
     /// Records a split for load, after which both halves are halved this many more times.
     fn note_halves(&mut self, halves: [ShardId; 2], halvings: u32, until: Instant) {
-        self.parts.extend(halves.map(|half| (half, Part { halvings, sample: BTreeMap::new(), until })));
+        self.parts.extend(halves.map(|half| (half, SpreadingPart { halvings, sample: BTreeMap::new(), until })));
     }
 }
 
@@ -85,26 +85,26 @@ pub async fn plan_sizes(
     writer: &CatalogWriter,
     history: &Mutex<SizeHistory>,
     directory: &Directory,
-    picture: &Inventory,
+    inventory: &Inventory,
 ) -> Result<bool> {
     let sizes = writer.node().tuning().sizes.get();
-    let work = balance::work(picture);
+    let work = balance::work(inventory);
     let work = |shard: ShardId| work.get(&shard).copied().unwrap_or_default();
     let serves_too_much = |shard: &ShardEntry| sizes.are_exceeded(shard.load, work(shard.shard));
-    let watched = picture.shards.iter().any(serves_too_much);
+    let has_hot_shards = inventory.shards.iter().any(serves_too_much);
 
-    let is_halving = halve_parts(writer, history, directory, picture).await;
+    let is_halving = halve_parts(writer, history, directory, inventory).await;
     let due: Vec<ShardEntry> = {
-        let memory = &mut *history.lock();
-        memory.hot.retain(|shard, _| directory.shard(*shard).is_some());
-        memory.hot_keys.retain(|shard, _| directory.shard(*shard).is_some());
+        let history = &mut *history.lock();
+        history.hot.retain(|shard, _| directory.shard(*shard).is_some());
+        history.hot_keys.retain(|shard, _| directory.shard(*shard).is_some());
 
-        let free = picture.shards.iter().filter(|shard| !shard.is_busy() && !is_halving.contains(&shard.shard));
+        let free = inventory.shards.iter().filter(|shard| !shard.is_busy() && !is_halving.contains(&shard.shard));
         free.filter(|shard| {
-            let hot_for = memory.hot.entry(shard.shard).or_default();
+            let hot_for = history.hot.entry(shard.shard).or_default();
             hot_for.observe(shard.load, work(shard.shard), &sizes);
             if !serves_too_much(shard) {
-                memory.hot_keys.remove(&shard.shard);
+                history.hot_keys.remove(&shard.shard);
             }
             shard.bytes > sizes.split_bytes || hot_for.is_due(&sizes)
         })
@@ -116,7 +116,7 @@ pub async fn plan_sizes(
     for shard in due {
         let (Some(leader), Some(descriptor)) = (shard.leader, directory.shard(shard.shard)) else { continue };
         let is_busy = sizes.split_for_work && work(shard.shard).is_too_much;
-        let halvings = is_busy.then(|| balance::halvings(picture, shard.load));
+        let halvings = is_busy.then(|| balance::halvings(inventory, shard.load));
         match plan_split(writer, history, directory, &shard, leader, descriptor, halvings).await {
             Ok(true) => return Ok(true),
             Ok(false) => {}
@@ -125,8 +125,8 @@ pub async fn plan_sizes(
         }
     }
 
-    plan_merge(writer, history, directory, picture, &work).await?;
-    Ok(watched || !is_halving.is_empty())
+    plan_merge(writer, history, directory, inventory, &work).await?;
+    Ok(has_hot_shards || !is_halving.is_empty())
 }
 
 /// Begins the further halvings of parts, all at the same time. Returns the parts that were still to be halved.
@@ -134,7 +134,7 @@ async fn halve_parts(
     writer: &CatalogWriter,
     history: &Mutex<SizeHistory>,
     directory: &Directory,
-    picture: &Inventory,
+    inventory: &Inventory,
 ) -> BTreeSet<ShardId> {
     let now = writer.node().clock().now();
     let due: BTreeSet<ShardId> = {
@@ -143,7 +143,7 @@ async fn halve_parts(
         parts.iter().filter(|(_, part)| part.halvings > 0).map(|(&shard, _)| shard).collect()
     };
 
-    let free = picture.shards.iter().filter(|shard| due.contains(&shard.shard) && !shard.is_busy());
+    let free = inventory.shards.iter().filter(|shard| due.contains(&shard.shard) && !shard.is_busy());
     join_all(free.map(|shard| async move {
         if let Err(error) = halve_part(writer, history, directory, shard).await {
             tracing::debug!(shard = %shard.shard, %error, "a part of a busy shard cannot be split now");
@@ -178,7 +178,7 @@ async fn halve_part(
         }
 
         let sample = Vec::from_iter(std::mem::take(&mut part.sample));
-        let Some((at, _)) = sizing::even_cut(&row.start, &row.end, &sample, &table.layout) else {
+        let Some((at, _)) = sizing::even_split_key(&row.start, &row.end, &sample, &table.layout) else {
             part.halvings = 0;
             return Ok(());
         };
@@ -204,25 +204,25 @@ async fn plan_merge(
     writer: &CatalogWriter,
     history: &Mutex<SizeHistory>,
     directory: &Directory,
-    picture: &Inventory,
+    inventory: &Inventory,
     work: &impl Fn(ShardId) -> Work,
 ) -> Result<()> {
     let node = writer.node();
     let sizes = node.tuning().sizes.get();
     let now = node.clock().now();
-    let free = picture.shards.iter().filter(|known| !known.is_busy() && known.leader.is_some());
+    let free = inventory.shards.iter().filter(|known| !known.is_busy() && known.leader.is_some());
     let free: HashMap<ShardId, &ShardEntry> = free.map(|known| (known.shard, known)).collect();
 
     // A pair keeps its time only while both shards stay small and are not busy.
     let due: Vec<(ShardId, ShardId)> = {
-        let mut memory = history.lock();
+        let mut history = history.lock();
         let mut small = HashMap::new();
         let mut due = Vec::new();
         for table in directory.tables() {
             for pair in table.shards.iter().as_slice().windows(2) {
                 let [left, right] = pair else { continue };
                 let (Some(one), Some(other)) = (free.get(&left.id), free.get(&right.id)) else { continue };
-                let since = memory.small.get(&(left.id, right.id)).copied().unwrap_or(now);
+                let since = history.small.get(&(left.id, right.id)).copied().unwrap_or(now);
                 let neighbours = Neighbours {
                     bytes: one.bytes + other.bytes,
                     load: one.load + other.load,
@@ -238,7 +238,7 @@ async fn plan_merge(
                 }
             }
         }
-        memory.small = small;
+        history.small = small;
         due
     };
 
@@ -278,7 +278,7 @@ async fn plan_split(
             at
         }
         Split::ForBytes => {
-            let middle = peers.ask_for(leader, &MiddleAsk::of(shard.shard), VERB_TIMEOUT).await?;
+            let middle = peers.ask_for(leader, &MiddleAsk::of(shard.shard), CHANGE_TIMEOUT).await?;
             let Some(middle) = middle else { return Ok(false) };
             // One key, or one tag or group, may hold all the bytes. Then there is no split key.
             let Ok(at) = table.layout.cut_near(&descriptor.start, &descriptor.end, &middle) else {

@@ -94,7 +94,7 @@ pub struct GroupDecisions(BTreeMap<Option<TableId>, GroupPlanner>);
 
 /// The tables that belong on the same nodes now.
 #[derive(Default)]
-pub struct Together {
+pub struct GatheredTables {
     /// Each entry belongs on one set of nodes.
     pub groups: Vec<BTreeSet<TableId>>,
     /// The tables that also stay on their carrier while it is hot.
@@ -116,9 +116,15 @@ impl GroupDecisions {
     }
 
     /// The tables that belong together by the observations so far.
-    pub fn together(&self, groups: &[TableGroup], inventory: &Inventory, sizes: &Sizes, now: Duration) -> Together {
+    pub fn together(
+        &self,
+        groups: &[TableGroup],
+        inventory: &Inventory,
+        sizes: &Sizes,
+        now: Duration,
+    ) -> GatheredTables {
         let unobserved = GroupPlanner::default();
-        let mut together = Together::default();
+        let mut together = GatheredTables::default();
         for group in groups {
             let planner = self.0.get(&identity(group)).unwrap_or(&unobserved);
             let members = planner.together(group, inventory);

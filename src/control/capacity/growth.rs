@@ -23,7 +23,7 @@ const SPANS_MAX: usize = 360;
 const PARTS: usize = 6;
 
 #[derive(Clone, Copy, Debug)]
-struct Span {
+struct FreeSpaceSpan {
     began: Duration,
     least: u64,
     most: u64,
@@ -31,12 +31,12 @@ struct Span {
 
 /// The history of the space that a disk has left.
 #[derive(Debug, Default)]
-pub struct Growth {
-    spans: VecDeque<Span>,
+pub struct DiskGrowth {
+    spans: VecDeque<FreeSpaceSpan>,
     left: Option<u64>,
 }
 
-impl Growth {
+impl DiskGrowth {
     /// Records the bytes that are left. `now` must not go back.
     pub fn record(&mut self, now: Duration, left: u64) {
         self.left = Some(left);
@@ -45,7 +45,7 @@ impl Growth {
                 span.least = span.least.min(left);
                 span.most = span.most.max(left);
             }
-            None => self.spans.push_back(Span { began: now, least: left, most: left }),
+            None => self.spans.push_back(FreeSpaceSpan { began: now, least: left, most: left }),
         }
 
         if self.spans.len() > SPANS_MAX {
@@ -72,10 +72,11 @@ impl Growth {
     fn full_in(&self, count: usize) -> Option<u64> {
         let start = |number: usize| self.spans.len() - count + number * count / PARTS;
         let part = |number: usize| self.spans.range(start(number)..start(number + 1));
-        let peaks: Vec<&Span> = (0..PARTS).filter_map(|number| part(number).max_by_key(|span| span.most)).collect();
+        let peaks: Vec<&FreeSpaceSpan> =
+            (0..PARTS).filter_map(|number| part(number).max_by_key(|span| span.most)).collect();
 
-        let seconds = |from: &Span, to: &Span| (to.began - from.began).as_secs_f64();
-        let slope = |pair: &[&Span]| (pair[0].most as f64 - pair[1].most as f64) / seconds(pair[0], pair[1]);
+        let seconds = |from: &FreeSpaceSpan, to: &FreeSpaceSpan| (to.began - from.began).as_secs_f64();
+        let slope = |pair: &[&FreeSpaceSpan]| (pair[0].most as f64 - pair[1].most as f64) / seconds(pair[0], pair[1]);
         let mut slopes: Vec<f64> = peaks.windows(2).map(slope).collect();
         slopes.sort_by(f64::total_cmp);
 
@@ -99,7 +100,7 @@ mod tests {
     const DISK: u64 = 200_000_000_000;
 
     fn after(seconds: u64, left: impl Fn(u64) -> u64) -> Forecast {
-        let mut growth = Growth::default();
+        let mut growth = DiskGrowth::default();
         (0..=seconds).step_by(5).for_each(|second| growth.record(Duration::from_secs(second), left(second)));
         assert!(growth.spans.len() <= SPANS_MAX);
         growth.forecast()
@@ -107,7 +108,7 @@ mod tests {
 
     #[test]
     fn a_short_history_gives_no_forecast_unless_the_disk_is_full() {
-        assert_eq!(Growth::default().forecast(), Forecast::Unknown);
+        assert_eq!(DiskGrowth::default().forecast(), Forecast::Unknown);
         assert_eq!(after(HOUR - 120, |second| DISK - second * 1_000_000), Forecast::Unknown);
         assert_eq!(after(10, |_| 0), Forecast::FullIn(0));
     }

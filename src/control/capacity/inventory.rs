@@ -6,9 +6,9 @@ use trivet_base::types::{LeaderPriority, NodeId};
 
 /// The cluster at one moment. Groups name a node by its position in `hosts`.
 #[derive(Clone, Debug, Default)]
-pub struct Inventory {
+pub struct CapacityInventory {
     pub hosts: Vec<Host>,
-    pub groups: Vec<Group>,
+    pub groups: Vec<MeasuredGroup>,
 }
 
 /// A node with its desired state and its measurements.
@@ -67,13 +67,13 @@ pub enum Forecast {
 
 /// A Raft group: a shard, or a carrier with all its guests.
 #[derive(Clone, Debug)]
-pub struct Group {
+pub struct MeasuredGroup {
     /// The name for operators, such as `shard 4`.
     pub name: String,
     /// The catalog has a replica on every node, so its replicas say nothing about the needed number of nodes.
     pub is_catalog: bool,
     /// The replicas by id, which is the order in which they campaign.
-    pub replicas: Vec<Replica>,
+    pub replicas: Vec<MeasuredReplica>,
     /// The leader's position in `replicas`.
     pub leader: Option<usize>,
     /// The replicas that its table asks for.
@@ -85,7 +85,7 @@ pub struct Group {
 
 /// A member of a group.
 #[derive(Clone, Copy, Debug)]
-pub struct Replica {
+pub struct MeasuredReplica {
     pub host: usize,
     pub voter: bool,
     /// False if the replica has failed, is missing or needs a snapshot, or if its node is down.
@@ -105,7 +105,7 @@ pub struct Traffic {
     pub confirmations: f64,
 }
 
-impl Group {
+impl MeasuredGroup {
     /// The number of voters that form a quorum.
     pub fn majority(&self) -> usize {
         self.replicas.iter().filter(|replica| replica.voter).count() / 2 + 1

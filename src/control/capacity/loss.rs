@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 
 use trivet_base::catalog::NodeState;
 
-use super::inventory::{Group, Inventory, Replica};
-use super::work::{self, Roles};
+use super::inventory::{CapacityInventory, MeasuredGroup, MeasuredReplica};
+use super::work::{self, RoleWork};
 
 /// The share of its processor time or disk that a node should use at most. The balancer calls a node busy from here on,
 /// and the remaining fifth covers errors of the prediction.
@@ -19,7 +19,7 @@ pub const SHARE_MAX: f64 = 0.8;
 
 /// The cluster after a loss. Nodes and groups are named by their positions in the inventory.
 #[derive(Debug)]
-pub struct Loss {
+pub struct PredictedLoss {
     /// The groups without a quorum.
     pub stopped: Vec<usize>,
     /// The cores that each node uses once the leaderships have moved.
@@ -32,10 +32,10 @@ pub struct Loss {
     pub unplaced: u64,
 }
 
-impl Loss {
+impl PredictedLoss {
     /// Predicts the loss of the nodes that are true in `lost`.
-    pub fn of(inventory: &Inventory, prices: &[f64], lost: &[bool]) -> Loss {
-        let runs = |replica: &Replica| replica.works && !lost[replica.host];
+    pub fn predict(inventory: &CapacityInventory, prices: &[f64], lost: &[bool]) -> PredictedLoss {
+        let runs = |replica: &MeasuredReplica| replica.works && !lost[replica.host];
         let mut cores = used(inventory);
         let mut stopped = Vec::new();
         for (at, group) in inventory.groups.iter().enumerate() {
@@ -47,13 +47,13 @@ impl Loss {
         }
 
         cores.iter_mut().zip(lost).filter(|(_, lost)| **lost).for_each(|(cores, _)| *cores = 0.0);
-        let mut loss = Loss { stopped, rebuilt_cores: cores.clone(), cores, copied: 0, unplaced: 0 };
+        let mut loss = PredictedLoss { stopped, rebuilt_cores: cores.clone(), cores, copied: 0, unplaced: 0 };
         loss.rebuild(inventory, prices, lost);
         loss
     }
 
     /// Gives each replica on a lost, dead or draining node to a node that has none of its group.
-    fn rebuild(&mut self, inventory: &Inventory, prices: &[f64], lost: &[bool]) {
+    fn rebuild(&mut self, inventory: &CapacityInventory, prices: &[f64], lost: &[bool]) {
         let hosts = &inventory.hosts;
         let stays = |host: usize| hosts[host].alive && !lost[host] && hosts[host].state != NodeState::Draining;
         let mut left: BTreeMap<u64, u64> =
@@ -67,7 +67,7 @@ impl Loss {
 
             let (mut holders, leaving): (Vec<usize>, Vec<usize>) =
                 group.replicas.iter().map(|replica| replica.host).partition(|&host| stays(host));
-            let following = Roles::of(group, |_| true).learner;
+            let following = RoleWork::for_group(group, |_| true).learner;
             for from in leaving {
                 let targets: Vec<usize> = (0..hosts.len()).filter(|to| stays(*to) && !holders.contains(to)).collect();
                 if targets.is_empty() {
@@ -111,7 +111,13 @@ impl Loss {
 }
 
 /// Replaces the present work of a group that keeps its quorum by its work after the loss.
-fn fail_over(inventory: &Inventory, prices: &[f64], group: &Group, runs: impl Fn(&Replica) -> bool, cores: &mut [f64]) {
+fn fail_over(
+    inventory: &CapacityInventory,
+    prices: &[f64],
+    group: &MeasuredGroup,
+    runs: impl Fn(&MeasuredReplica) -> bool,
+    cores: &mut [f64],
+) {
     let Some(former) = group.leader.map(|at| &group.replicas[at]) else { return };
     let survivors = || group.replicas.iter().filter(|replica| runs(replica));
     // The first voter wins the election, and passes the leadership on if another one has a higher priority.
@@ -122,7 +128,7 @@ fn fail_over(inventory: &Inventory, prices: &[f64], group: &Group, runs: impl Fn
         cores[host] -= work * prices[host];
     }
 
-    let roles = Roles::of(group, &runs);
+    let roles = RoleWork::for_group(group, &runs);
     cores[leader.host] += (roles.leader + former.calls) * prices[former.host];
     for follower in survivors().filter(|replica| replica.host != leader.host) {
         cores[follower.host] += roles.following(follower) * prices[follower.host];
@@ -141,13 +147,13 @@ fn fail_over(inventory: &Inventory, prices: &[f64], group: &Group, runs: impl Fn
 }
 
 /// The cores that each node uses now.
-pub fn used(inventory: &Inventory) -> Vec<f64> {
+pub fn used(inventory: &CapacityInventory) -> Vec<f64> {
     inventory.hosts.iter().map(|host| host.processor.map_or(0.0, |processor| processor.used)).collect()
 }
 
 /// The share of its processor time that each node uses, if the nodes use these cores. It is the share of the node's own
 /// limit, or that of its machine if this is higher. The nodes of a machine have what other programs leave them.
-pub fn shares(inventory: &Inventory, cores: &[f64]) -> Vec<Option<f64>> {
+pub fn shares(inventory: &CapacityInventory, cores: &[f64]) -> Vec<Option<f64>> {
     let hosts = || inventory.hosts.iter().map(|host| host.processor).zip(cores);
     let mut machines: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
     for (processor, cores) in hosts().filter_map(|(processor, cores)| Some((processor?, cores))) {

@@ -10,17 +10,17 @@ use trivet_base::catalog::NodeState;
 use trivet_base::types::LeaderPriority;
 use trivet_wire::proto::v1::{CapacityLoss, CapacityNode, CapacityResponse};
 
-use super::inventory::{Forecast, Host, Inventory};
-use super::loss::{self, Loss, SHARE_MAX};
+use super::inventory::{CapacityInventory, Forecast, Host};
+use super::loss::{self, PredictedLoss, SHARE_MAX};
 use super::{size, work};
 
 /// The report, without the steadied recommendation.
-pub fn assess(inventory: &Inventory) -> CapacityResponse {
+pub fn assess(inventory: &CapacityInventory) -> CapacityResponse {
     let hosts = &inventory.hosts;
     let prices = work::prices(inventory);
     let now = loss::shares(inventory, &loss::used(inventory));
     let without = |is_lost: &dyn Fn(&Host) -> bool| {
-        judge(inventory, &prices, &now, &hosts.iter().map(is_lost).collect::<Vec<_>>())
+        assess_loss(inventory, &prices, &now, &hosts.iter().map(is_lost).collect::<Vec<_>>())
     };
 
     let alive = || hosts.iter().filter(|host| host.alive);
@@ -66,9 +66,9 @@ fn all(verdicts: impl IntoIterator<Item = Option<bool>>) -> Option<bool> {
     verdicts.into_iter().min_by_key(rank).flatten()
 }
 
-fn judge(inventory: &Inventory, prices: &[f64], now: &[Option<f64>], lost: &[bool]) -> CapacityLoss {
+fn assess_loss(inventory: &CapacityInventory, prices: &[f64], now: &[Option<f64>], lost: &[bool]) -> CapacityLoss {
     let hosts = &inventory.hosts;
-    let loss = Loss::of(inventory, prices, lost);
+    let loss = PredictedLoss::predict(inventory, prices, lost);
     let is_measured = !hosts.iter().any(Host::is_unmeasured);
     let survivors = || (0..hosts.len()).filter(|&host| !lost[host]);
 
@@ -138,7 +138,7 @@ fn is_crowded(host: &Host, share: Option<f64>) -> bool {
     share > Some(SHARE_MAX) && host.processor.is_some_and(|processor| processor.used / processor.limit <= SHARE_MAX)
 }
 
-fn notes(inventory: &Inventory, now: &[Option<f64>]) -> Vec<String> {
+fn notes(inventory: &CapacityInventory, now: &[Option<f64>]) -> Vec<String> {
     let mut notes = Vec::new();
     let mut note = |hosts: Vec<&Host>, text: &str| {
         let ids: Vec<String> = hosts.iter().map(|host| host.id.0.to_string()).collect();

@@ -9,7 +9,7 @@ use std::time::Duration;
 use trivet_base::catalog::NodeState;
 use trivet_base::types::LeaderPriority;
 
-use super::inventory::{Host, Inventory};
+use super::inventory::{CapacityInventory, Host};
 use super::loss::{self, SHARE_MAX};
 
 /// A quorum survives the loss of a node only among three.
@@ -23,14 +23,14 @@ const RISE_AFTER: Duration = Duration::from_secs(60);
 const FALL_AFTER: Duration = Duration::from_secs(30 * 60);
 
 /// The nodes that count for the size of the cluster, even while they are down.
-pub fn serving(inventory: &Inventory) -> impl Iterator<Item = &Host> {
+pub fn serving(inventory: &CapacityInventory) -> impl Iterator<Item = &Host> {
     inventory.hosts.iter().filter(|host| host.state == NodeState::Serving)
 }
 
 /// The needed number of nodes, and what decides it. `peak` is the highest processor share after any loss, and
 /// `lacks_disk` whether the disks fail any loss. `None` if a measurement is missing.
-pub fn needed(inventory: &Inventory, peak: f64, lacks_disk: bool) -> Option<(usize, &'static str)> {
-    let Inventory { hosts, groups } = inventory;
+pub fn needed(inventory: &CapacityInventory, peak: f64, lacks_disk: bool) -> Option<(usize, &'static str)> {
+    let CapacityInventory { hosts, groups } = inventory;
     let running: Vec<_> = serving(inventory).filter_map(|host| host.processor.zip(host.disk)).collect();
     if running.is_empty() || hosts.iter().any(Host::is_unmeasured) {
         return None;
@@ -81,9 +81,9 @@ pub fn needed(inventory: &Inventory, peak: f64, lacks_disk: bool) -> Option<(usi
 
 /// The needs of the last [`FALL_AFTER`], each with its time, and the one before them.
 #[derive(Debug, Default)]
-pub struct Needs(VecDeque<(Duration, u32)>);
+pub struct NeedHistory(VecDeque<(Duration, u32)>);
 
-impl Needs {
+impl NeedHistory {
     /// Records the present need, and returns the recommendation that follows `current`. An unknown need changes
     /// nothing.
     pub fn recommend(&mut self, now: Duration, current: u32, needed: Option<u32>) -> u32 {
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn the_recommendation_follows_only_lasting_needs() {
-        let mut needs = Needs::default();
+        let mut needs = NeedHistory::default();
         let mut now = Duration::ZERO;
         let mut current = 5;
         let mut after = |seconds: u64, needed: Option<u32>| {

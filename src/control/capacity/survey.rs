@@ -17,10 +17,10 @@ use trivet_node::Node;
 use trivet_node::peers::ask::{ASK_TIMEOUT, Question};
 use trivet_wire::proto::v1::CapacityResponse;
 
-use super::inventory::{Disk, Group, Host, Inventory, Processor, Replica};
+use super::inventory::{CapacityInventory, Disk, Host, MeasuredGroup, MeasuredReplica, Processor};
 use super::report::assess;
-use super::size::Needs;
-use super::usage::{Counters, DiskReading, Meter, ProcessorReading, Rates, Sample};
+use super::size::NeedHistory;
+use super::usage::{DiskReading, ProcessorReading, Rates, ReplicaCounters, UsageMeter, UsageSample};
 use crate::requests::GATHER_TIMEOUT;
 
 /// Requests the measurements of a node.
@@ -69,8 +69,8 @@ struct Lead {
 pub struct Capacity {
     node: Arc<Node>,
     started: Instant,
-    meter: Mutex<Meter>,
-    needs: Mutex<Needs>,
+    meter: Mutex<UsageMeter>,
+    needs: Mutex<NeedHistory>,
     recommended: Mutex<Option<u32>>,
 }
 
@@ -85,7 +85,8 @@ impl Capacity {
         let shards = self.node.replicas().all().into_iter().map(|shard| {
             let group = shard.carrier().unwrap_or(shard.id());
             let load = shard.load();
-            let mut counters = Counters { group, calls: load.requests(), keys: load.written(), ..Counters::default() };
+            let mut counters =
+                ReplicaCounters { group, calls: load.requests(), keys: load.written(), ..ReplicaCounters::default() };
             if group == shard.id() {
                 counters.leads = shard.is_leader();
                 counters.entries = shard.group().applied();
@@ -94,7 +95,7 @@ impl Capacity {
             (shard.id(), counters)
         });
 
-        let sample = Sample { at: self.age(), processor, shards: shards.collect() };
+        let sample = UsageSample { at: self.age(), processor, shards: shards.collect() };
         self.meter.lock().record(sample, disk);
     }
 
@@ -109,7 +110,7 @@ impl Capacity {
     pub fn review(&self) -> BoxFuture<'_, Option<CapacityResponse>> {
         Box::pin(async {
             if !self.node.member().leads_system() {
-                *self.needs.lock() = Needs::default();
+                *self.needs.lock() = NeedHistory::default();
                 return None;
             }
 
@@ -199,19 +200,19 @@ impl Capacity {
     }
 }
 
-fn inventory(directory: &Directory, hosts: Vec<Host>, usages: &[Option<Usage>]) -> Inventory {
+fn inventory(directory: &Directory, hosts: Vec<Host>, usages: &[Option<Usage>]) -> CapacityInventory {
     // A group counts if it serves a shard, and is named after the first one.
-    let mut groups: BTreeMap<ShardId, Group> = BTreeMap::new();
+    let mut groups: BTreeMap<ShardId, MeasuredGroup> = BTreeMap::new();
     for shard in directory.shards().filter(|one| one.id == ShardId::SYSTEM || directory.serving(one.id).is_some()) {
         let row = shard.carrier.and_then(|carrier| directory.shard(carrier)).unwrap_or(shard);
         let group = groups.entry(row.id).or_insert_with(|| group(row, shard.id, &hosts, usages));
         let copies = directory.descriptor(shard.table).map_or(0, |table| table.desired_voters() + table.read_replicas);
         group.copies = group.copies.max(copies as usize);
     }
-    Inventory { hosts, groups: groups.into_values().collect() }
+    CapacityInventory { hosts, groups: groups.into_values().collect() }
 }
 
-fn group(row: &ShardDescriptor, first: ShardId, hosts: &[Host], usages: &[Option<Usage>]) -> Group {
+fn group(row: &ShardDescriptor, first: ShardId, hosts: &[Host], usages: &[Option<Usage>]) -> MeasuredGroup {
     let on = |host: usize| usages[host].as_ref()?.groups.get(&row.id.0);
     let leads = (0..hosts.len()).filter_map(|host| Some((host, on(host)?.lead.as_ref()?)));
     let (leader, lead) = leads.max_by_key(|(_, lead)| lead.term).unzip();
@@ -228,12 +229,12 @@ fn group(row: &ShardDescriptor, first: ShardId, hosts: &[Host], usages: &[Option
         let usage = on(host).filter(|usage| usage.replica == id);
         let lags = lead.is_some_and(|lead| lead.needing_snapshots.contains(&node));
         let works = hosts[host].alive && !lags && (usage.is_some() || usages[host].is_none() || !is_hosted);
-        Some(Replica { host, voter, works, calls: usage.map_or(0.0, |usage| usage.rates.calls) })
+        Some(MeasuredReplica { host, voter, works, calls: usage.map_or(0.0, |usage| usage.rates.calls) })
     };
-    let replicas: Vec<Replica> = members.into_iter().filter_map(replica).collect();
+    let replicas: Vec<MeasuredReplica> = members.into_iter().filter_map(replica).collect();
 
     let is_catalog = first == ShardId::SYSTEM;
-    Group {
+    MeasuredGroup {
         name: if is_catalog { "the catalog".to_owned() } else { format!("shard {}", first.0) },
         is_catalog,
         leader: replicas.iter().position(|replica| replica.works && Some(replica.host) == leader),

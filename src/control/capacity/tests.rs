@@ -3,8 +3,8 @@
 use trivet_base::catalog::NodeState;
 use trivet_base::types::{LeaderPriority, NodeId};
 
-use super::inventory::{Disk, Forecast, Group, Host, Inventory, Processor, Replica, Traffic};
-use super::loss::Loss;
+use super::inventory::{CapacityInventory, Disk, Forecast, Host, MeasuredGroup, MeasuredReplica, Processor, Traffic};
+use super::loss::PredictedLoss;
 use super::report::assess;
 use super::work::prices;
 
@@ -25,12 +25,15 @@ fn host(at: usize, used: f64) -> Host {
 }
 
 /// A group whose first node leads and answers many reads.
-fn group(hosts: &[usize]) -> Group {
+fn group(hosts: &[usize]) -> MeasuredGroup {
     let calls = |host: usize| if host == hosts[0] { 1e6 } else { 0.0 };
-    Group {
+    MeasuredGroup {
         name: "shard 1".to_owned(),
         is_catalog: false,
-        replicas: hosts.iter().map(|&host| Replica { host, voter: true, works: true, calls: calls(host) }).collect(),
+        replicas: hosts
+            .iter()
+            .map(|&host| MeasuredReplica { host, voter: true, works: true, calls: calls(host) })
+            .collect(),
         leader: Some(0),
         copies: hosts.len(),
         bytes: GIB,
@@ -39,14 +42,14 @@ fn group(hosts: &[usize]) -> Group {
 }
 
 /// Each node leads one group, which the next two nodes follow.
-fn ring(nodes: usize, used: f64) -> Inventory {
-    Inventory {
+fn ring(nodes: usize, used: f64) -> CapacityInventory {
+    CapacityInventory {
         hosts: (0..nodes).map(|at| host(at, used)).collect(),
         groups: (0..nodes).map(|at| group(&[at, (at + 1) % nodes, (at + 2) % nodes])).collect(),
     }
 }
 
-fn kill(cluster: &mut Inventory, at: usize) {
+fn kill(cluster: &mut CapacityInventory, at: usize) {
     cluster.hosts[at] = Host { alive: false, processor: None, disk: None, ..cluster.hosts[at].clone() };
     for group in &mut cluster.groups {
         group.replicas.iter_mut().filter(|replica| replica.host == at).for_each(|replica| replica.works = false);
@@ -56,7 +59,7 @@ fn kill(cluster: &mut Inventory, at: usize) {
     }
 }
 
-fn summary(cluster: &Inventory) -> (Option<bool>, Option<u32>) {
+fn summary(cluster: &CapacityInventory) -> (Option<bool>, Option<u32>) {
     let report = assess(cluster);
     (report.survives, report.nodes_needed)
 }
@@ -134,7 +137,7 @@ fn the_size_follows_the_load_but_not_one_hot_node_or_an_outage() {
 }
 
 /// A cluster with zones, read replicas, shared machines, small disks, and nodes in all states.
-fn seeded(seed: u64) -> Inventory {
+fn seeded(seed: u64) -> CapacityInventory {
     let mut state = seed;
     let mut below = |bound: usize| {
         state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -143,7 +146,7 @@ fn seeded(seed: u64) -> Inventory {
     let nodes = 3 + below(6);
     let zones = [1, 1, 3, 8][below(4)];
     let rate = 10 + below(1_500);
-    let mut cluster = Inventory::default();
+    let mut cluster = CapacityInventory::default();
     for at in 0..nodes {
         let (state, priority) = match below(12) {
             0 => (NodeState::Draining, LeaderPriority::Draining),
@@ -158,8 +161,11 @@ fn seeded(seed: u64) -> Inventory {
         let mut free: Vec<usize> = (0..nodes).collect();
         let hosts: Vec<usize> = (0..nodes.min(3 + below(3))).map(|_| free.swap_remove(below(free.len()))).collect();
         let [keys, entries, confirmations] = [4, 1, 2].map(|times| below(times * rate) as f64);
-        let mut group =
-            Group { leader: Some(below(3)), traffic: Traffic { keys, entries, confirmations }, ..group(&hosts) };
+        let mut group = MeasuredGroup {
+            leader: Some(below(3)),
+            traffic: Traffic { keys, entries, confirmations },
+            ..group(&hosts)
+        };
         for (at, replica) in group.replicas.iter_mut().enumerate() {
             (replica.voter, replica.calls) = (at < 3 || below(2) == 0, below(4 * rate) as f64);
         }
@@ -176,21 +182,21 @@ fn seeded(seed: u64) -> Inventory {
     cluster
 }
 
-fn naive_quorum(group: &Group, lost: &[bool]) -> bool {
+fn naive_quorum(group: &MeasuredGroup, lost: &[bool]) -> bool {
     let votes =
         group.replicas.iter().filter(|one| one.voter).map(|one| if one.works && !lost[one.host] { 1 } else { -1 });
     votes.sum::<i32>() > 0
 }
 
 /// Runs one second of the cluster without the lost nodes, with costs in microseconds.
-fn naive_cores(cluster: &Inventory, lost: &[bool]) -> Vec<f64> {
+fn naive_cores(cluster: &CapacityInventory, lost: &[bool]) -> Vec<f64> {
     let call = 15.0;
     let key = 46.0 / 3.0;
     let message = 26.5;
     let entry = 584.0 / 3.0;
     let mut time = vec![0.0; cluster.hosts.len()];
     for group in &cluster.groups {
-        let running: Vec<&Replica> = group.replicas.iter().filter(|one| one.works && !lost[one.host]).collect();
+        let running: Vec<&MeasuredReplica> = group.replicas.iter().filter(|one| one.works && !lost[one.host]).collect();
         let voters: Vec<usize> = running.iter().filter(|one| one.voter).map(|one| one.host).collect();
         let former = group.replicas[group.leader.expect("a leader")].host;
         let mut leader = former;
@@ -221,9 +227,9 @@ fn naive_cores(cluster: &Inventory, lost: &[bool]) -> Vec<f64> {
     time.into_iter().map(|time| time / 1e6).collect()
 }
 
-fn naive_copies(cluster: &Inventory, lost: &[bool]) -> u64 {
+fn naive_copies(cluster: &CapacityInventory, lost: &[bool]) -> u64 {
     let stays = |at: &usize| !lost[*at] && cluster.hosts[*at].alive && cluster.hosts[*at].state != NodeState::Draining;
-    let of_group = |group: &Group| {
+    let of_group = |group: &MeasuredGroup| {
         let possible = (0..lost.len()).filter(stays).count().min(group.replicas.len());
         (possible - group.replicas.iter().filter(|one| stays(&one.host)).count()) as u64 * group.bytes
     };
@@ -243,7 +249,7 @@ fn seeded_losses_agree_with_the_naive_model() {
                 stopped += 1;
                 continue;
             }
-            let loss = Loss::of(&cluster, &prices(&cluster), &lost);
+            let loss = PredictedLoss::predict(&cluster, &prices(&cluster), &lost);
             let naive = naive_cores(&cluster, &lost);
             let agree = loss.cores.iter().zip(&naive).all(|(one, two)| (one - two).abs() < 1e-9);
             assert!(agree, "seed {seed}: {loss:?} instead of {naive:?}");

@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use trivet_base::types::ShardId;
 
-use super::growth::Growth;
+use super::growth::DiskGrowth;
 use super::inventory::{Disk, Processor, Traffic};
 
 /// The rates cover this many intervals between samples.
@@ -45,7 +45,7 @@ pub struct DiskReading {
 
 /// The counters of one replica. A guest counts no entries and confirmations, because they belong to its carrier.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Counters {
+pub struct ReplicaCounters {
     pub group: ShardId,
     pub leads: bool,
     pub calls: u64,
@@ -62,16 +62,16 @@ pub struct Rates {
 }
 
 /// All counters at one time.
-pub struct Sample {
+pub struct UsageSample {
     pub at: Duration,
     pub processor: Option<ProcessorReading>,
-    pub shards: BTreeMap<ShardId, Counters>,
+    pub shards: BTreeMap<ShardId, ReplicaCounters>,
 }
 
-impl Sample {
+impl UsageSample {
     /// Whether the node had the same quota and led the same groups in both samples.
-    fn is_like(&self, other: &Sample) -> bool {
-        let quota = |sample: &Sample| sample.processor.map(|reading| reading.quota);
+    fn is_like(&self, other: &UsageSample) -> bool {
+        let quota = |sample: &UsageSample| sample.processor.map(|reading| reading.quota);
         quota(self) == quota(other) && self.led().eq(other.led())
     }
 
@@ -82,15 +82,15 @@ impl Sample {
 
 /// The recent samples of a node.
 #[derive(Default)]
-pub struct Meter {
-    samples: VecDeque<Sample>,
+pub struct UsageMeter {
+    samples: VecDeque<UsageSample>,
     disk: Option<DiskReading>,
-    growth: Growth,
+    growth: DiskGrowth,
 }
 
-impl Meter {
+impl UsageMeter {
     /// Adds a sample that is newer than all others.
-    pub fn record(&mut self, sample: Sample, disk: Option<DiskReading>) {
+    pub fn record(&mut self, sample: UsageSample, disk: Option<DiskReading>) {
         self.disk = disk;
         if let Some(disk) = disk {
             self.growth.record(sample.at, disk.left);
@@ -149,7 +149,7 @@ impl Meter {
     }
 }
 
-fn seconds_between(first: &Sample, last: &Sample) -> Option<f64> {
+fn seconds_between(first: &UsageSample, last: &UsageSample) -> Option<f64> {
     (last.at > first.at).then(|| (last.at - first.at).as_secs_f64())
 }
 
@@ -158,12 +158,12 @@ mod tests {
     use super::*;
 
     /// A node with half a core, and a carrier with two guests. Each guest answers a call per used millisecond.
-    fn sample(second: u64, used_ms: u64, throttled_ms: u64, leads: bool) -> Sample {
-        let carrier = Counters { group: ShardId(9), leads, ..Counters::default() };
-        let guest = Counters { calls: used_ms, ..carrier };
+    fn sample(second: u64, used_ms: u64, throttled_ms: u64, leads: bool) -> UsageSample {
+        let carrier = ReplicaCounters { group: ShardId(9), leads, ..ReplicaCounters::default() };
+        let guest = ReplicaCounters { calls: used_ms, ..carrier };
         let quota = Some(0.5);
         let idle_ms = second * 3_000;
-        Sample {
+        UsageSample {
             at: Duration::from_secs(second),
             processor: Some(ProcessorReading { machine: 1, cores: 4.0, quota, used_ms, idle_ms, throttled_ms }),
             shards: [(ShardId(1), guest), (ShardId(2), guest), (ShardId(9), carrier)].into(),
@@ -173,7 +173,7 @@ mod tests {
     #[test]
     fn the_quota_limits_a_node_and_so_do_other_processes_in_its_cgroup() {
         for (throttled_ms, limit) in [(0, 0.5), (3_000, 0.25), (9_000, 0.125)] {
-            let mut meter = Meter::default();
+            let mut meter = UsageMeter::default();
             meter.record(sample(0, 0, 0, true), None);
             assert_eq!(meter.processor(), None);
             meter.record(sample(4, 500, throttled_ms, true), None);
@@ -183,7 +183,7 @@ mod tests {
 
     #[test]
     fn a_new_leader_forgets_its_time_as_a_follower() {
-        let mut meter = Meter::default();
+        let mut meter = UsageMeter::default();
         (0..=20).for_each(|second| meter.record(sample(second, second * 10, 0, false), None));
         assert_eq!((meter.samples.len(), meter.rates()[&ShardId(9)].calls), (INTERVALS_MAX + 1, 20.0));
         meter.record(sample(21, 300, 0, true), None);

@@ -8,7 +8,7 @@
 //! of shards"), which covers three replicas. They only divide: the *price* of a unit is each node's measured time
 //! divided by its work. So large values, TLS, views and compactions are included, spread over the node's groups.
 
-use super::inventory::{Group, Inventory, Replica};
+use super::inventory::{CapacityInventory, MeasuredGroup, MeasuredReplica};
 
 /// A get without its round takes this many microseconds.
 const CALL_US: f64 = 15.0;
@@ -20,15 +20,15 @@ const MESSAGE: f64 = 106.0 / CALL_US / 4.0;
 const ENTRY: f64 = (690.0 / CALL_US - 4.0 * MESSAGE) / 3.0;
 
 /// The work of each role in a group, without the calls.
-pub struct Roles {
+pub struct RoleWork {
     pub leader: f64,
     voter: f64,
     pub learner: f64,
 }
 
-impl Roles {
+impl RoleWork {
     /// The work while exactly those replicas take part for which `runs` is true.
-    pub fn of(group: &Group, runs: impl Fn(&Replica) -> bool) -> Roles {
+    pub fn for_group(group: &MeasuredGroup, runs: impl Fn(&MeasuredReplica) -> bool) -> RoleWork {
         let running = || group.replicas.iter().filter(|replica| runs(replica));
         let followers = running().count().saturating_sub(1) as f64;
         let following_voters = running().filter(|replica| replica.voter).count().saturating_sub(1) as f64;
@@ -40,7 +40,7 @@ impl Roles {
         // The leader asks only as many voters as a quorum needs.
         let confirming = traffic.confirmations * MESSAGE * (group.majority() - 1) as f64;
 
-        Roles {
+        RoleWork {
             leader: storing + replicating * followers + confirming,
             voter: storing + replicating + confirming / following_voters.max(1.0),
             learner: storing + replicating,
@@ -48,14 +48,14 @@ impl Roles {
     }
 
     /// The work of a replica that does not lead.
-    pub fn following(&self, replica: &Replica) -> f64 {
+    pub fn following(&self, replica: &MeasuredReplica) -> f64 {
         if replica.voter { self.voter } else { self.learner }
     }
 }
 
 /// For each running replica of the group: the position of its node in the inventory, and its units of work per second.
-pub fn present(group: &Group) -> impl Iterator<Item = (usize, f64)> {
-    let roles = Roles::of(group, |replica| replica.works);
+pub fn present(group: &MeasuredGroup) -> impl Iterator<Item = (usize, f64)> {
+    let roles = RoleWork::for_group(group, |replica| replica.works);
     group.replicas.iter().enumerate().filter(|(_, replica)| replica.works).map(move |(at, replica)| {
         let role = if group.leader == Some(at) { roles.leader } else { roles.following(replica) };
         (replica.host, role + replica.calls)
@@ -63,7 +63,7 @@ pub fn present(group: &Group) -> impl Iterator<Item = (usize, f64)> {
 }
 
 /// The cores that one unit of work takes on each node; zero without a measurement.
-pub fn prices(inventory: &Inventory) -> Vec<f64> {
+pub fn prices(inventory: &CapacityInventory) -> Vec<f64> {
     let mut sums = vec![0.0_f64; inventory.hosts.len()];
     for (host, work) in inventory.groups.iter().flat_map(present) {
         sums[host] += work;

@@ -24,13 +24,13 @@ tokio::task_local! {
 /// The objects that must be unchanged when the catalog changes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Conditions {
-    objects: Vec<Seen>,
+    objects: Vec<SeenObject>,
     /// For the runner of a mirror: the link that the mirror row must have.
     mirror: Option<LinkId>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-struct Seen {
+struct SeenObject {
     kind: i32,
     name: String,
     id: u64,
@@ -61,7 +61,7 @@ impl Conditions {
             return Err(Error::invalid(text));
         }
 
-        let seen = |it: &ExpectedObject| Seen {
+        let seen = |it: &ExpectedObject| SeenObject {
             kind: it.kind,
             name: it.name.clone(),
             id: it.id,
@@ -95,7 +95,7 @@ pub fn build(directory: &Directory, change: impl FnOnce(&Directory) -> Result<Op
         mirrored::require_role(directory, link)?;
     }
 
-    for Seen { kind, name, id, definition } in conditions.into_iter().flat_map(|all| all.objects) {
+    for SeenObject { kind, name, id, definition } in conditions.into_iter().flat_map(|all| all.objects) {
         let kind =
             ObjectKind::try_from(kind).map_err(|_| Error::invalid("unknown kind of object: upgrade all nodes"))?;
         let found = objects::find(directory, kind, &name).unwrap_or_default();
@@ -130,13 +130,13 @@ pub fn is_done(directory: &Directory, expected: &[ExpectedObject]) -> bool {
     let has_result = |object: &ExpectedObject| {
         let found = objects::find(directory, object.kind(), &object.name).unwrap_or_default().definition;
         found == object.after
-            || without(&found, "until_ms").is_some_and(|rest| Some(rest) == without(&object.after, "until"))
+            || without_field(&found, "until_ms").is_some_and(|rest| Some(rest) == without_field(&object.after, "until"))
     };
     expected.iter().any(|object| object.before != object.after) && expected.iter().all(has_result)
 }
 
 /// The other fields of a definition that has this field.
-fn without(definition: &str, field: &str) -> Option<Map<String, Value>> {
+fn without_field(definition: &str, field: &str) -> Option<Map<String, Value>> {
     let mut fields: Map<String, Value> = serde_json::from_str(definition).ok()?;
     fields.remove(field).map(|_| fields)
 }

@@ -8,14 +8,14 @@ use trivet_base::types::{Error, NodeId, Reason, Result, Timestamp};
 use trivet_node::Node;
 
 use crate::handle::Control;
-use crate::requests::{VERB_TIMEOUT, report_within};
+use crate::requests::{CHANGE_TIMEOUT, report_within};
 
 /// How long a change waits until the other nodes know about it.
 const KNOWN_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a list of tables waits for the newest catalog.
 const LIST_WAIT: Duration = Duration::from_secs(1);
 /// Interval between checks.
-const LOOK_WAIT: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 impl Control {
     /// Prepares for a list of all tables or views: updates this node's catalog cache if the catalog can be read soon.
@@ -35,7 +35,7 @@ impl Control {
 /// receive it in time.
 pub async fn wait_for_newest(node: &Node) -> Result<()> {
     let newest = node.member().newest_revision().await?;
-    timeout(VERB_TIMEOUT, node.member().wait_for_revision(newest)).await.ok_or_else(|| {
+    timeout(CHANGE_TIMEOUT, node.member().wait_for_revision(newest)).await.ok_or_else(|| {
         let text = "this node gets no updates of the catalog; send the request to another node";
         Error::new(Reason::TooStale, text)
     })
@@ -43,7 +43,7 @@ pub async fn wait_for_newest(node: &Node) -> Result<()> {
 
 /// Waits until this node's catalog cache contains a change that has taken effect.
 pub async fn wait_for_revision(node: &Node, revision: Timestamp) -> Result<()> {
-    timeout(VERB_TIMEOUT, node.member().wait_for_revision(revision)).await.ok_or_else(|| {
+    timeout(CHANGE_TIMEOUT, node.member().wait_for_revision(revision)).await.ok_or_else(|| {
         Error::new(
             Reason::ResultUndetermined,
             "the change was made, but this node's catalog cache does not show it yet",
@@ -56,7 +56,7 @@ pub async fn wait_for_revision(node: &Node, revision: Timestamp) -> Result<()> {
 pub async fn wait_until_known(node: &Node, revision: Timestamp) {
     node.member().wait_for_revision(revision).await;
 
-    let mut attempts = Attempts::within(node.clock(), KNOWN_TIMEOUT, LOOK_WAIT);
+    let mut attempts = Attempts::within(node.clock(), KNOWN_TIMEOUT, POLL_INTERVAL);
     loop {
         let nodes: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
         let reports = join_all(nodes.into_iter().map(|id| report_within(node, id))).await;

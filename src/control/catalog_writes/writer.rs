@@ -22,7 +22,7 @@ const CHANGE_TRIES: usize = 8;
 pub const STEP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Builds a change. It is boxed so that the loop which writes changes is compiled once, not for each caller.
-type Build<'a> = Box<dyn FnMut(&Directory) -> Result<Option<Write>> + Send + 'a>;
+type BuildChange<'a> = Box<dyn FnMut(&Directory) -> Result<Option<Write>> + Send + 'a>;
 
 /// Changes the catalog by compare-and-swap. Every node has one writer, which works only while the node leads shard 0.
 pub struct CatalogWriter {
@@ -155,7 +155,7 @@ impl CatalogWriter {
         Ok(last)
     }
 
-    async fn fence_and_write(&self, mut build: Build<'_>, unfenced: Unfenced) -> Result<bool> {
+    async fn fence_and_write(&self, mut build: BuildChange<'_>, unfenced: Unfenced) -> Result<bool> {
         // Most changes take no name away, and end here.
         let mut names = Vec::new();
         let unless_names_change = |directory: &Directory| {
@@ -189,7 +189,7 @@ impl CatalogWriter {
         Fenced::begun(&self.node.directory(), names)
     }
 
-    async fn write_until_applied(&self, mut build: Build<'_>) -> Result<bool> {
+    async fn write_until_applied(&self, mut build: BuildChange<'_>) -> Result<bool> {
         let _one_at_a_time = self.changing.lock().await;
         for _ in 0..CHANGE_TRIES {
             let deadline = self.node.clock().now() + STEP_TIMEOUT;

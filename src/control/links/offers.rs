@@ -14,7 +14,7 @@ use super::table;
 /// How long a new link waits for a runner that has just started, or whose connections file has just changed.
 const OFFER_TIMEOUT: Duration = Duration::from_secs(3);
 /// Interval between checks.
-const LOOK_WAIT: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Maximum number of pages of offers.
 const PAGES_MAX: usize = 8;
 
@@ -60,7 +60,7 @@ pub async fn wait_for_cluster_connection(node: &Node, name: &str) -> Result<()> 
 
 async fn wait_for<T>(node: &Node, check: impl Fn(&[RunnerOffer]) -> Result<T>) -> Result<T> {
     let attempt = || async { check(&offers(node).await?) };
-    Attempts::within(node.clock(), OFFER_TIMEOUT, LOOK_WAIT).poll(attempt, Result::is_ok).await
+    Attempts::within(node.clock(), OFFER_TIMEOUT, POLL_INTERVAL).poll(attempt, Result::is_ok).await
 }
 
 /// The readable offers. Those of runners that have ended expire.

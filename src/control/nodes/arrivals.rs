@@ -19,23 +19,23 @@ const STARTING_MAX: Duration = Duration::from_secs(5);
 /// Timeout of the request to a node that was silent lately.
 const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
 /// Interval between checks.
-const LOOK_WAIT: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Returns the nodes that can be reached. If this node has just `started`, it first waits until `wanted` nodes can be
+/// Returns the nodes that can be reached. If this node has just `started`, it first waits until `needed` nodes can be
 /// reached, or all nodes if there are fewer.
-pub async fn arrivals(node: &Node, started: Instant, wanted: usize) -> BTreeSet<NodeId> {
+pub async fn arrivals(node: &Node, started: Instant, needed: usize) -> BTreeSet<NodeId> {
     loop {
         let directory = node.directory();
         let nodes: Vec<(NodeId, &str)> = directory.nodes().map(|row| (row.id, row.address.as_str())).collect();
-        let mut here: BTreeSet<NodeId> =
+        let mut reachable: BTreeSet<NodeId> =
             nodes.iter().map(|&(id, _)| id).filter(|&id| node.member().is_alive(id)).collect();
 
-        if here.len() < wanted.min(nodes.len()) {
-            let silent: Vec<_> = nodes.iter().filter(|(id, _)| !here.contains(id)).collect();
+        if reachable.len() < needed.min(nodes.len()) {
+            let silent: Vec<_> = nodes.iter().filter(|(id, _)| !reachable.contains(id)).collect();
             let asked = silent.iter().map(|(_, address)| node.member().peers().who_is_at(address, ANSWER_TIMEOUT));
             let answers = join_all(asked).await.into_iter().flatten();
             let cluster = node.member().identity().map(|identity| identity.cluster);
-            here.extend(answers.filter(|answer| answer.cluster == cluster).map(|answer| answer.node));
+            reachable.extend(answers.filter(|answer| answer.cluster == cluster).map(|answer| answer.node));
         }
 
         // Initial members that have neither joined nor left are probably still starting.
@@ -47,10 +47,10 @@ pub async fn arrivals(node: &Node, started: Instant, wanted: usize) -> BTreeSet<
             Bootstrap::Join { .. } => 0,
         };
 
-        let complete = here.len() >= wanted.min(nodes.len() + to_come);
+        let complete = reachable.len() >= needed.min(nodes.len() + to_come);
         if complete || node.clock().now().saturating_duration_since(started) >= STARTING_MAX {
-            return here;
+            return reachable;
         }
-        sleep(LOOK_WAIT).await;
+        sleep(POLL_INTERVAL).await;
     }
 }

@@ -15,8 +15,8 @@ use trivet_node::{Node, ReportAsk};
 use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
-use crate::requests::{VERB_TIMEOUT, ask_leader, gather, report_of};
-use crate::sharding::copies::{ADD_A_NODE, Prospects};
+use crate::requests::{CHANGE_TIMEOUT, ask_leader, gather, report_of};
+use crate::sharding::copies::{ADD_A_NODE, DrainProspects};
 
 /// Interval between checks whether the catalog's group has removed a node.
 const REMOVAL_CHECK_EVERY: Duration = Duration::from_millis(100);
@@ -129,7 +129,7 @@ pub async fn decommission(node: &Node, id: NodeId, dry_run: bool) -> Result<()> 
     let staying: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
     let mut confirmations: FuturesUnordered<_> =
         staying.into_iter().map(|other| wait_for_removal(node, other, revision)).collect();
-    timeout(VERB_TIMEOUT, confirmations.next()).await.flatten().ok_or_else(|| {
+    timeout(CHANGE_TIMEOUT, confirmations.next()).await.flatten().ok_or_else(|| {
         let text = format!(
             "node {} is leaving, but the catalog may still need its vote: keep it running, start the nodes that are \
              down, and repeat the command",
@@ -209,7 +209,7 @@ fn why_it_cannot_drain(node: &Node, id: NodeId, silent: &[NodeId]) -> Option<Str
         ));
     }
 
-    let prospects = Prospects::of(&node.directory(), id, |other| !silent.contains(&other));
+    let prospects = DrainProspects::for_node(&node.directory(), id, |other| !silent.contains(&other));
     let state = format!("node {} {}", id.0, if silent.contains(&id) { "is down" } else { "is not empty" });
     if prospects.without_majority > 0 {
         Some(format!(

@@ -59,20 +59,20 @@ async fn suspend_views(writer: &CatalogWriter) -> Result<()> {
 }
 
 /// Does the next step of a recovery, on the leader of shard 0.
-pub async fn look(writer: &CatalogWriter) -> Result<()> {
+pub async fn advance_recovery(writer: &CatalogWriter) -> Result<()> {
     record(writer).await?;
 
     let directory = writer.node().directory();
     let Some(row) = directory.recovery() else { return Ok(()) };
-    adopt(writer, row).await?;
+    adopt_survivors(writer, row).await?;
     if row.shards.is_empty() {
-        dismiss(writer, &directory, row).await?;
+        remove_lost_nodes(writer, &directory, row).await?;
     }
     Ok(())
 }
 
 /// Updates the catalog's rows of those recovered shards whose surviving replica is the leader.
-async fn adopt(writer: &CatalogWriter, row: &RecoveryRow) -> Result<()> {
+async fn adopt_survivors(writer: &CatalogWriter, row: &RecoveryRow) -> Result<()> {
     let mut reports: BTreeMap<NodeId, NodeReport> = BTreeMap::new();
     for id in row.shards.iter().map(|recovered| recovered.heir.node).collect::<BTreeSet<_>>() {
         if let Some(report) = report_of(writer.node(), id).await {
@@ -99,7 +99,7 @@ async fn adopt(writer: &CatalogWriter, row: &RecoveryRow) -> Result<()> {
 }
 
 /// Removes the lost nodes on which no replica is placed any more.
-async fn dismiss(writer: &CatalogWriter, directory: &Directory, row: &RecoveryRow) -> Result<()> {
+async fn remove_lost_nodes(writer: &CatalogWriter, directory: &Directory, row: &RecoveryRow) -> Result<()> {
     let node = writer.node();
     for lost in &row.lost {
         let there = directory.node(lost.node).is_some_and(|node| node.incarnation == lost.incarnation);

@@ -14,7 +14,7 @@ use trivet_node::{Node, NodeReport};
 
 use crate::catalog_writes::writer::{CatalogWriter, STEP_TIMEOUT};
 use crate::requests::{GATHER_TIMEOUT, led_by, report_within};
-use crate::sharding::guests::apart;
+use crate::sharding::guests::outside_carriers;
 use crate::sharding::shards::descriptor_of;
 
 /// A voter counts as a copy of its shard if it lacks at most this many of the entries that the leader has applied.
@@ -25,7 +25,7 @@ pub async fn replace_here(writer: &CatalogWriter, NewReplicaAsk { shard, replica
     let before = descriptor_of(writer.node(), shard)?;
     let changing = || obstacle(format!("shard {} is changing", shard.0));
     let on = before.replicas.iter().find(|listed| listed.id == replica).ok_or_else(changing)?.node;
-    Health::without(writer.node(), on).await.check(&before)?;
+    PeerHealth::without(writer.node(), on).await.check(&before)?;
 
     let build = |directory: &Directory| {
         // A guest that leaves its carrier keeps its data, under new replica ids.
@@ -41,13 +41,13 @@ pub async fn replace_here(writer: &CatalogWriter, NewReplicaAsk { shard, replica
         change::move_replica(directory, shard, damaged.id, on).map(|(_, write)| Some(write))
     };
 
-    apart(writer, &[shard], || writer.write_if_due(build)).await.map(drop)
+    outside_carriers(writer, &[shard], || writer.write_if_due(build)).await.map(drop)
 }
 
 /// Checks that all shards can do without the store of a node.
 pub async fn permit_new_store(node: &Node, NewStoreAsk(damaged): NewStoreAsk) -> Result<()> {
     node.member().catch_up_with_catalog(node.clock().now() + STEP_TIMEOUT).await?;
-    let health = Health::without(node, damaged).await;
+    let health = PeerHealth::without(node, damaged).await;
     let directory = node.directory();
     if directory.node(damaged).is_none() {
         return Err(obstacle(format!("node {} is not a member of the cluster", damaged.0)));
@@ -67,21 +67,21 @@ fn obstacle(why: String) -> Error {
 }
 
 /// The reports of all nodes that respond, except the damaged one.
-struct Health {
+struct PeerHealth {
     damaged: NodeId,
     reports: BTreeMap<NodeId, NodeReport>,
     damage: BTreeMap<NodeId, DamageReport>,
 }
 
-impl Health {
-    async fn without(node: &Node, damaged: NodeId) -> Health {
+impl PeerHealth {
+    async fn without(node: &Node, damaged: NodeId) -> PeerHealth {
         let others: Vec<NodeId> = node.directory().nodes().map(|row| row.id).filter(|&id| id != damaged).collect();
         let ask = |id| async move {
             let report = report_within(node, id).await?;
             Some(((id, report), (id, node.member().damage_on(id, GATHER_TIMEOUT).await?)))
         };
         let (reports, damage) = join_all(others.into_iter().map(ask)).await.into_iter().flatten().unzip();
-        Health { damaged, reports, damage }
+        PeerHealth { damaged, reports, damage }
     }
 
     /// Checks that no replicas differ without a majority. A new store could copy the wrong rows, and give them one.
@@ -137,12 +137,12 @@ mod tests {
     use super::*;
 
     /// Whether node 1 may give up its replica. Node 2 leads, and replica `n` is on node `n`.
-    fn permits(voters: u64, change: impl FnOnce(&mut Health)) -> bool {
+    fn permits(voters: u64, change: impl FnOnce(&mut PeerHealth)) -> bool {
         let incarnation = Incarnation(1);
         let role = ReplicaRole::Voter;
         let replica = |id| ReplicaDescriptor { id: ReplicaId(id), node: NodeId(id), incarnation, role };
         let row = ShardDescriptor::new(ShardId(7), TableId(1), (vec![1], vec![2]), (1..=voters).map(replica).collect());
-        let mut health = Health { damaged: NodeId(1), reports: BTreeMap::new(), damage: BTreeMap::new() };
+        let mut health = PeerHealth { damaged: NodeId(1), reports: BTreeMap::new(), damage: BTreeMap::new() };
         for id in 2..=voters {
             let shard = json!({
                 "shard": 7, "replica": id, "part": if id == 2 { "leader" } else { "follower" }, "term": 4,
@@ -157,7 +157,7 @@ mod tests {
         health.check(&row).and(health.check_undisputed()).is_ok()
     }
 
-    fn replica_on(health: &mut Health, node: u64) -> &mut trivet_node::ShardReport {
+    fn replica_on(health: &mut PeerHealth, node: u64) -> &mut trivet_node::ShardReport {
         &mut health.reports.get_mut(&NodeId(node)).unwrap().shards[0]
     }
 
@@ -165,7 +165,7 @@ mod tests {
     fn a_repair_needs_healthy_voters_and_an_undamaged_majority_on_other_nodes() {
         assert_eq!([1, 2, 3, 5].map(|voters| permits(voters, |_| {})), [false, false, true, true]);
         let damage = |shard| {
-            move |health: &mut Health| {
+            move |health: &mut PeerHealth| {
                 health.damage.insert(NodeId(3), DamageReport { store: false, shards: [ShardId(shard)].into() });
             }
         };

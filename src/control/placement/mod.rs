@@ -43,7 +43,7 @@ use std::collections::BTreeMap;
 
 pub use readers::place_readers;
 
-use share::Bounds;
+use share::ShareBounds;
 use trivet_base::types::{Error, NodeId, Reason, Result, ShardId};
 
 /// Default tolerance: how far above its fair share a node may get, as a fraction. A tenth keeps nodes nearly even and
@@ -112,7 +112,7 @@ pub fn place(nodes: &[Candidate], shards: &[ShardId], replication: usize, epsilo
     }
 
     let orders = ring::orders(&usable, shards);
-    let mut bounds = Bounds::new(&usable, shards.len(), replication, epsilon);
+    let mut bounds = ShareBounds::new(&usable, shards.len(), replication, epsilon);
     let chosen: Vec<Vec<usize>> = orders.iter().map(|order| choose(&usable, order, &mut bounds, replication)).collect();
     Ok(leaders::first(&usable, chosen)
         .into_iter()
@@ -121,7 +121,7 @@ pub fn place(nodes: &[Candidate], shards: &[ShardId], replication: usize, epsilo
 }
 
 /// Chooses the replicas of one shard, given its order of nodes.
-fn choose(nodes: &[Candidate], order: &[usize], bounds: &mut Bounds, replication: usize) -> Vec<usize> {
+fn choose(nodes: &[Candidate], order: &[usize], bounds: &mut ShareBounds, replication: usize) -> Vec<usize> {
     bounds.begin_shard();
     let mut chosen: Vec<usize> = Vec::with_capacity(replication);
     let mut used: BTreeMap<&str, usize> = BTreeMap::new();

@@ -23,8 +23,8 @@ use std::collections::BTreeMap;
 use super::Candidate;
 
 /// How many replicas each node and each unit may still take.
-pub struct Bounds {
-    nodes: Vec<Budget>,
+pub struct ShareBounds {
+    nodes: Vec<NodeBudget>,
     /// The unit of each node.
     unit_of: Vec<usize>,
     /// For each unit, how many replicas its nodes may still take together.
@@ -37,15 +37,15 @@ pub struct Bounds {
     slack: usize,
 }
 
-struct Budget {
+struct NodeBudget {
     capacity: u64,
     held: u64,
     left: usize,
 }
 
-impl Bounds {
+impl ShareBounds {
     /// Bounds for placing `shards` shards with `replication` replicas each.
-    pub fn new(nodes: &[Candidate], shards: usize, replication: usize, epsilon: f64) -> Bounds {
+    pub fn new(nodes: &[Candidate], shards: usize, replication: usize, epsilon: f64) -> ShareBounds {
         let unit_of = units(nodes, replication);
         let count = unit_of.iter().max().map_or(0, |&last| last + 1);
         let mut by_unit = vec![Pile { capacity: 0, load: 0, dealt: 0 }; count];
@@ -76,10 +76,13 @@ impl Bounds {
             units[unit] += left[at];
         }
 
-        let budget =
-            |(node, left): (&Candidate, usize)| Budget { capacity: node.capacity.into(), held: node.load.into(), left };
+        let budget = |(node, left): (&Candidate, usize)| NodeBudget {
+            capacity: node.capacity.into(),
+            held: node.load.into(),
+            left,
+        };
         let nodes = nodes.iter().zip(left).map(budget).collect();
-        Bounds { nodes, unit_of, units, replication, to_come: shards, slack: 0 }
+        ShareBounds { nodes, unit_of, units, replication, to_come: shards, slack: 0 }
     }
 
     /// Begins to place the next shard.

@@ -109,7 +109,7 @@ pub fn split_wanted(shard: &Observed<'_>, layout: &Layout, sizes: &Sizes) -> Spl
     if !shard.hot_for.is_due(sizes) || total < SAMPLE_MIN {
         return Split::Keep;
     }
-    if let Some((at, left_percent)) = even_cut(shard.start, shard.end, shard.sample, layout) {
+    if let Some((at, left_percent)) = even_split_key(shard.start, shard.end, shard.sample, layout) {
         return Split::ForLoad { at, left_percent };
     }
 
@@ -123,7 +123,12 @@ pub fn split_wanted(shard: &Observed<'_>, layout: &Layout, sizes: &Sizes) -> Spl
 
 /// The split key that divides the sampled requests of a range most evenly, and the percentage of them on its left side.
 /// `None` if every split key leaves more than [`SIDE_PERCENT_MAX`] on one side.
-pub(crate) fn even_cut(start: &[u8], end: &[u8], sample: &[(Bytes, u64)], layout: &Layout) -> Option<(Bytes, u64)> {
+pub(crate) fn even_split_key(
+    start: &[u8],
+    end: &[u8],
+    sample: &[(Bytes, u64)],
+    layout: &Layout,
+) -> Option<(Bytes, u64)> {
     let total: u64 = sample.iter().map(|(_, count)| count).sum();
     let mut best: Option<(Bytes, u64)> = None;
     let mut left = 0u64;

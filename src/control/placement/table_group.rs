@@ -230,12 +230,12 @@ mod tests {
 
         /// Lets one table have all load, on a carrier whose leader uses this many thousandths of its core.
         fn load(&mut self, table: u32, used: u64) {
-            for shard in &mut self.cluster.picture.shards {
+            for shard in &mut self.cluster.inventory.shards {
                 shard.carrier = Some(ShardId(99));
                 shard.leader = Some(NodeId(1));
                 shard.load = if shard.table.0 == table { 100 } else { 1 };
             }
-            for node in &mut self.cluster.picture.nodes {
+            for node in &mut self.cluster.inventory.nodes {
                 let used = if node.node == NodeId(1) { used } else { 0 };
                 node.processors = Some(Processors { usable: 1_000, used, idle: 1_000 });
             }
@@ -244,7 +244,7 @@ mod tests {
         fn is_about_to_gather(&self, table: u32) -> bool {
             self.planner.is_about_to_gather(
                 &[TableId(table)].into(),
-                &self.cluster.picture,
+                &self.cluster.inventory,
                 &Sizes::default(),
                 self.now,
             )
@@ -254,9 +254,9 @@ mod tests {
             let tables = [TableId(1)].into();
             for _ in 0..seconds {
                 self.now += Duration::from_secs(1);
-                self.planner.observe(&tables, &self.cluster.picture, &Sizes::default(), self.now);
+                self.planner.observe(&tables, &self.cluster.inventory, &Sizes::default(), self.now);
             }
-            self.planner.is_together(&tables, &self.cluster.picture)
+            self.planner.is_together(&tables, &self.cluster.inventory)
         }
     }
 
@@ -288,14 +288,14 @@ mod tests {
             let mut watched = Watched::on(nodes);
             watched.cluster.add_table(3, 8, 3).unwrap();
             watched.load(1, 950);
-            let picture = &mut watched.cluster.picture;
-            picture.shards.iter_mut().for_each(|shard| shard.bytes = if shard.table.0 == 2 { view_bytes } else { 0 });
+            let inventory = &mut watched.cluster.inventory;
+            inventory.shards.iter_mut().for_each(|shard| shard.bytes = if shard.table.0 == 2 { view_bytes } else { 0 });
 
             let mut planner = GroupPlanner::default();
             for second in 0..60 {
-                planner.observe(&group, picture, &Sizes::default(), Duration::from_secs(second));
+                planner.observe(&group, inventory, &Sizes::default(), Duration::from_secs(second));
             }
-            assert_eq!(planner.together(&group, picture), first(together), "{nodes} nodes");
+            assert_eq!(planner.together(&group, inventory), first(together), "{nodes} nodes");
         }
     }
 
@@ -319,7 +319,7 @@ mod tests {
         for (bytes, is_together) in
             [(BYTES_MAX, false), (FILLED_BYTES, true), (BYTES_MAX, true), (BYTES_MAX + 1, false)]
         {
-            watched.cluster.picture.shards.iter_mut().for_each(|shard| shard.bytes = 0);
+            watched.cluster.inventory.shards.iter_mut().for_each(|shard| shard.bytes = 0);
             watched.cluster.shard(ShardId(1)).bytes = bytes;
             assert_eq!(watched.is_together_after(10), is_together, "{bytes}");
         }

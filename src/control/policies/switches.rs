@@ -16,7 +16,7 @@ use crate::policies::rules::{RulesAsk, change_rules_here, create_quotas_table, r
 use crate::requests::gather;
 
 /// Interval between checks.
-const LOOK_WAIT: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Does the work until the node begins to stop.
 pub async fn run(writer: Arc<CatalogWriter>) {
@@ -25,7 +25,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
     let started = node.clock().now();
     let rounds = async {
         loop {
-            sleep(LOOK_WAIT).await;
+            sleep(POLL_INTERVAL).await;
             if !node.member().leads_system() {
                 breakers.clear();
                 continue;
@@ -33,7 +33,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
 
             let done = [
                 turn_switches(&writer, &mut breakers, started).await,
-                look(&writer).await,
+                maintain_rules(&writer).await,
                 quotas::measure(&writer).await,
             ];
             for error in done.into_iter().filter_map(Result::err) {
@@ -44,7 +44,7 @@ pub async fn run(writer: Arc<CatalogWriter>) {
     node.member().life().run_until_stopping(rounds).await;
 }
 
-async fn look(writer: &CatalogWriter) -> Result<()> {
+async fn maintain_rules(writer: &CatalogWriter) -> Result<()> {
     let directory = writer.node().directory();
     let now_ms = writer.node().clock().wall_ms();
     if directory.rules().any(|(_, rule)| rule.is_due_to_return(now_ms)) {

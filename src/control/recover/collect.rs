@@ -91,7 +91,7 @@ impl Collected {
         let applied = system.map_or(Timestamp::ZERO, Survivor::newest);
         let mut catalog = catalog_rows(reader, applied)?;
         for (at, write) in system.into_iter().flat_map(|system| &system.writes) {
-            follow(&mut catalog, *at, write)?;
+            replay_write(&mut catalog, *at, write)?;
         }
         let catalog = catalog.into_iter().map(|(key, (version, value))| (key, version, value));
 
@@ -158,13 +158,13 @@ impl Collected {
 }
 
 /// Rows of the system table: version and value by key.
-type Rows = BTreeMap<String, (Timestamp, String)>;
+type CatalogRows = BTreeMap<String, (Timestamp, String)>;
 
 /// The rows of the system table at a revision.
-fn catalog_rows(reader: &dyn Reader, revision: Timestamp) -> Result<Rows> {
+fn catalog_rows(reader: &dyn Reader, revision: Timestamp) -> Result<CatalogRows> {
     let layout = Layout::system();
     let (mut start, end) = layout.table_range();
-    let mut rows = Rows::new();
+    let mut rows = CatalogRows::new();
 
     loop {
         let limits = mvcc::ScanLimits { rows_max: PAGE_ROWS, bytes_max: PAGE_BYTES, count_only: false };
@@ -187,7 +187,7 @@ fn catalog_rows(reader: &dyn Reader, revision: Timestamp) -> Result<Rows> {
 
 /// Applies a write that is in the catalog's log but not in its rows yet. Supports only what writes to the catalog
 /// contain: they put and delete rows if certain rows have not changed.
-fn follow(rows: &mut Rows, at: Timestamp, write: &Write) -> Result<()> {
+fn replay_write(rows: &mut CatalogRows, at: Timestamp, write: &Write) -> Result<()> {
     let layout = Layout::system();
     // Keys of unknown kinds are not always text. Their rows are not among `rows`.
     let text =

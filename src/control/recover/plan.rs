@@ -7,7 +7,7 @@ use trivet_base::types::{ClusterId, Incarnation, NodeId, ReplicaId, Result, Shar
 use trivet_raft::Position;
 
 use super::collect::{Collected, refused};
-use super::survey::Survey;
+use super::survey::SurvivorSurvey;
 
 /// Name and version of the file format. Other versions are refused.
 const FORMAT: &str = "trivet recovery plan 1";
@@ -95,7 +95,7 @@ impl Plan {
     /// on the shard's range.
     pub fn make(survivors: &[Collected], lost: &BTreeSet<NodeId>, made_ms: u64, id: u64) -> Result<Plan> {
         let cluster = one_cluster(survivors)?;
-        let survey = Survey::of(survivors)?;
+        let survey = SurvivorSurvey::from_survivors(survivors)?;
         let lost = survey.lost_nodes(lost)?;
 
         let shards = survey.decide_all();
@@ -103,8 +103,8 @@ impl Plan {
         survey.check_ranges(&shards)?;
         let merges = survey.merges_given_up(&shards);
 
-        let hopeless = shards.iter().any(|shard| shard.fate == Fate::Recovered);
-        if !hopeless {
+        let has_recovered_shard = shards.iter().any(|shard| shard.fate == Fate::Recovered);
+        if !has_recovered_shard {
             let gone = shards.iter().filter(|shard| shard.fate == Fate::Gone).count();
             return Err(refused(if gone == 0 {
                 "every shard has a majority of its replicas on these nodes: start them, there is nothing to recover"

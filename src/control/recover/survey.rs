@@ -31,14 +31,14 @@ fn sealed_by(row: &ShardDescriptor) -> Option<Epoch> {
 }
 
 /// All surviving nodes together.
-pub(super) struct Survey<'a> {
+pub(super) struct SurvivorSurvey<'a> {
     survivors: &'a [Collected],
     /// The newest catalog cache of the surviving nodes.
     directory: Directory,
 }
 
-impl<'a> Survey<'a> {
-    pub(super) fn of(survivors: &'a [Collected]) -> Result<Survey<'a>> {
+impl<'a> SurvivorSurvey<'a> {
+    pub(super) fn from_survivors(survivors: &'a [Collected]) -> Result<SurvivorSurvey<'a>> {
         let newest = survivors.iter().max_by_key(|survivor| {
             survivor.replica(ShardId::SYSTEM).map(|system| (system.log.last, system.log.applied))
         });
@@ -49,7 +49,7 @@ impl<'a> Survey<'a> {
                  backup",
             ));
         }
-        Ok(Survey { survivors, directory })
+        Ok(SurvivorSurvey { survivors, directory })
     }
 
     /// Returns the lost nodes. Fails unless each node in the catalog is either in `lost` or among the survivors.
@@ -139,17 +139,18 @@ impl<'a> Survey<'a> {
             // A guest shares the fate of its carrier, unless it has left, and the catalog does not show that yet.
             let is_guest = descriptor.carrier.is_some() && !self.is_held(descriptor.id);
             if !going && !is_guest && !self.was_taken_over(descriptor) {
-                shards.push(self.judge(descriptor.id, name));
+                shards.push(self.decide_fate(descriptor.id, name));
             }
 
             // The shard's log may contain a split that the catalog still shows as requested.
             if let Some(split) = descriptor.split.as_ref().filter(|split| self.is_held(split.child)) {
-                shards.push(self.judge(split.child, name));
+                shards.push(self.decide_fate(split.child, name));
             }
         }
 
-        shards
-            .extend(self.directory.carriers().map(|carrier| self.judge(carrier.id, &self.name_of_carrier(carrier.id))));
+        shards.extend(
+            self.directory.carriers().map(|carrier| self.decide_fate(carrier.id, &self.name_of_carrier(carrier.id))),
+        );
         shards.sort_by_key(|shard| shard.shard);
         shards
     }
@@ -175,7 +176,7 @@ impl<'a> Survey<'a> {
     }
 
     /// Decides what happens to a shard.
-    fn judge(&self, shard: ShardId, table: &str) -> PlannedShard {
+    fn decide_fate(&self, shard: ShardId, table: &str) -> PlannedShard {
         let replicas = self.replicas(shard);
         let alive = |id: ReplicaId| {
             self.survivors.iter().any(|survivor| survivor.replica(shard).is_some_and(|replica| replica.replica == id))
@@ -184,8 +185,8 @@ impl<'a> Survey<'a> {
         // The members of the group are those of the newest membership configuration in any surviving log.
         let (fate, lost): (Fate, BTreeSet<NodeId>) = match replicas.first() {
             None => {
-                let wanted = self.directory.shard(shard).map(|row| row.replicas.iter().map(|replica| replica.node));
-                (Fate::Gone, wanted.into_iter().flatten().collect())
+                let desired = self.directory.shard(shard).map(|row| row.replicas.iter().map(|replica| replica.node));
+                (Fate::Gone, desired.into_iter().flatten().collect())
             }
             Some((_, first)) => {
                 let members = first.log.members.iter();
@@ -334,11 +335,11 @@ impl<'a> Survey<'a> {
             let members = replica.log.members.keys().copied();
             members.chain([replica.replica])
         });
-        let wanted = self.directory.groups().flat_map(|row| {
+        let desired = self.directory.groups().flat_map(|row| {
             let children = row.split.iter().flat_map(|split| &split.replicas);
             row.replicas.iter().chain(children).map(|replica| replica.id)
         });
-        let highest = seen.chain(wanted).map(|id| id.0 + 1).max().unwrap_or(0);
+        let highest = seen.chain(desired).map(|id| id.0 + 1).max().unwrap_or(0);
         let mut next_replica = self.directory.next_id(Counter::Replica).max(highest) + REPLICA_IDS_SKIPPED;
 
         let incarnations: BTreeMap<NodeId, Incarnation> =

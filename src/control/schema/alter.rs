@@ -12,7 +12,7 @@ use crate::catalog_writes::revisions::wait_until_known;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
-use crate::schema::tables::{CreateAsk, check_default_ttl, create_asked, describe_table};
+use crate::schema::tables::{CreateAsk, check_default_ttl, describe_table, request_creation};
 use crate::sharding::copies;
 use crate::sharding::shards::details_of;
 
@@ -165,5 +165,5 @@ pub async fn truncate_table(node: &Node, name: &str, dry_run: bool) -> Result<Ta
         history_ms,
         dry_run,
     };
-    create_asked(node, CreateAsk::of(request).emptying()).await
+    request_creation(node, CreateAsk::from_request(request).emptying()).await
 }

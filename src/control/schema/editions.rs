@@ -22,7 +22,7 @@ use trivet_node::Node;
 use crate::schema::view_verification::repair_view;
 
 /// Interval between checks.
-const LOOK_WAIT: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Delay between a change and the comparison. In this time the other nodes learn of the change and begin to follow the
 /// new edition.
 const PROPAGATION_WAIT: Duration = Duration::from_secs(1);
@@ -33,14 +33,14 @@ pub async fn run(node: Arc<Node>) {
     let mut rows_of: HashMap<TableId, Option<Edition>> = HashMap::new();
     let rounds = async {
         loop {
-            look(&node, &mut rows_of).await;
+            repair_changed_views(&node, &mut rows_of).await;
         }
     };
     node.member().life().run_until_stopping(rounds).await;
 }
 
-async fn look(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
-    sleep(LOOK_WAIT).await;
+async fn repair_changed_views(node: &Node, rows_of: &mut HashMap<TableId, Option<Edition>>) {
+    sleep(POLL_INTERVAL).await;
 
     let directory = node.directory();
     rows_of.retain(|view, _| directory.table(*view).is_some());

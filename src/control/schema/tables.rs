@@ -26,7 +26,7 @@ use crate::handle::Control;
 use crate::nodes::arrivals::arrivals;
 use crate::nodes::recovery::is_given_up;
 use crate::placement::{self, Candidate};
-use crate::requests::{VERB_TIMEOUT, ask_leader, report_within};
+use crate::requests::{CHANGE_TIMEOUT, ask_leader, report_within};
 use crate::sharding::copies;
 use crate::sharding::copies::ADD_A_NODE;
 use crate::sharding::shards::details_of;
@@ -37,7 +37,7 @@ const IMBALANCE: f64 = 0.0;
 /// How long the creation of a table waits until its shards have elected leaders.
 const LEADERS_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval between checks.
-const LOOK_WAIT: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A request between nodes to create a table.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
@@ -78,7 +78,7 @@ impl Question for CreateAsk {
 }
 
 impl CreateAsk {
-    pub fn of(request: NewTable) -> CreateAsk {
+    pub fn from_request(request: NewTable) -> CreateAsk {
         CreateAsk {
             name: request.name,
             partitioning: request.partitioning,
@@ -231,7 +231,7 @@ impl Control {
 /// Creates a table.
 pub async fn create_table(node: &Node, request: NewTable, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
     check_default_ttl(node, default_ttl_ms)?;
-    create_asked(node, CreateAsk { default_ttl_ms, ..CreateAsk::of(request) }).await
+    request_creation(node, CreateAsk { default_ttl_ms, ..CreateAsk::from_request(request) }).await
 }
 
 /// Checks the feature level before a request goes to the leader of shard 0, which may run a build that ignores a default
@@ -247,7 +247,7 @@ pub fn check_default_ttl(node: &Node, default_ttl_ms: Option<u64>) -> Result<()>
 }
 
 /// Asks the leader of shard 0 to create a table or view, and waits until its shards have leaders.
-pub async fn create_asked(node: &Node, question: CreateAsk) -> Result<TableDetails> {
+pub async fn request_creation(node: &Node, question: CreateAsk) -> Result<TableDetails> {
     let dry_run = question.dry_run;
     let created = ask_leader(node, &question).await?;
     let mut details = copies::details(&created.table, created.shards.iter().map(ShardDetails::of).collect());
@@ -262,8 +262,8 @@ pub async fn create_asked(node: &Node, question: CreateAsk) -> Result<TableDetai
 pub async fn create_here(writer: &CatalogWriter, started: Instant, request: CreateAsk) -> Result<Created> {
     let node = writer.node();
     let copies = request.replication.unwrap_or(REPLICATION_DEFAULT).saturating_add(request.read_replicas);
-    let here = arrivals(node, started, copies as usize).await;
-    let is_alive = |id: NodeId| node.member().is_alive(id) || here.contains(&id);
+    let reachable = arrivals(node, started, copies as usize).await;
+    let is_alive = |id: NodeId| node.member().is_alive(id) || reachable.contains(&id);
 
     let build = |directory: &Directory| -> Result<Creation> {
         let serving = directory.nodes().filter(|row| row.standing.is_serving()).map(|row| row.id);
@@ -332,7 +332,7 @@ fn splits_busy_tables(node: &Node) -> bool {
 }
 
 async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Timestamp, details: &mut TableDetails) {
-    let mut attempts = Attempts::within(node.clock(), LEADERS_TIMEOUT, LOOK_WAIT);
+    let mut attempts = Attempts::within(node.clock(), LEADERS_TIMEOUT, POLL_INTERVAL);
     node.member().wait_for_revision(revision).await;
 
     let mut missing: BTreeSet<ShardId> = shards.iter().map(|shard| shard.id).collect();
@@ -398,7 +398,7 @@ pub async fn drop_here(writer: &CatalogWriter, request: DropAsk) -> Result<(Tabl
 /// The table that currently has the name, with its shards and the leaders that this node knows.
 pub async fn describe_table(node: &Node, name: &str) -> Result<TableDetails> {
     wait_for_newest(node).await?;
-    let entry = node.router().table(name, node.clock().now() + VERB_TIMEOUT).await?;
+    let entry = node.router().table(name, node.clock().now() + CHANGE_TIMEOUT).await?;
     Ok(table_details(node, &entry))
 }
 

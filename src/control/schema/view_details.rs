@@ -17,7 +17,7 @@ use trivet_wire::proto::v1::DescribeViewRequest;
 
 use crate::catalog_writes::revisions::wait_for_newest;
 use crate::handle::Control;
-use crate::requests::VERB_TIMEOUT;
+use crate::requests::CHANGE_TIMEOUT;
 use crate::schema::documents::documents_of;
 use crate::schema::tables::{table_details, tables};
 use crate::schema::view_samples::{hidden_rows, sample_existing_view};
@@ -107,7 +107,7 @@ pub(super) async fn sections_of(node: &Node, entry: &TableEntry) -> Result<Vec<W
 /// The view that has this name in the newest catalog.
 pub(super) async fn view_named(node: &Node, name: &str) -> Result<(Arc<TableEntry>, ViewDescriptor)> {
     wait_for_newest(node).await?;
-    let entry = node.router().table(name, node.clock().now() + VERB_TIMEOUT).await.map_err(|error| {
+    let entry = node.router().table(name, node.clock().now() + CHANGE_TIMEOUT).await.map_err(|error| {
         let text = format!("there is no view '{name}'; `trivet view list` shows them");
         if error.reason == Reason::UnknownTable { Error::new(Reason::UnknownTable, text) } else { error }
     })?;

@@ -24,7 +24,7 @@ use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
-use crate::schema::tables::{CreateAsk, create_asked, table_details};
+use crate::schema::tables::{CreateAsk, request_creation, table_details};
 use crate::schema::view_details::{sections_of, state_of, view_details, view_named};
 use crate::schema::view_samples::sample_new_view;
 use crate::schema::view_verification::{BACKGROUND_REPAIR, may_have_new_shards, verify_shards};
@@ -99,8 +99,9 @@ pub async fn create_view(
         ..NewTable::hash(definition.name.clone(), definition.shards)
     };
     let sources = definition.source_tables().into_iter().map(str::to_owned).collect();
-    let question = CreateAsk::of(table).deriving(definition.to_json(), sources, request.history_ms, request.replace);
-    let table = create_asked(node, question.in_edition(original)).await.map_err(|error| {
+    let question =
+        CreateAsk::from_request(table).deriving(definition.to_json(), sources, request.history_ms, request.replace);
+    let table = request_creation(node, question.in_edition(original)).await.map_err(|error| {
         let is_view = node.directory().table_by_name(&name).is_some_and(|entry| entry.descriptor.view.is_some());
         if error.reason != Reason::TableExists || request.replace || !is_view {
             return error;
@@ -158,7 +159,7 @@ pub fn unready_views(node: &Node) -> Vec<TableId> {
 
 /// Marks a view that is being built or rebuilt as ready, if it has caught up with its sources and its rows agree
 /// with them. The comparison gives way to client requests, so it may take long on a busy cluster.
-pub async fn look_after_view(writer: &CatalogWriter, id: TableId) -> Result<()> {
+pub async fn mark_ready_if_verified(writer: &CatalogWriter, id: TableId) -> Result<()> {
     let node = writer.node();
     let directory = node.directory();
     let Some(entry) = directory.table(id) else { return Ok(()) };

@@ -28,7 +28,7 @@ pub fn has_majority(shard: &ShardDescriptor, responds: impl Fn(NodeId) -> bool) 
 
 /// What can become of a node's replicas if it leaves. The catalog is not counted.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Prospects {
+pub struct DrainProspects {
     /// Replicas that another node can take now.
     pub replaceable: usize,
     /// Replicas whose shards have no majority.
@@ -39,13 +39,13 @@ pub struct Prospects {
     pub dispensable: usize,
 }
 
-impl Prospects {
+impl DrainProspects {
     /// The prospects of the replicas on `node`.
-    pub fn of(directory: &Directory, node: NodeId, responds: impl Fn(NodeId) -> bool) -> Prospects {
+    pub fn for_node(directory: &Directory, node: NodeId, responds: impl Fn(NodeId) -> bool) -> DrainProspects {
         let staying = directory.nodes().filter(|row| row.standing != NodeState::Draining && responds(row.id));
         let targets: Vec<NodeId> = staying.map(|row| row.id).collect();
 
-        let mut prospects = Prospects::default();
+        let mut prospects = DrainProspects::default();
         for shard in directory.shards().filter(|shard| shard.id != ShardId::SYSTEM) {
             let Some(replica) = shard.replica_on(node) else { continue };
             if !has_majority(shard, &responds) {

@@ -77,7 +77,7 @@ pub async fn leave(node: &Node, shard: ShardId) -> Result<()> {
 
 /// Runs a change that guests cannot make. If it is refused because of their carriers, the shards leave them, and
 /// the change runs again.
-pub async fn apart<T, F>(writer: &CatalogWriter, shards: &[ShardId], attempt: impl Fn() -> F) -> Result<T>
+pub async fn outside_carriers<T, F>(writer: &CatalogWriter, shards: &[ShardId], attempt: impl Fn() -> F) -> Result<T>
 where
     F: Future<Output = Result<T>>,
 {

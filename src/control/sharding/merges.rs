@@ -12,8 +12,8 @@ use crate::catalog_writes::revisions::{wait_for_newest, wait_for_revision};
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::ask_leader;
-use crate::sharding::guests::{apart, is_due_to_carrier};
-use crate::sharding::moves::is_free_for;
+use crate::sharding::guests::{is_due_to_carrier, outside_carriers};
+use crate::sharding::moves::check_move_target;
 use crate::sharding::shards::{descriptor_of, details_of, leader_of};
 
 /// A request between nodes to merge two shards.
@@ -70,8 +70,8 @@ pub async fn merge_shards(node: &Node, left: ShardId, right: ShardId, dry_run: b
 /// Writes the desired merge, on the leader of shard 0. Returns a revision of the catalog that contains it.
 pub async fn merge_here(writer: &CatalogWriter, request: MergeAsk) -> Result<Timestamp> {
     check_merge(writer.node(), request).await?;
-    let begin = || writer.write_if_due(|directory| wanted(directory, request));
-    if apart(writer, &[request.left, request.right], begin).await? {
+    let begin = || writer.write_if_due(|directory| merge_write(directory, request));
+    if outside_carriers(writer, &[request.left, request.right], begin).await? {
         tracing::info!(shard = %request.left, right = %request.right, "merging two shards");
     }
     Ok(writer.revision())
@@ -80,14 +80,14 @@ pub async fn merge_here(writer: &CatalogWriter, request: MergeAsk) -> Result<Tim
 /// Checks that two shards can be merged: each node that would get a replica of the right shard must be able to take it.
 async fn check_merge(node: &Node, request: MergeAsk) -> Result<()> {
     let directory = node.directory();
-    let begins = match wanted(&directory, request) {
+    let begins = match merge_write(&directory, request) {
         Err(error) if is_due_to_carrier(node, &[request.left, request.right], &error) => true,
         write => write?.is_some(),
     };
 
     if begins {
         for to in newcomers(&directory, request) {
-            is_free_for(node, request.right, to).await?;
+            check_move_target(node, request.right, to).await?;
         }
     }
     Ok(())
@@ -103,7 +103,7 @@ pub async fn note_merge(writer: &CatalogWriter, event: MergeEvent) -> Result<()>
 }
 
 /// The write that requests the merge; `None` if it is requested already.
-fn wanted(directory: &Directory, request: MergeAsk) -> Result<Option<Write>> {
+fn merge_write(directory: &Directory, request: MergeAsk) -> Result<Option<Write>> {
     let known = |shard: ShardId| {
         directory.shard(shard).ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {shard}")))
     };

@@ -11,7 +11,7 @@ use crate::catalog_writes::revisions::wait_for_revision;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
 use crate::requests::{ask_leader, report_of};
-use crate::sharding::guests::{apart, is_due_to_carrier};
+use crate::sharding::guests::{is_due_to_carrier, outside_carriers};
 use crate::sharding::shards::{descriptor_of, details_of, leader_of};
 
 /// A request between nodes to move a replica.
@@ -54,9 +54,9 @@ pub async fn move_shard(node: &Node, shard: ShardId, from: NodeId, to: NodeId, d
 
     let request = MoveAsk { shard, from, to };
     if dry_run {
-        let wanted = check_move(node, request).await?;
+        let would_move = check_move(node, request).await?;
         let mut details = details_of(node, &descriptor);
-        if wanted {
+        if would_move {
             details.replicas.iter_mut().filter(|replica| replica.node == from).for_each(|replica| replica.node = to);
         }
         return Ok(details);
@@ -70,8 +70,8 @@ pub async fn move_shard(node: &Node, shard: ShardId, from: NodeId, to: NodeId, d
 /// Writes the desired state, on the leader of shard 0. Returns a revision of the catalog that contains it.
 pub async fn move_here(writer: &CatalogWriter, request: MoveAsk) -> Result<Timestamp> {
     check_move(writer.node(), request).await?;
-    let begin = || writer.write_if_due(|directory| wanted(directory, request));
-    if apart(writer, &[request.shard], begin).await? {
+    let begin = || writer.write_if_due(|directory| move_write(directory, request));
+    if outside_carriers(writer, &[request.shard], begin).await? {
         tracing::info!(shard = %request.shard, from = %request.from, to = %request.to, "moving a replica");
     }
     Ok(writer.revision())
@@ -79,19 +79,19 @@ pub async fn move_here(writer: &CatalogWriter, request: MoveAsk) -> Result<Times
 
 /// Checks that a replica can move. Returns false if the catalog lists it on the target node already.
 async fn check_move(node: &Node, request: MoveAsk) -> Result<bool> {
-    let moves = match wanted(&node.directory(), request) {
+    let moves = match move_write(&node.directory(), request) {
         Err(error) if is_due_to_carrier(node, &[request.shard], &error) => true,
         write => write?.is_some(),
     };
     if moves {
-        is_free_for(node, request.shard, request.to).await?;
+        check_move_target(node, request.shard, request.to).await?;
     }
     Ok(moves)
 }
 
 /// Checks that a node can take a replica of a shard: the node must respond, and must not hold a replica of this
 /// shard. A replica that is moving away counts too: it stays until its replacement has caught up.
-pub async fn is_free_for(node: &Node, shard: ShardId, to: NodeId) -> Result<()> {
+pub async fn check_move_target(node: &Node, shard: ShardId, to: NodeId) -> Result<()> {
     let report = report_of(node, to).await.ok_or_else(|| {
         Error::new(
             Reason::NoQuorum,
@@ -107,7 +107,7 @@ pub async fn is_free_for(node: &Node, shard: ShardId, to: NodeId) -> Result<()> 
 }
 
 /// The write that moves the replica; `None` if the catalog lists it on the target node already.
-fn wanted(directory: &Directory, request: MoveAsk) -> Result<Option<Write>> {
+fn move_write(directory: &Directory, request: MoveAsk) -> Result<Option<Write>> {
     let shard = directory
         .shard(request.shard)
         .ok_or_else(|| Error::new(Reason::UnknownShard, format!("there is no shard {}", request.shard)))?;

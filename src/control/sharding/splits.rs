@@ -15,8 +15,8 @@ use trivet_wire::admin::{ShardDetails, SplitPoint, SplitReport};
 use crate::catalog_writes::revisions::wait_for_newest;
 use crate::catalog_writes::writer::CatalogWriter;
 use crate::handle::Control;
-use crate::requests::{VERB_TIMEOUT, ask_leader};
-use crate::sharding::guests::{apart, is_due_to_carrier};
+use crate::requests::{CHANGE_TIMEOUT, ask_leader};
+use crate::sharding::guests::{is_due_to_carrier, outside_carriers};
 use crate::sharding::shards::{descriptor_of, details_of, leader_of};
 
 /// A request between nodes to split a shard.
@@ -52,7 +52,7 @@ impl Control {
 
 /// Splits a shard and returns when this node's catalog cache shows both parts.
 pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: bool) -> Result<SplitReport> {
-    let deadline = node.clock().now() + VERB_TIMEOUT;
+    let deadline = node.clock().now() + CHANGE_TIMEOUT;
     // Update the catalog cache first. An old one may still show a split at this place that a merge has undone since.
     wait_for_newest(node).await?;
     let descriptor = descriptor_of(node, shard)?;
@@ -64,7 +64,7 @@ pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: b
     let entry = directory
         .table(descriptor.table)
         .ok_or_else(|| Error::new(Reason::UnknownTable, format!("the table of {shard} is being dropped")))?;
-    let at = place_of(node, entry, &descriptor, at).await?;
+    let at = split_key_for(node, entry, &descriptor, at).await?;
     if let Some(made) = parts(node, &directory, shard, &at) {
         return Ok(made);
     }
@@ -111,14 +111,14 @@ pub async fn split_shard(node: &Node, shard: ShardId, at: SplitPoint, dry_run: b
 }
 
 /// The encoded key at which the right part begins.
-async fn place_of(node: &Node, entry: &Arc<TableEntry>, shard: &ShardDescriptor, at: SplitPoint) -> Result<Bytes> {
+async fn split_key_for(node: &Node, entry: &Arc<TableEntry>, shard: &ShardDescriptor, at: SplitPoint) -> Result<Bytes> {
     match at {
         SplitPoint::Key(key) => Ok(entry.layout.cut_before(&key)),
         SplitPoint::Slot(slot) => entry.layout.cut_before_slot(slot),
         SplitPoint::Middle => {
             let leader = leader_of(node, shard).await?;
             let peers = node.member().peers();
-            let middle = peers.ask_for(leader, &MiddleAsk::of(shard.id), VERB_TIMEOUT).await?;
+            let middle = peers.ask_for(leader, &MiddleAsk::of(shard.id), CHANGE_TIMEOUT).await?;
             let middle = middle.ok_or_else(|| {
                 Error::invalid(format!(
                     "{} is empty, so it has no middle: name the key or slot where to split it",
@@ -169,7 +169,7 @@ pub async fn begin_split(
         let (intent, write) = change::begin_split(directory, shard, at, automatic)?;
         Ok(write.map(|write| (intent, write)))
     };
-    apart(writer, &[shard], || writer.change(&build)).await
+    outside_carriers(writer, &[shard], || writer.change(&build)).await
 }
 
 /// Records in the catalog that a shard was split, on the leader of shard 0.

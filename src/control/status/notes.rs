@@ -7,7 +7,7 @@ use trivet_base::types::ShardId;
 use trivet_wire::admin::{BalanceReport, NodeShare};
 
 use super::{Reports, count};
-use crate::sharding::copies::{ADD_A_NODE, Prospects, has_majority};
+use crate::sharding::copies::{ADD_A_NODE, DrainProspects, has_majority};
 
 /// The notes about nodes and moves. There are none while the catalog has no majority, because nothing can change then.
 pub fn of_balance(directory: &Directory, balance: &BalanceReport, reports: &Reports) -> Vec<String> {
@@ -17,7 +17,9 @@ pub fn of_balance(directory: &Directory, balance: &BalanceReport, reports: &Repo
     }
 
     let of_node = |share: &NodeShare| match share.silent {
-        Some(silent) => of_silent_node(share, silent, Prospects::of(directory, share.node, responds), balance.paused),
+        Some(silent) => {
+            of_silent_node(share, silent, DrainProspects::for_node(directory, share.node, responds), balance.paused)
+        }
         None => of_running_node(share, reports),
     };
     let mut notes: Vec<String> = balance.nodes.iter().filter_map(of_node).collect();
@@ -33,7 +35,7 @@ pub fn of_balance(directory: &Directory, balance: &BalanceReport, reports: &Repo
 }
 
 /// Says what will happen to the replicas of a silent node. It promises only those replacements that are possible now.
-fn of_silent_node(share: &NodeShare, silent: Duration, prospects: Prospects, paused: bool) -> Option<String> {
+fn of_silent_node(share: &NodeShare, silent: Duration, prospects: DrainProspects, paused: bool) -> Option<String> {
     let node = share.node.0;
     let state = match share.lost {
         true => format!("node {node} is lost"),

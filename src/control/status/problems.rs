@@ -158,11 +158,11 @@ pub fn failed(node: NodeId, replica: &ShardReport) -> Option<Problem> {
 
 /// The nodes whose replicas of a shard do not have their desired roles yet.
 pub fn joining_nodes(shard: &ShardDescriptor, leader: &ShardReport) -> impl Iterator<Item = NodeId> {
-    let lacking = shard.replicas.iter().filter(|wanted| match wanted.role {
-        ReplicaRole::Voter => !leader.voters.contains(&wanted.id),
-        ReplicaRole::Learner => !leader.learners.contains(&wanted.id),
+    let lacking = shard.replicas.iter().filter(|desired| match desired.role {
+        ReplicaRole::Voter => !leader.voters.contains(&desired.id),
+        ReplicaRole::Learner => !leader.learners.contains(&desired.id),
     });
-    lacking.map(|wanted| wanted.node)
+    lacking.map(|desired| desired.node)
 }
 
 /// A problem for each replica that does not have its desired role yet.

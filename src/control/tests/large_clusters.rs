@@ -29,7 +29,7 @@ fn cluster(nodes: u64) -> Cluster {
     let mut cluster = Cluster::default();
     (1..=nodes).for_each(|id| cluster.add_node(id, "z", 1, false));
     cluster.add_table(1, SHARDS_PER_TABLE, 3).expect("enough nodes");
-    let first = cluster.picture.shards.clone();
+    let first = cluster.inventory.shards.clone();
     for copy in 1..nodes * SHARDS_PER_NODE / SHARDS_PER_TABLE {
         let mut shuffled: Vec<NodeId> = (1..=nodes).map(NodeId).collect();
         shuffled.sort_by_cached_key(|node| BuildHasherDefault::<DefaultHasher>::new().hash_one((copy, node)));
@@ -39,7 +39,7 @@ fn cluster(nodes: u64) -> Cluster {
             let shard = ShardId(copy * SHARDS_PER_TABLE + model.shard.0);
             let table = TableId(copy as u32 + 1);
             let leader = model.leader.map(moved);
-            cluster.picture.shards.push(ShardEntry { shard, table, replicas, leader, ..model.clone() });
+            cluster.inventory.shards.push(ShardEntry { shard, table, replicas, leader, ..model.clone() });
         }
     }
     cluster
@@ -53,7 +53,7 @@ fn timed<T>(what: &str, work: impl FnOnce() -> T) -> T {
     result
 }
 
-fn measure_catalog(picture: &Inventory) {
+fn measure_catalog(inventory: &Inventory) {
     let (start, end) = Layout::system().table_range();
     let row = |entry: &ShardEntry| {
         let incarnation = Incarnation(u64::MAX);
@@ -64,15 +64,15 @@ fn measure_catalog(picture: &Inventory) {
         row.founders = entry.replicas.iter().map(|one| one.replica).collect();
         (RowKey::Shard(entry.table, entry.shard).encode(), Timestamp(1), encode_row(&row))
     };
-    let rows: Vec<_> = picture.shards.iter().map(row).collect();
+    let rows: Vec<_> = inventory.shards.iter().map(row).collect();
     println!("  bytes of shard rows: {}", rows.iter().map(|(key, _, value)| key.len() + value.len()).sum::<usize>());
     let (key, _, value) = rows[0].clone();
     let directory = timed("decode all rows", || Directory::from_rows(Timestamp(1), rows)).expect("valid rows");
     timed("apply one row", || directory.apply([(key, Timestamp(2), Some(value))])).expect("a valid row");
 }
 
-fn reports(picture: &Inventory) -> BTreeMap<NodeId, NodeReport> {
-    let all: Vec<NodeId> = picture.nodes.iter().map(|entry| entry.node).collect();
+fn reports(inventory: &Inventory) -> BTreeMap<NodeId, NodeReport> {
+    let all: Vec<NodeId> = inventory.nodes.iter().map(|entry| entry.node).collect();
     let empty = |node| NodeReport {
         node,
         revision: Timestamp::MAX,
@@ -85,7 +85,7 @@ fn reports(picture: &Inventory) -> BTreeMap<NodeId, NodeReport> {
         shards: Vec::new(),
     };
     let mut reports: BTreeMap<_, _> = all.iter().map(|&node| (node, empty(node))).collect();
-    for entry in &picture.shards {
+    for entry in &inventory.shards {
         for one in &entry.replicas {
             reports.get_mut(&one.node).expect("a node").shards.push(ShardReport {
                 shard: entry.shard,
@@ -112,12 +112,12 @@ fn reports(picture: &Inventory) -> BTreeMap<NodeId, NodeReport> {
     reports
 }
 
-fn measure_reports(picture: &Inventory) {
-    let reports = reports(picture);
+fn measure_reports(inventory: &Inventory) {
+    let reports = reports(inventory);
     let encoded: Vec<_> = reports.values().map(encode).collect();
     println!("  bytes of all reports: {}", encoded.iter().map(|report| report.len()).sum::<usize>());
     assert!(timed("decode all reports", || encoded.iter().all(|report| decode::<NodeReport>(report).is_ok())));
-    let sample = &picture.shards[..SHARDS_PER_TABLE as usize];
+    let sample = &inventory.shards[..SHARDS_PER_TABLE as usize];
     let find = || sample.iter().all(|entry| led_by(entry.shard, &reports).is_some());
     assert!(timed("find the leaders of one table", find));
 }
@@ -127,14 +127,14 @@ fn measure_reports(picture: &Inventory) {
 fn large_clusters() {
     for nodes in [10, 100] {
         let mut cluster = cluster(nodes);
-        println!("{nodes} nodes, {} shards", cluster.picture.shards.len());
+        println!("{nodes} nodes, {} shards", cluster.inventory.shards.len());
         let members = |entry: &ShardEntry| entry.replicas.iter().map(|one| one.node).collect::<BTreeSet<_>>();
-        println!("  sets of members: {}", cluster.picture.shards.iter().map(members).collect::<BTreeSet<_>>().len());
-        measure_catalog(&cluster.picture);
-        measure_reports(&cluster.picture);
-        assert!(timed("plan at rest", || plan(&cluster.picture, &cluster.bounds)).settled);
+        println!("  sets of members: {}", cluster.inventory.shards.iter().map(members).collect::<BTreeSet<_>>().len());
+        measure_catalog(&cluster.inventory);
+        measure_reports(&cluster.inventory);
+        assert!(timed("plan at rest", || plan(&cluster.inventory, &cluster.bounds)).settled);
         cluster.silence(1, NodeState::Lost);
-        timed("plan after the loss of a node", || plan(&cluster.picture, &cluster.bounds));
+        timed("plan after the loss of a node", || plan(&cluster.inventory, &cluster.bounds));
         let run = cluster.run().expect("planning ends");
         println!("  repair: {} moves in {} rounds", run.moved(), run.rounds);
     }

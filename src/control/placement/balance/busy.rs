@@ -45,10 +45,10 @@ const READS: Machines = Machines { nodes: 3, machines: 3, cores: 2.0, threads: 1
 impl Machines {
     /// Returns the highest rate of requests per second that the nodes can answer, and the cores that each node uses at
     /// that rate. `parts` holds each shard's fraction of the requests.
-    fn saturate(&self, picture: &Inventory, parts: &BTreeMap<ShardId, f64>) -> (f64, BTreeMap<NodeId, f64>) {
+    fn saturate(&self, inventory: &Inventory, parts: &BTreeMap<ShardId, f64>) -> (f64, BTreeMap<NodeId, f64>) {
         let mut costs: BTreeMap<NodeId, f64> = (1..=self.nodes).map(|node| (NodeId(node), 0.0)).collect();
         let mut most = f64::INFINITY;
-        for shard in &picture.shards {
+        for shard in &inventory.shards {
             let part = parts[&shard.shard];
             most = most.min(self.log / part);
             for replica in &shard.replicas {
@@ -93,31 +93,31 @@ impl Machines {
             // Run the balancer several times, because its plan depends on the answered load, and each move of a
             // leadership changes that load.
             for _ in 0..3 {
-                let (now, used) = self.saturate(&cluster.picture, &parts);
+                let (now, used) = self.saturate(&cluster.inventory, &parts);
                 answered = now;
-                for node in &mut cluster.picture.nodes {
+                for node in &mut cluster.inventory.nodes {
                     node.processors = Some(self.processors(&used, node.node));
                 }
-                for shard in &mut cluster.picture.shards {
+                for shard in &mut cluster.inventory.shards {
                     shard.load = (answered * parts[&shard.shard]) as u64;
                 }
                 cluster.run()?;
             }
 
-            let leaders: BTreeSet<_> = cluster.picture.shards.iter().map(|shard| shard.leader).collect();
+            let leaders: BTreeSet<_> = cluster.inventory.shards.iter().map(|shard| shard.leader).collect();
             seen.push(Stage { shards: parts.len(), leaders: leaders.len(), answered });
-            let work = work(&cluster.picture);
-            let due = cluster.picture.shards.iter().filter(|shard| work[&shard.shard].is_too_much);
+            let work = work(&cluster.inventory);
+            let due = cluster.inventory.shards.iter().filter(|shard| work[&shard.shard].is_too_much);
             let Some(hottest) = due.max_by_key(|shard| (shard.load, shard.shard)).cloned() else { return Ok(seen) };
 
-            let pieces = 1 << halvings(&cluster.picture, hottest.load);
+            let pieces = 1 << halvings(&cluster.inventory, hottest.load);
             let piece = parts[&hottest.shard] / f64::from(pieces);
             parts.insert(hottest.shard, piece);
             for _ in 1..pieces {
                 let child = ShardId(parts.len() as u64 + 1);
                 parts.insert(child, piece);
                 let replicas = hottest.replicas.iter().map(|one| cluster.replica(one.node, one.voter)).collect();
-                cluster.picture.shards.push(ShardEntry { shard: child, replicas, ..hottest.clone() });
+                cluster.inventory.shards.push(ShardEntry { shard: child, replicas, ..hottest.clone() });
             }
         }
         Err(format!("splitting does not end: {seen:?}"))

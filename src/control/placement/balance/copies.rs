@@ -7,13 +7,13 @@
 //! a shard, the shard waits for a new node.
 
 use super::Why;
-use super::model::Model;
+use super::model::BalanceModel;
 use super::repair::emptier;
 
 /// Removes replicas from shards that have more than desired, one at a time. The leader stays. Of the other voters, the
 /// one in the zone with the most voters of the shard goes; of the read replicas, one outside of the preferred zone.
 /// Within the zone, the replica on the fullest node goes.
-pub fn remove_surplus(model: &mut Model<'_>) {
+pub fn remove_surplus(model: &mut BalanceModel<'_>) {
     for shard in 0..model.shards.len() {
         let known = &model.shards[shard];
         let (voter, why) = if known.voters() > known.desired.max(known.least) && model.is_steady(shard) {
@@ -45,7 +45,7 @@ pub fn remove_surplus(model: &mut Model<'_>) {
 }
 
 /// Adds voters. Returns whether some of them have to wait.
-pub fn add_voters(model: &mut Model<'_>) -> bool {
+pub fn add_voters(model: &mut BalanceModel<'_>) -> bool {
     let mut lacking: Vec<(usize, usize)> = (0..model.shards.len())
         .filter(|&shard| model.shards[shard].voters() < model.shards[shard].desired && model.is_steady(shard))
         .map(|shard| (model.shards[shard].voters(), shard))
@@ -55,7 +55,7 @@ pub fn add_voters(model: &mut Model<'_>) -> bool {
 }
 
 /// Adds read replicas to shards that have all their voters. Returns whether some of them have to wait.
-pub fn add_readers(model: &mut Model<'_>) -> bool {
+pub fn add_readers(model: &mut BalanceModel<'_>) -> bool {
     let lacks = |&shard: &usize| {
         let known = &model.shards[shard];
         known.readers() < known.desired_readers && known.voters() >= known.desired && model.is_steady(shard)
@@ -65,7 +65,7 @@ pub fn add_readers(model: &mut Model<'_>) -> bool {
 }
 
 /// Adds one replica to each of these shards.
-fn add(model: &mut Model<'_>, lacking: impl Iterator<Item = usize>, voter: bool, why: Why) -> bool {
+fn add(model: &mut BalanceModel<'_>, lacking: impl Iterator<Item = usize>, voter: bool, why: Why) -> bool {
     let mut waits = false;
     for shard in lacking {
         let Some(leader) = model.shards[shard].leader else { continue };
@@ -89,7 +89,7 @@ fn add(model: &mut Model<'_>, lacking: impl Iterator<Item = usize>, voter: bool,
 
 /// How bad the zone of a node is for a replica of the shard. For a voter, it is the number of voters in the zone. For a
 /// read replica, it is 1 outside of the preferred zone.
-fn crowd(model: &Model<'_>, shard: usize, node: usize, voter: bool) -> usize {
+fn crowd(model: &BalanceModel<'_>, shard: usize, node: usize, voter: bool) -> usize {
     let zone = model.nodes[node].zone;
     match model.shards[shard].reader_zone {
         _ if voter => model.voters_in(shard, zone),

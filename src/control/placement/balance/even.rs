@@ -10,11 +10,11 @@
 //! So each move reduces a total distance, and no later move undoes it.
 
 use super::Why;
-use super::model::Model;
+use super::model::BalanceModel;
 use super::shares::change;
 
 /// Moves replicas from nodes with too many to nodes with too few.
-pub fn spread_replicas(model: &mut Model<'_>) {
+pub fn spread_replicas(model: &mut BalanceModel<'_>) {
     let mut waits = false;
     for table in 0..model.tables.len() {
         waits |= is_uneven(model, table) && spread(model, Some(table));
@@ -27,26 +27,26 @@ pub fn spread_replicas(model: &mut Model<'_>) {
     }
 }
 
-fn is_uneven(model: &Model<'_>, table: usize) -> bool {
+fn is_uneven(model: &BalanceModel<'_>, table: usize) -> bool {
     let table = &model.tables[table];
     table.bands.iter().zip(&table.held).any(|(band, &held)| band.distance(held) > 0)
 }
 
 /// Plans the moves that make one table, or all tables together, more even. Returns whether some of them have to wait.
-fn spread(model: &mut Model<'_>, table: Option<usize>) -> bool {
+fn spread(model: &mut BalanceModel<'_>, table: Option<usize>) -> bool {
     loop {
         match next(model, table) {
-            Next::Move { shard, replica, to } => model.relocate(shard, replica, to, Why::ReplicasUneven),
-            Next::Later => {
+            NextMove::Move { shard, replica, to } => model.relocate(shard, replica, to, Why::ReplicasUneven),
+            NextMove::Later => {
                 model.held_back = true;
                 return true;
             }
-            Next::Nothing => return false,
+            NextMove::Nothing => return false,
         }
     }
 }
 
-enum Next {
+enum NextMove {
     Move {
         shard: usize,
         replica: usize,
@@ -57,7 +57,7 @@ enum Next {
     Nothing,
 }
 
-fn next(model: &Model<'_>, table: Option<usize>) -> Next {
+fn next(model: &BalanceModel<'_>, table: Option<usize>) -> NextMove {
     let mut waits = false;
     let fullness: Vec<f64> = (0..model.nodes.len()).map(|node| model.fullness(node)).collect();
     let mut targets: Vec<usize> = (0..model.nodes.len()).filter(|&node| model.nodes[node].is_evened()).collect();
@@ -83,20 +83,20 @@ fn next(model: &Model<'_>, table: Option<usize>) -> Next {
 
                 let Some((shard, replica)) = choose(model, from, to, table) else { continue };
                 if model.is_full() {
-                    return Next::Later;
+                    return NextMove::Later;
                 }
                 if model.allows_move(from, to) {
-                    return Next::Move { shard, replica, to };
+                    return NextMove::Move { shard, replica, to };
                 }
                 waits = true;
             }
         }
     }
 
-    if waits { Next::Later } else { Next::Nothing }
+    if waits { NextMove::Later } else { NextMove::Nothing }
 }
 
-fn change_in_table(model: &Model<'_>, table: usize, from: usize, to: usize) -> i64 {
+fn change_in_table(model: &BalanceModel<'_>, table: usize, from: usize, to: usize) -> i64 {
     let table = &model.tables[table];
     let side = |node: usize| (table.bands[node], table.held[node]);
     change(side(from), side(to))
@@ -104,7 +104,7 @@ fn change_in_table(model: &Model<'_>, table: usize, from: usize, to: usize) -> i
 
 /// The replica to move from one node to another. Followers are preferred, and among them the replica that brings the
 /// nodes closest to equal bytes.
-fn choose(model: &Model<'_>, from: usize, to: usize, table: Option<usize>) -> Option<(usize, usize)> {
+fn choose(model: &BalanceModel<'_>, from: usize, to: usize, table: Option<usize>) -> Option<(usize, usize)> {
     let mut best = None;
     for &at in &model.on[from] {
         let shard = &model.shards[at];

@@ -14,22 +14,22 @@
 use std::collections::VecDeque;
 
 use super::Why;
-use super::model::Model;
+use super::model::BalanceModel;
 use super::shares::{Band, Participant, change, fill};
 
 /// Transfers leaderships until they are spread evenly.
-pub fn spread_leaders(model: &mut Model<'_>) {
+pub fn spread_leaders(model: &mut BalanceModel<'_>) {
     let bands: Vec<Vec<Band>> = (0..model.tables.len()).map(|table| bands(model, table)).collect();
     for (table, bands) in bands.iter().enumerate() {
-        let uneven = |model: &Model<'_>| {
+        let uneven = |model: &BalanceModel<'_>| {
             let led = &model.tables[table].led;
             (0..led.len()).any(|node| model.nodes[node].can_lead() && bands[node].distance(led[node]) > 0)
         };
         while uneven(model) {
-            let links = Links::new(model, |shard, _, _| model.shards[shard].table == table);
+            let graph = TransferGraph::new(model, |shard, _, _| model.shards[shard].table == table);
             let led = &model.tables[table].led;
             let side = |node: usize| (bands[node], led[node]);
-            let chain = links.chain(model, |from, to| change(side(from), side(to)) < 0);
+            let chain = graph.chain(model, |from, to| change(side(from), side(to)) < 0);
             if !pass_on(model, chain) {
                 break;
             }
@@ -38,12 +38,12 @@ pub fn spread_leaders(model: &mut Model<'_>) {
 
     // Then balance the totals, with only those transfers that keep each table within its bands.
     loop {
-        let links = Links::new(model, |shard, from, to| {
+        let graph = TransferGraph::new(model, |shard, from, to| {
             let table = model.shards[shard].table;
             let led = &model.tables[table].led;
             led[from] > bands[table][from].low && led[to] < bands[table][to].high
         });
-        let chain = links.chain(model, |from, to| {
+        let chain = graph.chain(model, |from, to| {
             let from = &model.nodes[from];
             let to = &model.nodes[to];
             (2 * from.led).saturating_sub(1) * to.capacity > (2 * to.led + 1) * from.capacity
@@ -55,7 +55,7 @@ pub fn spread_leaders(model: &mut Model<'_>) {
 }
 
 /// How many shards of a table each node should lead.
-pub fn bands(model: &Model<'_>, table: usize) -> Vec<Band> {
+pub fn bands(model: &BalanceModel<'_>, table: usize) -> Vec<Band> {
     let leading: Vec<usize> = (0..model.nodes.len()).filter(|&node| model.nodes[node].can_lead()).collect();
     let spread = &model.tables[table];
     let parts: Vec<Participant> = leading
@@ -76,14 +76,14 @@ pub fn bands(model: &Model<'_>, table: usize) -> Vec<Band> {
 }
 
 /// For each pair of nodes, a shard that the first one leads and the second one could lead.
-struct Links {
+struct TransferGraph {
     nodes: usize,
     shards: Vec<Option<usize>>,
 }
 
-impl Links {
+impl TransferGraph {
     /// The transfers that are possible now.
-    fn new(model: &Model<'_>, allowed: impl Fn(usize, usize, usize) -> bool) -> Links {
+    fn new(model: &BalanceModel<'_>, allowed: impl Fn(usize, usize, usize) -> bool) -> TransferGraph {
         let nodes = model.nodes.len();
         let mut shards = vec![None; nodes * nodes];
         for (at, shard) in model.shards.iter().enumerate() {
@@ -91,19 +91,19 @@ impl Links {
             let stays_alone = !shard.is_guest && model.tables[shard.table].group.is_none();
             let Some(from) = shard.leader.filter(|_| model.is_steady(at) && stays_alone) else { continue };
             for to in shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node) {
-                let link = &mut shards[from * nodes + to];
-                let open = link.is_none() && to != from && model.nodes[from].can_lead() && model.nodes[to].can_lead();
+                let edge = &mut shards[from * nodes + to];
+                let open = edge.is_none() && to != from && model.nodes[from].can_lead() && model.nodes[to].can_lead();
                 if open && model.bears_leader(to, shard.load) && allowed(at, from, to) {
-                    *link = Some(at);
+                    *edge = Some(at);
                 }
             }
         }
-        Links { nodes, shards }
+        TransferGraph { nodes, shards }
     }
 
     /// A shortest chain of transfers from one node to another for which `gains(first, last)` is true. The search begins
     /// at the node that leads most for its capacity. Each element names a shard and its new leader's node.
-    fn chain(&self, model: &Model<'_>, gains: impl Fn(usize, usize) -> bool) -> Option<Vec<(usize, usize)>> {
+    fn chain(&self, model: &BalanceModel<'_>, gains: impl Fn(usize, usize) -> bool) -> Option<Vec<(usize, usize)>> {
         let mut starts: Vec<usize> = (0..self.nodes).filter(|&node| model.nodes[node].can_lead()).collect();
         // The node that leads most for its capacity comes first.
         starts.sort_by(|&one, &two| {
@@ -155,7 +155,7 @@ impl Links {
 }
 
 /// Plans a chain. Returns false if there is none, or if it would exceed the limit on transfers.
-fn pass_on(model: &mut Model<'_>, chain: Option<Vec<(usize, usize)>>) -> bool {
+fn pass_on(model: &mut BalanceModel<'_>, chain: Option<Vec<(usize, usize)>>) -> bool {
     let Some(chain) = chain else { return false };
     if chain.len() > model.transfers_left() {
         model.held_back = true;

@@ -12,7 +12,7 @@
 //! problem. Instead, other shards leave the node.
 
 use super::Why;
-use super::model::{Model, Shard};
+use super::model::{BalanceModel, ModelShard};
 
 /// Load that a request causes on the shard's leader, in quarters of a request.
 pub const LEADING: u64 = 4;
@@ -23,15 +23,15 @@ pub const FOLLOWING: u64 = 1;
 const WORTH: u64 = 20;
 
 /// The fair share of a node's load, and the limits above it.
-pub struct Lines {
+pub struct LoadLimits {
     fair: u64,
     lower: u64,
     upper: u64,
 }
 
-impl Model<'_> {
+impl BalanceModel<'_> {
     /// The fair share and the limits of a node.
-    pub fn lines(&self, node: usize) -> Lines {
+    pub fn load_limits(&self, node: usize) -> LoadLimits {
         let capacity = if self.nodes[node].can_take() { self.nodes[node].capacity } else { 0 };
         let fair = if self.serving_capacity == 0 {
             0.0
@@ -43,23 +43,23 @@ impl Model<'_> {
         // this floor no node could take a shard from a leader that has no processor time left.
         let heaviest = if self.nodes[node].reports_work { self.heaviest } else { 0 };
         let least = self.bounds.load_min.max(heaviest).saturating_mul(LEADING);
-        let line = |part: f64| ((fair * (1.0 + self.bounds.load_tolerance * part)) as u64).max(least);
+        let limit = |part: f64| ((fair * (1.0 + self.bounds.load_tolerance * part)) as u64).max(least);
 
         // With few shards for each node, one leadership is more than the usual distance to the lower limit. A node
         // that leads too few could then never take one.
         let one_more = fair as u64 + (LEADING - FOLLOWING) * heaviest;
-        let lower = if heaviest > 0 { one_more.min(line(0.75)).max(line(0.5)) } else { line(0.5) };
-        Lines { fair: fair as u64, lower, upper: line(1.0) }
+        let lower = if heaviest > 0 { one_more.min(limit(0.75)).max(limit(0.5)) } else { limit(0.5) };
+        LoadLimits { fair: fair as u64, lower, upper: limit(1.0) }
     }
 
     /// The part of a node's load above its lower limit.
     pub fn load_above_lower(&self, node: usize) -> u64 {
-        self.nodes[node].load.saturating_sub(self.lines(node).lower)
+        self.nodes[node].load.saturating_sub(self.load_limits(node).lower)
     }
 
     /// Whether a node can take this much more load and stay within its lower limit.
     fn bears(&self, node: usize, more: u64) -> bool {
-        more == 0 || self.nodes[node].load + more <= self.lines(node).lower
+        more == 0 || self.nodes[node].load + more <= self.load_limits(node).lower
     }
 
     /// Whether a node that follows a shard can bear the load of leading it.
@@ -74,8 +74,9 @@ impl Model<'_> {
 }
 
 /// Relieves the nodes above their upper limit, the most loaded first.
-pub fn spread_load(model: &mut Model<'_>) {
-    let above = |model: &Model<'_>, node: usize| model.nodes[node].load.saturating_sub(model.lines(node).upper);
+pub fn spread_load(model: &mut BalanceModel<'_>) {
+    let above =
+        |model: &BalanceModel<'_>, node: usize| model.nodes[node].load.saturating_sub(model.load_limits(node).upper);
     let mut hot: Vec<usize> =
         (0..model.nodes.len()).filter(|&node| model.nodes[node].can_lead() && above(model, node) > 0).collect();
     hot.sort_by_key(|&node| (std::cmp::Reverse(above(model, node)), node));
@@ -94,30 +95,30 @@ pub fn spread_load(model: &mut Model<'_>) {
 }
 
 /// The part of a node's load above its fair share.
-fn excess(model: &Model<'_>, node: usize) -> u64 {
-    model.nodes[node].load.saturating_sub(model.lines(node).fair)
+fn excess(model: &BalanceModel<'_>, node: usize) -> u64 {
+    model.nodes[node].load.saturating_sub(model.load_limits(node).fair)
 }
 
 /// The shards led by a node that are worth moving away, the most loaded first. `part` is the load that the node would
 /// lose for each request, in quarters of a request.
-fn warm(model: &Model<'_>, node: usize, part: u64) -> Vec<usize> {
+fn worth_moving(model: &BalanceModel<'_>, node: usize, part: u64) -> Vec<usize> {
     let excess = excess(model, node);
-    let worth = |shard: &Shard| {
+    let worth = |shard: &ModelShard| {
         let load = shard.load * part;
         shard.leader == Some(node) && !shard.is_guest && load > 0 && load <= excess && load * WORTH >= excess
     };
 
-    let mut warm: Vec<usize> = (model.on[node].iter().copied())
+    let mut worth_moving: Vec<usize> = (model.on[node].iter().copied())
         .filter(|&shard| worth(&model.shards[shard]) && model.is_steady(shard))
         .collect();
-    warm.sort_by_key(|&shard| (std::cmp::Reverse(model.shards[shard].load), shard));
-    warm
+    worth_moving.sort_by_key(|&shard| (std::cmp::Reverse(model.shards[shard].load), shard));
+    worth_moving
 }
 
 /// Transfers one leadership to a node that can bear the load. Returns false if there is no such node, or if no more
 /// transfers are allowed.
-fn hand_over(model: &mut Model<'_>, node: usize) -> bool {
-    for shard in warm(model, node, LEADING - FOLLOWING) {
+fn hand_over(model: &mut BalanceModel<'_>, node: usize) -> bool {
+    for shard in worth_moving(model, node, LEADING - FOLLOWING) {
         let load = model.shards[shard].load;
         let successor = (model.shards[shard].replicas.iter())
             .filter(|replica| replica.voter && replica.node != node && model.nodes[replica.node].can_lead())
@@ -139,9 +140,9 @@ fn hand_over(model: &mut Model<'_>, node: usize) -> bool {
 }
 
 /// Moves one replica, with its leadership, to a node that can bear the load. Returns false if there is no such node.
-fn move_away(model: &mut Model<'_>, node: usize) -> bool {
-    for shard in warm(model, node, LEADING) {
-        let Shard { table, load, .. } = model.shards[shard];
+fn move_away(model: &mut BalanceModel<'_>, node: usize) -> bool {
+    for shard in worth_moving(model, node, LEADING) {
+        let ModelShard { table, load, .. } = model.shards[shard];
         if model.tables[table].group.is_some() {
             continue;
         }
@@ -172,7 +173,7 @@ fn move_away(model: &mut Model<'_>, node: usize) -> bool {
 
 /// Reports a shard that overloads its node by itself. If the node reports its processor use, nothing is reported here,
 /// because `processors` can tell better whether the load is a problem.
-fn report(model: &mut Model<'_>, node: usize) {
+fn report(model: &mut BalanceModel<'_>, node: usize) {
     if model.nodes[node].reports_work {
         return;
     }
@@ -187,7 +188,7 @@ fn report(model: &mut Model<'_>, node: usize) {
     }
 
     let load = model.nodes[node].load;
-    let fair = model.lines(node).fair.max(1);
+    let fair = model.load_limits(node).fair.max(1);
     model.stuck.push(format!(
         "node {} serves {}.{} times its fair share of requests, and shard {} alone makes {} percent of them, so moving \
          it would only move the load: split it, or look for one hot key",

@@ -38,10 +38,10 @@
 mod busy;
 mod copies;
 mod even;
+mod inventory;
 mod leadership;
 mod load;
 mod model;
-mod picture;
 mod processors;
 mod repair;
 mod shares;
@@ -54,10 +54,10 @@ mod together;
 use std::collections::BTreeSet;
 use std::fmt;
 
-use model::Model;
+use model::BalanceModel;
 use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
 
-pub use picture::{Inventory, Moving, NodeEntry, NodeState, ReplicaEntry, ShardEntry};
+pub use inventory::{Inventory, Moving, NodeEntry, NodeState, ReplicaEntry, ShardEntry};
 pub(crate) use processors::halvings;
 pub use processors::{Processors, WORTH_SPLITTING, Work, work};
 
@@ -278,13 +278,18 @@ pub(crate) struct Faults {
 }
 
 /// Decides on the next steps.
-pub fn plan(picture: &Inventory, bounds: &Bounds) -> Plan {
-    plan_around(&Faults::default(), &[], picture, bounds)
+pub fn plan(inventory: &Inventory, bounds: &Bounds) -> Plan {
+    plan_around(&Faults::default(), &[], inventory, bounds)
 }
 
 /// Like [`plan`], for a cluster in which some nodes have faults, and each group of tables stays together.
-pub(crate) fn plan_around(faults: &Faults, groups: &[BTreeSet<TableId>], picture: &Inventory, bounds: &Bounds) -> Plan {
-    let mut model = Model::new(faults, groups, picture, bounds);
+pub(crate) fn plan_around(
+    faults: &Faults,
+    groups: &[BTreeSet<TableId>],
+    inventory: &Inventory,
+    bounds: &Bounds,
+) -> Plan {
+    let mut model = BalanceModel::new(faults, groups, inventory, bounds);
     let nodes = parts(&model);
 
     // If a need has to wait, the weaker needs up to `spread_replicas` are skipped. Otherwise their moves could use up
@@ -314,7 +319,7 @@ pub(crate) fn plan_around(faults: &Faults, groups: &[BTreeSet<TableId>], picture
     }
 }
 
-fn parts(model: &Model<'_>) -> Vec<NodeParts> {
+fn parts(model: &BalanceModel<'_>) -> Vec<NodeParts> {
     let leaders: u64 = model.nodes.iter().map(|node| node.led).sum();
     let part_of = |whole: u64, capacity: u64| {
         if model.serving_capacity == 0 { 0.0 } else { whole as f64 * capacity as f64 / model.serving_capacity as f64 }

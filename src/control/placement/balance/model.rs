@@ -9,12 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use trivet_base::types::{NodeId, ReplicaId, ShardId, TableId};
 
 use super::load::{FOLLOWING, LEADING};
-use super::shares::{self, Band, Sharer, Whole};
+use super::shares::{self, Band, Sharer, TableTotals};
 use super::{Bounds, Faults, Inventory, Moving, NodeEntry, NodeState, ShardEntry, Step, Why};
 use crate::placement::CAPACITY_MAX;
 
 /// A node and what it holds.
-pub struct Node {
+pub struct ModelNode {
     pub id: NodeId,
     pub zone: usize,
     pub capacity: u64,
@@ -43,7 +43,7 @@ pub struct Node {
     pub band: Band,
 }
 
-impl Node {
+impl ModelNode {
     /// Whether new replicas may be placed here.
     pub fn can_take(&self) -> bool {
         self.stays() && self.reachable && !self.is_full
@@ -67,7 +67,7 @@ impl Node {
 }
 
 /// The distribution of a table over the nodes.
-pub struct Table {
+pub struct ModelTable {
     /// The number of the table's group. It stays on that group's nodes, so its share of a node is what it has there.
     pub group: Option<usize>,
     /// For each node, the number of its replicas of the table.
@@ -82,7 +82,7 @@ pub struct Table {
 
 /// A member of a shard's group.
 #[derive(Clone, Copy)]
-pub struct Replica {
+pub struct ModelReplica {
     pub id: ReplicaId,
     pub node: usize,
     pub voter: bool,
@@ -91,10 +91,10 @@ pub struct Replica {
 }
 
 /// A shard of the inventory. It names its table, nodes and zone by their positions in the model.
-pub struct Shard {
+pub struct ModelShard {
     pub id: ShardId,
     pub table: usize,
-    pub replicas: Vec<Replica>,
+    pub replicas: Vec<ModelReplica>,
     /// The desired number of voters.
     pub desired: usize,
     /// The desired number of read replicas.
@@ -112,7 +112,7 @@ pub struct Shard {
     pub taken: bool,
 }
 
-impl Shard {
+impl ModelShard {
     /// The number of voters.
     pub fn voters(&self) -> usize {
         self.replicas.iter().filter(|replica| replica.voter).count()
@@ -125,13 +125,13 @@ impl Shard {
 }
 
 /// The inventory, and the steps planned so far.
-pub struct Model<'a> {
+pub struct BalanceModel<'a> {
     pub bounds: &'a Bounds,
-    pub nodes: Vec<Node>,
+    pub nodes: Vec<ModelNode>,
     /// The number of zones.
     pub zones: usize,
-    pub tables: Vec<Table>,
-    pub shards: Vec<Shard>,
+    pub tables: Vec<ModelTable>,
+    pub shards: Vec<ModelShard>,
     /// For each node, the shards that have a replica on it.
     pub on: Vec<Vec<usize>>,
     /// Whether a change was in progress when planning began.
@@ -153,10 +153,15 @@ pub struct Model<'a> {
     transfers: usize,
 }
 
-impl<'a> Model<'a> {
+impl<'a> BalanceModel<'a> {
     /// Builds the model of an inventory.
-    pub fn new(faults: &Faults, groups: &[BTreeSet<TableId>], picture: &Inventory, bounds: &'a Bounds) -> Model<'a> {
-        let mut model = Model {
+    pub fn new(
+        faults: &Faults,
+        groups: &[BTreeSet<TableId>],
+        inventory: &Inventory,
+        bounds: &'a Bounds,
+    ) -> BalanceModel<'a> {
+        let mut model = BalanceModel {
             bounds,
             nodes: Vec::new(),
             zones: 0,
@@ -175,9 +180,9 @@ impl<'a> Model<'a> {
             transfers: 0,
         };
 
-        let positions = model.read_nodes(picture, faults);
-        let tables = model.read_tables(picture, groups);
-        model.read_shards(picture, &tables, &positions);
+        let positions = model.read_nodes(inventory, faults);
+        let tables = model.read_tables(inventory, groups);
+        model.read_shards(inventory, &tables, &positions);
 
         model.total_load = model.nodes.iter().map(|node| node.load).sum();
         model.heaviest = model.shards.iter().map(|shard| shard.load).max().unwrap_or(0);
@@ -186,8 +191,8 @@ impl<'a> Model<'a> {
         model
     }
 
-    fn read_nodes(&mut self, picture: &Inventory, faults: &Faults) -> BTreeMap<NodeId, usize> {
-        let mut zones: BTreeMap<&str, usize> = picture.nodes.iter().map(|node| (node.zone.as_str(), 0)).collect();
+    fn read_nodes(&mut self, inventory: &Inventory, faults: &Faults) -> BTreeMap<NodeId, usize> {
+        let mut zones: BTreeMap<&str, usize> = inventory.nodes.iter().map(|node| (node.zone.as_str(), 0)).collect();
         for (number, zone) in zones.values_mut().enumerate() {
             *zone = number;
         }
@@ -195,8 +200,8 @@ impl<'a> Model<'a> {
 
         // Replicas may lie on nodes that the inventory does not list. These nodes count as lost.
         let mut known: BTreeMap<NodeId, Option<&NodeEntry>> =
-            picture.nodes.iter().map(|node| (node.node, Some(node))).collect();
-        for shard in &picture.shards {
+            inventory.nodes.iter().map(|node| (node.node, Some(node))).collect();
+        for shard in &inventory.shards {
             for replica in &shard.replicas {
                 known.entry(replica.node).or_insert(None);
             }
@@ -207,7 +212,7 @@ impl<'a> Model<'a> {
 
         self.nodes = known
             .iter()
-            .map(|(&id, node)| Node {
+            .map(|(&id, node)| ModelNode {
                 id,
                 zone: node.map_or(0, |node| zones[node.zone.as_str()]),
                 capacity: node.map_or(0, |node| u64::from(node.capacity.min(CAPACITY_MAX))),
@@ -238,16 +243,16 @@ impl<'a> Model<'a> {
     }
 
     /// Creates the empty counts of each table. Returns the positions of the tables.
-    fn read_tables(&mut self, picture: &Inventory, groups: &[BTreeSet<TableId>]) -> BTreeMap<TableId, usize> {
+    fn read_tables(&mut self, inventory: &Inventory, groups: &[BTreeSet<TableId>]) -> BTreeMap<TableId, usize> {
         let nodes = self.nodes.len();
-        let mut tables: BTreeMap<TableId, usize> = user_shards(picture).map(|shard| (shard.table, 0)).collect();
+        let mut tables: BTreeMap<TableId, usize> = user_shards(inventory).map(|shard| (shard.table, 0)).collect();
         for (at, table) in tables.values_mut().enumerate() {
             *table = at;
         }
 
         self.tables = tables
             .keys()
-            .map(|id| Table {
+            .map(|id| ModelTable {
                 group: groups.iter().position(|group| group.contains(id)),
                 held: vec![0; nodes],
                 voters: vec![0; nodes],
@@ -260,17 +265,17 @@ impl<'a> Model<'a> {
 
     fn read_shards(
         &mut self,
-        picture: &Inventory,
+        inventory: &Inventory,
         tables: &BTreeMap<TableId, usize>,
         positions: &BTreeMap<NodeId, usize>,
     ) {
-        let mut sorted: Vec<_> = user_shards(picture).collect();
+        let mut sorted: Vec<_> = user_shards(inventory).collect();
         sorted.sort_by_key(|shard| shard.shard);
         for shard in sorted {
-            let mut replicas: Vec<Replica> = shard
+            let mut replicas: Vec<ModelReplica> = shard
                 .replicas
                 .iter()
-                .map(|replica| Replica {
+                .map(|replica| ModelReplica {
                     id: replica.replica,
                     node: positions[&replica.node],
                     voter: replica.voter,
@@ -299,14 +304,14 @@ impl<'a> Model<'a> {
             }
 
             let leader = leader.filter(|&at| replicas.iter().any(|member| member.node == at));
-            self.shards.push(Shard {
+            self.shards.push(ModelShard {
                 id: shard.shard,
                 table: tables[&shard.table],
                 replicas,
                 desired: shard.desired,
                 desired_readers: shard.desired_readers,
                 reader_zone: (shard.reader_zone.as_deref()).and_then(|zone| {
-                    let node = picture.nodes.iter().find(|node| node.zone == zone)?;
+                    let node = inventory.nodes.iter().find(|node| node.zone == zone)?;
                     Some(self.nodes[positions[&node.node]].zone)
                 }),
                 least: shard.least,
@@ -343,7 +348,7 @@ impl<'a> Model<'a> {
         }
         let zones_in_use = (in_use.iter().filter(|&&used| used).count() as u64).max(1);
 
-        let mut wholes = vec![Whole { fixed: vec![0; self.zones], ..Whole::default() }; self.tables.len()];
+        let mut wholes = vec![TableTotals { fixed: vec![0; self.zones], ..TableTotals::default() }; self.tables.len()];
         for shard in &self.shards {
             let whole = &mut wholes[shard.table];
             let voters = shard.replicas.iter().filter(|replica| replica.voter).count() as u64;
@@ -386,7 +391,7 @@ impl<'a> Model<'a> {
     }
 
     /// Whether a node takes part in serving requests.
-    pub fn serves(&self, node: &Node) -> bool {
+    pub fn serves(&self, node: &ModelNode) -> bool {
         node.can_lead() && (!node.spare || node.held > 0)
     }
 
@@ -394,7 +399,7 @@ impl<'a> Model<'a> {
     /// leader, and all its voters respond.
     pub fn is_steady(&self, shard: usize) -> bool {
         let shard = &self.shards[shard];
-        let present = |replica: &Replica| !replica.voter || self.nodes[replica.node].reachable;
+        let present = |replica: &ModelReplica| !replica.voter || self.nodes[replica.node].reachable;
         !shard.taken && shard.leader.is_some() && shard.replicas.iter().all(present)
     }
 
@@ -408,7 +413,7 @@ impl<'a> Model<'a> {
     pub fn crowd(&self, shard: usize, replica: usize, zone: usize) -> usize {
         let all = &self.shards[shard].replicas;
         let voter = all[replica].voter;
-        let meets = |(at, other): &(usize, &Replica)| {
+        let meets = |(at, other): &(usize, &ModelReplica)| {
             let node = &self.nodes[other.node];
             *at != replica && (other.voter || !voter) && node.zone == zone && node.stays()
         };
@@ -417,7 +422,7 @@ impl<'a> Model<'a> {
 
     /// How many voters of a shard are in a zone, without those on lost or draining nodes.
     pub fn voters_in(&self, shard: usize, zone: usize) -> usize {
-        let here = |replica: &&Replica| {
+        let here = |replica: &&ModelReplica| {
             let node = &self.nodes[replica.node];
             replica.voter && node.zone == zone && node.stays()
         };
@@ -461,7 +466,7 @@ impl<'a> Model<'a> {
 
     /// Plans a move. If the replica leads, its replacement will lead.
     pub fn relocate(&mut self, shard: usize, replica: usize, to: usize, why: Why) {
-        let Replica { id, node: from, .. } = self.shards[shard].replicas[replica];
+        let ModelReplica { id, node: from, .. } = self.shards[shard].replicas[replica];
         debug_assert!(
             !self.shards[shard].taken && !self.holds(shard, to),
             "a shard has one change at a time and one replica per node"
@@ -501,7 +506,7 @@ impl<'a> Model<'a> {
         }
 
         // The replica gets its id when the step is carried out.
-        let replica = Replica { id: ReplicaId(0), node: to, voter, reader: !voter };
+        let replica = ModelReplica { id: ReplicaId(0), node: to, voter, reader: !voter };
         self.shards[shard].replicas.push(replica);
         self.put(shard, replica);
         self.shards[shard].taken = true;
@@ -528,8 +533,8 @@ impl<'a> Model<'a> {
         self.shards[shard].taken = true;
     }
 
-    fn put(&mut self, shard: usize, Replica { node, voter, .. }: Replica) {
-        let Shard { table, bytes, load, .. } = self.shards[shard];
+    fn put(&mut self, shard: usize, ModelReplica { node, voter, .. }: ModelReplica) {
+        let ModelShard { table, bytes, load, .. } = self.shards[shard];
         self.tables[table].held[node] += 1;
         self.tables[table].voters[node] += u64::from(voter);
         self.on[node].push(shard);
@@ -540,8 +545,8 @@ impl<'a> Model<'a> {
         node.load += FOLLOWING * load;
     }
 
-    fn take_away(&mut self, shard: usize, Replica { node, voter, .. }: Replica) {
-        let Shard { table, bytes, load, .. } = self.shards[shard];
+    fn take_away(&mut self, shard: usize, ModelReplica { node, voter, .. }: ModelReplica) {
+        let ModelShard { table, bytes, load, .. } = self.shards[shard];
         self.tables[table].held[node] -= 1;
         self.tables[table].voters[node] -= u64::from(voter);
         self.on[node].retain(|&held| held != shard);
@@ -553,7 +558,7 @@ impl<'a> Model<'a> {
     }
 
     fn set_leader(&mut self, shard: usize, node: usize) {
-        let Shard { table, load, .. } = self.shards[shard];
+        let ModelShard { table, load, .. } = self.shards[shard];
         self.shards[shard].leader = Some(node);
         self.tables[table].led[node] += 1;
         self.nodes[node].led += 1;
@@ -561,7 +566,7 @@ impl<'a> Model<'a> {
     }
 
     fn clear_leader(&mut self, shard: usize) {
-        let Shard { table, load, leader, .. } = self.shards[shard];
+        let ModelShard { table, load, leader, .. } = self.shards[shard];
         let Some(node) = leader else { return };
         self.shards[shard].leader = None;
         self.tables[table].led[node] -= 1;
@@ -571,6 +576,6 @@ impl<'a> Model<'a> {
 }
 
 /// All shards but shard 0, which has a replica on every node.
-fn user_shards(picture: &Inventory) -> impl Iterator<Item = &ShardEntry> {
-    picture.shards.iter().filter(|shard| shard.shard != ShardId::SYSTEM)
+fn user_shards(inventory: &Inventory) -> impl Iterator<Item = &ShardEntry> {
+    inventory.shards.iter().filter(|shard| shard.shard != ShardId::SYSTEM)
 }

@@ -56,9 +56,9 @@ impl Processors {
 }
 
 /// The work for each shard whose leader's node reports its processor use.
-pub fn work(picture: &Inventory) -> HashMap<ShardId, Work> {
+pub fn work(inventory: &Inventory) -> HashMap<ShardId, Work> {
     let mut loads: HashMap<NodeId, u64> = HashMap::new();
-    for shard in &picture.shards {
+    for shard in &inventory.shards {
         for replica in &shard.replicas {
             let part = if shard.leader == Some(replica.node) { LEADING } else { FOLLOWING };
             *loads.entry(replica.node).or_default() += part * shard.load;
@@ -66,33 +66,33 @@ pub fn work(picture: &Inventory) -> HashMap<ShardId, Work> {
     }
 
     // A shard uses the same part of its leader's processor time as it has of that node's load.
-    let of = |node: NodeId| picture.nodes.iter().find(|known| known.node == node)?.processors;
+    let of = |node: NodeId| inventory.nodes.iter().find(|known| known.node == node)?.processors;
     let work = |leader: NodeId, load: u64| {
         let processors = of(leader)?;
         let whole = loads.get(&leader).copied().filter(|&whole| whole > 0)?;
         let cores = processors.used * LEADING * load / whole;
 
-        let mut left_anywhere = serving(picture).filter_map(|node| Some(node.processors?.left()));
+        let mut left_anywhere = serving(inventory).filter_map(|node| Some(node.processors?.left()));
         let left = processors.left();
         let helps = |there: u64| (left < SHORT && there >= left + MORE) || (cores >= CORE && there >= IDLE);
         let weight = cores * WORTH_SPLITTING / processors.worth();
         Some(Work { weight, is_too_much: weight >= WORTH_SPLITTING && left_anywhere.any(helps) })
     };
 
-    let known = picture.shards.iter().filter_map(|shard| Some((shard.shard, work(shard.leader?, shard.load)?)));
+    let known = inventory.shards.iter().filter_map(|shard| Some((shard.shard, work(shard.leader?, shard.load)?)));
     known.collect()
 }
 
 /// How often a shard with this load and too much work is halved, so that all nodes can get an even part of it. Halving
 /// it only once for each measurement would take minutes, and would stop too early: a small part is never worth a split.
-pub fn halvings(picture: &Inventory, load: u64) -> u32 {
-    let all: f64 = picture.shards.iter().map(|shard| shard.load as f64).sum();
-    let parts = PARTS_PER_NODE * serving(picture).count() as f64 * load as f64 / all.max(1.0);
+pub fn halvings(inventory: &Inventory, load: u64) -> u32 {
+    let all: f64 = inventory.shards.iter().map(|shard| shard.load as f64).sum();
+    let parts = PARTS_PER_NODE * serving(inventory).count() as f64 * load as f64 / all.max(1.0);
     (parts.max(1.0).log2().round() as u32).clamp(1, HALVINGS_MAX)
 }
 
-fn serving(picture: &Inventory) -> impl Iterator<Item = &NodeEntry> {
-    picture.nodes.iter().filter(|node| node.reachable && node.standing == NodeState::Serving && !node.spare)
+fn serving(inventory: &Inventory) -> impl Iterator<Item = &NodeEntry> {
+    inventory.nodes.iter().filter(|node| node.reachable && node.standing == NodeState::Serving && !node.spare)
 }
 
 #[cfg(test)]
@@ -110,10 +110,10 @@ mod tests {
         let shard = cluster.shard(ShardId(1));
         shard.leader = Some(NodeId(1));
         shard.load = 3_000;
-        for (node, (usable, used, idle)) in cluster.picture.nodes.iter_mut().zip(processors) {
+        for (node, (usable, used, idle)) in cluster.inventory.nodes.iter_mut().zip(processors) {
             node.processors = Some(Processors { usable, used, idle });
         }
-        work(&cluster.picture)[&ShardId(1)].is_too_much
+        work(&cluster.inventory)[&ShardId(1)].is_too_much
     }
 
     #[test]
@@ -148,6 +148,6 @@ mod tests {
         cluster.add_node(1, "z", 1, false);
         cluster.add_table(1, 1, 1).expect("a node");
         cluster.shard(ShardId(1)).load = 1_000_000;
-        assert!(work(&cluster.picture).is_empty());
+        assert!(work(&cluster.inventory).is_empty());
     }
 }

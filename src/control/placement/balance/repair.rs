@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use trivet_base::types::{NodeId, ShardId};
 
 use super::Why;
-use super::model::{Model, Replica};
-use super::picture::NodeState;
+use super::inventory::NodeState;
+use super::model::{BalanceModel, ModelReplica};
 
 /// Plans the changes for lost and draining nodes. Returns whether some of their replicas have to wait. If so, the other
 /// nodes are not balanced yet, because it is unknown how many of these replicas they will get.
-pub fn leave_nodes(model: &mut Model<'_>) -> bool {
+pub fn leave_nodes(model: &mut BalanceModel<'_>) -> bool {
     hand_leaders_away(model);
     let lost = replace(model, NodeState::Lost, Why::NodeLost);
     let draining = replace(model, NodeState::Draining, Why::NodeDrains);
@@ -22,7 +22,7 @@ pub fn leave_nodes(model: &mut Model<'_>) -> bool {
 }
 
 /// Transfers the leaderships of draining nodes before their replicas move, so that no move has to wait for an election.
-fn hand_leaders_away(model: &mut Model<'_>) {
+fn hand_leaders_away(model: &mut BalanceModel<'_>) {
     for shard in 0..model.shards.len() {
         let Some(leader) = model.shards[shard].leader else { continue };
         let node = &model.nodes[leader];
@@ -52,14 +52,14 @@ fn hand_leaders_away(model: &mut Model<'_>) {
 }
 
 /// Shards with the same problem: the first of them, and their number.
-struct Trouble {
+struct StuckShards {
     first: ShardId,
     count: usize,
 }
 
-impl Trouble {
-    fn note<K: Ord>(troubles: &mut BTreeMap<K, Trouble>, key: K, shard: ShardId) {
-        troubles.entry(key).or_insert(Trouble { first: shard, count: 0 }).count += 1;
+impl StuckShards {
+    fn note<K: Ord>(stuck: &mut BTreeMap<K, StuckShards>, key: K, shard: ShardId) {
+        stuck.entry(key).or_insert(StuckShards { first: shard, count: 0 }).count += 1;
     }
 
     /// "shard 5 has", or "shard 5 and 3 other shards have".
@@ -73,10 +73,10 @@ impl Trouble {
 }
 
 /// Replaces the replicas on nodes in this state. Returns whether some of them have to wait.
-fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
+fn replace(model: &mut BalanceModel<'_>, node_state: NodeState, why: Why) -> bool {
     let mut waits = false;
     let mut displaced = Vec::new();
-    let mut no_quorum: BTreeMap<Vec<NodeId>, Trouble> = BTreeMap::new();
+    let mut no_quorum: BTreeMap<Vec<NodeId>, StuckShards> = BTreeMap::new();
     for (at, shard) in model.shards.iter().enumerate() {
         let Some(replica) = shard.replicas.iter().position(|replica| model.nodes[replica.node].state == node_state)
         else {
@@ -93,7 +93,7 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
         lost.sort_unstable();
         if voters().count() - lost.len() < majority {
             if node_state == NodeState::Lost {
-                Trouble::note(&mut no_quorum, lost, shard.id);
+                StuckShards::note(&mut no_quorum, lost, shard.id);
             }
             continue;
         }
@@ -107,37 +107,37 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
 
     // The shards that are closest to losing their quorum come first.
     displaced.sort_unstable();
-    let mut nowhere: BTreeMap<NodeId, Trouble> = BTreeMap::new();
+    let mut nowhere: BTreeMap<NodeId, StuckShards> = BTreeMap::new();
     for (_, shard, replica) in displaced {
         let from = model.shards[shard].replicas[replica].node;
-        match refuge(model, shard, replica) {
-            Refuge::Node(to) if !model.is_full() => model.relocate(shard, replica, to, why),
-            Refuge::Node(_) | Refuge::Later => waits = true,
-            Refuge::Nowhere if may_go(model, shard, replica) => match model.is_full() {
+        match replacement_target(model, shard, replica) {
+            ReplacementTarget::Node(to) if !model.is_full() => model.relocate(shard, replica, to, why),
+            ReplacementTarget::Node(_) | ReplacementTarget::Later => waits = true,
+            ReplacementTarget::Nowhere if may_remove(model, shard, replica) => match model.is_full() {
                 true => waits = true,
                 false => model.remove(shard, replica, why),
             },
-            Refuge::Nowhere => Trouble::note(&mut nowhere, model.nodes[from].id, model.shards[shard].id),
+            ReplacementTarget::Nowhere => StuckShards::note(&mut nowhere, model.nodes[from].id, model.shards[shard].id),
         }
     }
     model.held_back |= waits;
 
-    for (lost, trouble) in no_quorum {
+    for (lost, shards) in no_quorum {
         let lost: Vec<String> = lost.iter().map(|node| format!("node {}", node.0)).collect();
         model.stuck.push(format!(
             "{} no quorum without {}, so no replica can be replaced: bring one of these nodes back",
-            trouble.have(),
+            shards.have(),
             lost.join(" and ")
         ));
     }
-    for (node, trouble) in nowhere {
+    for (node, shards) in nowhere {
         let state = if node_state == NodeState::Lost { "is lost" } else { "drains" };
-        let what = if trouble.count == 1 { "a replica" } else { "replicas" };
+        let what = if shards.count == 1 { "a replica" } else { "replicas" };
         model.stuck.push(format!(
             "{} {what} on node {}, which {state}, and no node can take {}: add a node",
-            trouble.have(),
+            shards.have(),
             node.0,
-            if trouble.count == 1 { "it" } else { "them" },
+            if shards.count == 1 { "it" } else { "them" },
         ));
     }
     waits
@@ -147,9 +147,9 @@ fn replace(model: &mut Model<'_>, node_state: NodeState, why: Why) -> bool {
 /// voter, the operator must have requested that its node becomes empty, another node must lead the shard, and the shard
 /// must have more voters than its minimum (`least`). All other voters must respond, because a group with fewer voters
 /// survives fewer failures.
-fn may_go(model: &Model<'_>, shard: usize, replica: usize) -> bool {
+fn may_remove(model: &BalanceModel<'_>, shard: usize, replica: usize) -> bool {
     let shard = &model.shards[shard];
-    let Replica { node: from, voter, reader, .. } = shard.replicas[replica];
+    let ModelReplica { node: from, voter, reader, .. } = shard.replicas[replica];
     if reader {
         return shard.readers() > shard.desired_readers;
     }
@@ -160,7 +160,7 @@ fn may_go(model: &Model<'_>, shard: usize, replica: usize) -> bool {
     model.nodes[from].leaves && beyond && led_by_another && others.all(|member| model.nodes[member.node].reachable)
 }
 
-enum Refuge {
+enum ReplacementTarget {
     Node(usize),
     /// A node can take the replica, but not now: it has reached its limit of moves, is silent, or has a full disk.
     Later,
@@ -168,7 +168,7 @@ enum Refuge {
 }
 
 /// The best node for a replica that has to leave its current node.
-fn refuge(model: &Model<'_>, shard: usize, replica: usize) -> Refuge {
+fn replacement_target(model: &BalanceModel<'_>, shard: usize, replica: usize) -> ReplacementTarget {
     let from = model.shards[shard].replicas[replica].node;
     let free = |node: &usize| !model.holds(shard, *node);
     let candidates: Vec<usize> =
@@ -177,20 +177,20 @@ fn refuge(model: &Model<'_>, shard: usize, replica: usize) -> Refuge {
     let Some(least) = candidates.iter().map(|&node| crowd(node)).min() else {
         let silent = |node: &usize| model.nodes[*node].stays() && !model.nodes[*node].can_take();
         let later = (0..model.nodes.len()).filter(silent).any(|node| free(&node));
-        return if later { Refuge::Later } else { Refuge::Nowhere };
+        return if later { ReplacementTarget::Later } else { ReplacementTarget::Nowhere };
     };
 
     // In a worse zone, the replica would have to move again later. So it waits for a node in the best zone.
     let best = (candidates.into_iter())
         .filter(|&node| crowd(node) == least && model.allows_move(from, node))
         .min_by(|&one, &two| emptier(model, shard, one, two));
-    best.map_or(Refuge::Later, Refuge::Node)
+    best.map_or(ReplacementTarget::Later, ReplacementTarget::Node)
 }
 
 /// Compares two candidates for a new replica of a shard. A node that already holds enough replicas of the shard's table
 /// comes last. Otherwise, the node that is less full compared with its fair share comes first. A shard of a table group
 /// follows the other shards of its group instead.
-pub fn emptier(model: &Model<'_>, shard: usize, one: usize, two: usize) -> std::cmp::Ordering {
+pub fn emptier(model: &BalanceModel<'_>, shard: usize, one: usize, two: usize) -> std::cmp::Ordering {
     let table = &model.tables[model.shards[shard].table];
     let above = |node: usize| !model.nodes[node].spare && table.held[node] >= table.bands[node].high;
     let by_table = match table.group {
@@ -201,7 +201,7 @@ pub fn emptier(model: &Model<'_>, shard: usize, one: usize, two: usize) -> std::
 }
 
 /// Moves voters to zones with fewer voters of the same shard. Returns whether some of them have to wait.
-pub fn spread_over_zones(model: &mut Model<'_>) -> bool {
+pub fn spread_over_zones(model: &mut BalanceModel<'_>) -> bool {
     let mut waits = false;
     let targets: Vec<usize> = (0..model.nodes.len()).filter(|&node| model.nodes[node].is_evened()).collect();
     let mut open = vec![false; model.zones];
@@ -227,7 +227,7 @@ pub fn spread_over_zones(model: &mut Model<'_>) -> bool {
 
 /// The voter of a shard that should move to another zone, and its new node. `None` if the shard is spread as well as
 /// possible.
-fn zone_move(model: &Model<'_>, shard: usize, targets: &[usize], open: &[bool]) -> Option<(usize, usize)> {
+fn zone_move(model: &BalanceModel<'_>, shard: usize, targets: &[usize], open: &[bool]) -> Option<(usize, usize)> {
     let replicas = &model.shards[shard].replicas;
     let mut counts = vec![0usize; model.zones];
     for replica in replicas.iter().filter(|replica| replica.voter && model.nodes[replica.node].stays()) {

@@ -96,7 +96,7 @@ pub fn change(from: (Band, u64), to: (Band, u64)) -> i64 {
 pub struct Sharer {
     /// The node's position among the cluster's nodes.
     pub node: usize,
-    /// The position of the node's zone in [`Whole::fixed`].
+    /// The position of the node's zone in [`TableTotals::fixed`].
     pub zone: usize,
     /// The node's weight within its zone.
     pub capacity: u64,
@@ -104,7 +104,7 @@ pub struct Sharer {
 
 /// A table whose replicas are divided among nodes.
 #[derive(Clone, Debug, Default)]
-pub struct Whole {
+pub struct TableTotals {
     /// The table's number of shards.
     pub shards: u64,
     /// Number of replicas to divide.
@@ -117,7 +117,7 @@ pub struct Whole {
 }
 
 /// Writes the share of each sharer to its node's position in `shares`. The other positions keep their values.
-pub fn divide(whole: &Whole, sharers: &[Sharer], shares: &mut [f64]) {
+pub fn divide(whole: &TableTotals, sharers: &[Sharer], shares: &mut [f64]) {
     let node_most = whole.shards as f64;
     let mut zones = vec![Participant { capacity: 0.0, least: 0.0, most: 0.0 }; whole.fixed.len()];
     for sharer in sharers {
@@ -156,7 +156,7 @@ mod tests {
         let count = zones.iter().max().map_or(0, |last| last + 1);
         let sharers: Vec<Sharer> =
             zones.iter().enumerate().map(|(node, &zone)| Sharer { node, zone, capacity: 1 }).collect();
-        let whole = Whole {
+        let whole = TableTotals {
             shards,
             replicas: shards * replication,
             zone: Band {

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 
 use trivet_base::types::TableId;
 
-use super::model::Model;
+use super::model::BalanceModel;
 use super::*;
 use crate::placement::{Candidate, place};
 
@@ -22,7 +22,7 @@ const ROUNDS_MAX: u64 = 20_000;
 
 #[derive(Clone, Debug, Default)]
 pub struct Cluster {
-    pub picture: Inventory,
+    pub inventory: Inventory,
     pub bounds: Bounds,
     /// The tables that stay together.
     pub groups: Vec<BTreeSet<TableId>>,
@@ -56,8 +56,8 @@ pub struct Measure {
 }
 
 impl Measure {
-    pub fn of(cluster: &Cluster) -> Measure {
-        let model = Model::new(&Faults::default(), &cluster.groups, &cluster.picture, &cluster.bounds);
+    pub fn for_cluster(cluster: &Cluster) -> Measure {
+        let model = BalanceModel::new(&Faults::default(), &cluster.groups, &cluster.inventory, &cluster.bounds);
         let mut apart = 0;
         for group in 0..cluster.groups.len() {
             let home = super::together::home(&model, group).unwrap_or_default();
@@ -132,7 +132,7 @@ impl Cluster {
     pub fn add_node(&mut self, id: u64, zone: &str, capacity: u32, spare: bool) {
         let state = NodeState::Serving;
         let node = NodeId(id);
-        self.picture.nodes.push(NodeEntry {
+        self.inventory.nodes.push(NodeEntry {
             node,
             zone: zone.to_owned(),
             capacity,
@@ -146,8 +146,8 @@ impl Cluster {
 
     /// Adds a table whose replicas are placed like those of any new table.
     pub fn add_table(&mut self, id: u32, shards: u64, replication: usize) -> Result<(), String> {
-        let parts = plan(&self.picture, &self.bounds).nodes;
-        let candidates: Vec<Candidate> = (self.picture.nodes.iter())
+        let parts = plan(&self.inventory, &self.bounds).nodes;
+        let candidates: Vec<Candidate> = (self.inventory.nodes.iter())
             .filter(|node| node.standing == NodeState::Serving && !node.spare)
             .map(|node| {
                 let part = parts.iter().find(|part| part.node == node.node).expect("every node has a part");
@@ -157,13 +157,13 @@ impl Cluster {
             })
             .collect();
 
-        let first = self.picture.shards.iter().map(|shard| shard.shard.0).max().unwrap_or(0) + 1;
+        let first = self.inventory.shards.iter().map(|shard| shard.shard.0).max().unwrap_or(0) + 1;
         let ids: Vec<ShardId> = (first..first + shards).map(ShardId).collect();
         let placed = place(&candidates, &ids, replication, 0.0).map_err(|error| error.to_string())?;
 
         for (shard, nodes) in ids.into_iter().zip(placed) {
             let replicas = nodes.iter().map(|&node| self.replica(node, true)).collect();
-            self.picture.shards.push(ShardEntry {
+            self.inventory.shards.push(ShardEntry {
                 carrier: None,
                 shard,
                 table: TableId(id),
@@ -188,11 +188,11 @@ impl Cluster {
     }
 
     pub fn node(&mut self, id: u64) -> &mut NodeEntry {
-        self.picture.nodes.iter_mut().find(|node| node.node == NodeId(id)).expect("a node of the cluster")
+        self.inventory.nodes.iter_mut().find(|node| node.node == NodeId(id)).expect("a node of the cluster")
     }
 
     pub fn shard(&mut self, id: ShardId) -> &mut ShardEntry {
-        self.picture.shards.iter_mut().find(|shard| shard.shard == id).expect("a shard of the cluster")
+        self.inventory.shards.iter_mut().find(|shard| shard.shard == id).expect("a shard of the cluster")
     }
 
     /// Makes a node silent: for a while if `state` is `Serving`, for good if it is `Lost`. The node's shards elect
@@ -203,8 +203,8 @@ impl Cluster {
         node.standing = state;
 
         let living: BTreeSet<NodeId> =
-            self.picture.nodes.iter().filter(|node| node.reachable).map(|node| node.node).collect();
-        for (at, shard) in self.picture.shards.iter_mut().enumerate() {
+            self.inventory.nodes.iter().filter(|node| node.reachable).map(|node| node.node).collect();
+        for (at, shard) in self.inventory.shards.iter_mut().enumerate() {
             if shard.leader == Some(NodeId(id)) {
                 let voters = shard.replicas.iter().filter(|replica| replica.voter);
                 let left: Vec<NodeId> =
@@ -217,7 +217,7 @@ impl Cluster {
 
     /// Makes plans and carries them out until nothing is left to do.
     pub fn run(&mut self) -> Result<Run, String> {
-        let lacking: f64 = plan(&self.picture, &self.bounds)
+        let lacking: f64 = plan(&self.inventory, &self.bounds)
             .nodes
             .iter()
             .map(|node| node.replicas)
@@ -237,7 +237,7 @@ impl Cluster {
         let mut left = BTreeSet::new();
         for rounds in 0..ROUNDS_MAX {
             self.finish_moves();
-            let plan = plan_around(&Faults::default(), &self.groups, &self.picture, &self.bounds);
+            let plan = plan_around(&Faults::default(), &self.groups, &self.inventory, &self.bounds);
             if plan.settled {
                 run.rounds = rounds;
                 run.stuck = plan.stuck;
@@ -247,9 +247,9 @@ impl Cluster {
                 return Err(format!("planning waits although nothing is in progress: {:?}", plan.stuck));
             }
 
-            let before = Measure::of(self);
+            let before = Measure::for_cluster(self);
             self.begin(&plan.steps, &mut run, &mut left)?;
-            let after = Measure::of(self);
+            let after = Measure::for_cluster(self);
             if !plan.steps.is_empty() && after >= before {
                 return Err(format!("{:?} bring no progress: {before:?}, then {after:?}", plan.steps));
             }
@@ -266,7 +266,7 @@ impl Cluster {
         }
 
         for step in steps {
-            let nodes = self.picture.nodes.clone();
+            let nodes = self.inventory.nodes.clone();
             let target = |to: NodeId| nodes.iter().find(|node| node.node == to);
             let round = self.round;
             let ancestors = self.ancestors.clone();
@@ -374,7 +374,7 @@ impl Cluster {
     }
 
     fn check(&self) -> Result<(), String> {
-        let moving: Vec<(ShardId, NodeId, NodeId)> = (self.picture.shards.iter())
+        let moving: Vec<(ShardId, NodeId, NodeId)> = (self.inventory.shards.iter())
             .filter_map(|shard| {
                 let Moving { replica, to } = shard.moving?;
                 let from = shard.replicas.iter().find(|member| member.replica == replica)?.node;
@@ -385,7 +385,7 @@ impl Cluster {
             return Err(format!("{} shards are moving", moving.len()));
         }
 
-        for node in self.picture.nodes.iter().filter(|node| node.standing != NodeState::Lost) {
+        for node in self.inventory.nodes.iter().filter(|node| node.standing != NodeState::Lost) {
             let here = moving.iter().filter(|&&(_, from, to)| from == node.node || to == node.node).count();
             if here > self.bounds.moves_per_node_max {
                 return Err(format!("{here} moves to and from {}", node.node));
@@ -397,7 +397,7 @@ impl Cluster {
     /// The number of distinct zones of a shard's voters on serving nodes, and the number of these voters.
     pub fn zones_of(&self, shard: &ShardEntry) -> (usize, usize) {
         let serving = |id: NodeId| {
-            self.picture
+            self.inventory
                 .nodes
                 .iter()
                 .find(|node| node.node == id && node.standing == NodeState::Serving && node.capacity > 0)
@@ -428,7 +428,7 @@ impl Cluster {
             }
         }
 
-        let plan = plan(&self.picture, &self.bounds);
+        let plan = plan(&self.inventory, &self.bounds);
         let part = |part: ShareOf| format!("{} of {:.1}", part.count, part.fair);
         if plan.nodes.len() <= 8 {
             for node in &plan.nodes {
@@ -436,7 +436,7 @@ impl Cluster {
                 let leaders = part(node.leaders);
                 let load = part(node.load);
                 let zone =
-                    self.picture.nodes.iter().find(|known| known.node == node.node).map_or("", |known| &known.zone);
+                    self.inventory.nodes.iter().find(|known| known.node == node.node).map_or("", |known| &known.zone);
                 let _ =
                     writeln!(out, "{} in {zone}: {replicas} replicas, {leaders} leaders, {load} requests/s", node.node);
             }
@@ -461,7 +461,7 @@ impl Cluster {
         }
 
         let mut zones: BTreeMap<(usize, usize), usize> = BTreeMap::new();
-        for shard in &self.picture.shards {
+        for shard in &self.inventory.shards {
             *zones.entry(self.zones_of(shard)).or_default() += 1;
         }
         for ((zones, voters), shards) in zones {

@@ -26,14 +26,14 @@ fn settled(cluster: &mut Cluster) -> Run {
 }
 
 fn steps_of(cluster: &Cluster) -> Vec<String> {
-    plan(&cluster.picture, &cluster.bounds).steps.iter().map(Step::to_string).collect()
+    plan(&cluster.inventory, &cluster.bounds).steps.iter().map(Step::to_string).collect()
 }
 
 #[test]
 fn a_newly_placed_table_needs_no_balancing() {
     for (nodes, zones, shards) in [(3, vec!["a", "b", "c"], 8), (5, vec!["a", "b", "c"], 40), (7, vec!["z"], 100)] {
         let cluster = cluster(nodes, &zones, shards, 3);
-        let plan = plan(&cluster.picture, &cluster.bounds);
+        let plan = plan(&cluster.inventory, &cluster.bounds);
         assert!(plan.settled && plan.steps.is_empty(), "{nodes} nodes: {:?}", plan.steps);
     }
 }
@@ -42,15 +42,15 @@ fn a_newly_placed_table_needs_no_balancing() {
 fn replicas_on_an_unreachable_node_are_not_replaced_while_it_counts_as_serving() {
     let mut cluster = cluster(4, &["z"], 12, 3);
     cluster.silence(2, NodeState::Serving);
-    let steps = plan(&cluster.picture, &cluster.bounds).steps;
+    let steps = plan(&cluster.inventory, &cluster.bounds).steps;
     assert!(steps.iter().all(|step| matches!(step, Step::Transfer { .. })), "{steps:?}");
     settled(&mut cluster);
-    let held = cluster.picture.shards.iter().filter(|shard| shard.replicas.iter().any(|at| at.node == NodeId(2)));
+    let held = cluster.inventory.shards.iter().filter(|shard| shard.replicas.iter().any(|at| at.node == NodeId(2)));
     assert_eq!(held.count(), 9);
     // A new node gets only what other nodes have too much of: nothing from the silent node, and no replica of a shard
     // that has a voter on the silent node.
     cluster.add_node(5, "z", 1, false);
-    for step in plan(&cluster.picture, &cluster.bounds).steps {
+    for step in plan(&cluster.inventory, &cluster.bounds).steps {
         let shard = cluster.shard(step.shard()).clone();
         assert!(shard.replicas.iter().all(|replica| replica.node != NodeId(2)), "{step}");
     }
@@ -59,10 +59,10 @@ fn replicas_on_an_unreachable_node_are_not_replaced_while_it_counts_as_serving()
 #[test]
 fn a_shard_without_a_quorum_is_reported_and_not_moved() {
     let mut cluster = cluster(5, &["z"], 1, 3);
-    let nodes: Vec<u64> = cluster.picture.shards[0].replicas.iter().map(|replica| replica.node.0).collect();
+    let nodes: Vec<u64> = cluster.inventory.shards[0].replicas.iter().map(|replica| replica.node.0).collect();
     cluster.silence(nodes[0], NodeState::Lost);
     cluster.silence(nodes[1], NodeState::Lost);
-    let plan = plan(&cluster.picture, &cluster.bounds);
+    let plan = plan(&cluster.inventory, &cluster.bounds);
     assert_eq!(plan.steps, []);
     assert!(plan.settled);
     let mut names = [nodes[0], nodes[1]];
@@ -83,8 +83,8 @@ fn shards_closest_to_losing_their_quorum_are_repaired_first() {
     cluster.bounds.moves_max = 2;
     cluster.silence(1, NodeState::Lost);
     let threes: BTreeSet<ShardId> =
-        cluster.picture.shards.iter().filter(|shard| shard.replicas.len() == 3).map(|shard| shard.shard).collect();
-    let moves: Vec<ShardId> = plan(&cluster.picture, &cluster.bounds)
+        cluster.inventory.shards.iter().filter(|shard| shard.replicas.len() == 3).map(|shard| shard.shard).collect();
+    let moves: Vec<ShardId> = plan(&cluster.inventory, &cluster.bounds)
         .steps
         .iter()
         .filter(|step| matches!(step, Step::Move { .. }))
@@ -101,16 +101,16 @@ fn replica_moves_in_progress_count_towards_the_limits_on_concurrent_moves() {
     cluster.bounds.moves_max = 3;
     cluster.bounds.moves_per_node_max = 2;
     cluster.bounds.transfers_max = 0;
-    let first = cluster.picture.shards[0].replicas[2];
-    cluster.picture.shards[0].moving = Some(Moving { replica: first.replica, to: NodeId(4) });
+    let first = cluster.inventory.shards[0].replicas[2];
+    cluster.inventory.shards[0].moving = Some(Moving { replica: first.replica, to: NodeId(4) });
     // The inventory lists the new replica too, because it is still catching up.
     let newcomer = cluster.replica(NodeId(4), false);
-    cluster.picture.shards[0].replicas.push(newcomer);
+    cluster.inventory.shards[0].replicas.push(newcomer);
     assert_eq!(steps_of(&cluster).len(), 1, "node 4 may take part in two moves");
-    cluster.picture.shards[1].busy = true;
+    cluster.inventory.shards[1].busy = true;
     assert_eq!(steps_of(&cluster).len(), 1, "three shards may move");
-    cluster.picture.shards[2].busy = true;
-    let plan = plan(&cluster.picture, &cluster.bounds);
+    cluster.inventory.shards[2].busy = true;
+    let plan = plan(&cluster.inventory, &cluster.bounds);
     assert_eq!(plan.steps, [], "three shards are moving");
     assert!(!plan.settled);
     assert_eq!(plan.nodes[3].replicas.count, 1);
@@ -120,21 +120,21 @@ fn replica_moves_in_progress_count_towards_the_limits_on_concurrent_moves() {
 fn an_unbalanced_cluster_is_not_reported_as_balanced_if_moves_are_disabled() {
     let mut cluster = cluster(3, &["z"], 30, 3);
     cluster.bounds.moves_max = 0;
-    assert!(plan(&cluster.picture, &cluster.bounds).settled);
+    assert!(plan(&cluster.inventory, &cluster.bounds).settled);
     cluster.add_node(4, "z", 1, false);
-    let plan = plan(&cluster.picture, &cluster.bounds);
+    let plan = plan(&cluster.inventory, &cluster.bounds);
     assert_eq!((plan.steps.len(), plan.settled), (0, false));
 }
 
 #[test]
 fn a_node_with_a_fault_gets_no_leaderships_and_one_with_a_full_disk_no_replicas() {
     let mut cluster = cluster(3, &["z"], 12, 3);
-    cluster.picture.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
+    cluster.inventory.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
     cluster.add_node(4, "z", 1, false);
     let targets = |faults: Faults| {
         let mut leaders = BTreeSet::new();
         let mut replicas = BTreeSet::new();
-        for step in plan_around(&faults, &cluster.groups, &cluster.picture, &cluster.bounds).steps {
+        for step in plan_around(&faults, &cluster.groups, &cluster.inventory, &cluster.bounds).steps {
             match step {
                 Step::Transfer { to, .. } => leaders.insert(to.0),
                 Step::Move { to, .. } => replicas.insert(to.0),
@@ -152,7 +152,7 @@ fn a_node_with_a_fault_gets_no_leaderships_and_one_with_a_full_disk_no_replicas(
 #[test]
 fn an_overloaded_node_stays_leader_of_its_hottest_shard_and_transfers_another() {
     let mut cluster = cluster(2, &["z"], 2, 2);
-    for (shard, load) in cluster.picture.shards.iter_mut().zip([700, 500]) {
+    for (shard, load) in cluster.inventory.shards.iter_mut().zip([700, 500]) {
         shard.leader = Some(NodeId(1));
         shard.load = load;
     }
@@ -170,33 +170,33 @@ fn read_replicas_are_added_in_the_preferred_zone_after_all_voters_and_removed_if
     for (id, zone) in [(4, "b"), (5, "c"), (6, "b")] {
         cluster.add_node(id, zone, 1, id == 6);
     }
-    let shard = &mut cluster.picture.shards[0];
+    let shard = &mut cluster.inventory.shards[0];
     (shard.desired, shard.desired_readers, shard.reader_zone) = (4, 1, Some("b".to_owned()));
     let steps = steps_of(&cluster);
     assert!(matches!(&steps[..], [step] if step.starts_with("add a replica of s1")), "{steps:?}");
-    cluster.picture.shards[0].desired = 3;
+    cluster.inventory.shards[0].desired = 3;
     assert_eq!(steps_of(&cluster)[0], "add a read replica of s1 on n4: it has fewer read replicas than desired");
     settled(&mut cluster);
     let readers = |cluster: &Cluster| {
-        let replicas = cluster.picture.shards[0].replicas.iter().filter(|replica| !replica.voter);
+        let replicas = cluster.inventory.shards[0].replicas.iter().filter(|replica| !replica.voter);
         replicas.map(|replica| replica.node.0).collect::<Vec<_>>()
     };
     assert_eq!(readers(&cluster).len(), 1);
-    cluster.picture.shards[0].desired_readers = 0;
+    cluster.inventory.shards[0].desired_readers = 0;
     let from = readers(&cluster)[0];
     cluster.silence(from, NodeState::Lost);
     settled(&mut cluster);
-    assert_eq!((readers(&cluster).len(), cluster.picture.shards[0].replicas.len()), (0, 3));
+    assert_eq!((readers(&cluster).len(), cluster.inventory.shards[0].replicas.len()), (0, 3));
 }
 
 #[test]
 fn a_voter_is_removed_without_replacement_only_while_all_other_voters_respond() {
     let mut cluster = cluster(3, &["z"], 1, 3);
-    let shard = &mut cluster.picture.shards[0];
+    let shard = &mut cluster.inventory.shards[0];
     shard.least = 1;
     shard.leader = Some(NodeId(1));
     cluster.node(3).standing = NodeState::Draining;
-    let third = cluster.picture.shards[0].replicas.iter().find(|replica| replica.node == NodeId(3)).expect("on all");
+    let third = cluster.inventory.shards[0].replicas.iter().find(|replica| replica.node == NodeId(3)).expect("on all");
     let step = format!("remove {} of s1: its node drains", third.replica);
     assert_eq!(steps_of(&cluster), [step]);
     cluster.node(2).reachable = false;
@@ -210,11 +210,11 @@ fn a_voter_is_removed_without_replacement_only_while_all_other_voters_respond() 
 #[test]
 fn balancing_ignores_the_system_shard() {
     let mut cluster = cluster(3, &["z"], 3, 3);
-    let mut system = cluster.picture.shards[0].clone();
+    let mut system = cluster.inventory.shards[0].clone();
     system.shard = ShardId::SYSTEM;
     system.table = TableId::SYSTEM;
     system.leader = Some(NodeId(1));
-    cluster.picture.shards.push(system);
+    cluster.inventory.shards.push(system);
     cluster.node(1).standing = NodeState::Draining;
     cluster.add_node(4, "z", 1, false);
     let run = settled(&mut cluster);
@@ -226,16 +226,16 @@ fn balancing_ignores_the_system_shard() {
 fn read_replicas_are_moved_off_lost_and_draining_nodes_and_never_become_leaders() {
     let mut cluster = cluster(5, &["z"], 10, 2);
     for at in 0..10 {
-        let shard = cluster.picture.shards[at].clone();
+        let shard = cluster.inventory.shards[at].clone();
         let free = (1..=5).map(NodeId).find(|&node| shard.replicas.iter().all(|replica| replica.node != node));
         let learner = cluster.replica(free.expect("five nodes"), false);
-        cluster.picture.shards[at].replicas.push(learner);
-        cluster.picture.shards[at].desired_readers = 1;
+        cluster.inventory.shards[at].replicas.push(learner);
+        cluster.inventory.shards[at].desired_readers = 1;
     }
     cluster.silence(1, NodeState::Lost);
     cluster.node(3).standing = NodeState::Draining;
     settled(&mut cluster);
-    for shard in &cluster.picture.shards {
+    for shard in &cluster.inventory.shards {
         let nodes: BTreeSet<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
         assert_eq!(nodes.len(), 3, "{shard:?}");
         let leader = shard.replicas.iter().find(|replica| Some(replica.node) == shard.leader);
@@ -255,12 +255,12 @@ fn many_small_tables_are_spread_over_nodes_of_unequal_capacity() {
     for table in 1..=40 {
         cluster.add_table(table, 1, 1).expect("enough nodes");
         // The only replica of each table is on node 3.
-        let shard = cluster.picture.shards.last_mut().expect("just added");
+        let shard = cluster.inventory.shards.last_mut().expect("just added");
         shard.replicas[0].node = NodeId(3);
         shard.leader = Some(NodeId(3));
     }
     settled(&mut cluster);
-    let held = |node: usize| plan(&cluster.picture, &cluster.bounds).nodes[node].replicas.count;
+    let held = |node: usize| plan(&cluster.inventory, &cluster.bounds).nodes[node].replicas.count;
     assert!((9..=11).contains(&held(0)) && (9..=11).contains(&held(1)), "{} {} {}", held(0), held(1), held(2));
 }
 
@@ -283,7 +283,7 @@ fn clusters() -> impl Strategy<Value = Cluster> {
                 let readers = on.len() - voters;
                 let replicas: Vec<ReplicaEntry> =
                     (on.iter().enumerate()).map(|(at, &node)| cluster.replica(NodeId(node), at < voters)).collect();
-                cluster.picture.shards.push(ShardEntry {
+                cluster.inventory.shards.push(ShardEntry {
                     carrier: None,
                     shard: ShardId(id),
                     table: TableId(table),
@@ -321,9 +321,9 @@ proptest! {
     fn every_balancing_plan_makes_progress_until_no_moves_are_left(mut cluster in clusters()) {
         let run = cluster.run();
         prop_assert!(run.is_ok(), "{}", run.err().unwrap_or_default());
-        let again = plan(&cluster.picture, &cluster.bounds);
+        let again = plan(&cluster.inventory, &cluster.bounds);
         prop_assert!(again.settled && again.steps.is_empty());
-        for shard in &cluster.picture.shards {
+        for shard in &cluster.inventory.shards {
             let nodes: BTreeSet<NodeId> = shard.replicas.iter().map(|replica| replica.node).collect();
             prop_assert_eq!(nodes.len(), shard.replicas.len());
             let Some(leader) = shard.leader else { continue };
@@ -335,15 +335,15 @@ proptest! {
     #[ignore = "slice models"]
     fn balancing_moves_every_movable_replica_off_lost_and_draining_nodes(mut cluster in clusters()) {
         let run = cluster.run().map_err(TestCaseError::fail)?;
-        let takers: Vec<NodeId> = (cluster.picture.nodes.iter())
+        let takers: Vec<NodeId> = (cluster.inventory.nodes.iter())
             .filter(|node| node.standing == NodeState::Serving && node.capacity > 0)
             .map(|node| node.node)
             .collect();
         let state = |id: NodeId| {
-            let node = cluster.picture.nodes.iter().find(|node| node.node == id).expect("a known node");
+            let node = cluster.inventory.nodes.iter().find(|node| node.node == id).expect("a known node");
             if node.capacity == 0 && node.standing == NodeState::Serving { NodeState::Draining } else { node.standing }
         };
-        for shard in &cluster.picture.shards {
+        for shard in &cluster.inventory.shards {
             let voters: Vec<NodeId> =
                 shard.replicas.iter().filter(|replica| replica.voter).map(|replica| replica.node).collect();
             let alive = voters.iter().filter(|&&node| state(node) != NodeState::Lost).count();
@@ -359,20 +359,20 @@ proptest! {
     #[test]
     #[ignore = "slice models"]
     fn balancing_spreads_the_voters_of_a_shard_over_as_many_zones_as_possible(mut cluster in clusters()) {
-        for shard in &mut cluster.picture.shards {
+        for shard in &mut cluster.inventory.shards {
             for replica in &mut shard.replicas {
                 (replica.voter, replica.reader) = (true, false);
             }
             shard.desired_readers = 0;
         }
         cluster.run().map_err(TestCaseError::fail)?;
-        let zones: BTreeSet<&str> = (cluster.picture.nodes.iter())
+        let zones: BTreeSet<&str> = (cluster.inventory.nodes.iter())
             .filter(|node| node.standing == NodeState::Serving && node.capacity > 0 && !node.spare)
             .map(|node| node.zone.as_str())
             .collect();
-        for shard in &cluster.picture.shards {
+        for shard in &cluster.inventory.shards {
             let stays = |node: &NodeEntry| node.standing == NodeState::Serving && node.capacity > 0;
-            let serving = |id: NodeId| cluster.picture.nodes.iter().any(|node| node.node == id && stays(node));
+            let serving = |id: NodeId| cluster.inventory.nodes.iter().any(|node| node.node == id && stays(node));
             if shard.leader.is_some() && shard.replicas.iter().all(|replica| serving(replica.node)) {
                 let (distinct, voters) = cluster.zones_of(shard);
                 prop_assert!(distinct >= voters.min(zones.len()), "{distinct} zones for {shard:?}");
@@ -382,11 +382,11 @@ proptest! {
 
     #[test]
     fn balancing_plans_do_not_depend_on_the_order_of_nodes_and_shards(cluster in clusters(), turn in 0usize..50) {
-        let mut turned = cluster.picture.clone();
+        let mut turned = cluster.inventory.clone();
         let (nodes, shards) = (turned.nodes.len(), turned.shards.len());
         turned.nodes.rotate_left(turn % nodes);
         turned.shards.rotate_left(turn % shards.max(1));
-        prop_assert_eq!(plan(&cluster.picture, &cluster.bounds), plan(&turned, &cluster.bounds));
+        prop_assert_eq!(plan(&cluster.inventory, &cluster.bounds), plan(&turned, &cluster.bounds));
     }
 
     #[test]
@@ -411,7 +411,7 @@ proptest! {
         let least: u64 = tables.iter().map(|table| share(table).div_ceil(nodes + capacity)).sum();
         let most = 1.2 * least as f64 + tables.len() as f64;
         prop_assert!(run.moved() as f64 <= most, "{} moves, {least} needed", run.moved());
-        for part in plan(&cluster.picture, &cluster.bounds).nodes {
+        for part in plan(&cluster.inventory, &cluster.bounds).nodes {
             let ShareOf { count, fair } = part.replicas;
             let off = (count as f64 - fair).abs();
             prop_assert!(off <= (0.1 * fair).max(1.0) + 1e-6, "{count} of {fair} on {}", part.node);
@@ -427,7 +427,7 @@ proptest! {
         for (table, &shards) in (1..).zip(&tables) {
             cluster.add_table(table, shards, nodes as usize).expect("enough nodes");
         }
-        for shard in &mut cluster.picture.shards {
+        for shard in &mut cluster.inventory.shards {
             shard.leader = Some(NodeId(1));
         }
         let run = cluster.run().map_err(TestCaseError::fail)?;
@@ -435,7 +435,7 @@ proptest! {
         let spread = |of: &dyn Fn(&ShardEntry) -> bool| {
             let led = |node| {
                 let leads = |shard: &&ShardEntry| of(shard) && shard.leader == Some(NodeId(node));
-                cluster.picture.shards.iter().filter(leads).count()
+                cluster.inventory.shards.iter().filter(leads).count()
             };
             let counts: Vec<usize> = (1..=nodes).map(led).collect();
             counts.iter().max().unwrap_or(&0) - counts.iter().min().unwrap_or(&0)
@@ -486,7 +486,7 @@ impl Script {
                 let table = TableId(which.parse()?);
                 self.cluster.add_table(table.0, shards, replication)?;
                 let of_table = |shard: &&mut ShardEntry| shard.table == table;
-                for shard in self.cluster.picture.shards.iter_mut().filter(of_table) {
+                for shard in self.cluster.inventory.shards.iter_mut().filter(of_table) {
                     (shard.desired, shard.least) = (desired, shard.least.min(desired));
                 }
             }
@@ -505,7 +505,7 @@ impl Script {
         match kind {
             "shard" => self.cluster.shard(ShardId(which)).load = load,
             "table" | "leader" => {
-                for shard in &mut self.cluster.picture.shards {
+                for shard in &mut self.cluster.inventory.shards {
                     let led = shard.leader == Some(NodeId(which));
                     if if kind == "leader" { led } else { u64::from(shard.table.0) == which } {
                         shard.load = load;
@@ -526,7 +526,7 @@ impl goldenscript::Runner for Script {
         let mut out = String::new();
         match command.name.as_str() {
             "plan" => {
-                let plan = plan(&self.cluster.picture, &self.cluster.bounds);
+                let plan = plan(&self.cluster.inventory, &self.cluster.bounds);
                 for step in &plan.steps {
                     writeln!(out, "{step}")?;
                 }
@@ -574,9 +574,9 @@ impl goldenscript::Runner for Script {
                                 node.reachable = true;
                             }
                             "remove" if kind == "table" => {
-                                self.cluster.picture.shards.retain(|shard| u64::from(shard.table.0) != which);
+                                self.cluster.inventory.shards.retain(|shard| u64::from(shard.table.0) != which);
                             }
-                            "remove" => self.cluster.picture.nodes.retain(|node| node.node != NodeId(which)),
+                            "remove" => self.cluster.inventory.nodes.retain(|node| node.node != NodeId(which)),
                             other => return Err(format!("{other}?").into()),
                         }
                     }

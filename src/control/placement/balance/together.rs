@@ -10,10 +10,10 @@
 use std::collections::BTreeSet;
 
 use super::Why;
-use super::model::{Model, Shard};
+use super::model::{BalanceModel, ModelShard};
 
 /// Plans the moves of all groups to their homes. Returns whether some of them have to wait.
-pub fn move_home(model: &mut Model<'_>) -> bool {
+pub fn move_home(model: &mut BalanceModel<'_>) -> bool {
     let groups: BTreeSet<usize> = model.tables.iter().filter_map(|table| table.group).collect();
 
     let mut waits = false;
@@ -23,7 +23,7 @@ pub fn move_home(model: &mut Model<'_>) -> bool {
     waits
 }
 
-fn move_group_home(model: &mut Model<'_>, group: usize) -> bool {
+fn move_group_home(model: &mut BalanceModel<'_>, group: usize) -> bool {
     let Some(home) = home(model, group) else { return false };
 
     let mut waits = false;
@@ -46,7 +46,7 @@ fn move_group_home(model: &mut Model<'_>, group: usize) -> bool {
 }
 
 /// The nodes of the home, in their order.
-pub fn home(model: &Model<'_>, group: usize) -> Option<Vec<usize>> {
+pub fn home(model: &BalanceModel<'_>, group: usize) -> Option<Vec<usize>> {
     let held: Vec<u64> = (0..model.nodes.len()).map(|node| model.grouped_on(group, node)).collect();
     let sets = model.shards.iter().filter(|shard| can_join(model, group, shard)).map(|shard| {
         let mut nodes: Vec<usize> = shard.replicas.iter().map(|replica| replica.node).collect();
@@ -57,14 +57,14 @@ pub fn home(model: &Model<'_>, group: usize) -> Option<Vec<usize>> {
 }
 
 /// Whether a shard belongs to the group, and no stronger need changes its replicas.
-fn can_join(model: &Model<'_>, group: usize, shard: &Shard) -> bool {
+fn can_join(model: &BalanceModel<'_>, group: usize, shard: &ModelShard) -> bool {
     model.tables[shard.table].group == Some(group)
         && shard.replicas.len() == shard.desired
         && shard.replicas.iter().all(|replica| replica.voter && model.nodes[replica.node].stays())
 }
 
 /// A replica outside the home, and a node of the home that can take it without crowding a zone.
-fn next_move(model: &Model<'_>, shard: usize, home: &[usize]) -> Option<(usize, usize)> {
+fn next_move(model: &BalanceModel<'_>, shard: usize, home: &[usize]) -> Option<(usize, usize)> {
     let replicas = model.shards[shard].replicas.iter().enumerate();
     replicas.filter(|(_, replica)| !home.contains(&replica.node)).find_map(|(at, replica)| {
         let crowd = |node: usize| model.crowd(shard, at, model.nodes[node].zone);
@@ -85,7 +85,7 @@ mod tests {
 
     /// The sets of nodes of the tables 1 and 2.
     fn sets(cluster: &Cluster) -> BTreeSet<BTreeSet<NodeId>> {
-        let shards = cluster.picture.shards.iter().filter(|shard| shard.table.0 <= 2);
+        let shards = cluster.inventory.shards.iter().filter(|shard| shard.table.0 <= 2);
         shards.map(|shard| shard.replicas.iter().map(|replica| replica.node).collect()).collect()
     }
 
@@ -94,7 +94,7 @@ mod tests {
         let mut cluster = Cluster::default();
         (1..=3).for_each(|id| cluster.add_node(id, "z", 1, false));
         cluster.add_table(1, 6, 3).unwrap();
-        cluster.picture.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
+        cluster.inventory.shards.iter_mut().for_each(|shard| shard.leader = Some(NodeId(1)));
 
         cluster.groups = vec![[TableId(1)].into()];
         assert!(cluster.run().unwrap().transfers.is_empty());

@@ -134,7 +134,7 @@ pub struct Planner {
 }
 
 /// A carrier with its guests.
-struct Loaded<'a> {
+struct CarrierWithGuests<'a> {
     carrier: &'a Carrier,
     guests: Vec<&'a Shard>,
     bytes: u64,
@@ -142,7 +142,7 @@ struct Loaded<'a> {
     is_taken: bool,
 }
 
-impl Loaded<'_> {
+impl CarrierWithGuests<'_> {
     fn id(&self) -> ShardId {
         self.carrier.group.id
     }
@@ -185,16 +185,17 @@ impl Planner {
 
     /// Decides on the next steps.
     pub fn plan(&mut self, shards: &[Shard], carriers: &[Carrier], sizes: &Sizes, now: Duration) -> Plan {
-        let mut loaded: Vec<Loaded<'_>> = (carriers.iter())
+        let mut loaded: Vec<CarrierWithGuests<'_>> = (carriers.iter())
             .map(|carrier| {
                 let guests: Vec<_> = shards.iter().filter(|shard| shard.carrier == Some(carrier.group.id)).collect();
                 let bytes = guests.iter().map(|guest| guest.bytes).fold(0, u64::saturating_add);
-                Loaded { carrier, guests, bytes, is_taken: carrier.is_changing }
+                CarrierWithGuests { carrier, guests, bytes, is_taken: carrier.is_changing }
             })
             .collect();
 
         // The carrier of bound shards, or else the fullest one, takes guests first, and gives them up last.
-        let has_bound = |one: &Loaded<'_>| one.guests.iter().any(|guest| self.bound.contains(&guest.group.id));
+        let has_bound =
+            |one: &CarrierWithGuests<'_>| one.guests.iter().any(|guest| self.bound.contains(&guest.group.id));
         loaded.sort_by_cached_key(|one| (!has_bound(one), Reverse(one.guests.len()), one.id()));
         self.observe(shards, &loaded, sizes, now);
 
@@ -214,12 +215,13 @@ impl Planner {
             spread_leaders(&mut loaded, &self.avoided, &mut plan);
         }
 
-        let unused = |one: &&Loaded<'_>| !one.is_taken && self.empty.get(&one.id()).is_some_and(|&since| since < now);
+        let unused =
+            |one: &&CarrierWithGuests<'_>| !one.is_taken && self.empty.get(&one.id()).is_some_and(|&since| since < now);
         plan.steps.extend(loaded.iter().filter(unused).map(|one| Step::Remove(one.id())));
         plan
     }
 
-    fn observe(&mut self, shards: &[Shard], loaded: &[Loaded<'_>], sizes: &Sizes, now: Duration) {
+    fn observe(&mut self, shards: &[Shard], loaded: &[CarrierWithGuests<'_>], sizes: &Sizes, now: Duration) {
         let calm = shards.iter().filter(|shard| shard.carrier.is_none() && shard.group.is_steady).map(|shard| {
             let state = (shard.epoch, shard.group.leader);
             let known = self.calm.get(&shard.group.id).filter(|(known, _)| *known == state);
@@ -242,7 +244,7 @@ impl Planner {
     }
 
     /// The guests that have to leave a carrier.
-    fn leaving(&mut self, one: &Loaded<'_>, sizes: &Sizes, now: Duration) -> Vec<ShardId> {
+    fn leaving(&mut self, one: &CarrierWithGuests<'_>, sizes: &Sizes, now: Duration) -> Vec<ShardId> {
         if sizes.gather_after.is_none() || (one.carrier.needs_snapshot && one.bytes > SNAPSHOT_BYTES_MAX) {
             return one.ids();
         }
@@ -262,13 +264,13 @@ impl Planner {
     fn gather_bound<'a>(
         &self,
         shards: &'a [Shard],
-        loaded: &mut [Loaded<'a>],
+        loaded: &mut [CarrierWithGuests<'a>],
         after: Duration,
         now: Duration,
         plan: &mut Plan,
     ) -> Vec<&'a Shard> {
         let is_bound = |shard: &Shard| self.bound.contains(&shard.group.id);
-        let bound_guests = |one: &Loaded<'_>| -> Vec<ShardId> {
+        let bound_guests = |one: &CarrierWithGuests<'_>| -> Vec<ShardId> {
             one.guests.iter().filter(|guest| is_bound(guest)).map(|guest| guest.group.id).collect()
         };
         let with_bound = loaded.iter_mut().filter(|one| one.guests.iter().any(|guest| is_bound(guest)));
@@ -305,7 +307,7 @@ impl Planner {
     fn gather<'a>(
         &self,
         shards: &[&'a Shard],
-        loaded: &mut [Loaded<'a>],
+        loaded: &mut [CarrierWithGuests<'a>],
         after: Duration,
         now: Duration,
         plan: &mut Plan,
@@ -330,7 +332,7 @@ impl Planner {
         for ((members, leader), set) in sets {
             let due: Vec<&Shard> = set.iter().copied().filter(is_due).collect();
             let bytes = due.first().map_or(0, |shard| shard.bytes);
-            let fits = |one: &&mut Loaded<'_>| {
+            let fits = |one: &&mut CarrierWithGuests<'_>| {
                 let group = &one.carrier.group;
                 // A new carrier has no leader yet.
                 let is_led = leader.is_none() || group.leader.is_none() || group.leader == leader;
@@ -373,7 +375,7 @@ impl Planner {
     }
 
     /// Empties carriers whose guests all fit into a fuller carrier with the same members.
-    fn unite(&self, loaded: &mut [Loaded<'_>], plan: &mut Plan) {
+    fn unite(&self, loaded: &mut [CarrierWithGuests<'_>], plan: &mut Plan) {
         for at in 1..loaded.len() {
             let (fuller, [one, ..]) = loaded.split_at_mut(at) else { continue };
             let group = &one.carrier.group;
@@ -381,7 +383,7 @@ impl Planner {
                 continue;
             }
 
-            let takes_all = |other: &&mut Loaded<'_>| {
+            let takes_all = |other: &&mut CarrierWithGuests<'_>| {
                 let is_beside = other.carrier.group.members == group.members && other.carrier.group.is_steady;
                 is_beside && !other.is_taken && other.has_space(one.guests.len(), one.bytes.saturating_mul(2))
             };
@@ -395,13 +397,13 @@ impl Planner {
 }
 
 /// Number of guests whose carriers a node leads.
-fn led_guests(loaded: &[Loaded<'_>], node: NodeId) -> usize {
+fn led_guests(loaded: &[CarrierWithGuests<'_>], node: NodeId) -> usize {
     loaded.iter().filter(|one| one.carrier.group.leader == Some(node)).map(|one| one.guests.len()).sum()
 }
 
 /// Transfers the leadership of one carrier, if that lowers the sum of the squares of the nodes' led guests.
-fn spread_leaders(loaded: &mut [Loaded<'_>], avoided: &BTreeSet<NodeId>, plan: &mut Plan) {
-    let better = |one: &Loaded<'_>| {
+fn spread_leaders(loaded: &mut [CarrierWithGuests<'_>], avoided: &BTreeSet<NodeId>, plan: &mut Plan) {
+    let better = |one: &CarrierWithGuests<'_>| {
         let group = &one.carrier.group;
         let leader = group.leader.filter(|_| group.is_steady && !one.is_taken && !one.guests.is_empty())?;
         let voters = group.members.iter().filter(|(_, votes)| *votes).map(|&(node, _)| node);
@@ -416,12 +418,12 @@ fn spread_leaders(loaded: &mut [Loaded<'_>], avoided: &BTreeSet<NodeId>, plan: &
 }
 
 /// Returns the inventory with one entry for each log. A carrier replaces its guests, and gets the sum of their loads.
-pub(crate) fn folded(picture: &Inventory) -> Inventory {
+pub(crate) fn folded(inventory: &Inventory) -> Inventory {
     let mut logs: BTreeMap<ShardId, ShardEntry> = BTreeMap::new();
-    for entry in &picture.shards {
+    for entry in &inventory.shards {
         let shard = entry.carrier.unwrap_or(entry.shard);
         let log = logs.entry(shard).or_insert_with(|| ShardEntry { shard, load: 0, ..entry.clone() });
         log.load = log.load.saturating_add(entry.load);
     }
-    Inventory { nodes: picture.nodes.clone(), shards: logs.into_values().collect() }
+    Inventory { nodes: inventory.nodes.clone(), shards: logs.into_values().collect() }
 }
