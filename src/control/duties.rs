@@ -129,10 +129,12 @@ async fn maintain_catalog(writer: &CatalogWriter) -> Result<()> {
         return bootstrap_catalog(writer).await;
     }
 
+    // A recovery that cannot continue must not hold up the other work.
     if let Err(error) = recovery::advance_recovery(writer).await {
         tracing::debug!(%error, "a recovery could not continue; retrying");
     }
 
+    // Each task checks the catalog cache first, because even a write that changes nothing asks a quorum.
     let stale: Option<NodeId> = directory.stale_replicas().map(|(_, replica)| replica.node).next();
     if let Some(id) = stale
         && directory.node(id).is_some()
@@ -181,6 +183,7 @@ async fn finish_drop(writer: &CatalogWriter, table: TableId) -> Result<()> {
     let directory = node.directory();
     let shards: Vec<_> = directory.shards_of(table).map(|shard| shard.id).collect();
 
+    // A silent node counts as empty, so that it cannot hold up the drop.
     for row in directory.nodes() {
         let report = timeout(STEP_TIMEOUT, report_of(node, row.id)).await.flatten();
         let holds = |id| report.as_ref().is_some_and(|report| report.shards.iter().any(|shard| shard.shard == id));

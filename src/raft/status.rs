@@ -36,7 +36,7 @@ impl GroupRole {
 /// first one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
-    /// This replica.
+    /// The id of the reporting replica, as in `voters` and `learners`.
     pub replica: ReplicaId,
     /// The highest term this replica has seen.
     pub term: u64,

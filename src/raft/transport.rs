@@ -31,7 +31,7 @@ impl Kind {
         self as u32
     }
 
-    /// The kind with this number.
+    /// Decodes the number used on the wire. `None` if this release does not know it.
     pub fn from_number(number: u32) -> Option<Kind> {
         let all = [Kind::Append, Kind::Vote, Kind::PreVote, Kind::Transfer, Kind::ReadIndex];
         all.into_iter().find(|kind| kind.number() == number)

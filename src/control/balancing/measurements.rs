@@ -21,7 +21,7 @@ const RATE_AFTER: f64 = 0.5;
 pub struct Measurements {
     /// Requests per second of each shard, measured at its leader.
     rates: HashMap<ShardId, RequestRate>,
-    /// Processor use of each node.
+    /// Has no entry for a node that is silent, or that does not report its processor time.
     processors: HashMap<NodeId, ProcessorUse>,
 }
 

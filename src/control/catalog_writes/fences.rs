@@ -50,7 +50,7 @@ pub enum Unfenced {
 #[derive(Default)]
 pub struct Fencing(Mutex<BTreeSet<TableId>>);
 
-/// A guard that keeps other changes on this node from fencing these tables.
+/// Keeps other changes on this node from fencing the reserved tables, until it is dropped.
 pub struct Reservation<'a> {
     fencing: &'a Fencing,
     tables: BTreeSet<TableId>,

@@ -35,7 +35,7 @@ pub struct CatalogWriter {
 }
 
 impl CatalogWriter {
-    /// The writer of a node.
+    /// Create only one for each node, because its lock orders the node's changes.
     pub fn new(node: Arc<Node>) -> CatalogWriter {
         CatalogWriter {
             node,

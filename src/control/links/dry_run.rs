@@ -44,6 +44,8 @@ pub async fn check(node: &Node, name: &str, link: Link, alter: bool, earlier: Ea
     if alter {
         offers::refuse_older_runners(node, name).await?;
     }
+
+    // The plan has yet to create or alter the link's table, so the present catalog could wrongly refuse the link.
     if earlier.prepares_table {
         return Ok(());
     }

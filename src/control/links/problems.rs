@@ -29,6 +29,7 @@ fn of_link(report: &LinkReport) -> Vec<Problem> {
     let error = status.error.as_ref().map(|error| printable(&error.replace('\n', " ")));
     let error = error.map(|error| format!("; its last error: {error}")).unwrap_or_default();
 
+    // Report only the first cause: a link without a runner, or a stopped one, also lags.
     let progress = match report.state() {
         LinkState::NotRunning => {
             let age = seconds(status_age_ms / 1_000);

@@ -106,6 +106,7 @@ impl PeerHealth {
             return Ok(());
         }
 
+        // Every other voter must keep up, but only those without known damage count for the majority.
         let mut undamaged = 0;
         for voter in voters.iter().filter(|voter| voter.node != self.damaged) {
             let report = self.reports.get(&voter.node).filter(|report| report.disk.is_none());

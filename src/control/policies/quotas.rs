@@ -30,6 +30,7 @@ pub async fn measure(writer: &CatalogWriter) -> Result<()> {
     let (answers, _) = gather(node, &question).await;
     let sizes = BTreeMap::from_iter(answers.into_iter().flatten().map(|(shard, epoch, bytes)| ((shard, epoch), bytes)));
 
+    // A size counts only for the shard's present epoch. Otherwise a split could count rows twice.
     for (name, rule) in quotas {
         let shards = counted_tables(&directory, rule).flat_map(|table| table.shards.iter());
         let parts: Vec<Option<u64>> = shards.map(|shard| sizes.get(&(shard.id, shard.epoch)).copied()).collect();

@@ -15,7 +15,7 @@ use super::plan::Plan;
 /// every new write as expired.
 const AHEAD_MAX_MS: u64 = 60_000;
 
-/// The change of one replica.
+/// A replica that gets a new id, so that the members of its former group cannot reach it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaChange {
     /// The recovered shard that the replica belongs to.

@@ -77,6 +77,7 @@ impl<'a> SurvivorSurvey<'a> {
             return Err(refused(format!("the cluster has no node {}: leave it out of --lost", stranger.0)));
         }
 
+        // An overlooked node could continue with the former groups, so the operator must account for every node.
         let here = |node: NodeId| self.survivors.iter().any(|survivor| survivor.node == node);
         let missing: Vec<String> = (self.directory.nodes())
             .filter(|row| !here(row.id) && !lost.contains(&row.id))
@@ -222,6 +223,7 @@ impl<'a> SurvivorSurvey<'a> {
                 continue;
             }
 
+            // An unknown shard is removed, so it must hold no rows of a table that the catalog knows.
             if replica.table == TableId::CARRIERS && replica.epoch > Epoch(1) {
                 return Err(refused(format!(
                     "shards have joined the carrier {} after the last change in the surviving catalog: this cannot be \

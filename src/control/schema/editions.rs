@@ -44,6 +44,8 @@ async fn repair_changed_views(node: &Node, rows_of: &mut HashMap<TableId, Option
 
     let directory = node.directory();
     rows_of.retain(|view, _| directory.table(*view).is_some());
+
+    // A view's edition stays unknown until a repair succeeds, so a failed repair is repeated.
     let mut changed = Vec::new();
     for entry in directory.tables() {
         let Some(view) = entry.descriptor.view.as_ref().filter(|view| view.ready && !view.paused) else { continue };

@@ -228,7 +228,7 @@ impl Control {
     }
 }
 
-/// Creates a table.
+/// Like [`request_creation`], but first checks that the cluster supports the default time to live.
 pub async fn create_table(node: &Node, request: NewTable, default_ttl_ms: Option<u64>) -> Result<TableDetails> {
     check_default_ttl(node, default_ttl_ms)?;
     request_creation(node, CreateAsk { default_ttl_ms, ..CreateAsk::from_request(request) }).await

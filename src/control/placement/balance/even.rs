@@ -116,6 +116,7 @@ fn choose(model: &BalanceModel<'_>, from: usize, to: usize, table: Option<usize>
             continue;
         }
 
+        // Evenness is a weak need, so the move must not worsen the zones or overload the target.
         let Some(replica) = shard.replicas.iter().position(|replica| replica.node == from) else { continue };
         let crowd = |node: usize| model.crowd(at, replica, model.nodes[node].zone);
         let leads = shard.leader == Some(from);

@@ -13,7 +13,7 @@ pub struct Inventory {
     pub shards: Vec<ShardEntry>,
 }
 
-/// The state of a node.
+/// Whether a node keeps its replicas, or why they have to leave it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NodeState {
     /// An ordinary member.

@@ -133,7 +133,7 @@ pub struct Planner {
     bound: BTreeSet<ShardId>,
 }
 
-/// A carrier with its guests.
+/// A carrier during one round of planning. Planned joins add to its guests and bytes.
 struct CarrierWithGuests<'a> {
     carrier: &'a Carrier,
     guests: Vec<&'a Shard>,
