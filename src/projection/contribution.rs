@@ -64,7 +64,7 @@ pub(crate) struct Contributor {
     partition: Vec<(String, Option<Filter>)>,
 }
 
-/// A row of the source.
+/// The row whose contributions are being computed. `value` and `document` differ only for a counter.
 struct SourceRow<'a> {
     key: &'a [u8],
     /// The value that a row of the view has without `include`.
@@ -327,6 +327,7 @@ impl Contributor {
                 _ => why,
             })?;
 
+            // The first edition refuses a number that later editions round. Its views must keep their rows.
             let addend = match scalar {
                 Scalar::Nothing => continue,
                 Scalar::Number(text) if self.edition.is_first() => Decimal::parse(text)

@@ -154,7 +154,7 @@ pub struct Digits {
 pub const COMPARED_DIGITS_MAX: usize = 800;
 /// Maximum distance between the first digit of a number and its decimal point.
 const POINT_MAX: i64 = 100_000;
-/// Exponents beyond this are clamped to it: no text has enough digits to bring such a number back into the range.
+/// The limit to which exponents are clamped. No text has enough digits to offset a larger exponent.
 const EXPONENT_MAX: i64 = 1 << 40;
 
 impl Digits {

@@ -114,6 +114,8 @@ fn nest(fields: &[(Vec<&str>, &str)], depth: usize, out: &mut String) {
     let mut done: Vec<&str> = Vec::new();
     for (path, raw) in fields {
         let name = path[depth];
+
+        // The first path with this name has written all fields inside it.
         if done.contains(&name) {
             continue;
         }

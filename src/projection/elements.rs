@@ -45,7 +45,7 @@ pub struct ComputedValues<'a> {
     pub texts: Vec<String>,
 }
 
-/// The fields of a document.
+/// Resolves the paths of a definition: to a computed field, into an element of the list, or into the document.
 pub struct DocumentFields<'a> {
     document: Document<'a>,
     /// The path in `for_each`.

@@ -52,6 +52,8 @@ impl Fetcher {
 
         let mut shapes = Vec::new();
         for source in &definition.sources {
+            // A fetch runs when a row is read, so its key can use only fields that the row shows. `""` means all
+            // fields.
             let shown = match (definition.kind, &source.include) {
                 (Kind::Aggregate, _) => definition.row_names(),
                 (_, Some(include)) => include.iter().map(String::as_str).collect(),
@@ -287,6 +289,8 @@ impl FetchPage<'_> {
             let fetch = &self.fetcher.fetches[number];
             let text_at =
                 |path: &str| document.raw(path).and_then(scalar_of).and_then(key_text).ok_or_else(String::new);
+
+            // A row may write the id `42` as `42.0`, so both keys are fetched.
             let written = fetch.key.key(text_at).ok();
             let whole_numbers = written
                 .as_ref()

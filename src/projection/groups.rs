@@ -45,6 +45,7 @@ impl Definition {
         }
         self.sources.iter().flat_map(|source| &source.group_by).try_for_each(|path| check_path("group_by", path))?;
 
+        // The step that sorts the groups reads these names as paths, in which a dot would mean a nested field.
         let names = self.row_names();
         for (place, name) in names.iter().enumerate() {
             if name.contains('.') {

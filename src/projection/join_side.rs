@@ -33,7 +33,7 @@ const ORDER_BYTES_MAX: usize = VIEW_KEY_BYTES_MAX - JOIN_VALUE_BYTES_MAX - KEY_B
 /// An error says why a document is bad. Rows store it, so it must not name a table, which can be renamed.
 type Result<T> = std::result::Result<T, String>;
 
-/// One side of a join.
+/// Turns the documents of one input of a join into the rows at the top of this file.
 pub(crate) struct JoinSide {
     pub name: String,
     pub join: Join,

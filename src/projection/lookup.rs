@@ -192,6 +192,8 @@ impl KeyFormat {
         let mut ordered = parts.next()?.split(|&byte| byte == SPELLING_START);
         let mut order = ordered.next()?.split(|&byte| byte == b':').skip(1);
         let spellings: Vec<Spelling> = ordered.map(Spelling::decode).collect::<Option<_>>()?;
+
+        // The values come first in the key, but only the source after them gives their names and directions.
         let source = if self.sources.len() > 1 { number(parts.next()?)? } else { 0 };
         let format = self.sources.get(source as usize)?;
 

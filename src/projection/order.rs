@@ -157,6 +157,8 @@ pub fn write_json(hex: &[u8], descending: bool, spelling: Option<&Spelling>, out
             let mut text = Vec::with_capacity(hex.len() / 2);
             loop {
                 let byte = bytes.next()?;
+
+                // Two zeros end the text. A zero within the text is followed by 0xFF, which this test consumes.
                 if byte == 0 && bytes.next()? == 0 {
                     break;
                 }

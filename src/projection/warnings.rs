@@ -63,6 +63,7 @@ impl Definition {
         let is_field = |path: &str| found.iter().any(|census| census.documents > 0 && !census.lacking.contains(path));
         let mut remarks = Vec::new();
 
+        // A name such as `km/h` only looks like a calculation. It needs no warning if documents have that field.
         for path in aggregated.iter().filter(|path| is_calculation(path) && !is_field(path)) {
             let cause = match self.sources.iter().find_map(|source| expression_of_calculation(source, path).err()) {
                 Some(error) => error.message,

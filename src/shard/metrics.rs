@@ -61,6 +61,7 @@ pub fn describe() {
          the log (log) or for a confirmation of leadership (read)"
     );
 
+    // Create each labelled series now, so that it is exported before its first event.
     for queue in ["call", "task", "log"] {
         let _ = metrics::histogram!(QUEUE_WAIT, "queue" => queue);
     }

@@ -101,6 +101,7 @@ pub fn check_functions(expression: &str, usage: &ExpressionUsage, edition: Editi
 
 /// Refuses literals that their function cannot use, in this edition or in the newest one.
 pub fn check_literals(expression: &str, edition: Edition) -> Result<()> {
+    // A rebuild can move the view to the newest edition, so its patterns must be valid there too.
     let mut compiled = vec![Patterns::new(Edition::NEWEST)];
     compiled.extend((edition != Edition::NEWEST).then(|| Patterns::new(edition)));
 

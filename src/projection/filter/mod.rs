@@ -113,7 +113,7 @@ impl fmt::Display for ExpressionPlace {
 /// How a definition uses an expression. The default is a `where` without `for_each`.
 #[derive(Clone, Default)]
 pub struct ExpressionUsage {
-    /// The place of the expression.
+    /// Decides which functions and numbers the expression has.
     pub place: ExpressionPlace,
     /// Whether its source has `for_each`, so that the variable `item` exists.
     pub has_item: bool,
@@ -328,7 +328,7 @@ impl Filter {
         FilterRun::exact(self, key, document)
     }
 
-    /// The place of the expression.
+    /// The setting that holds the expression. The reasons for bad documents name it.
     pub fn place(&self) -> &ExpressionPlace {
         &self.usage.place
     }

@@ -58,6 +58,7 @@ pub fn replace(call: &mut CallExpr) -> Result<()> {
         _ => return Ok(()),
     };
 
+    // The declared functions are no methods, so the target becomes their first argument.
     name.clone_into(&mut call.func_name);
     if let Some(target) = call.target.take() {
         call.args.insert(0, *target);

@@ -11,7 +11,7 @@ use crate::document::Document;
 use crate::fetch::{FetchPage, Fetcher};
 use crate::related::{Fetch, Join};
 
-/// The fetches of a sample.
+/// Requests the keys of one fetch after the other, and keeps the found rows within a limit on memory.
 pub struct FetchSample {
     fetcher: Fetcher,
     /// One for each fetch, in the order in which a page requests their keys.

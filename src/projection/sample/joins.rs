@@ -55,7 +55,7 @@ enum JoinPhase {
     Done,
 }
 
-/// One join of a sample.
+/// Collects the candidates of one join, lets its inner joins complete them, and then adds them to the documents.
 pub struct JoinSample {
     name: String,
     join: Join,

@@ -184,6 +184,8 @@ impl ViewSample {
             let surveyor = if is_whole { &mut whole } else { &mut partial };
             surveyor.add(&key, &value);
 
+            // Unread matches could change the result. So only a whole document gives rows, or counts as excluded or
+            // bad.
             let acceptance = match self.projector.contributions(number, &key, &value) {
                 Ok(parts) if !parts.is_empty() && is_whole => {
                     produced += parts.iter().map(bytes_of).sum::<usize>();

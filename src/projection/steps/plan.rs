@@ -50,7 +50,7 @@ pub enum StepKind {
     Visible,
 }
 
-/// One step of a view.
+/// A projector with its inputs. Its rows are hidden, unless it is the last step.
 #[derive(Clone)]
 pub struct ViewStep {
     /// What the rows of the step are.

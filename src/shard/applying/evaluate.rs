@@ -217,6 +217,9 @@ impl CommandEvaluation<'_, '_> {
     fn roll_back(&mut self, key: &Bytes, to: Timestamp) -> Result<(), EarlyEnd> {
         let timestamp = self.timestamp;
         let horizon = (self.horizon)(key);
+
+        // Every key is absent at version 0, so that needs no history. Entries without `limits_work` get neither this
+        // exception nor the limit on restored bytes, because replicas of older releases must apply them alike.
         if to != Timestamp::ZERO || !self.settings.limits_work {
             within_history(to, horizon, timestamp)?;
         }

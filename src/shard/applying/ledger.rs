@@ -262,6 +262,7 @@ impl Ledger {
             return Ok(Err(refusal));
         }
 
+        // Views, links and fences need no request ids: positions and revisions make a repeat harmless.
         if let Some(view) = &command.view {
             let timestamp = stamped.max(self.state.last_timestamp.next());
             let (verdict, versions) =

@@ -35,7 +35,7 @@ use crate::state::{REQUEST_RETENTION_MS, State};
 
 /// Maximum number of outcomes in memory per replica: several seconds of a busy shard's writes, about 2 MB.
 pub const RECENT_OUTCOMES_MAX: usize = 8_192;
-/// Maximum size of the values that these outcomes report for unmet conditions, in bytes.
+/// Maximum size of the values that the cached outcomes report for unmet conditions, in bytes.
 const OBSERVED_BYTES_MAX: usize = 4 << 20;
 /// The same limit while a storage batch is open. The cache does not copy further values, and drops their records when
 /// the batch is stored.

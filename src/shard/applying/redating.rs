@@ -94,7 +94,8 @@ fn common_date(state: &State) -> Option<u64> {
     Some(state.issued_max_ms).filter(|&newest_ms| newest_ms >= least_ms)
 }
 
-/// Chooses the common date.
+/// Chooses a common date that lies a little over [`DATE_AHEAD_MS`] ahead of the shard's time, and whose offset encodes
+/// `old_until_ms`.
 fn first_date(state: &State, old_until_ms: u64) -> u64 {
     let step = state.last_timestamp.millis().saturating_add(DATE_AHEAD_MS) / DATE_STEP + 1;
     step.saturating_mul(DATE_STEP).saturating_add(old_until_ms.div_ceil(1_000) % DATE_STEP)

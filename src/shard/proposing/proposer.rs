@@ -33,7 +33,7 @@ use crate::shared::SharedState;
 
 /// Maximum number of commands waiting to be proposed, per shard. Further writes are refused as overload.
 const QUEUE_COMMANDS_MAX: usize = 8_192;
-/// The same limit for all guests of a carrier together. A few flooded guests leave space for the others.
+/// Maximum number of waiting commands of all guests of a carrier. A few flooded guests leave space for the others.
 pub const LINE_COMMANDS_MAX: usize = 8 * QUEUE_COMMANDS_MAX;
 
 /// Longest time that all writes of a shard may wait until they are proposed: much longer than a disk needs to sync.

@@ -52,7 +52,7 @@ struct ProofState {
     newest: Option<AgeProof>,
     /// When the last attempt to get a proof began, whether or not it succeeded.
     attempted: Option<Instant>,
-    /// The number of these attempts.
+    /// The number of attempts since the replica has started.
     attempts: u64,
     /// Whether a new proof for later readers was requested, but the attempt to get it has not begun yet.
     requested: bool,

@@ -12,7 +12,7 @@ use trivet_wire::proto::internal as log;
 
 use crate::state::State;
 
-/// The kinds of owners.
+/// How a shard is present on this node. Each kind has its state under another storage key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OwnerKind {
     /// A member of the shard's own group.
@@ -23,7 +23,7 @@ pub(crate) enum OwnerKind {
     Departure,
 }
 
-/// The owner of a range.
+/// A shard whose data this node stores under the encoded keys `[start, end)`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RangeOwner {
     pub shard: ShardId,

@@ -78,6 +78,7 @@ impl Shard {
 
             let changed = timeout_at(latest, waiting(Wait::Replication, std::pin::pin!(applied.changed()))).await;
             if !matches!(changed, Some(Ok(()))) {
+                // A follower may just lack the entry that ends the wait, so it refers the caller to the leader.
                 let mut error = locked();
                 if !self.is_leader() {
                     error.reason = Reason::TooStale;

@@ -109,7 +109,7 @@ impl Scenario {
     }
 }
 
-/// A fault of the drivers.
+/// A deliberate violation of the protocol, which the search must find.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DriverFault {
     /// `Decide` is sent without the vote.

@@ -81,7 +81,7 @@ impl Shards {
         }
     }
 
-    /// The number of an answer.
+    /// Gives equal answers the same number, so that states of the model are cheap to compare.
     pub fn number(&mut self, answer: Result<Outcome>) -> AnswerId {
         self.answers.iter().position(|known| *known == answer).unwrap_or_else(|| {
             self.answers.push(answer);
