@@ -13,7 +13,7 @@
 
 use bytes::Bytes;
 
-use super::kind::Kind;
+use super::kind::ColumnKind;
 use super::mapping::TableMapping;
 use super::schema::TargetColumn;
 use super::session::Value;
@@ -50,7 +50,8 @@ impl TableMapping {
         let part = |name: &str| parts[self.template.fields().position(|it| it == name).expect("checked by `new`")];
         let value = |TargetColumn { name, kind, .. }: &TargetColumn| {
             let part = part(name);
-            let parsed = if *kind == Kind::Bytes { kind.parse(&part.replace('_', "/")) } else { kind.parse(part) };
+            let parsed =
+                if *kind == ColumnKind::Bytes { kind.parse(&part.replace('_', "/")) } else { kind.parse(part) };
             parsed.map_err(|need| format!("the key column '{name}' needs {need}"))
         };
         let values: Vec<Value> = self.key_columns().iter().map(value).collect::<Result<_, _>>()?;
@@ -111,7 +112,7 @@ impl TableMapping {
                 alone[index] = &text;
                 self.is_ambiguous(&alone)
             };
-            if column.kind == Kind::Bytes && ends_early() { text.replace('/', "_") } else { text.into_owned() }
+            if column.kind == ColumnKind::Bytes && ends_early() { text.replace('/', "_") } else { text.into_owned() }
         };
         self.key_columns().iter().zip(primary_key).enumerate().map(text).collect()
     }
@@ -145,8 +146,9 @@ impl TableMapping {
     /// The places of the template's fields that are texts in JSON.
     fn text_places(&self) -> impl Iterator<Item = usize> {
         let kinds = self.template.fields().map(|field| &self.columns[self.column_of(field)].kind);
-        let texts =
-            kinds.enumerate().filter(|(_, kind)| !matches!(kind, Kind::Integer | Kind::Decimal | Kind::Boolean));
+        let texts = kinds
+            .enumerate()
+            .filter(|(_, kind)| !matches!(kind, ColumnKind::Integer | ColumnKind::Decimal | ColumnKind::Boolean));
         texts.map(|(place, _)| place)
     }
 }

@@ -18,7 +18,7 @@ const NOT_FINITE: [&str; 3] = ["NaN", "Infinity", "-Infinity"];
 
 /// A group of column types that are converted alike.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Kind {
+pub enum ColumnKind {
     /// Integers, including MySQL's booleans, bits and years.
     Integer,
     /// Exact numbers, which are compared by value and keep all digits.
@@ -44,21 +44,23 @@ pub enum Kind {
     /// Instants. The session's zone is UTC.
     Instant,
     /// PostgreSQL's arrays, with the kind of their elements.
-    Array(Box<Kind>),
+    Array(Box<ColumnKind>),
 }
 
-impl Kind {
+impl ColumnKind {
     /// Converts the JSON of a field. The error says what the column needs.
     pub fn encode(&self, json: &str) -> Result<Value, &'static str> {
         match self {
             _ if json == "null" => Ok(Value::Null),
-            Kind::Json => Ok(Value::Text(json.to_owned())),
+            ColumnKind::Json => Ok(Value::Text(json.to_owned())),
             // Sources write some arrays as the server's text.
-            Kind::Array(element) if !json.starts_with('"') => element.array(json, DIMENSIONS_MAX).map(Value::Text),
+            ColumnKind::Array(element) if !json.starts_with('"') => {
+                element.array(json, DIMENSIONS_MAX).map(Value::Text)
+            }
             _ if json.starts_with('"') => {
                 self.parse(&serde_json::from_str::<String>(json).map_err(|_| "valid Unicode")?)
             }
-            Kind::Bytes => Err("a text in base64"),
+            ColumnKind::Bytes => Err("a text in base64"),
             _ => self.parse(json),
         }
     }
@@ -66,32 +68,34 @@ impl Kind {
     /// Converts the text of a field, or a part of a key.
     pub fn parse(&self, text: &str) -> Result<Value, &'static str> {
         Ok(Value::Text(match (self, text) {
-            (Kind::Integer, "true" | "false") => return Ok(Value::Integer((text == "true").into())),
-            (Kind::Integer, _) => {
+            (ColumnKind::Integer, "true" | "false") => return Ok(Value::Integer((text == "true").into())),
+            (ColumnKind::Integer, _) => {
                 let number = text.parse().ok().or_else(|| parse_number(text)?.integer());
                 return number.map(Value::Integer).ok_or("an integer");
             }
-            (Kind::Bytes, _) => return STANDARD.decode(text).map(Value::Bytes).map_err(|_| "a text in base64"),
-            (Kind::Decimal | Kind::Float | Kind::Double, _) if NOT_FINITE.contains(&text) => text.to_owned(),
-            (Kind::Decimal, _) => parse_number(text).map(|_| text.to_owned()).ok_or("a number")?,
-            (Kind::Float | Kind::Double, _) => {
+            (ColumnKind::Bytes, _) => return STANDARD.decode(text).map(Value::Bytes).map_err(|_| "a text in base64"),
+            (ColumnKind::Decimal | ColumnKind::Float | ColumnKind::Double, _) if NOT_FINITE.contains(&text) => {
+                text.to_owned()
+            }
+            (ColumnKind::Decimal, _) => parse_number(text).map(|_| text.to_owned()).ok_or("a number")?,
+            (ColumnKind::Float | ColumnKind::Double, _) => {
                 let fits = |number: &f64| number.is_finite() && (*number != 0.0 || same_number(text, "0"));
                 format!("{:e}", self.float(text).filter(fits).ok_or("a number in its range")?)
             }
-            (Kind::Boolean, "true" | "1") => "t".to_owned(),
-            (Kind::Boolean, "false" | "0") => "f".to_owned(),
-            (Kind::Boolean, _) => return Err("true or false"),
-            (Kind::Uuid, _) => text.to_ascii_lowercase(),
-            (Kind::Local, _) if text.ends_with('Z') => return Err("a time without a zone"),
-            (Kind::Local, _) => plain_time(text),
-            (Kind::Instant, _) => match chrono::DateTime::parse_from_rfc3339(text) {
+            (ColumnKind::Boolean, "true" | "1") => "t".to_owned(),
+            (ColumnKind::Boolean, "false" | "0") => "f".to_owned(),
+            (ColumnKind::Boolean, _) => return Err("true or false"),
+            (ColumnKind::Uuid, _) => text.to_ascii_lowercase(),
+            (ColumnKind::Local, _) if text.ends_with('Z') => return Err("a time without a zone"),
+            (ColumnKind::Local, _) => plain_time(text),
+            (ColumnKind::Instant, _) => match chrono::DateTime::parse_from_rfc3339(text) {
                 _ if text.contains('Z') || text.starts_with("0000-00") || text.ends_with("infinity") => {
                     plain_time(&text.replacen('Z', "", 1))
                 }
                 Ok(instant) => plain_time(&instant.naive_utc().to_string()),
                 Err(_) => return Err("a time with a zone, such as 2030-01-31T12:00:00Z"),
             },
-            (Kind::Text | Kind::Padded | Kind::Json | Kind::Array(_), _) => text.to_owned(),
+            (ColumnKind::Text | ColumnKind::Padded | ColumnKind::Json | ColumnKind::Array(_), _) => text.to_owned(),
         }))
     }
 
@@ -99,9 +103,9 @@ impl Kind {
     pub fn stored(&self, cell: &[u8]) -> Value {
         let text = || String::from_utf8_lossy(cell).into_owned();
         match self {
-            Kind::Bytes => Value::Bytes(cell.to_vec()),
-            Kind::Integer => text().parse().map_or(Value::Null, Value::Integer),
-            Kind::Local | Kind::Instant => Value::Text(stored_time(&text())),
+            ColumnKind::Bytes => Value::Bytes(cell.to_vec()),
+            ColumnKind::Integer => text().parse().map_or(Value::Null, Value::Integer),
+            ColumnKind::Local | ColumnKind::Instant => Value::Text(stored_time(&text())),
             _ => Value::Text(text()),
         }
     }
@@ -112,9 +116,9 @@ impl Kind {
             (_, Value::Null) => "".into(),
             (_, Value::Integer(number)) => number.to_string().into(),
             (_, Value::Bytes(bytes)) => STANDARD.encode(bytes).into(),
-            (Kind::Boolean, Value::Text(text)) => (text == "t").to_string().into(),
-            (Kind::Local, Value::Text(text)) => time_in_key(text, decimals, "").into(),
-            (Kind::Instant, Value::Text(text)) => time_in_key(text, decimals, "Z").into(),
+            (ColumnKind::Boolean, Value::Text(text)) => (text == "t").to_string().into(),
+            (ColumnKind::Local, Value::Text(text)) => time_in_key(text, decimals, "").into(),
+            (ColumnKind::Instant, Value::Text(text)) => time_in_key(text, decimals, "Z").into(),
             (_, Value::Text(text)) => text.into(),
         }
     }
@@ -141,29 +145,33 @@ impl Kind {
     pub fn same(&self, stored: &str, sent: &str) -> bool {
         match self {
             _ if stored == sent => true,
-            Kind::Decimal => same_number(stored, sent),
-            Kind::Float | Kind::Double => self.float(stored).is_some_and(|stored| Some(stored) == self.float(sent)),
-            Kind::Padded => stored.trim_end_matches(' ') == sent.trim_end_matches(' '),
-            Kind::Json => same_json(stored, sent),
-            Kind::Local | Kind::Instant => stored_time(stored) == sent,
-            Kind::Array(element) => {
+            ColumnKind::Decimal => same_number(stored, sent),
+            ColumnKind::Float | ColumnKind::Double => {
+                self.float(stored).is_some_and(|stored| Some(stored) == self.float(sent))
+            }
+            ColumnKind::Padded => stored.trim_end_matches(' ') == sent.trim_end_matches(' '),
+            ColumnKind::Json => same_json(stored, sent),
+            ColumnKind::Local | ColumnKind::Instant => stored_time(stored) == sent,
+            ColumnKind::Array(element) => {
                 let (outline, stored) = split_array(stored);
                 let (sent_outline, sent) = split_array(sent);
                 outline == sent_outline && stored.iter().zip(&sent).all(|(stored, sent)| element.same(stored, sent))
             }
-            Kind::Integer | Kind::Boolean | Kind::Text | Kind::Uuid | Kind::Bytes => false,
+            ColumnKind::Integer | ColumnKind::Boolean | ColumnKind::Text | ColumnKind::Uuid | ColumnKind::Bytes => {
+                false
+            }
         }
     }
 
     fn float(&self, text: &str) -> Option<f64> {
-        if *self == Kind::Float { text.parse::<f32>().ok().map(f64::from) } else { text.parse().ok() }
+        if *self == ColumnKind::Float { text.parse::<f32>().ok().map(f64::from) } else { text.parse().ok() }
     }
 
     /// The literal of an array with elements of this kind.
     fn array(&self, json: &str, dimensions: usize) -> Result<String, &'static str> {
         let items: Vec<&RawValue> = serde_json::from_str(json).map_err(|_| "an array")?;
         let literal = |item: &RawValue| {
-            if item.get().starts_with('[') && *self != Kind::Json {
+            if item.get().starts_with('[') && *self != ColumnKind::Json {
                 return if dimensions > 1 { self.array(item.get(), dimensions - 1) } else { Err("fewer dimensions") };
             }
             Ok(match self.encode(item.get())? {

@@ -4,7 +4,7 @@
 
 use trivet_base::types::{Link, Row, SourceTable, Template};
 
-use super::kind::Kind;
+use super::kind::ColumnKind;
 use super::numbers::Fields;
 use super::schema::{TargetColumn, TargetSchema};
 use super::session::{Cells, Value};
@@ -95,7 +95,7 @@ impl TableMapping {
                     return Err(format!("the field '{name}' differs from the key"));
                 }
                 (_, Some(_)) => {}
-                (Some(Value::Null), None) if !is_nullable && *kind == Kind::Json => {
+                (Some(Value::Null), None) if !is_nullable && *kind == ColumnKind::Json => {
                     values.push(Value::Text("null".into()))
                 }
                 (None | Some(Value::Null), None) if !is_nullable => {

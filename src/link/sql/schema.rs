@@ -6,7 +6,7 @@
 use trivet_base::types::SourceTable;
 
 use super::fault::SqlFault;
-use super::kind::Kind;
+use super::kind::ColumnKind;
 use super::numbers::Rounding;
 use super::session::{Dialect, SqlSession};
 
@@ -89,7 +89,7 @@ pub struct TargetColumn {
     /// The name, without quotes.
     pub name: String,
     /// How its values are converted.
-    pub kind: Kind,
+    pub kind: ColumnKind,
     /// Its exact type. The text only shows that the type has changed.
     pub declared: String,
     /// How the database changes the numbers that it stores.
@@ -150,9 +150,9 @@ async fn add_columns(session: &mut SqlSession, table: &SourceTable, schema: &mut
             schema.problems.extend(problem.map(|problem| format!("the key column '{name}' of {table} {problem}")));
         }
 
-        let cast = (dialect == Dialect::Mysql && kind == Kind::Decimal).then(|| format!("DECIMAL({detail})"));
+        let cast = (dialect == Dialect::Mysql && kind == ColumnKind::Decimal).then(|| format!("DECIMAL({detail})"));
         let [is_nullable, is_generated, is_fixed, has_default] = ['n', 'g', 'f', 'd'].map(|flag| flags.contains(flag));
-        let is_time = matches!(kind, Kind::Local | Kind::Instant);
+        let is_time = matches!(kind, ColumnKind::Local | ColumnKind::Instant);
         let decimals = detail.parse().ok().filter(|_| is_time).unwrap_or(0);
         schema.columns.push(TargetColumn {
             name,
@@ -281,13 +281,13 @@ async fn query_catalog<const N: usize>(
     session.texts(&query, &[&table.schema, &table.name]).await
 }
 
-fn key_problem(dialect: Dialect, kind: &Kind, type_name: &str, flags: &str) -> Option<&'static str> {
-    if matches!(kind, Kind::Float | Kind::Double | Kind::Json | Kind::Array(_))
+fn key_problem(dialect: Dialect, kind: &ColumnKind, type_name: &str, flags: &str) -> Option<&'static str> {
+    if matches!(kind, ColumnKind::Float | ColumnKind::Double | ColumnKind::Json | ColumnKind::Array(_))
         || matches!(type_name, "enum" | "set" | "bit" | "money")
     {
         return Some("has a type that cannot hold keys: use an integer, a decimal, a text, bytes, a UUID or a time");
     }
-    (flags.contains('i') || *kind == Kind::Padded || type_name == "citext").then_some(match dialect {
+    (flags.contains('i') || *kind == ColumnKind::Padded || type_name == "citext").then_some(match dialect {
         Dialect::Mysql => {
             "can ignore case or trailing spaces, so two keys could share a row: make it a VARCHAR with COLLATE \
              utf8mb4_0900_bin (MySQL) or utf8mb4_nopad_bin (MariaDB)"
@@ -309,30 +309,30 @@ fn rounding(dialect: Dialect, type_name: &str, detail: &str) -> Rounding {
 }
 
 /// The kind of a column, and the expression that reads it.
-fn conversion(dialect: Dialect, type_name: &str, detail: &str, column: &str) -> (Kind, String) {
+fn conversion(dialect: Dialect, type_name: &str, detail: &str, column: &str) -> (ColumnKind, String) {
     let is_mysql = dialect == Dialect::Mysql;
     let kind = match type_name {
-        "bit" | "year" if is_mysql => return (Kind::Integer, format!("CAST({column} AS UNSIGNED)")),
-        "tinyint" | "smallint" | "mediumint" | "int" | "bigint" | "int2" | "int4" | "int8" => Kind::Integer,
-        "decimal" | "numeric" | "money" => Kind::Decimal,
-        "float" | "float4" => Kind::Float,
-        "double" | "float8" => Kind::Double,
-        "bool" => Kind::Boolean,
-        "char" | "bpchar" => Kind::Padded,
-        "uuid" => Kind::Uuid,
-        "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" | "bytea" => Kind::Bytes,
-        _ if is_mysql && (type_name == "vector" || MYSQL_SHAPES.contains(&type_name)) => Kind::Bytes,
-        "json" | "jsonb" => Kind::Json,
-        "timestamp" if is_mysql => Kind::Instant,
-        "timestamptz" => Kind::Instant,
-        "date" | "time" | "datetime" | "timestamp" => Kind::Local,
-        _ => Kind::Text,
+        "bit" | "year" if is_mysql => return (ColumnKind::Integer, format!("CAST({column} AS UNSIGNED)")),
+        "tinyint" | "smallint" | "mediumint" | "int" | "bigint" | "int2" | "int4" | "int8" => ColumnKind::Integer,
+        "decimal" | "numeric" | "money" => ColumnKind::Decimal,
+        "float" | "float4" => ColumnKind::Float,
+        "double" | "float8" => ColumnKind::Double,
+        "bool" => ColumnKind::Boolean,
+        "char" | "bpchar" => ColumnKind::Padded,
+        "uuid" => ColumnKind::Uuid,
+        "binary" | "varbinary" | "tinyblob" | "blob" | "mediumblob" | "longblob" | "bytea" => ColumnKind::Bytes,
+        _ if is_mysql && (type_name == "vector" || MYSQL_SHAPES.contains(&type_name)) => ColumnKind::Bytes,
+        "json" | "jsonb" => ColumnKind::Json,
+        "timestamp" if is_mysql => ColumnKind::Instant,
+        "timestamptz" => ColumnKind::Instant,
+        "date" | "time" | "datetime" | "timestamp" => ColumnKind::Local,
+        _ => ColumnKind::Text,
     };
-    let kind = if detail == "[]" { Kind::Array(Box::new(kind)) } else { kind };
+    let kind = if detail == "[]" { ColumnKind::Array(Box::new(kind)) } else { kind };
 
     let read = match (dialect, &kind) {
-        (Dialect::Mysql, Kind::Local | Kind::Instant) => format!("CAST({column} AS CHAR)"),
-        (Dialect::Mysql, _) | (_, Kind::Bytes) => column.to_owned(),
+        (Dialect::Mysql, ColumnKind::Local | ColumnKind::Instant) => format!("CAST({column} AS CHAR)"),
+        (Dialect::Mysql, _) | (_, ColumnKind::Bytes) => column.to_owned(),
         _ if type_name == "money" => format!("{column}::numeric{detail}::text"),
         // Unlike a cast, `concat` prints every type as the log does.
         _ => format!("CASE WHEN num_nulls({column}) = 0 THEN concat({column}) END"),

@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 
-use super::kind::Kind;
+use super::kind::ColumnKind;
 use super::mapping::TableMapping;
 use super::schema::TargetColumn;
 use super::session::Value;
@@ -39,15 +39,15 @@ impl TableMapping {
     }
 
     fn has_time_in_key(&self) -> bool {
-        self.key_columns().iter().any(|column| matches!(column.kind, Kind::Local | Kind::Instant))
+        self.key_columns().iter().any(|column| matches!(column.kind, ColumnKind::Local | ColumnKind::Instant))
     }
 }
 
 fn spell(TargetColumn { kind, decimals, .. }: &TargetColumn, value: &Value) -> String {
-    let (Kind::Local | Kind::Instant, Value::Text(text)) = (kind, value) else {
+    let (ColumnKind::Local | ColumnKind::Instant, Value::Text(text)) = (kind, value) else {
         return kind.in_key(value, *decimals).into_owned();
     };
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let zone = if *kind == Kind::Instant { "Z" } else { "" };
+    let zone = if *kind == ColumnKind::Instant { "Z" } else { "" };
     format!("{whole}.{fraction:0<decimals$}").trim_end_matches('.').replacen(' ', "T", 1) + zone
 }
