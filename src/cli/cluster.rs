@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use serde_json::json;
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{Error, Level, ProblemCode, Reason, in_words};
 use trivet_wire::admin::{ClusterStatus, LevelReport, NodeDetails};
 
@@ -135,16 +135,9 @@ fn outdated_nodes(nodes: &[NodeDetails]) -> Option<String> {
 }
 
 async fn balance(args: &Balance, global: &Global) -> Ended {
-    let client = global.connect().await?;
-    let clock = Clock::system();
-    let until = clock.now() + args.wait.unwrap_or_default();
-    let seen = loop {
-        let seen = client.admin().balance().await;
-        if args.wait.is_none() || seen.as_ref().is_ok_and(|report| report.settled) || clock.now() >= until {
-            break seen?;
-        }
-        sleep(POLL_EVERY).await;
-    };
+    let admin = global.connect().await?.admin();
+    let attempts = Attempts::within(&Clock::system(), args.wait.unwrap_or_default(), POLL_EVERY);
+    let seen = attempts.poll(|| admin.balance(), |seen| seen.as_ref().is_ok_and(|report| report.settled)).await?;
 
     if global.json() {
         say!("{}", render::balance_json(&seen));
@@ -171,19 +164,13 @@ async fn set_balancing(action: PauseAction, dry_run: bool, global: &Global) -> E
 }
 
 async fn status(args: &Status, global: &Global) -> Ended {
-    let clock = Clock::system();
-    let until = clock.now() + args.wait.unwrap_or_default();
-    let seen = loop {
-        let seen = read_status(global).await;
-        let is_complete = seen.as_ref().is_ok_and(ClusterStatus::is_complete);
-        // With --wait, keep polling while no node answers, but stop at errors that waiting cannot fix, such as a wrong
-        // command line.
-        let hopeless = seen.as_ref().is_err_and(|stop| !matches!(stop.exit, Exit::Unavailable));
-        if is_complete || hopeless || clock.now() >= until {
-            break seen?;
-        }
-        sleep(POLL_EVERY).await;
+    // Keep polling while no node answers, but stop at errors that waiting cannot fix, such as a wrong command line.
+    let is_final = |seen: &Ended<ClusterStatus>| match seen {
+        Ok(status) => status.is_complete(),
+        Err(stop) => stop.exit != Exit::Unavailable,
     };
+    let attempts = Attempts::within(&Clock::system(), args.wait.unwrap_or_default(), POLL_EVERY);
+    let seen = attempts.poll(|| read_status(global), is_final).await?;
 
     if global.json() {
         say!("{}", render::status_json(&seen));

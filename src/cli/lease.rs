@@ -5,7 +5,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet_base::runtime::{Clock, Instant, sleep};
+use trivet_base::runtime::{Attempts, Clock, Instant};
 use trivet_client::queue::{Acquired, Expiry, LEASE_MAX, Lease};
 
 use crate::common::child::{CommandEvent, Supervised};
@@ -84,12 +84,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 async fn hold(args: Run, global: &Global) -> Ended {
     let clock = Clock::system();
     let until = clock.now() + args.wait.min(LEASE_MAX);
-    let end = loop {
-        match try_to_hold(&args, until, global).await {
-            Err(stop) if stop.exit == Exit::Unavailable && clock.now() < until => sleep(RETRY_AFTER).await,
-            end => break end?,
-        }
-    };
+    let attempts = Attempts::until(&clock, until, RETRY_AFTER);
+    let end = attempts.retry(|| try_to_hold(&args, until, global), |stop| stop.exit == Exit::Unavailable).await?;
 
     match end {
         CommandEnd::Exited(0) => Ok(Exit::Ok),

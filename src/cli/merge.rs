@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{Reason, ShardId};
 use trivet_client::Client;
 
@@ -48,8 +48,7 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
 
     let mut done = false;
     if let Some(timeout) = args.wait {
-        let clock = Clock::system();
-        let until = clock.now() + timeout;
+        let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
         loop {
             // Request the merge again in every round, because the cluster aborts a merge if a replica fails during it.
             // For a running merge, the repeated request changes nothing. `UnknownShard` means that the merge is done
@@ -62,10 +61,9 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
                 done = true;
                 shard = seen;
             }
-            if done || clock.now() >= until {
+            if done || !attempts.wait_for_next().await {
                 break;
             }
-            sleep(POLL_EVERY).await;
         }
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::NodeId;
 use trivet_client::Client;
 
@@ -160,8 +160,7 @@ async fn request_state(client: &Client, id: u64, state: &str, dry_run: bool, glo
 /// Waits until a draining node has no replica except that of the catalog; returns false if the timeout expires first.
 /// If the node does not report its replicas, only the catalog's list of replicas counts.
 async fn until_empty(client: &Client, id: u64, timeout: Duration, global: &Global) -> bool {
-    let clock = Clock::system();
-    let until = clock.now() + timeout;
+    let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
     loop {
         let admin = client.admin().within(global.deadline);
         if let (Ok(balance), Ok(status)) = (admin.balance().await, admin.status().await) {
@@ -171,10 +170,9 @@ async fn until_empty(client: &Client, id: u64, timeout: Duration, global: &Globa
                 return true;
             }
         }
-        if clock.now() >= until {
+        if !attempts.wait_for_next().await {
             return false;
         }
-        sleep(POLL_EVERY).await;
     }
 }
 

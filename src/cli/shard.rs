@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use clap::Subcommand;
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{NodeId, ShardId, Slot, TableDescriptor};
 use trivet_client::Client;
 use trivet_wire::admin::{SplitPoint, SplitReport, TableDetails};
@@ -223,8 +223,7 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
 
     let mut settled = false;
     if let Some(timeout) = args.wait {
-        let clock = Clock::system();
-        let until = clock.now() + timeout;
+        let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
         loop {
             // Ignore errors: the leadership may be in transfer, and the next leader will answer.
             if let Ok(seen) = client.admin().within(global.deadline).shard(id).await {
@@ -233,10 +232,9 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
                 settled = seen.settled == Some(true) && seen.replicas.iter().all(|replica| replica.node != from);
                 shard = seen;
             }
-            if settled || clock.now() >= until {
+            if settled || !attempts.wait_for_next().await {
                 break;
             }
-            sleep(POLL_EVERY).await;
         }
     }
 

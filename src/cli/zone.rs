@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use serde_json::{Value, json};
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{Evacuation, NodeId, Site, ZoneChange, ZoneNode, ZoneReport};
 use trivet_client::Admin;
 
@@ -154,10 +154,8 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
 /// Waits until no leadership has to move, or for `timeout`. Returns the last report.
 async fn until_moved(admin: &Admin, change: &ZoneChange, mut report: ZoneReport, timeout: Duration) -> ZoneReport {
-    let clock = Clock::system();
-    let began = clock.now();
-    while report.moving() > 0 && clock.now() - began < timeout {
-        sleep(POLL_EVERY).await;
+    let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
+    while report.moving() > 0 && attempts.wait_for_next().await {
         report = admin.zones().await.ok().filter(|next| is_informed(next, &report, change)).unwrap_or(report);
     }
     report

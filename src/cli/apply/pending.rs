@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::{StreamExt, stream};
 use trivet_base::catalog::change::name_of_next;
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{Reason, Result};
 use trivet_client::Admin;
 use trivet_wire::admin::{ViewDetails, ViewState};
@@ -25,12 +25,12 @@ const VIEWS_AT_ONCE: usize = 16;
 pub async fn find(plan: &mut ApplyPlan<'_>, admin: &Admin) {
     let clock = Clock::system();
     let deadline = clock.now() + BUILD_WAIT_MAX;
-    let is_late = || clock.now() >= deadline;
+    let attempts = || Attempts::until(&clock, deadline, POLL_EVERY);
 
     let places = plan.file.views.keys();
     let views: Vec<_> =
         places.filter_map(|it| Some((it, plan.object(ObjectKind::View, it.get_ref())?.clone()))).collect();
-    let descriptions = stream::iter(&views).map(|(_, object)| wait_for_build(admin, object, &is_late));
+    let descriptions = stream::iter(&views).map(|(_, object)| wait_for_build(admin, object, attempts()));
     let seen: Vec<_> = descriptions.buffered(VIEWS_AT_ONCE).collect().await;
 
     for ((place, object), seen) in views.iter().zip(seen) {
@@ -67,14 +67,16 @@ fn judge(object: &CatalogObject, view: &ViewDetails) -> (bool, Option<String>) {
 }
 
 /// Describes the newest definition of a view, once its build has ended or stopped, or the time is over.
-async fn wait_for_build(admin: &Admin, object: &CatalogObject, is_late: &dyn Fn() -> bool) -> Result<ViewDetails> {
+async fn wait_for_build(admin: &Admin, object: &CatalogObject, mut attempts: Attempts) -> Result<ViewDetails> {
     let mut name = if object.replaced.is_empty() { object.name.clone() } else { name_of_next(&object.name) };
     loop {
         match admin.view(&name).await {
             // The replacement has taken the name of the view, or was dropped.
             Err(error) if error.reason == Reason::UnknownTable && name != object.name => name.clone_from(&object.name),
-            Ok(view) if view.state == ViewState::Building && stop_cause(&view).is_none() && !is_late() => {
-                sleep(POLL_EVERY).await;
+            Ok(view) if view.state == ViewState::Building && stop_cause(&view).is_none() => {
+                if !attempts.wait_for_next().await {
+                    return Ok(view);
+                }
             }
             seen => return seen,
         }

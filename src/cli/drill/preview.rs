@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{ProblemCode, ShardId, Site, ZoneNode};
 use trivet_client::Admin;
 
@@ -20,13 +20,11 @@ const COPIES_MIN: usize = 3;
 /// Returns the nodes of the target, or the refusal. Waits up to `timeout` for a healthy cluster, because an election or
 /// a split makes it unhealthy for a moment.
 pub async fn check(admin: &Admin, plan: &DrillPlan, timeout: Duration) -> Ended<Vec<ZoneNode>> {
-    let clock = Clock::system();
-    let began = clock.now();
+    let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
     while let Some(problem) = admin.status().await?.problems.first() {
-        if clock.now() - began >= timeout {
+        if !attempts.wait_for_next().await {
             return Err(unhealthy(format!("a drill needs a healthy cluster: {problem}; see `trivet cluster status`")));
         }
-        sleep(POLL_EVERY).await;
     }
 
     let zones = admin.zones().await?;

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::pin::pin;
 use std::time::Duration;
 
-use trivet_base::runtime::{Clock, sleep, spawn_blocking};
+use trivet_base::runtime::{Attempts, Clock, sleep, spawn_blocking};
 use trivet_base::types::ClusterId;
 use trivet_client::Client;
 use trivet_link::{Connections, Runner};
@@ -99,10 +99,6 @@ async fn end_of_input(is_watched: bool) {
 
 /// Waits for the cluster without end.
 async fn connect(global: &Global) -> Ended<Client> {
-    loop {
-        match global.connect().await {
-            Err(stop) if stop.exit == Exit::Unavailable => sleep(CONNECT_EVERY).await,
-            connected => return connected,
-        }
-    }
+    let attempts = Attempts::within(&Clock::system(), Duration::MAX, CONNECT_EVERY);
+    attempts.retry(|| global.connect(), |stop| stop.exit == Exit::Unavailable).await
 }

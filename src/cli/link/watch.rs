@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::{Clock, Instant, sleep};
+use trivet_base::runtime::{Attempts, Clock, Instant};
 use trivet_base::types::{LinkAction, LinkReport, LinkRequests, LinkState};
 use trivet_client::Client;
 
@@ -63,6 +63,7 @@ impl LinkWatch {
 
     /// Waits until the link has reached `goal`, also through an outage. Prints each lasting obstacle.
     pub async fn until(&self, goal: &str, is_reached: impl Fn(&LinkReport) -> bool) -> Ended<LinkReport> {
+        let mut attempts = Attempts::until(&self.clock, self.deadline, POLL_EVERY);
         let mut explained = String::new();
         let mut quiet_since = self.clock.now();
         loop {
@@ -76,7 +77,7 @@ impl LinkWatch {
             };
 
             let now = self.clock.now();
-            if stop.exit != Exit::Unavailable || now >= self.deadline {
+            if stop.exit != Exit::Unavailable || !attempts.wait_for_next().await {
                 return Err(stop);
             }
 
@@ -89,7 +90,6 @@ impl LinkWatch {
                 }
                 Some(_) => {}
             }
-            sleep(POLL_EVERY).await;
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use trivet_base::runtime::{Clock, Instant, sleep};
+use trivet_base::runtime::{Attempts, Clock, Instant};
 use trivet_base::types::{
     Error, MirrorCause, MirrorChange, MirrorReport, MirrorRole, MirrorRow, MirrorState, MirrorStatus, Reason, no_mirror,
 };
@@ -103,6 +103,7 @@ impl MirrorWatch {
         deadline: Instant,
         mut is_reached: impl FnMut(&MirrorReport) -> bool,
     ) -> Ended<MirrorReport> {
+        let mut attempts = Attempts::until(&self.clock, deadline, POLL_EVERY);
         let mut explained = String::new();
         let mut quiet_since = self.clock.now();
         let mut running = self.clock.now();
@@ -123,7 +124,8 @@ impl MirrorWatch {
             };
 
             let now = self.clock.now();
-            if now >= deadline.min(running + ABANDONED) {
+            let is_abandoned = now >= running + ABANDONED;
+            if is_abandoned || !attempts.wait_for_next().await {
                 let why = obstacle.unwrap_or_else(|| "try a longer --timeout".into());
                 return Err(Stop { exit: Exit::Unavailable, message: format!("the mirror has not {goal}: {why}") });
             }
@@ -137,7 +139,6 @@ impl MirrorWatch {
                 }
                 Some(_) => {}
             }
-            sleep(POLL_EVERY).await;
         }
     }
 }

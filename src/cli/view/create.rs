@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{Edition, Error, Kind, Reason};
 use trivet_client::Client;
 use trivet_projection::{Definition, ReplacementRisks};
@@ -237,12 +237,14 @@ async fn wait_until_ready(
     timeout: Duration,
     deadline: Duration,
 ) -> Ended<ViewDetails> {
-    let clock = Clock::system();
-    let until = clock.now() + timeout;
+    let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
     let spinner = spinner();
-    while view.state != ViewState::Ready && clock.now() < until {
+    while view.state != ViewState::Ready {
         spinner.set_message(output::escaped(&render::view_progress(&view)).into_owned());
-        sleep(POLL_EVERY).await;
+        if !attempts.wait_for_next().await {
+            break;
+        }
+
         match current_state(client, &view, deadline).await {
             Ok(seen) => view = seen,
             // The error is temporary, for example because a leadership is being transferred.

@@ -8,7 +8,7 @@ use rustix::fs::FileType;
 use tokio::io::unix::AsyncFd;
 use tokio::io::{AsyncWriteExt, Interest};
 use tokio::process::Command;
-use trivet_base::runtime::timeout;
+use trivet_base::runtime::{Backoff, timeout};
 
 use crate::common::exit::{Ended, Stop};
 use crate::common::{child, output};
@@ -63,14 +63,13 @@ impl Consumer {
 
 /// Waits until a pipe is empty. Fails if its reader ends first.
 async fn emptied(pipe: &AsyncFd<Stdout>) -> io::Result<()> {
-    let mut pause = PAUSE_FIRST;
+    let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
     let mut is_closed = false;
     while rustix::io::ioctl_fionread(pipe.get_ref())? > 0 {
         if is_closed {
             return Err(io::ErrorKind::BrokenPipe.into());
         }
-        is_closed = timeout(pause, pipe.ready(Interest::ERROR)).await.is_some();
-        pause = PAUSE_LONGEST.min(pause * 2);
+        is_closed = timeout(pauses.next(), pipe.ready(Interest::ERROR)).await.is_some();
     }
     Ok(())
 }
