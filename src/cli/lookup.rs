@@ -94,9 +94,8 @@ pub async fn lookup(args: Args, global: &Global) -> Ended {
         let rows: Vec<ViewRow> = page.body.into_view_rows().collect();
         if global.json() {
             let next_page = |number| scan.cursor().filter(|_| number == rows.len() && Some(count) == args.limit);
-            output::stream(
-                &(1..).zip(&rows).map(|(number, row)| row_json(row, next_page(number))).collect::<String>(),
-            )?;
+            let lines: String = (1..).zip(&rows).map(|(number, row)| row_json(row, next_page(number))).collect();
+            output::stream(&lines)?;
         } else if !rows.is_empty() {
             output::stream(&table(&rows, is_first, width))?;
         }

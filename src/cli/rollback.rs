@@ -133,7 +133,10 @@ async fn preview(mut rollback: Rollback, global: &Global) -> Ended {
     let mut restored = 0_u64;
     let mut deleted = 0_u64;
     while let Some(difference) = rollback.next_difference().await? {
-        *(if difference.then.is_some() { &mut restored } else { &mut deleted }) += 1;
+        match difference.then {
+            Some(_) => restored += 1,
+            None => deleted += 1,
+        }
         let line = if global.json() { difference_json(difference).to_string() } else { difference_line(&difference) };
         output::stream(&(line + "\n"))?;
     }

@@ -146,15 +146,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     let create = matches!(&verb, Verb::On(On { switched, .. }) | Verb::Off(Off { switched }) if switched.create);
 
     let change = match verb {
-        Verb::List(List {}) => {
-            let rules = global.connect().await?.admin().rules().await?;
-            if global.json() {
-                say!("{}", render::rules_json(&rules));
-            } else {
-                say_text!("{}", render::rules(&rules, Clock::system().wall_ms()));
-            }
-            return Ok(Exit::Ok);
-        }
+        Verb::List(List {}) => return list(global).await,
         Verb::Check(args) => return check(args, global).await,
         Verb::Apply(Apply { file, dry_run }) => {
             RulesChange { definitions: files::read_text(&file, FILE_BYTES_MAX)?, dry_run, ..RulesChange::default() }
@@ -163,7 +155,21 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         Verb::Off(Off { switched }) => switches(&switched, false, None),
         Verb::Drop(Drop { names }) => RulesChange { drop: names, ..RulesChange::default() },
     };
+    change_rules(change, create, global).await
+}
 
+async fn list(global: &Global) -> Ended {
+    let rules = global.connect().await?.admin().rules().await?;
+    if global.json() {
+        say!("{}", render::rules_json(&rules));
+    } else {
+        say_text!("{}", render::rules(&rules, Clock::system().wall_ms()));
+    }
+    Ok(Exit::Ok)
+}
+
+/// Sends a change or its dry run, and prints the result. `create` allows a new switch whose name seems mistyped.
+async fn change_rules(change: RulesChange, create: bool, global: &Global) -> Ended {
     let dry_run = change.dry_run;
     let applies_file = change.switches.is_empty() && change.drop.is_empty();
     let client = global.connect().await?;

@@ -59,7 +59,9 @@ pub struct Args {
 impl From<Args> for SlowFilter {
     fn from(args: Args) -> SlowFilter {
         let mut filter = SlowFilter::default();
-        (filter.last, filter.limit, filter.at_least) = (args.last, args.limit, args.at_least.unwrap_or_default());
+        filter.last = args.last;
+        filter.limit = args.limit;
+        filter.at_least = args.at_least.unwrap_or_default();
         filter.node = args.node.map(NodeId);
         filter.method = args.method;
         filter.table = args.table;

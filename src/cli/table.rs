@@ -205,17 +205,7 @@ impl Create {
 /// Runs a `table` subcommand.
 pub async fn run(verb: Verb, global: &Global) -> Ended {
     match verb {
-        Verb::Create(args) => {
-            let new = args.table().map_err(Stop::usage)?;
-            let details =
-                global.connect().await?.admin().create_table_with_ttl(new, args.ttl.and_then(|ttl| ttl.0)).await?;
-            if global.json() {
-                say!("{}", render::table_json(&details));
-            } else {
-                let label = if args.dry_run { "would create (--dry-run; nothing done)" } else { "created" };
-                say_text!("{label} {}", render::table(&details));
-            }
-        }
+        Verb::Create(args) => create(args, global).await?,
         Verb::List(List { sort: Some(sort) }) => return loads::list(sort, global).await,
         Verb::List(List { sort: None }) => {
             let list = global.connect().await?.admin().tables().await?;
@@ -250,53 +240,67 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             let new_name = Some(new_name);
             rename(TableChange { table, new_name, dry_run, ..TableChange::default() }, global).await?;
         }
-        Verb::Truncate(args) => {
-            if !args.yes && !args.dry_run {
-                let text = format!("this permanently deletes all rows of {}; add --yes to confirm", args.name);
-                return Err(Stop::usage(text));
-            }
-
-            let details = global.connect().await?.admin().truncate_table(&args.name, args.dry_run).await?;
-            if global.json() {
-                say!("{}", render::table_json(&details));
-            } else if args.dry_run {
-                say!("would delete all rows of {}; nothing done (--dry-run)", args.name);
-            } else {
-                say!("deleted all rows of {}", args.name);
-            }
-        }
-        Verb::Drop(args) => {
-            let client = global.connect().await?;
-            let details = client.admin().table(&args.name).await?;
-            let shards = text::count(details.shards.len(), "shard");
-            if details.table.view.is_none() {
-                note_mirror(&client, &args.name).await;
-            }
-            if !args.yes && !args.dry_run {
-                let text =
-                    format!("this permanently deletes table {} with its {shards}; add --yes to confirm", args.name);
-                return Err(Stop::usage(text));
-            }
-
-            if args.accept_loss {
-                client.admin().drop_table_accepting_loss(&args.name, args.dry_run).await?;
-            } else {
-                client.admin().drop_table(&args.name, args.dry_run).await?;
-            }
-
-            if global.json() {
-                say!(
-                    "{}",
-                    serde_json::json!({"dropped": args.name, "id": details.table.id.0, "dry_run": args.dry_run})
-                );
-            } else if args.dry_run {
-                say!("would drop table {} with its {shards}; nothing done (--dry-run)", args.name);
-            } else {
-                say!("dropped table {}", args.name);
-            }
-        }
+        Verb::Truncate(args) => truncate(args, global).await?,
+        Verb::Drop(args) => drop(args, global).await?,
     }
     Ok(Exit::Ok)
+}
+
+async fn create(args: Create, global: &Global) -> Ended<()> {
+    let new = args.table().map_err(Stop::usage)?;
+    let details = global.connect().await?.admin().create_table_with_ttl(new, args.ttl.and_then(|ttl| ttl.0)).await?;
+    if global.json() {
+        say!("{}", render::table_json(&details));
+    } else {
+        let label = if args.dry_run { "would create (--dry-run; nothing done)" } else { "created" };
+        say_text!("{label} {}", render::table(&details));
+    }
+    Ok(())
+}
+
+async fn truncate(args: Truncate, global: &Global) -> Ended<()> {
+    if !args.yes && !args.dry_run {
+        let text = format!("this permanently deletes all rows of {}; add --yes to confirm", args.name);
+        return Err(Stop::usage(text));
+    }
+
+    let details = global.connect().await?.admin().truncate_table(&args.name, args.dry_run).await?;
+    if global.json() {
+        say!("{}", render::table_json(&details));
+    } else if args.dry_run {
+        say!("would delete all rows of {}; nothing done (--dry-run)", args.name);
+    } else {
+        say!("deleted all rows of {}", args.name);
+    }
+    Ok(())
+}
+
+async fn drop(args: Drop, global: &Global) -> Ended<()> {
+    let client = global.connect().await?;
+    let details = client.admin().table(&args.name).await?;
+    let shards = text::count(details.shards.len(), "shard");
+    if details.table.view.is_none() {
+        note_mirror(&client, &args.name).await;
+    }
+    if !args.yes && !args.dry_run {
+        let text = format!("this permanently deletes table {} with its {shards}; add --yes to confirm", args.name);
+        return Err(Stop::usage(text));
+    }
+
+    if args.accept_loss {
+        client.admin().drop_table_accepting_loss(&args.name, args.dry_run).await?;
+    } else {
+        client.admin().drop_table(&args.name, args.dry_run).await?;
+    }
+
+    if global.json() {
+        say!("{}", serde_json::json!({"dropped": args.name, "id": details.table.id.0, "dry_run": args.dry_run}));
+    } else if args.dry_run {
+        say!("would drop table {} with its {shards}; nothing done (--dry-run)", args.name);
+    } else {
+        say!("dropped table {}", args.name);
+    }
+    Ok(())
 }
 
 /// Says that the drop of a primary's table stops the mirror.

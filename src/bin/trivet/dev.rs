@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::path::PathBuf;
+use std::process::ExitStatus;
 
 use futures::FutureExt;
 use futures::future::LocalBoxFuture;
@@ -65,30 +66,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
             signals.next().await;
             Ok(None)
         }
-        Some((program, rest)) => {
-            let mut command = Command::new(program);
-            command.args(rest).env("TRIVET_ENDPOINTS", cluster.endpoint()).kill_on_drop(true);
-            command.env("TRIVET_URL", format!("http://{}", cluster.http_address()));
-            command.envs(path_with_own_directory().map(|path| ("PATH", path)));
-            // These credentials belong to another cluster. This one has no TLS.
-            for variable in Identity::VARIABLES {
-                command.env_remove(variable);
-            }
-            match command.spawn() {
-                Err(error) => Err(Stop::error(format!("cannot run {program}: {error}"))),
-                Ok(mut child) => loop {
-                    tokio::select! {
-                        status = child.wait() => break status.map(Some).map_err(Stop::from),
-                        // A terminal sends Ctrl-C to the command too, so only wait until it has ended.
-                        signal = signals.next() => if signal != Signal::INT {
-                            let pid = child.id().and_then(|pid| Pid::from_raw(pid.cast_signed()));
-                            // An error means that the command has just ended.
-                            let _ = pid.map(|pid| kill_process(pid, signal));
-                        }
-                    }
-                },
-            }
-        }
+        Some((program, rest)) => run_command(program, rest, &cluster, &mut signals).await.map(Some),
     };
 
     // Stop the node first, because `exit` runs no destructors.
@@ -96,6 +74,31 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     match ended? {
         Some(status) if !status.success() => std::process::exit(code(status)),
         _ => Ok(Exit::Ok),
+    }
+}
+
+/// Runs a command against the cluster, and passes signals on to it.
+async fn run_command(program: &str, rest: &[String], cluster: &Cluster, signals: &mut Signals) -> Ended<ExitStatus> {
+    let mut command = Command::new(program);
+    command.args(rest).env("TRIVET_ENDPOINTS", cluster.endpoint()).kill_on_drop(true);
+    command.env("TRIVET_URL", format!("http://{}", cluster.http_address()));
+    command.envs(path_with_own_directory().map(|path| ("PATH", path)));
+    // These credentials belong to another cluster. This one has no TLS.
+    for variable in Identity::VARIABLES {
+        command.env_remove(variable);
+    }
+
+    let mut child = command.spawn().map_err(|error| Stop::error(format!("cannot run {program}: {error}")))?;
+    loop {
+        tokio::select! {
+            status = child.wait() => return Ok(status?),
+            // A terminal sends Ctrl-C to the command too, so only wait until it has ended.
+            signal = signals.next() => if signal != Signal::INT {
+                let pid = child.id().and_then(|pid| Pid::from_raw(pid.cast_signed()));
+                // An error means that the command has just ended.
+                let _ = pid.map(|pid| kill_process(pid, signal));
+            }
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 //! again.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -110,9 +111,8 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
         }
 
         let has_new_fields = !link.tables.is_empty() || link.to.batch_rows.is_some();
-        if let Err(error) =
-            plan.options.level.require(if has_new_fields { Level::LINK_CHANGES } else { Level::LINKS }, "links")
-        {
+        let required_level = if has_new_fields { Level::LINK_CHANGES } else { Level::LINKS };
+        if let Err(error) = plan.options.level.require(required_level, "links") {
             plan.refuse(place, error.message);
         }
 
@@ -172,8 +172,11 @@ pub fn stored(plan: &ApplyPlan<'_>) -> Ended<BTreeMap<String, (Link, bool)>> {
 /// A form for comparisons, in which units, stated defaults and the order of `exclude` make no difference.
 fn normal(name: &str, link: &Link) -> Link {
     let mut normal = link.clone();
-    [normal.max_lag, normal.to.interval, normal.from.sweep_every] =
-        [link.max_lag(), link.interval(), link.sweep_every()].map(|time| Some(time.as_millis().to_string()));
+    let in_ms = |time: Duration| Some(time.as_millis().to_string());
+    normal.max_lag = in_ms(link.max_lag());
+    normal.to.interval = in_ms(link.interval());
+    normal.from.sweep_every = in_ms(link.sweep_every());
+
     normal.to.path = Some(link.path(name).to_owned());
     normal.from.format.get_or_insert_default();
     normal.to.exclude.sort();

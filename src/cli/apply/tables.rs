@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 use trivet_base::catalog::change::{REPLICATION_DEFAULT, name_of_next};
-use trivet_base::types::Edition;
+use trivet_base::types::{Edition, Level, Result};
 use trivet_client::{Admin, Client};
 use trivet_projection::{Definition, Projector, StepInput, ViewPlan};
 use trivet_wire::admin::{table_definition, view_definition};
@@ -197,14 +197,8 @@ fn create_view(plan: &mut ApplyPlan<'_>, place: &Name, view: &DeclaredView, desi
         return plan.refuse(place, format!("{name} is a table: choose another name for the view"));
     }
 
-    let checked = definition.check_level(plan.options.level).and_then(|()| definition.check_functions(Edition::NEWEST));
     let edition = Edition::of_level(plan.options.level);
-    let stored = checked
-        .and_then(|()| definition.check_literals(edition))
-        .and_then(|()| definition.clone().with_time_zones(edition));
-    if let Err(error) =
-        stored.and_then(|stored| stored.check_level(plan.options.level).and(Projector::compile(&stored, edition)))
-    {
+    if let Err(error) = check_definition(definition, plan.options.level) {
         plan.refuse(place, format!("view {name}: {}", error.message));
     }
     definition.remarks(&[], edition).into_iter().for_each(|warning| plan.warn(place, warning));
@@ -231,6 +225,18 @@ fn create_view(plan: &mut ApplyPlan<'_>, place: &Name, view: &DeclaredView, desi
             "the view then reads the new, empty table {table}; if a table was renamed, correct the file"
         ));
     }
+}
+
+/// Fails if a cluster at this feature level would refuse the definition.
+fn check_definition(definition: &Definition, level: Level) -> Result<()> {
+    let edition = Edition::of_level(level);
+    definition.check_level(level)?;
+    definition.check_functions(Edition::NEWEST)?;
+    definition.check_literals(edition)?;
+
+    let stored = definition.clone().with_time_zones(edition)?;
+    stored.check_level(level)?;
+    Projector::compile(&stored, edition).map(drop)
 }
 
 /// The tables from which a view is built. It does not scan those that it only fetches.

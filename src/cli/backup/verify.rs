@@ -73,7 +73,8 @@ pub async fn run(args: &Args, global: &Global, start_cluster: StartCluster) -> E
         let restored = restored.as_ref().map(|restored| restored.rows);
         say!("{}", serde_json::json!({"backups": count, "files": files, "rows": rows, "restored_rows": restored}));
     } else {
-        let (count, files) = (text::count(count, "backup"), text::count(files, "file"));
+        let count = text::count(count, "backup");
+        let files = text::count(files, "file");
         say!("{count}: {files} with {}, all undamaged", text::count(rows, "row"));
         if let Some(Restored { rows, expired, .. }) = restored {
             say!("{}", all_equal(rows));

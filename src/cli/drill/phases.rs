@@ -78,8 +78,16 @@ pub struct Drill<'a> {
 
 impl<'a> Drill<'a> {
     pub fn new(admin: &'a Admin, plan: &'a DrillPlan, target: Vec<NodeId>) -> Drill<'a> {
-        let (until, handover, interrupted, renewing) = Default::default();
-        Drill { admin, plan, target, clock: Clock::system(), until, handover, interrupted, renewing }
+        Drill {
+            admin,
+            plan,
+            target,
+            clock: Clock::system(),
+            until: Cell::new(None),
+            handover: Cell::new(None),
+            interrupted: Cell::new(false),
+            renewing: Mutex::new(()),
+        }
     }
 
     /// Runs the drill, and calls `show` at the end of each phase.

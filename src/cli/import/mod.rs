@@ -119,16 +119,7 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     let id = descriptor.id;
     let table = format!("{}/{}", client.cluster(), id.0);
     let beginning = ImportPosition { table, ..ImportPosition::default() };
-    let mut from = match stored {
-        Some(StoredPosition::Position(position)) if position.table == beginning.table => position,
-        Some(_) => {
-            note(
-                "the checkpoint belongs to another table or to an older version of trivet; importing from the beginning",
-            );
-            beginning.clone()
-        }
-        None => beginning.clone(),
-    };
+    let mut from = start_position(stored, &beginning);
 
     let clock = Clock::system();
     let start = clock.now();
@@ -172,7 +163,6 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
     checkpoint.map_or(Ok(()), |checkpoint| checkpoint.remove()).map_err(Stop::error)?;
 
     let seconds = (clock.now() - start).as_secs_f64();
-    let rate = rows.saturating_sub(from.rows) as f64 / seconds.max(1e-3);
     let repeated = findings.report(&shape);
     if args.table == "orders" && client.admin().table("order_keys").await.is_ok() {
         note(
@@ -181,22 +171,58 @@ pub async fn run(mut args: Args, global: &Global) -> Ended {
         );
     }
 
-    if global.json() {
-        let seconds = (seconds * 1e3).round() / 1e3;
-        say!(
-            "{}",
-            json!({"table": args.table, "rows": rows, "expired": expired, "repeated": repeated, "resumed_after": from.rows, "seconds": seconds})
-        );
-    } else {
-        let resumed = if from.rows > 0 { format!(" (continued after row {})", from.rows) } else { String::new() };
-        let left_out = match expired {
-            0 => String::new(),
-            _ => format!("; skipped {} that had expired", text::count(expired, "row")),
-        };
-        let rows = text::count(rows - expired, "row");
-        say!("imported {rows} into {}{resumed} in {seconds:.1} s, {rate:.0} rows/s{left_out}", args.table);
-    }
+    ImportSummary { rows, expired, repeated, resumed_after: from.rows, seconds }.print(&args.table, global)?;
     Ok(Exit::Ok)
+}
+
+/// The position of the checkpoint if it belongs to the same table, and otherwise `beginning`.
+fn start_position(stored: Option<StoredPosition>, beginning: &ImportPosition) -> ImportPosition {
+    match stored {
+        Some(StoredPosition::Position(position)) if position.table == beginning.table => position,
+        Some(_) => {
+            note(
+                "the checkpoint belongs to another table or to an older version of trivet; importing from the beginning",
+            );
+            beginning.clone()
+        }
+        None => beginning.clone(),
+    }
+}
+
+/// The result of a complete import.
+struct ImportSummary {
+    /// All rows of the file, including the expired ones and those of an earlier run.
+    rows: u64,
+    expired: u64,
+    /// The rows that repeat a key; `None` if they could not be counted.
+    repeated: Option<u64>,
+    /// The rows that an earlier run had imported.
+    resumed_after: u64,
+    seconds: f64,
+}
+
+impl ImportSummary {
+    fn print(self, table: &str, global: &Global) -> Ended<()> {
+        let ImportSummary { rows, expired, repeated, resumed_after, seconds } = self;
+        if global.json() {
+            let seconds = (seconds * 1e3).round() / 1e3;
+            say!(
+                "{}",
+                json!({"table": table, "rows": rows, "expired": expired, "repeated": repeated, "resumed_after": resumed_after, "seconds": seconds})
+            );
+        } else {
+            let rate = rows.saturating_sub(resumed_after) as f64 / seconds.max(1e-3);
+            let resumed =
+                if resumed_after > 0 { format!(" (continued after row {resumed_after})") } else { String::new() };
+            let left_out = match expired {
+                0 => String::new(),
+                _ => format!("; skipped {} that had expired", text::count(expired, "row")),
+            };
+            let rows = text::count(rows - expired, "row");
+            say!("imported {rows} into {table}{resumed} in {seconds:.1} s, {rate:.0} rows/s{left_out}");
+        }
+        Ok(())
+    }
 }
 
 /// The position stored in a checkpoint.
@@ -289,7 +315,8 @@ async fn dry_run(file: &Path, shape: Shape, global: &Global) -> Ended {
         for row in &shown {
             say!("{}  {}", text::show(&row.key), text::show(&row.value));
         }
-        let (count, longest) = (text::count(count, "row"), text::count(longest, "byte"));
+        let count = text::count(count, "row");
+        let longest = text::count(longest, "byte");
         say!("{count}, values of up to {longest}; nothing written (--dry-run)");
     }
     Ok(Exit::Ok)

@@ -59,8 +59,8 @@ impl CsvRows {
         let mut reader = reader(Records::new(text, header.separator, header.spaced, lines));
         let mut record = csv::StringRecord::new();
         // The header is the first record that is not blank.
-        while header.in_file && reader.read_record(&mut record).map_err(|error| error.to_string())? && is_blank(&record)
-        {
+        if header.in_file {
+            while reader.read_record(&mut record).map_err(|error| error.to_string())? && is_blank(&record) {}
         }
         Ok(CsvRows { reader, record, header, tallies })
     }

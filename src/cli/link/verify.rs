@@ -75,7 +75,8 @@ pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended
 
 /// Returns the result of a comparison that has begun after this call.
 async fn compare(watch: &LinkWatch) -> Ended<(LinkReport, Verification)> {
-    let (before, goal) = (watch.read().await?, "compared its rows");
+    let goal = "compared its rows";
+    let before = watch.read().await?;
     watch.request(LinkAction::Verify).await?;
 
     let result = |link: &LinkReport| {

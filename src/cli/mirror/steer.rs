@@ -94,10 +94,8 @@ async fn dropped_tables(watch: &MirrorWatch, names: &[String]) -> Ended<BTreeSet
 
         let has_looked = |it: &MirrorReport| looks_again && it.row.resumes > now.row.resumes && has_stopped(it);
         let mut follows = later_cut(&watch.first);
-        match watch
-            .until("stopped", watch.deadline(NOTICE_MAX), |it| is_dropped(it) || has_looked(it) || follows(it))
-            .await
-        {
+        let is_decided = |it: &MirrorReport| is_dropped(it) || has_looked(it) || follows(it);
+        match watch.until("stopped", watch.deadline(NOTICE_MAX), is_decided).await {
             Ok(report) if was_empty(&report) => continue,
             Ok(report) if is_dropped(&report) => ids.insert(id),
             Err(stop) if stop.exit != Exit::Unavailable => return Err(stop),

@@ -196,7 +196,8 @@ pub async fn promote(Promote { accept_loss, dry_run }: Promote, global: &Global)
 }
 
 async fn preview(watch: &MirrorWatch, global: &Global) -> Ended {
-    let (answers, report) = (watch.follows_within(PROBE_MAX).await, watch.read().await?);
+    let answers = watch.follows_within(PROBE_MAX).await;
+    let report = watch.read().await?;
     let Some(cut) = &report.cut else {
         return Err(Stop::error(
             "the mirror has no cut yet, so its tables are incomplete: wait with `trivet mirror wait`",

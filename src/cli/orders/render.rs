@@ -85,13 +85,15 @@ pub fn steps(steps: &Steps) -> String {
 pub fn listed_json(answer: &Answer<Listed>) -> Ended<String> {
     let mut lines = String::new();
     for listed in &answer.body.orders {
-        let header = header_json(&answer.header);
-        let version = listed.version.to_string();
-        let archived = None;
-        let duplicate = None;
-        let step = None;
-        let repeated = None;
-        let order_json = OrderJson { order: &listed.order, version, archived, duplicate, step, repeated, header };
+        let order_json = OrderJson {
+            order: &listed.order,
+            version: listed.version.to_string(),
+            archived: None,
+            duplicate: None,
+            step: None,
+            repeated: None,
+            header: header_json(&answer.header),
+        };
         lines.push_str(&json_text(&order_json)?);
         lines.push('\n');
     }

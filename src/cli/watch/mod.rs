@@ -166,14 +166,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
         let late = page.header.age.is_none_or(|age| age > AGE_REPORTED);
         if late != reported_late && new.is_empty() && io::stderr().is_terminal() {
-            eprintln!(
-                "{}",
-                if late {
-                    "some shards cannot be reached; waiting (`trivet cluster status` shows the problems)"
-                } else {
-                    "all shards are reachable again"
-                }
-            );
+            report_reachability(late);
             reported_late = late;
         }
         if args.cursors {
@@ -181,6 +174,14 @@ pub async fn run(args: Args, global: &Global) -> Ended {
         }
     }
     Ok(Exit::Ok)
+}
+
+fn report_reachability(is_late: bool) {
+    if is_late {
+        eprintln!("some shards cannot be reached; waiting (`trivet cluster status` shows the problems)");
+    } else {
+        eprintln!("all shards are reachable again");
+    }
 }
 
 /// Warns if the changes of a view lack fields that its reads have. A failed check must not stop the watch.
