@@ -15,7 +15,7 @@ const TEXT_BYTES_MAX: usize = 4_096;
 /// An error repeats the name of an unknown field only up to this length.
 const NAME_SHOWN_MAX: usize = 24;
 
-/// The fields of one connection.
+/// One section of the connections file, before its fields are checked.
 pub struct ConnectionFields<'a> {
     /// The fields, by name.
     pub table: toml::Table,
@@ -46,7 +46,7 @@ impl ConnectionFields<'_> {
         Ok(self.text(name)?.map(|path| self.folder.join(path)))
     }
 
-    /// The files with secrets.
+    /// The paths in all fields that name a secret. Opens no file.
     pub fn secret_files(&self) -> Result<SecretFiles, String> {
         Ok(SecretFiles {
             secret: self.path("secret_file")?,

@@ -103,6 +103,8 @@ impl FeedWriter<'_> {
         while let Some(page) = scan.next_page().await? {
             page.body.rows.into_iter().for_each(|row| finder.note(&row.key, &row.value.unwrap_or_default()));
         }
+
+        // The scan lacks the rows of the open batch.
         for (key, value) in &self.batch.rows {
             value.iter().for_each(|document| finder.note(key, document));
         }

@@ -48,7 +48,7 @@ struct PendingMark {
     batches: Option<u64>,
 }
 
-/// The marks of one table.
+/// The marks that one table cannot send yet, and the schedule of its comparisons.
 #[derive(Default)]
 struct TableMarks {
     waiting: VecDeque<PendingMark>,
@@ -73,6 +73,8 @@ impl TableMarks {
             self.comparing_since = None;
             return false;
         }
+
+        // A waiting mark means that the last comparison has not been completed.
         if !self.waiting.is_empty() {
             return false;
         }

@@ -202,7 +202,7 @@ pub struct Sweep {
     pub tally: SweepTally,
 }
 
-/// A step of a sweep.
+/// Where a sweep continues. It first reads the rows of the sources, and then looks up Trivet's keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SweepStep {

@@ -21,7 +21,7 @@ use crate::progress::to_json;
 const FEEDS_MAX: usize = 64;
 /// How often a batch is sent before the link starts again.
 const ATTEMPTS_MAX: usize = 10;
-/// First and longest pause between these attempts.
+/// First and longest pause before a batch is sent again.
 const PAUSE_FIRST: Duration = Duration::from_millis(10);
 const PAUSE_LONGEST: Duration = Duration::from_secs(1);
 

@@ -154,6 +154,8 @@ impl<'a, 'link> SweepRound<'a, 'link> {
 
         let writer = self.feeder.writer.lock().await;
         self.findings.extend(rows.into_iter().map(|(table, row)| writer.finding(table, row)));
+
+        // A table that was empty has no extra rows, so its keys need no look-up.
         Ok(if matches!(next, SweepStep::Keys(_)) && writer.position.plan.was_empty { SweepStep::End } else { next })
     }
 

@@ -142,7 +142,7 @@ impl PartSources {
         self.names * self.servers.sources.len()
     }
 
-    /// The server of a table.
+    /// The index in `from.connections` of the server that has a table.
     pub fn server_of(&self, table: usize) -> usize {
         table / self.names
     }
@@ -158,19 +158,19 @@ impl PartSources {
         self.servers.scopes.iter().flat_map(of_server).collect()
     }
 
-    /// As [`Tables::read`].
+    /// Reads the next chunk of a table from its server, as [`Tables::read`] does.
     pub async fn read(&self, table: usize, after: Option<&str>) -> Result<Chunk, Failure> {
         let (server, name) = self.locate(table);
         self.servers.named(server, self.servers.tables(server).read(name, after)).await
     }
 
-    /// As [`Tables::estimate_rows`].
+    /// About how many rows a table has. Zero if its server does not know.
     pub async fn estimate_rows(&self, table: usize) -> Result<u64, Failure> {
         let (server, name) = self.locate(table);
         self.servers.named(server, self.servers.tables(server).estimate_rows(name)).await
     }
 
-    /// As [`Tables::is_gone`].
+    /// Whether a table certainly does not exist, and is not merely hidden from the user.
     pub async fn is_gone(&self, table: usize) -> Result<bool, Failure> {
         let (server, name) = self.locate(table);
         self.servers.named(server, self.servers.tables(server).is_gone(name)).await

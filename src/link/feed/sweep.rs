@@ -210,6 +210,7 @@ async fn sweep(link: &StartedLink<'_>, feeder: &Feeder<'_>, kind: SweepKind) -> 
             return Ok(());
         };
 
+        // Store the next step only after the write, so that a restart skips no rows.
         let mut writer = feeder.writer.lock().await;
         if writer.position.plan.stale != plan.stale {
             return Ok(());

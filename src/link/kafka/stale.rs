@@ -92,6 +92,7 @@ impl StaleKeySearch {
             self.fences.insert(message.partition, key.into());
         }
 
+        // A record from the sweep or later clears its key. Only the first pass collects older puts.
         match own {
             Some((_, version)) if version >= self.sweep => self.remove(key),
             _ if self.is_second_pass => {}

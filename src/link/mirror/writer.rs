@@ -126,6 +126,7 @@ impl MirrorWriter {
         }
         assert!(!calls.is_empty(), "the ranges of a claim cover the table");
 
+        // Read all answers even after an error, so that the retry omits the acknowledged rows.
         let mut answers = stream::iter(calls).buffer_unordered(FEEDS_MAX);
         let mut result = Ok(());
         while let Some((index, keys, answer)) = answers.next().await {

@@ -134,6 +134,7 @@ impl Copier {
                 }
             }
 
+            // After DDL has removed a column, read the new definition and try once more.
             match outcome {
                 Err(error) if may_repeat && code(&error) == Some(UNKNOWN_COLUMN) => may_repeat = false,
                 outcome => return outcome.map_err(failure),

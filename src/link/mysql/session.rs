@@ -56,7 +56,7 @@ pub fn unexpected() -> Failure {
     Failure::restart("the database has sent an unexpected answer: connect to it directly, without a proxy".into())
 }
 
-/// An expression, repeated with a separator.
+/// Builds a list for SQL, such as `?,?,?`.
 pub fn repeated(expression: &str, count: usize, separator: &str) -> String {
     vec![expression; count].join(separator)
 }

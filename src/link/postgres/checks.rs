@@ -15,7 +15,7 @@ const SHOWN_NAMES_MAX: usize = 3;
 const VIA_ROOT: &str = "publish_via_partition_root = true";
 const WITH_GENERATED: &str = "publish_generated_columns = stored";
 
-/// One check of a catalog.
+/// Adds the problems of tables in an order in which their corrections can run.
 struct CatalogCheck<'a> {
     catalog: &'a Catalog,
     /// The major version of the server.
@@ -220,6 +220,8 @@ impl CatalogCheck<'_> {
         if publication.has_all_operations {
             return;
         }
+
+        // Publishing further operations is safe only if the link has checked all tables of the publication.
         if publication.listed_tables == Some(tables().filter(is_listed).count()) {
             self.alter("the publication omits operations", "SET (publish = 'insert, update, delete, truncate')");
         } else {

@@ -79,7 +79,7 @@ impl Conversion {
         self.used.contains(column)
     }
 
-    /// The columns of the key.
+    /// The columns that `to.key` names, in the order of the table.
     pub fn key_columns(&self) -> impl Iterator<Item = &String> {
         self.fields.iter().filter(|field| field.is_key).map(|field| &field.name)
     }

@@ -41,7 +41,7 @@ pub struct Witness {
 }
 
 impl Witness {
-    /// A commit with its time.
+    /// The witness for a received commit. Its time is never zero, because zero stands for a copy.
     pub fn commit(position: u64, time: u64) -> Witness {
         Witness { position, time: time.max(1) }
     }

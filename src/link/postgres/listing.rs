@@ -12,7 +12,7 @@ use crate::connections::Database;
 use crate::context::Failure;
 use crate::source::{LISTED_TABLES_MAX, ListedTable};
 
-/// Every user may read these catalogs.
+/// Reads only catalogs that every user may read.
 const QUERY: &str = "SELECT to_json(ARRAY(
     SELECT json_build_object(
         'name', c.relname, 'is_deferrable', k.condeferrable IS TRUE,

@@ -50,7 +50,8 @@ pub struct PostgresSession {
     pub started: String,
     /// The number of decimals of the type `money` in this database.
     pub money_scale: u8,
-    /// Converts statements and their results. The caller converts the values of [`PostgresSession::fetch`] and of the log.
+    /// Converts statements and their results. The caller converts the values of [`PostgresSession::fetch`] and of the
+    /// log.
     pub charset: Arc<Charset>,
 }
 

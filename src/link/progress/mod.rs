@@ -1,7 +1,7 @@
 //! The progress of a running link: its position, its dead letters and its status.
 //!
-//! [`LinkProgress`] is a value without I/O. The `saver` stores it in the table of links, under a `claim` that fences former
-//! runners. A link from a source keeps its real position in the shards of its table, and only reports here.
+//! [`LinkProgress`] is a value without I/O. The `saver` stores it in the table of links, under a `claim` that fences
+//! former runners. A link from a source keeps its real position in the shards of its table, and only reports here.
 
 mod claim;
 mod fed_tables;

@@ -231,6 +231,7 @@ impl Pump<'_> {
             let refused = target.repeat(&records).await?;
             retries.note_attempt(part.len());
 
+            // The target is probably still defective, so the other letters wait for their turn.
             let is_unchanged = refused.iter().filter(|row| row.is_retried).count() == records.len();
             if is_unchanged {
                 break;

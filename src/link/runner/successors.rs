@@ -9,7 +9,7 @@ use trivet_client::Client;
 /// Maximum number of offers that a runner reads.
 const OFFERS_MAX: u64 = 1_000;
 
-/// The key of a runner's offer.
+/// The key under which a runner offers its connections. All offers share a tag, so one scan finds them.
 pub fn offer_key(runner: &str) -> String {
     format!("{{{RUNNERS_TAG}}}/{runner}")
 }

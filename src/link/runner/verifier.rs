@@ -76,7 +76,7 @@ enum Pass {
     Ended,
 }
 
-/// One verification.
+/// A running verification. It advances page by page between the deliveries of its link.
 pub struct Verifier {
     /// The result so far.
     pub found: Verification,

@@ -90,7 +90,7 @@ pub enum SourceKey {
     Missing(String),
 }
 
-/// A row of a source.
+/// A row as Trivet would store it, from either a log or a read of its table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceRow {
     /// The key in Trivet, or a description of a row that has no valid key.

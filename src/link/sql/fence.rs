@@ -14,7 +14,7 @@ use crate::position::Position;
 
 /// The columns of `trivet_links`.
 pub const COLUMNS: [&str; 5] = ["target", "link", "link_id", "token", "progress"];
-/// The definition of these columns, for `CREATE TABLE`.
+/// The columns of `trivet_links` with their types, for `CREATE TABLE`.
 pub const DEFINITION: &str = "(target VARCHAR(200) PRIMARY KEY, link TEXT NOT NULL, link_id TEXT NOT NULL, token TEXT NOT NULL, progress TEXT NOT NULL)";
 
 /// The table `trivet_links` that serves this table.

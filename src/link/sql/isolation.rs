@@ -43,7 +43,7 @@ pub struct OperationResults {
     pub refused: BTreeMap<usize, Rejection>,
 }
 
-/// The rows of one attempt.
+/// Rows that take effect together under one savepoint.
 struct AttemptRows<'a> {
     items: Vec<&'a IndexedRow>,
     /// Whether this is the second attempt of a suspect.

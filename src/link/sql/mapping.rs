@@ -62,6 +62,7 @@ impl TableMapping {
             }
         }
 
+        // The primary key comes first, so a prefix of a row's values identifies the row.
         columns.sort_by_key(|column| place(&column.name).unwrap_or(usize::MAX));
         let key_length = columns.iter().filter(|column| place(&column.name).is_some()).count();
         if problems.is_empty() && key_length != schema.key.len() {

@@ -19,7 +19,7 @@ pub struct Fields<'a> {
     pub encoding: &'a Encoding,
 }
 
-/// The key of a record.
+/// The forms that the key of a record can have, after its wrapper is removed.
 pub enum RecordKey<'a> {
     /// The record has none.
     Absent,

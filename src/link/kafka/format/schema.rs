@@ -178,7 +178,7 @@ fn may_lack_placeholder(column: &Value) -> bool {
 pub struct LastSchema(String, Arc<ConnectSchema>);
 
 impl LastSchema {
-    /// The schema with this JSON.
+    /// Parses a schema, unless its JSON equals that of the last call.
     pub fn parse(&mut self, json: &str) -> Arc<ConnectSchema> {
         if self.0 != json {
             *self = LastSchema(json.to_owned(), Arc::new(ConnectSchema::parse(json)));

@@ -38,7 +38,7 @@ pub const END_MAX: Duration = START_MAX.saturating_add(PAUSE_MAX);
 const CANCELLED: &str = "it was cancelled on the primary";
 const EXPIRED: &str = "the request has expired or was withdrawn: check that the runner works, and request it again";
 
-/// The rounds of a mirror.
+/// Lets a switch run rounds of the mirror, before and during the pause of writes.
 pub trait Rounds: Send {
     /// Stores a cut at a new snapshot of the primary, checks that the mirror serves all its tables and views, and carries
     /// its leases and daily counts. The future may be dropped at any point.
@@ -59,6 +59,7 @@ pub async fn advance_switch(
         return Ok(false);
     }
 
+    // A switch that is decided comes first, because neither cluster accepts writes until its last step.
     if has_yielded(theirs, ours) {
         take_over(local, ours, theirs.clone()).await?;
     } else if has_yielded(ours, theirs) {

@@ -144,6 +144,7 @@ fn schema_changes(then: &CutSchema, now: &ClusterSchema) -> Vec<Value> {
         };
 
         let Some(former) = former else {
+            // A new id under the name of a table that is gone means a truncation.
             let count = gone.len();
             gone.retain(|_, former| former != name);
             lines.push(line(if gone.len() < count { "truncated" } else { "created" }));

@@ -60,6 +60,7 @@ pub async fn finish(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Pr
 }
 
 async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promoted> {
+    // Freeze the cut before reading it, so that no reader sees a later one.
     freeze(local, row).await?;
     let report = read_report(local).await?;
     if report.row.link != row.link {
@@ -115,6 +116,7 @@ async fn attempt(local: &Client, clock: &Clock, row: &MirrorRow) -> Result<Promo
         ));
     }
 
+    // This change commits the promotion.
     let cut = MirrorCut { restored, ..cut };
     let primary = local.admin().change_mirror(row, MirrorChange::FinishPromotion(cut)).await?;
     Ok(Promoted { already: false, undone, warnings, ..outcome(&primary)? })

@@ -34,7 +34,7 @@ const KEYS_MAX: usize = 1_024;
 const READ_BYTES: usize = 4 << 20;
 /// How often the schema is compared before a refusal counts. Another process may be making the same changes.
 const SCHEMA_ATTEMPTS_MAX: usize = 10;
-/// The pause between these attempts.
+/// The pause between two attempts to restore the schema.
 const SCHEMA_PAUSE: Duration = Duration::from_millis(20);
 
 /// What one run of a rollback has changed.
@@ -95,6 +95,8 @@ impl Rollback<'_> {
             if error.reason == Reason::PreconditionFailed || !matches!(error.kind(), Kind::Invalid | Kind::NotFound) {
                 return Err(error.clone());
             }
+
+            // Another attempt cannot bring a missing right or approval.
             if matches!(error.reason, Reason::ApprovalRequired | Reason::PermissionDenied) {
                 break;
             }

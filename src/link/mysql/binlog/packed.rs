@@ -15,7 +15,7 @@ fn groups(digits: u8) -> impl DoubleEndedIterator<Item = usize> {
     repeat_n(9, usize::from(digits / 9)).chain(Some(usize::from(digits % 9)).filter(|rest| *rest > 0))
 }
 
-/// The size of a decimal.
+/// How many bytes a row needs for a decimal. `None` if the scale exceeds the precision.
 pub fn decimal_bytes(precision: u8, scale: u8) -> Option<usize> {
     Some(groups(precision.checked_sub(scale)?).chain(groups(scale)).map(|digits| GROUP_BYTES[digits]).sum())
 }

@@ -21,13 +21,13 @@ const WITHOUT_ROWS: [&str; 10] =
 pub struct TableEffect(u8);
 
 impl TableEffect {
-    /// It changes the documents of the table.
+    /// The statement changes the documents of the table.
     pub const ROWS: TableEffect = TableEffect(1);
-    /// It deletes or updates rows, so that foreign keys act.
+    /// The statement deletes or updates rows, so that foreign keys act.
     pub const CASCADES: TableEffect = TableEffect(2);
-    /// It changes the definition.
+    /// The statement changes the definition of the table.
     pub const COLUMNS: TableEffect = TableEffect(4);
-    /// It changes foreign keys from or to the table.
+    /// The statement changes foreign keys from or to the table.
     pub const KEYS: TableEffect = TableEffect(8);
 
     const NONE: TableEffect = TableEffect(0);
