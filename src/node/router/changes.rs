@@ -166,8 +166,9 @@ impl ChangesPageBuilder<'_> {
                     changes.extend(received.changes);
                     header = Some(received.header);
 
+                    // After the wait has ended, only an empty page continues, and only past filtered changes.
                     let wants_more =
-                        quiet && (!late || received.has_advanced && changes.is_empty()) || is_bounded && !late;
+                        if late { quiet && received.has_advanced && changes.is_empty() } else { quiet || is_bounded };
                     for part in received.parts {
                         if wants_more && !self.context.forwarded {
                             self.ask(&entry, part, received.proven, &mut pieces, &mut in_flight);
@@ -267,6 +268,24 @@ impl ChangesPageBuilder<'_> {
         })
     }
 
+    /// The changes that the client has requested and may see, with their user keys.
+    fn select_changes(&self, entry: &TableEntry, stored: Vec<storage::changes::ChangedVersion>) -> Result<Vec<Change>> {
+        let mut changes = Vec::with_capacity(stored.len());
+        for change in stored {
+            let key = entry.layout.decode(&change.key)?;
+            let wanted = match self.request.only {
+                None => true,
+                Some(ChangeKind::Put) => change.version.value.is_some(),
+                Some(ChangeKind::Delete) => change.version.value.is_none(),
+            };
+            let hidden = entry.descriptor.view.is_some() && projection::hides(&key);
+            if wanted && !hidden && self.filter.as_ref().is_none_or(|filter| filter.matches(&key)) {
+                changes.push(client_change(key, change));
+            }
+        }
+        Ok(changes)
+    }
+
     /// Requests one piece from the shard that owns it.
     async fn piece(&self, entry: &Arc<TableEntry>, part: Part) -> Result<PieceResponse> {
         let router = self.router;
@@ -328,30 +347,8 @@ impl ChangesPageBuilder<'_> {
                 let proven = served.age.and_then(|age| router.member.clock().now().checked_sub(age));
                 let has_advanced = !served.body.changes.is_empty();
 
-                let mut changes = Vec::with_capacity(served.body.changes.len());
-                for change in served.body.changes {
-                    let key = layout.decode(&change.key)?;
-                    let wanted = match request.only {
-                        None => true,
-                        Some(ChangeKind::Put) => change.version.value.is_some(),
-                        Some(ChangeKind::Delete) => change.version.value.is_none(),
-                    };
-                    let hidden = entry.descriptor.view.is_some() && projection::hides(&key);
-                    if wanted && !hidden && self.filter.as_ref().is_none_or(|filter| filter.matches(&key)) {
-                        changes.push(client_change(key, change));
-                    }
-                }
-
-                // The client can read its cursor, so the position must not name a hidden key of the view.
-                let mut position = served.body.position;
-                if let Some(step) = position.step.as_mut().filter(|_| entry.descriptor.has_cuts())
-                    && let Some((start, _)) = projection::hidden_range_around(&step.before)
-                {
-                    step.before = start;
-                    if step.before <= part.start {
-                        position = Position::after(step.upto);
-                    }
-                }
+                let changes = self.select_changes(entry, served.body.changes)?;
+                let position = visible_position(entry, &part, served.body.position);
                 let parts = vec![part.at(position)];
                 Ok(PieceResponse { changes, has_advanced, parts, header, proven })
             }
@@ -367,6 +364,19 @@ impl ChangesPageBuilder<'_> {
             Routed::There(_) => Err(mismatched()),
         }
     }
+}
+
+/// Moves a position in `part` out of the hidden keys of a view, because the client can read its cursor.
+fn visible_position(entry: &TableEntry, part: &Part, mut position: Position) -> Position {
+    if let Some(step) = position.step.as_mut().filter(|_| entry.descriptor.has_cuts())
+        && let Some((start, _)) = projection::hidden_range_around(&step.before)
+    {
+        step.before = start;
+        if step.before <= part.start {
+            return Position::after(step.upto);
+        }
+    }
+    position
 }
 
 /// Splits a part at the shard boundaries.

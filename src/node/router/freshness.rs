@@ -22,7 +22,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::FutureExt;
 use parking_lot::Mutex;
-use trivet_base::catalog::TableEntry;
+use trivet_base::catalog::{Directory, TableEntry};
 use trivet_base::keyspace::Watermark;
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Instant, sleep, spawn, timeout_at};
@@ -411,11 +411,7 @@ impl Freshness {
         let directory = self.member.directory();
         let mut lagging: Vec<String> = Vec::new();
         for (start, end, _) in proof.lags(&sections(&shard.state())) {
-            let source = directory.tables().find(|table| {
-                let (from, to) = table.layout.table_range();
-                from <= *start && *end <= to
-            });
-            if let Some(source) = source {
+            if let Some(source) = table_containing(&directory, start, end) {
                 let range = source.layout.describe(start, end);
                 lagging.push(format!("{} ({range})", source.descriptor.name));
             }
@@ -452,12 +448,9 @@ impl Freshness {
         let mut lags: Vec<SourceLag> = Vec::new();
         for (start, end, position) in proof.lags(sections) {
             let building = position == Timestamp::ZERO;
-            let table = directory.tables().find(|table| {
-                let (from, to) = table.layout.table_range();
-                from <= *start && *end <= to
-            });
-
-            let Some(table) = table.map(|table| table.descriptor.id) else { continue };
+            let Some(table) = table_containing(&directory, start, end).map(|table| table.descriptor.id) else {
+                continue;
+            };
             match lags.iter_mut().find(|lag| lag.table == table) {
                 Some(lag) => lag.building |= building,
                 None => lags.push(SourceLag { table, building }),
@@ -474,6 +467,14 @@ impl Freshness {
         }
         views.entry(view).or_default().clone()
     }
+}
+
+/// The table that owns a range of encoded keys.
+fn table_containing<'a>(directory: &'a Directory, start: &Bytes, end: &Bytes) -> Option<&'a Arc<TableEntry>> {
+    directory.tables().find(|table| {
+        let (from, to) = table.layout.table_range();
+        from <= *start && *end <= to
+    })
 }
 
 /// Whether this replica has applied everything up to a version, in all of these ranges of the sources.

@@ -10,14 +10,14 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;
-use trivet_base::keyspace::ScanCursor;
+use trivet_base::keyspace::{ScanCursor, scanned_in_view};
 use trivet_base::runtime::planted::{self, Bug};
 use trivet_base::runtime::{Wait, waiting};
 use trivet_base::types::{
     Answer, Error, Header, Level, Page, ReadLevel, Reason, Request, Response, Result, ScanBounds, ScanRequest,
-    ShardDescriptor, TableId,
+    ShardDescriptor, ShardId, TableId,
 };
-use trivet_shard::{PageRequest, Shard};
+use trivet_shard::{PageRequest, Served, Shard, ShardPage};
 
 use super::entry_point::{Router, mismatched, serves_sealed};
 use super::names::AtFence;
@@ -34,45 +34,19 @@ impl Router {
         context: Context,
     ) -> Result<Answer<Page>> {
         let layout = &entry.layout;
-        let scanned = match entry.descriptor.view {
-            // Grants on a prefix rely on this: no cursor may reveal a key with another tag.
-            Some(_) => layout.scan_range(&trivet_base::keyspace::scanned_in_view(&scan.bounds))?,
-            None => layout.scan_range(scan.bounds.unfiltered())?,
-        };
-        let begun = match &scan.cursor {
-            Some(bytes) => Some(ScanCursor::decode(bytes, layout, &scan.bounds, scan.reverse)?.next),
-            None => None,
-        };
-        if !scan.bounds.tests().is_empty() {
-            self.check_filter(entry)?;
-        }
-
-        let is_view = entry.descriptor.view.is_some();
+        let (mut unread, mut selection) = self.begin_page(entry, &scan)?;
         let is_stored = *scan.bounds.unfiltered() == ScanBounds::Stored;
-        let mut selection = PageSelection::new(&scan, layout, scanned.filter, is_view, &self.limits);
-        let mut unread = UnreadRanges::new(scanned.ranges, scan.reverse, begun);
         let cursor_at = |next: Bytes| ScanCursor { next }.encode(layout, &scan.bounds, scan.reverse);
-        let limits = &self.limits;
+
         let mut page = Page::default();
         let mut header: Option<Header> = None;
         let has_cuts = entry.descriptor.has_cuts();
         let mut entry = entry.clone();
 
         while selection.has_budget() {
-            let Some((start, end)) = unread.next_range().cloned() else { break };
-            let mut shards = entry.shards.overlapping(&start, &end);
-            let descriptor = if scan.reverse { shards.next_back() } else { shards.next() };
-            let Some(descriptor) = descriptor else {
-                unread.skip_range();
-                continue;
-            };
-
-            // The part of the range that lies in this shard.
-            let start = start.max(Bytes::copy_from_slice(&descriptor.start));
-            let end = end.min(Bytes::copy_from_slice(&descriptor.end));
-            assert!(start < end, "a scan selected {}, which owns no part of its range", descriptor.id);
+            let Some((shard, start, end)) = unread.next_in_one_shard(&entry) else { break };
             // A page shows a single point in time only if it comes from a single read.
-            assert!(page.count == 0, "a page with {} rows is continued in {}", page.count, descriptor.id);
+            assert!(page.count == 0, "a page with {} rows is continued in {shard}", page.count);
 
             // A view with cuts stays at the cut of the first read.
             let level = header.as_ref().filter(|_| has_cuts).map_or(scan.level, |first| ReadLevel::AsOf(first.as_of));
@@ -82,47 +56,19 @@ impl Router {
                 reverse: scan.reverse,
                 count_only: selection.shard_counts(),
                 rows_max: selection.rows_to_read(),
-                bytes_max: limits.page_bytes_max,
+                bytes_max: self.limits.page_bytes_max,
                 level,
             };
 
             let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| {
-                let request = request.clone();
-                let entry = entry.clone();
-                async move {
-                    self.check_level(&entry, &shard, request.level)?;
-                    shard.load().count(&request.start);
-                    let checked = |served| self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served);
-                    if serves_sealed(&entry, &shard, request.level) {
-                        return checked(Box::pin(shard.scan_sealed(request)).await);
-                    }
-                    let Some(view) = &entry.descriptor.view else {
-                        if is_stored {
-                            return checked(
-                                Box::pin(shard.scan_stored(descriptor.epoch, request, context.deadline)).await,
-                            );
-                        }
-                        return checked(shard.scan(descriptor.epoch, request, context.deadline).await);
-                    };
-                    let reach =
-                        Box::pin(self.freshness.reach_view(&entry, view, &shard, request.level, context.deadline));
-                    let reached = waiting(Wait::View, reach).await?;
-                    let request = PageRequest { level: reached.level, ..request };
-                    let served = if view.has_cuts() {
-                        Box::pin(self.scan_view_cut(&entry, &shard, request, context.deadline)).await?
-                    } else {
-                        shard.scan(descriptor.epoch, request, context.deadline).await?
-                    };
-                    Ok(self.aged(served, reached))
-                }
+                self.scan_replica(entry.clone(), shard, descriptor, request.clone(), is_stored, context)
             };
-
             let (first, last) = if scan.reverse { (&end, &start) } else { (&start, &end) };
             let remote =
                 || Request::Scan(ScanRequest { cursor: Some(cursor_at(first.clone())), level, ..scan.clone() });
-            let any_replica = copies_may_answer(level, scan.any_replica);
+
             let policy = RoutePolicy {
-                any_replica,
+                any_replica: copies_may_answer(level, scan.any_replica),
                 repeatable: true,
                 only_anchor: false,
                 at_fence: AtFence::for_level(scan.level),
@@ -174,6 +120,70 @@ impl Router {
         Ok(Answer { header, body: page })
     }
 
+    /// Checks a scan, and returns the ranges after its cursor and the selection of its rows.
+    fn begin_page<'a>(
+        &self,
+        entry: &'a TableEntry,
+        scan: &'a ScanRequest,
+    ) -> Result<(UnreadRanges, PageSelection<'a>)> {
+        let layout = &entry.layout;
+        let is_view = entry.descriptor.view.is_some();
+        let scanned = if is_view {
+            // Grants on a prefix rely on this: no cursor may reveal a key with another tag.
+            layout.scan_range(&scanned_in_view(&scan.bounds))?
+        } else {
+            layout.scan_range(scan.bounds.unfiltered())?
+        };
+
+        let begun = match &scan.cursor {
+            Some(bytes) => Some(ScanCursor::decode(bytes, layout, &scan.bounds, scan.reverse)?.next),
+            None => None,
+        };
+        if !scan.bounds.tests().is_empty() {
+            self.check_filter(entry)?;
+        }
+
+        let selection = PageSelection::new(scan, layout, scanned.filter, is_view, &self.limits);
+        Ok((UnreadRanges::new(scanned.ranges, scan.reverse, begun), selection))
+    }
+
+    /// Reads a page from a local replica. `is_stored` says that the bounds of the scan are [`ScanBounds::Stored`].
+    async fn scan_replica(
+        &self,
+        entry: Arc<TableEntry>,
+        shard: Arc<Shard>,
+        descriptor: Arc<ShardDescriptor>,
+        request: PageRequest,
+        is_stored: bool,
+        context: Context,
+    ) -> Result<Served<ShardPage>> {
+        self.check_level(&entry, &shard, request.level)?;
+        shard.load().count(&request.start);
+
+        let checked = |served| self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served);
+        if serves_sealed(&entry, &shard, request.level) {
+            return checked(Box::pin(shard.scan_sealed(request)).await);
+        }
+        let Some(view) = &entry.descriptor.view else {
+            if is_stored {
+                return checked(Box::pin(shard.scan_stored(descriptor.epoch, request, context.deadline)).await);
+            }
+            return checked(shard.scan(descriptor.epoch, request, context.deadline).await);
+        };
+
+        // The sources of a view prove its freshness, not the leader of its own shard.
+        let reach = Box::pin(self.freshness.reach_view(&entry, view, &shard, request.level, context.deadline));
+        let reached = waiting(Wait::View, reach).await?;
+
+        let request = PageRequest { level: reached.level, ..request };
+        let served = if view.has_cuts() {
+            Box::pin(self.scan_view_cut(&entry, &shard, request, context.deadline)).await?
+        } else {
+            shard.scan(descriptor.epoch, request, context.deadline).await?
+        };
+        Ok(self.aged(served, reached))
+    }
+
     /// Checks that a scan of this table may have a filter.
     fn check_filter(&self, entry: &TableEntry) -> Result<()> {
         // The service hides the hashes of credentials only in the answer. Comparisons would reveal them.
@@ -222,6 +232,24 @@ impl UnreadRanges {
             }
         }
         unread
+    }
+
+    /// The shard to read next, with the part of the first range that it owns. Drops the ranges that no shard owns.
+    fn next_in_one_shard(&mut self, entry: &TableEntry) -> Option<(ShardId, Bytes, Bytes)> {
+        loop {
+            let (start, end) = self.next_range().cloned()?;
+            let mut shards = entry.shards.overlapping(&start, &end);
+            let descriptor = if self.reverse { shards.next_back() } else { shards.next() };
+            let Some(descriptor) = descriptor else {
+                self.skip_range();
+                continue;
+            };
+
+            let start = start.max(Bytes::copy_from_slice(&descriptor.start));
+            let end = end.min(Bytes::copy_from_slice(&descriptor.end));
+            assert!(start < end, "a scan selected {}, which owns no part of its range", descriptor.id);
+            return Some((descriptor.id, start, end));
+        }
     }
 
     fn next_range(&self) -> Option<&(Bytes, Bytes)> {

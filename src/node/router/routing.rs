@@ -73,6 +73,20 @@ pub(crate) struct RoutePolicy {
     pub at_fence: AtFence,
 }
 
+impl RoutePolicy {
+    /// Whether another attempt after this error is safe and may succeed.
+    fn retries_after(self, error: &Error) -> bool {
+        match error.kind() {
+            // `freshness` has already waited for the lagging view until the deadline.
+            _ if error.reason == Reason::ViewBehind => false,
+            _ if error.reason == Reason::KeyLocked => true,
+            Kind::Redirect | Kind::Refresh | Kind::Unavailable => true,
+            Kind::Undetermined => self.repeatable,
+            _ => false,
+        }
+    }
+}
+
 /// Where the next attempt can be made.
 enum AttemptTarget {
     Here(Arc<Shard>),
@@ -123,6 +137,49 @@ impl RouteFailures {
         let error = self.cause.filter(|_| says_little).unwrap_or(error);
         let error = if planted::is(Bug::ForgottenAttempt) { error } else { self.attempts.last_word(error) };
         self.outage.explain(error)
+    }
+}
+
+/// What one call carries from one attempt to the next.
+#[derive(Default)]
+struct RouteState {
+    /// Whether the local replica may still answer although it does not lead.
+    any_replica: bool,
+    /// The leader that the local replica knew before the last attempt.
+    believed_leader: Option<(ReplicaId, NodeId)>,
+    /// The leader that the last error has named.
+    hint: Option<NodeId>,
+    /// The node that could not serve the last attempt. The next attempt avoids it.
+    failed: Option<NodeId>,
+    /// The shard for which this call has already waited until a new leader on this node accepts writes.
+    awaited_own_leader: Option<ShardId>,
+    /// Boxed at the first failure, so that the future of a call stays small.
+    failures: Option<Box<RouteFailures>>,
+}
+
+impl RouteState {
+    /// Records an error of the local replica, and returns it. After a redirect, only the leader is asked.
+    fn note_local_failure(&mut self, error: Error) -> Error {
+        self.any_replica &= error.kind() != Kind::Redirect;
+        error
+    }
+
+    /// Records the error of an attempt on another node, and returns it.
+    fn note_remote_failure(&mut self, node: NodeId, error: Error) -> Error {
+        // A leader whose disk is full remains the right target until it has transferred its leadership.
+        let answered = error.kind() == Kind::Redirect || matches!(error.reason, Reason::DiskFull | Reason::KeyLocked);
+        if error.leader != Some(node) && !answered {
+            self.failed = Some(node);
+            let failures = self.failures.get_or_insert_default();
+            if !failures.unanswered.contains(&node) {
+                failures.unanswered.push(node);
+            }
+        }
+        error
+    }
+
+    fn take_failures(&mut self) -> RouteFailures {
+        self.failures.take().map(|failures| *failures).unwrap_or_default()
     }
 }
 
@@ -209,18 +266,14 @@ impl Routing {
         // Requests name the table by id too, because another table may get the name meanwhile.
         let table = TableRef { name: &entry.descriptor.name, id: Some(entry.descriptor.id) };
         let mut entry = entry.clone();
-        let mut hint: Option<NodeId> = None;
-        let mut failed: Option<NodeId> = None;
-        // Boxed at the first failure, so that the future of a call stays small.
-        let mut failures: Option<Box<RouteFailures>> = None;
-        let mut copies = policy.any_replica;
-        // The shard for which this call has already waited until a new leader on this node accepts writes.
-        let mut leads: Option<ShardId> = None;
+        let mut state = RouteState { any_replica: policy.any_replica, ..RouteState::default() };
+
         loop {
             let descriptor = entry.shards.locate(anchor).clone();
             Stopwatch::note_place(entry.descriptor.id, descriptor.id);
-            let believed = self.member.replicas().get(descriptor.id).and_then(|shard| shard.leader());
-            let error = match self.select_target(&descriptor, copies, hint.take(), failed.take(), &context) {
+
+            let error = match self.begin_attempt(&mut state, &descriptor, &context) {
+                // This arm stays inline: another async function around `local` would enlarge the future of every call.
                 AttemptTarget::Here(shard) => 'local: {
                     let revision = match policy.at_fence.before_read(&self.member, &entry) {
                         Ok(revision) => revision,
@@ -229,108 +282,148 @@ impl Routing {
                     let result = local(shard.clone(), descriptor.clone()).await;
                     match policy.at_fence.after_read(&self.member, (&entry, &shard), revision, result) {
                         Ok(served) => return Ok(Routed::Here(served, descriptor)),
-                        Err(error) => {
-                            copies &= error.kind() != Kind::Redirect;
-                            error
-                        }
+                        Err(error) => state.note_local_failure(error),
                     }
                 }
-                AttemptTarget::There(node) => {
-                    // Either case could send a request in circles.
-                    assert!(!context.forwarded, "a forwarded request for {} is forwarded to {node}", descriptor.id);
-                    assert!(node != self.member.id(), "{node} forwards a request for {} to itself", descriptor.id);
-                    ::metrics::counter!(metrics::FORWARDED).increment(1);
-                    let now = self.member.clock().now();
-                    let timeout =
-                        if policy.repeatable { ATTEMPT_TIMEOUT } else { context.deadline.duration_since(now) };
-                    let deadline = context.deadline.min(now + timeout);
-                    let asked = match self.connection(node) {
-                        Ok(connection) => {
-                            // The rules were applied by this node, so the other one need not know the user.
-                            let caller = Caller { rank: context.rank, ruled: None, user: None, trace: None };
-                            waiting(
-                                Wait::Forward,
-                                Box::pin(connection.forward(table, &remote(), deadline, context.beyond_cut, caller)),
-                            )
-                            .await
-                        }
-                        Err(error) => Err(error),
-                    };
-                    match asked {
-                        Ok(response) => return Ok(Routed::There(response)),
-                        Err(error) => {
-                            // A leader whose disk is full remains the right target until it has transferred its
-                            // leadership.
-                            let answered = error.kind() == Kind::Redirect
-                                || matches!(error.reason, Reason::DiskFull | Reason::KeyLocked);
-                            if error.leader != Some(node) && !answered {
-                                failed = Some(node);
-                                let failures = failures.get_or_insert_default();
-                                if !failures.unanswered.contains(&node) {
-                                    failures.unanswered.push(node);
-                                }
-                            }
-                            error
+                AttemptTarget::There(node) => match self.connection(node) {
+                    Ok(connection) => {
+                        let request = remote();
+                        let forward = Box::pin(self.forward(&connection, table, &request, policy, &context));
+                        match waiting(Wait::Forward, forward).await {
+                            Ok(response) => return Ok(Routed::There(response)),
+                            Err(error) => state.note_remote_failure(node, error),
                         }
                     }
-                }
+                    Err(error) => state.note_remote_failure(node, error),
+                },
                 AttemptTarget::Nowhere => self.member.no_leader(&descriptor).with_retry_after(RETRY_WAIT),
             };
-            let again = match error.kind() {
-                // `freshness` has already waited for the lagging view until the deadline.
-                _ if error.reason == Reason::ViewBehind => false,
-                _ if error.reason == Reason::KeyLocked => true,
-                Kind::Redirect | Kind::Refresh | Kind::Unavailable => true,
-                Kind::Undetermined => policy.repeatable,
-                _ => false,
-            };
-            let redirect = error.leader.filter(|&leader| leader != self.member.id());
-            let wait = if redirect.is_some() && error.kind() == Kind::Redirect {
-                Duration::ZERO
-            } else if error.reason == Reason::KeyLocked {
-                LOCKED_WAIT
-            } else {
-                RETRY_WAIT + Duration::from_millis(random_u64() % 20)
-            };
-            let now = self.member.clock().now();
-            if !again || context.forwarded || now + wait >= context.deadline {
-                return Err(self.explain(error, *failures.unwrap_or_default(), &descriptor));
-            }
-            let failures = failures.get_or_insert_default();
-            failures.note(&error);
-            assert!(
-                policy.repeatable || !failures.attempts.may_have_taken_effect(),
-                "a write without a request id is retried after {:?}",
-                error.reason
-            );
-            hint = redirect;
-            match self.member.replicas().get(descriptor.id) {
-                Some(hosted) if error.reason != Reason::WrongEpoch => {
-                    // Wait only once: if the leader refuses for another reason, it will do so again.
-                    let begins = hosted.is_leader() && leads.replace(descriptor.id) != Some(descriptor.id);
-                    waiting(Wait::Leader, Box::pin(self.wait_for_another_leader(&hosted, believed, begins, wait)))
-                        .await;
-                }
-                // The shard's range has changed, or this node has no replica of the shard. In both cases, only the
-                // catalog shows when to try again.
-                _ => {
-                    waiting(Wait::Leader, Box::pin(self.wait_for_another_range(&entry, anchor, &descriptor, wait)))
-                        .await
-                }
-            }
+
+            let reason = error.reason;
+            let pause = self.retry_or_fail(&mut state, error, &descriptor, policy, &context)?;
+            let wait = Box::pin(self.wait_before_retry(&mut state, &entry, anchor, &descriptor, reason, pause));
+            waiting(Wait::Leader, wait).await;
+
             // The name or the range may have changed meanwhile.
-            let directory = self.member.directory();
-            if has_lost_name(&directory, entry.descriptor.id, table.name) {
-                return Err(std::mem::take(failures).last_word(dropped(&directory, table.name)));
-            }
-            if let Some(newer) = directory.table(entry.descriptor.id) {
-                entry = newer.clone();
-                if !policy.only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
-                    return Err(std::mem::take(failures)
-                        .last_word(Error::new(Reason::WrongEpoch, "the range of the shard has changed")));
-                }
+            if let Err(error) = self.refresh_entry(&mut entry, table.name, anchor, &descriptor, policy) {
+                return Err(state.take_failures().last_word(error));
             }
         }
+    }
+
+    /// Selects the target of the next attempt, and counts the attempt if it goes to another node.
+    fn begin_attempt(&self, state: &mut RouteState, descriptor: &ShardDescriptor, context: &Context) -> AttemptTarget {
+        state.believed_leader = self.member.replicas().get(descriptor.id).and_then(|shard| shard.leader());
+        let target = self.select_target(descriptor, state.any_replica, state.hint.take(), state.failed.take(), context);
+
+        if let AttemptTarget::There(node) = target {
+            // Either case could send a request in circles.
+            assert!(!context.forwarded, "a forwarded request for {} is forwarded to {node}", descriptor.id);
+            assert!(node != self.member.id(), "{node} forwards a request for {} to itself", descriptor.id);
+            ::metrics::counter!(metrics::FORWARDED).increment(1);
+        }
+        target
+    }
+
+    /// Makes one attempt on another node. A request that cannot be repeated gets all the remaining time.
+    async fn forward(
+        &self,
+        connection: &Connection,
+        table: TableRef<'_>,
+        request: &Request,
+        policy: RoutePolicy,
+        context: &Context,
+    ) -> Result<Response> {
+        let now = self.member.clock().now();
+        let timeout = if policy.repeatable { ATTEMPT_TIMEOUT } else { context.deadline.duration_since(now) };
+        let deadline = context.deadline.min(now + timeout);
+
+        // The rules were applied by this node, so the other one need not know the user.
+        let caller = Caller { rank: context.rank, ruled: None, user: None, trace: None };
+        connection.forward(table, request, deadline, context.beyond_cut, caller).await
+    }
+
+    /// After a failed attempt, returns the longest pause before the next one, or the final error of the call.
+    fn retry_or_fail(
+        &self,
+        state: &mut RouteState,
+        error: Error,
+        descriptor: &ShardDescriptor,
+        policy: RoutePolicy,
+        context: &Context,
+    ) -> Result<Duration> {
+        let redirect = error.leader.filter(|&leader| leader != self.member.id());
+        let pause = if redirect.is_some() && error.kind() == Kind::Redirect {
+            Duration::ZERO
+        } else if error.reason == Reason::KeyLocked {
+            LOCKED_WAIT
+        } else {
+            RETRY_WAIT + Duration::from_millis(random_u64() % 20)
+        };
+
+        // The node that has forwarded a request also repeats it.
+        let now = self.member.clock().now();
+        if !policy.retries_after(&error) || context.forwarded || now + pause >= context.deadline {
+            return Err(self.explain(error, state.take_failures(), descriptor));
+        }
+
+        let failures = state.failures.get_or_insert_default();
+        failures.note(&error);
+        assert!(
+            policy.repeatable || !failures.attempts.may_have_taken_effect(),
+            "a write without a request id is retried after {:?}",
+            error.reason
+        );
+
+        state.hint = redirect;
+        Ok(pause)
+    }
+
+    /// Waits for a change after which an attempt that failed for this `reason` may succeed, but at most for `pause`.
+    async fn wait_before_retry(
+        &self,
+        state: &mut RouteState,
+        entry: &TableEntry,
+        anchor: &[u8],
+        descriptor: &ShardDescriptor,
+        reason: Reason,
+        pause: Duration,
+    ) {
+        match self.member.replicas().get(descriptor.id) {
+            Some(hosted) if reason != Reason::WrongEpoch => {
+                // Wait only once: if the leader refuses for another reason, it will do so again.
+                let begins =
+                    hosted.is_leader() && state.awaited_own_leader.replace(descriptor.id) != Some(descriptor.id);
+                self.wait_for_another_leader(&hosted, state.believed_leader, begins, pause).await;
+            }
+            // The shard's range has changed, or this node has no replica of the shard. In both cases, only the catalog
+            // shows when to try again.
+            _ => self.wait_for_another_range(entry, anchor, descriptor, pause).await,
+        }
+    }
+
+    /// Replaces `entry` by the current one. Fails if the table has lost its `name`, or if the request is valid only for
+    /// the range in `descriptor` and that range has changed.
+    fn refresh_entry(
+        &self,
+        entry: &mut Arc<TableEntry>,
+        name: &str,
+        anchor: &[u8],
+        descriptor: &ShardDescriptor,
+        policy: RoutePolicy,
+    ) -> Result<()> {
+        let directory = self.member.directory();
+        if has_lost_name(&directory, entry.descriptor.id, name) {
+            return Err(dropped(&directory, name));
+        }
+
+        if let Some(newer) = directory.table(entry.descriptor.id) {
+            *entry = newer.clone();
+            if !policy.only_anchor && entry.shards.locate(anchor).epoch != descriptor.epoch {
+                return Err(Error::new(Reason::WrongEpoch, "the range of the shard has changed"));
+            }
+        }
+        Ok(())
     }
 
     /// The final error of a call, in the user's terms. A replica knows neither the name of its table nor which nodes
@@ -414,7 +507,7 @@ impl Routing {
     fn select_target(
         &self,
         descriptor: &ShardDescriptor,
-        copies: bool,
+        any_replica: bool,
         hint: Option<NodeId>,
         failed: Option<NodeId>,
         context: &Context,
@@ -427,7 +520,7 @@ impl Routing {
         // A leader that transfers its leadership refuses requests and names its successor before it stops being the
         // leader itself. Asking it again at once would loop until the successor leads.
         if let Some(shard) = &hosted
-            && (copies || (shard.is_leader() && hint.is_none()))
+            && (any_replica || (shard.is_leader() && hint.is_none()))
         {
             return AttemptTarget::Here(shard.clone());
         }
