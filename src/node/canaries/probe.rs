@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trivet_base::catalog::Directory;
-use trivet_base::runtime::{Instant, Live, sleep};
+use trivet_base::runtime::{Backoff, Instant, Live, sleep};
 use trivet_base::types::{NodeId, Rank, Reason, Result, ShardDescriptor, ShardId};
 use trivet_wire::admin::{NodeProbes, Probe};
 
@@ -91,7 +91,7 @@ impl Canaries {
 
         let mut hint = None;
         let mut failed = None;
-        let mut wait = RETRY_WAIT_FIRST;
+        let mut backoff = Backoff::new(RETRY_WAIT_FIRST, RETRY_WAIT_MAX);
         let failure = loop {
             // The shard may have joined a carrier since the last attempt.
             let current = group_of(&self.member.directory(), group)?.clone();
@@ -107,6 +107,8 @@ impl Canaries {
             if error.reason == Reason::InvalidRequest {
                 return None;
             }
+
+            let wait = backoff.next();
             if clock.now() + wait >= context.deadline {
                 break Some(error.reason.as_str().to_owned());
             }
@@ -114,7 +116,6 @@ impl Canaries {
             hint = error.leader.filter(|&node| node != self.member.id());
             failed = leader;
             sleep(wait).await;
-            wait = RETRY_WAIT_MAX.min(2 * wait);
         };
 
         let took_us = u64::try_from((clock.now() - began).as_micros()).unwrap_or(u64::MAX);

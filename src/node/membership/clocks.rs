@@ -29,7 +29,7 @@ use bytes::Bytes;
 use futures::future::join_all;
 use parking_lot::Mutex;
 use trivet_base::limits::{ClockJudge, Clocks, Judgement, NEW_TIME_AFTER, apart, clocks_agree};
-use trivet_base::runtime::{lead_of, sleep, timeout};
+use trivet_base::runtime::{Attempts, lead_of, sleep, timeout};
 use trivet_base::types::{Error, NodeId, Reason, Result};
 
 use super::member::Member;
@@ -159,18 +159,17 @@ impl MemberClocks {
     /// limited, because members may be down, and unsynchronized clocks may all differ. Call it before the first replica
     /// of this node runs.
     pub async fn settle(&self) {
-        let deadline = self.member.clock().now() + SETTLE_MAX;
+        let mut attempts = Attempts::within(self.member.clock(), SETTLE_MAX, SETTLE_EVERY);
         loop {
             self.compare().await;
             if self.member.clock().keeper().is_none() || self.confirmed_wall_ms().is_some() {
                 return;
             }
-            if self.member.clock().now() >= deadline {
+            if !attempts.wait_for_next().await {
                 return tracing::warn!(
                     "no majority of the members agrees on the time: new writes are stamped with the time of this machine; synchronize the clocks of all nodes"
                 );
             }
-            sleep(SETTLE_EVERY).await;
         }
     }
 

@@ -27,7 +27,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use serde::Serialize;
 use trivet_base::catalog::Directory;
-use trivet_base::runtime::{random_u64, sleep, spawn};
+use trivet_base::runtime::{Attempts, random_u64, sleep, spawn};
 use trivet_base::types::{Error, Incarnation, NodeId, Reason, Result, Timestamp};
 use trivet_storage::{Batch, Engine};
 
@@ -159,15 +159,14 @@ pub async fn enter(member: &Arc<Member>) -> Result<()> {
     }
 
     let mut agreed = BTreeSet::new();
-    let deadline = member.clock().now() + ENTER_TIMEOUT;
+    let mut attempts = Attempts::within(member.clock(), ENTER_TIMEOUT, ROUND_WAIT);
     while member.has_hints() {
         let around = member.look_around().await;
         around.refuse_strangers(identity.cluster)?;
         report_start(member, &question, &around.members, &mut agreed).await?;
-        if are_enough(member.id(), &catalog, &around, &agreed) || member.clock().now() >= deadline {
+        if are_enough(member.id(), &catalog, &around, &agreed) || !attempts.wait_for_next().await {
             break;
         }
-        sleep(ROUND_WAIT).await;
     }
 
     spawn(report_to_the_rest(member.clone(), question, agreed));

@@ -11,7 +11,7 @@ use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Endpoint;
-use trivet_base::runtime::{Clock, Instant, Live, random_u64, sleep, spawn, timeout, yield_now};
+use trivet_base::runtime::{Backoff, Clock, Instant, Live, sleep, spawn, timeout, yield_now};
 use trivet_base::types::{ClusterId, Error, NodeId, Result, ShardId, Timestamp};
 use trivet_raft::{Cut, Outgoing, Transport, TransportError};
 use trivet_wire::proto::internal::peer_client::PeerClient;
@@ -34,8 +34,9 @@ const FLUSH_BYTES_MAX: usize = 2 << 20;
 const FLUSHES_IN_FLIGHT_MAX: usize = 2;
 /// Timeout of a connection attempt.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
-/// Shortest and longest wait between attempts to reach a peer that does not respond.
-const RECONNECT_WAIT: (Duration, Duration) = (Duration::from_millis(50), Duration::from_millis(500));
+/// First and largest step of the backoff between attempts to reach a peer that does not respond.
+const RECONNECT_WAIT_FIRST: Duration = Duration::from_millis(50);
+const RECONNECT_WAIT_MAX: Duration = Duration::from_millis(500);
 /// Interval and timeout of HTTP/2 pings. They detect a half-open connection, caused by a partition or a lost machine.
 const PING_INTERVAL: Duration = Duration::from_secs(2);
 const PING_TIMEOUT: Duration = Duration::from_secs(2);
@@ -90,7 +91,8 @@ pub struct Peers {
 }
 
 trivet_base::thread_safe!(
-    Peers: me, address, clock, credentials, cluster, addresses, connections, answered, kept, signs, own_answers, snapshot_rate
+    Peers: me, address, clock, credentials, cluster, addresses, connections, answered, kept, signs, own_answers,
+    snapshot_rate
 );
 
 /// A reason to check whether a node is gone.
@@ -335,66 +337,57 @@ async fn maintain_connection(
     last_received: Arc<LastReceived>,
     mut queue: mpsc::Receiver<QueuedFrame>,
 ) {
-    let mut wait = RECONNECT_WAIT.0;
-    let mut first = None;
-    loop {
-        if first.is_none() {
-            first = queue.recv().await;
-        }
-        let (Some(peers), true) = (peers.upgrade(), first.is_some()) else { return };
-
-        let outcome = match peers.address(to) {
-            Some(address) => {
-                let connected = connect(&peers, to, &address).await;
-                match connected {
-                    Ok(stream) => {
-                        wait = RECONNECT_WAIT.0;
-                        let unsent = first.take();
-                        exchange_frames(&peers, to, &last_received, stream, unsent, &mut queue).await;
-                        ::metrics::counter!(metrics::LINKS_BROKEN).increment(1);
-                        peers.report_sign(Sign::LinkBroke(to));
-                        Ok(())
-                    }
-                    Err(error) => {
-                        peers.miss(to, &address);
-                        Err(error)
-                    }
-                }
+    let mut backoff = Backoff::new(RECONNECT_WAIT_FIRST, RECONNECT_WAIT_MAX);
+    while let Some(first) = queue.recv().await {
+        let Some(peers) = peers.upgrade() else { return };
+        let why = match connect(&peers, to).await {
+            Ok(stream) => {
+                backoff.reset();
+                exchange_frames(&peers, to, &last_received, stream, first, &mut queue).await;
+                ::metrics::counter!(metrics::LINKS_BROKEN).increment(1);
+                peers.report_sign(Sign::LinkBroke(to));
+                "the connection broke".to_owned()
             }
-            None => Err(format!("{to} has no known address")),
+            Err(why) => {
+                fail_unsent(first, &why);
+                why
+            }
         };
+        drop(peers);
 
         // All requests made while there is no connection fail at once. Raft has its own timing for retries.
-        let why = outcome.err().unwrap_or_else(|| "the connection broke".to_owned());
-        let refuse = |answer: oneshot::Sender<Result<Bytes, TransportError>>| {
-            let _ = answer.send(Err(TransportError::Unreachable(why.clone())));
-        };
-        if let Some((_, answer)) = first.take() {
-            refuse(answer);
-        }
-        drop(peers);
-        let jitter = Duration::from_millis(random_u64() % 20);
-        let pause = sleep(wait + jitter);
+        let pause = sleep(backoff.next());
         tokio::pin!(pause);
         loop {
             tokio::select! {
                 () = &mut pause => break,
                 queued_frame = queue.recv() => match queued_frame {
-                    Some((_, answer)) => refuse(answer),
+                    Some(queued_frame) => fail_unsent(queued_frame, &why),
                     None => return,
                 },
             }
         }
-        wait = (wait * 2).min(RECONNECT_WAIT.1);
     }
 }
 
+/// Tells the sender of a frame that the peer has not received it.
+fn fail_unsent((_, answer): QueuedFrame, why: &str) {
+    let _ = answer.send(Err(TransportError::Unreachable(why.to_owned())));
+}
+
+/// The two directions of an open connection.
 struct FrameStream {
     flushes: mpsc::Sender<FrameBatch>,
     answers: tonic::Streaming<FrameBatch>,
 }
 
-async fn connect(peers: &Peers, to: NodeId, address: &str) -> Result<FrameStream, String> {
+/// Connects to a peer. After a failure, the next attempt uses the peer's other address, if it has one.
+async fn connect(peers: &Peers, to: NodeId) -> Result<FrameStream, String> {
+    let address = peers.address(to).ok_or_else(|| format!("{to} has no known address"))?;
+    open_stream(peers, to, &address).await.inspect_err(|_| peers.miss(to, &address))
+}
+
+async fn open_stream(peers: &Peers, to: NodeId, address: &str) -> Result<FrameStream, String> {
     let endpoint = endpoint(address).map_err(|error| error.message)?;
     let attempt = async {
         let channel =
@@ -427,13 +420,13 @@ async fn exchange_frames(
     to: NodeId,
     last_received: &LastReceived,
     stream: FrameStream,
-    first: Option<QueuedFrame>,
+    first: QueuedFrame,
     queue: &mut mpsc::Receiver<QueuedFrame>,
 ) {
     let FrameStream { flushes, mut answers } = stream;
     let mut pending: PendingAnswers = HashMap::new();
     let mut next_correlation = 1u64;
-    let mut unsent: Vec<_> = first.into_iter().collect();
+    let mut unsent = vec![first];
     *last_received.lock() = Some(peers.clock.now());
 
     loop {
@@ -450,13 +443,7 @@ async fn exchange_frames(
             };
             let Ok(permit) = permit else { break };
 
-            let mut bytes: usize = unsent.iter().map(|(frame, _)| frame.payload.len()).sum();
-            while unsent.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
-                let Ok(queued_frame) = queue.try_recv() else { break };
-                bytes += queued_frame.0.payload.len();
-                unsent.push(queued_frame);
-            }
-
+            fill_flush(&mut unsent, queue);
             let mut frames = Vec::with_capacity(unsent.len());
             for (mut frame, answer) in unsent.drain(..) {
                 frame.correlation = next_correlation;
@@ -488,11 +475,21 @@ async fn exchange_frames(
     }
 
     // Frames that were not sent had no effect. The peer may have received the pending ones.
-    for (_, answer) in unsent {
-        let _ = answer.send(Err(TransportError::Unreachable("the connection broke".to_owned())));
+    for queued_frame in unsent {
+        fail_unsent(queued_frame, "the connection broke");
     }
     for (_, answer) in pending {
         let _ = answer.send(Err(TransportError::Closed));
+    }
+}
+
+/// Adds waiting frames to `unsent` until they fill a flush.
+fn fill_flush(unsent: &mut Vec<QueuedFrame>, queue: &mut mpsc::Receiver<QueuedFrame>) {
+    let mut bytes: usize = unsent.iter().map(|(frame, _)| frame.payload.len()).sum();
+    while unsent.len() < FLUSH_FRAMES_MAX && bytes < FLUSH_BYTES_MAX {
+        let Ok(queued_frame) = queue.try_recv() else { break };
+        bytes += queued_frame.0.payload.len();
+        unsent.push(queued_frame);
     }
 }
 
@@ -530,15 +527,15 @@ mod tests {
     async fn an_outdated_probe_does_not_mark_a_live_node_as_gone() {
         let clock = Clock::system();
         let (signs, _seen) = mpsc::channel(1);
-        let connections = Peers::new(NodeId(1), "one:1", Credentials::default(), clock.clone(), signs);
-        let connection = connections.connection(NodeId(2));
+        let peers = Peers::new(NodeId(1), "one:1", Credentials::default(), clock.clone(), signs);
+        let connection = peers.connection(NodeId(2));
         let refused = clock.now();
         let last_received = refused + Duration::from_millis(1);
         *connection.last_received.lock() = Some(last_received);
-        connections.silence(NodeId(2), refused);
-        assert!(connections.is_alive(NodeId(2)), "it came back since");
-        connections.silence(NodeId(2), last_received);
-        assert!(!connections.is_alive(NodeId(2)));
-        connections.silence(NodeId(3), last_received);
+        peers.silence(NodeId(2), refused);
+        assert!(peers.is_alive(NodeId(2)), "it came back since");
+        peers.silence(NodeId(2), last_received);
+        assert!(!peers.is_alive(NodeId(2)));
+        peers.silence(NodeId(3), last_received);
     }
 }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use trivet_base::limits::FreeSpace;
-use trivet_base::runtime::{sleep, spawn_blocking, timeout};
+use trivet_base::runtime::{Backoff, sleep, spawn_blocking, timeout};
 use trivet_base::types::{Error, Result};
 use trivet_shard::unowned;
 
@@ -23,7 +23,7 @@ use super::hosting::Host;
 /// Delay between the removal of a replica and the rewriting of files. The shards of a dropped table are removed within
 /// this time, so one rewrite handles all of them.
 const GATHER: Duration = Duration::from_secs(1);
-/// Wait before the first retry; it doubles each time.
+/// Longest wait before the first retry; it doubles each time.
 const RETRY_MIN: Duration = Duration::from_secs(2);
 /// Longest wait between retries.
 const RETRY_MAX: Duration = Duration::from_secs(300);
@@ -33,11 +33,10 @@ pub async fn run(host: Arc<Host>) {
     let work = async {
         loop {
             sleep(GATHER).await;
-            let mut wait = RETRY_MIN;
+            let mut backoff = Backoff::new(RETRY_MIN, RETRY_MAX);
             while !is_done(&host).await {
                 // Another removed replica ends the wait early.
-                let _ = timeout(wait, host.garbage.notified()).await;
-                wait = (wait * 2).min(RETRY_MAX);
+                let _ = timeout(backoff.next(), host.garbage.notified()).await;
             }
             host.garbage.notified().await;
         }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::join_all;
-use trivet_base::runtime::{Instant, sleep, timeout_at};
+use trivet_base::runtime::{Attempts, Instant, timeout_at};
 use trivet_base::types::{Error, Level, NodeId, Outcome, Reason, Result, ShardDescriptor, ShardId, Timestamp};
 use trivet_shard::transactions::{Attempt, TransactionStep, decode_answer, encode_answer};
 use trivet_shard::{Command, Shard};
@@ -72,13 +72,8 @@ impl Transactions {
     /// Repeats `round`, which gets its deadline, until it succeeds or [`ENDING_TIMEOUT`] has passed.
     async fn retry_ending<T, F: Future<Output = Result<T>>>(&self, round: impl Fn(Instant) -> F) -> Result<T> {
         let clock = self.member.clock();
-        let until = clock.now() + ENDING_TIMEOUT;
-        loop {
-            match round(clock.now() + STEP_TIMEOUT).await {
-                Err(_) if clock.now() < until && !self.member.life().is_stopped() => sleep(RETRY_WAIT).await,
-                ended => return ended,
-            }
-        }
+        let attempts = Attempts::within(clock, ENDING_TIMEOUT, RETRY_WAIT);
+        attempts.retry(|| round(clock.now() + STEP_TIMEOUT), |_: &Error| !self.member.life().is_stopped()).await
     }
 
     /// Ends the locks of an attempt on these keys, in whichever shards own them now. Without a version, it aborts.
