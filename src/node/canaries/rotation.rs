@@ -45,7 +45,8 @@ impl Canaries {
         loop {
             sleep(interval.max(INTERVAL_MIN).mul_f64(intervals)).await;
             let Some(group) = self.group_after(last) else { continue };
-            (last, intervals) = (Some(group.id), (group.replicas.len() as f64 / REPLICAS_PER_INTERVAL).max(1.0));
+            last = Some(group.id);
+            intervals = (group.replicas.len() as f64 / REPLICAS_PER_INTERVAL).max(1.0);
 
             let canaries = self.clone();
             spawn(async move {

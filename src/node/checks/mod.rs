@@ -65,8 +65,16 @@ pub struct Checks {
 impl Checks {
     /// Creates checks that are off.
     pub(crate) fn new(member: Arc<Member>, fitness: Arc<Fitness>, handover: Arc<Handover>) -> Arc<Checks> {
-        let (options, pace, schedule, obstacle) = Default::default();
-        Arc::new(Checks { member, fitness, handover, options, started: Once::new(), pace, schedule, obstacle })
+        Arc::new(Checks {
+            member,
+            fitness,
+            handover,
+            options: watch::Sender::default(),
+            started: Once::new(),
+            pace: Mutex::default(),
+            schedule: Mutex::default(),
+            obstacle: Mutex::default(),
+        })
     }
 
     /// Sets the options, which take effect at once. The first call starts the background task.

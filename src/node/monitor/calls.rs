@@ -78,8 +78,16 @@ pub struct Monitor {
 impl Monitor {
     /// Creates a monitor. It logs and exports nothing before [`Monitor::start`].
     pub fn new(member: Arc<Member>, writer: LogWriter) -> Monitor {
-        let (slow, tables, rows, tracer, samples) = Default::default();
-        Monitor { member, writer, slow_us: AtomicU64::new(u64::MAX), slow, tables, rows, tracer, samples }
+        Monitor {
+            member,
+            writer,
+            slow_us: AtomicU64::new(u64::MAX),
+            slow: SlowLog::default(),
+            tables: Arc::default(),
+            rows: Arc::default(),
+            tracer: OnceLock::new(),
+            samples: Samples::default(),
+        }
     }
 
     /// Applies the settings and starts the background tasks, which end when the node stops. Call it once.

@@ -96,8 +96,16 @@ impl Fitness {
         space: Arc<DiskSpace>,
         writer: LogWriter,
     ) -> Fitness {
-        let (disk_stalled, disk_stalled_lately, clock_wrong_lately) = Default::default();
-        Fitness { member, clocks, handover, space, writer, disk_stalled, disk_stalled_lately, clock_wrong_lately }
+        Fitness {
+            member,
+            clocks,
+            handover,
+            space,
+            writer,
+            disk_stalled: AtomicBool::new(false),
+            disk_stalled_lately: AtomicBool::new(false),
+            clock_wrong_lately: AtomicBool::new(false),
+        }
     }
 
     /// The monitor of the free disk space.

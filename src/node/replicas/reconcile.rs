@@ -98,13 +98,7 @@ async fn round(host: &Arc<Host>, reconciler: &mut ReconcilerState) {
 
     let leads = || host.replicas().groups().iter().any(|shard| shard.is_leader());
     if directory.left(host.member.id()).is_some_and(|left| left.incarnation == identity.incarnation) && !leads() {
-        // The catalog's group may need this node's vote to remove it.
-        let now = host.member.clock().now();
-        let waited = now.saturating_duration_since(*reconciler.decommissioned.get_or_insert(now));
-        if waited >= LEAVE_TIMEOUT || !members::may_vote_in_catalog(host, &directory).await {
-            sleep(LEAVE_GRACE).await;
-            host.member.life().fail(decommissioned());
-        }
+        end_after_decommission(host, &directory, reconciler).await;
         return;
     }
 
@@ -129,54 +123,7 @@ async fn round(host: &Arc<Host>, reconciler: &mut ReconcilerState) {
     }
 
     for shard in &host.replicas().groups() {
-        let status = shard.group().status();
-        let wanted = directory.shard(shard.id()).filter(|descriptor| {
-            directory.descriptor(descriptor.table).is_none_or(|table| table.state != TableState::Dropping)
-        });
-
-        if shard.state().sealed_for.is_some() {
-            // The replica may have been absorbed by a merge whose notification was lost.
-            if removal::remove_absorbed(host, shard.id()).await {
-                continue;
-            }
-        }
-
-        splits::forget(host, shard);
-        let age = wanted.map(|descriptor| age(shard, descriptor));
-        if age == Some(GroupAge::Newer) {
-            continue;
-        }
-        if let Some(descriptor) = wanted.filter(|_| age == Some(GroupAge::Present)) {
-            if let Some(table) = directory.table(descriptor.table) {
-                shard.set_history_ms(table.descriptor.history_ms);
-            }
-            bootstrap_if_due(host, shard, descriptor, &status, reconciler).await;
-
-            let mine = host.member.recovery();
-            let noted = directory.recovery();
-            // If the group was recovered from a lost quorum, its row in the catalog lists members of the former group
-            // until the catalog has adopted the surviving replica.
-            let adopted = !recovery::awaits_adoption(mine, noted, shard.id(), shard.replica());
-            if status.is_leader() {
-                if adopted {
-                    members::align(host, shard, descriptor, &status);
-                }
-                splits::advance(host, shard, descriptor);
-                merges::advance(host, shard, descriptor);
-                exchanges::advance(host, shard, &directory);
-            }
-
-            // Check even a replica that believes that it leads. If the group removed it while it was transferring its
-            // leadership, it has received no message about this.
-            if adopted && descriptor.replicas.iter().all(|replica| replica.id != shard.replica()) {
-                members::retire(host, shard, descriptor);
-            }
-        } else if (age == Some(GroupAge::Former) || is_gone(&directory, shard))
-            && !retiring::owes_decisions(host, &directory, shard)
-            && let Err(error) = destroy(host, shard).await
-        {
-            tracing::error!(shard = %shard.id(), %error, "cannot remove a replica; trying again");
-        }
+        reconcile_group(host, &directory, shard, reconciler).await;
     }
 
     let replicas = host.replicas().of_tables();
@@ -190,6 +137,74 @@ async fn round(host: &Arc<Host>, reconciler: &mut ReconcilerState) {
         let tasks =
             replicas.iter().map(|shard| super::history::maintain(host, &directory, shard, now + MAINTENANCE_TIMEOUT));
         futures::future::join_all(tasks).await;
+    }
+}
+
+/// Ends a decommissioned node, once the catalog's group has removed it or [`LEAVE_TIMEOUT`] has passed.
+async fn end_after_decommission(host: &Host, directory: &Directory, reconciler: &mut ReconcilerState) {
+    // The catalog's group may need this node's vote to remove it.
+    let now = host.member.clock().now();
+    let waited = now.saturating_duration_since(*reconciler.decommissioned.get_or_insert(now));
+    if waited >= LEAVE_TIMEOUT || !members::may_vote_in_catalog(host, directory).await {
+        sleep(LEAVE_GRACE).await;
+        host.member.life().fail(decommissioned());
+    }
+}
+
+/// Takes the next step for one hosted replica: bootstraps or changes its group, or removes the replica.
+async fn reconcile_group(
+    host: &Arc<Host>,
+    directory: &Arc<Directory>,
+    shard: &Arc<Shard>,
+    reconciler: &mut ReconcilerState,
+) {
+    let status = shard.group().status();
+    let wanted = directory.shard(shard.id()).filter(|descriptor| {
+        directory.descriptor(descriptor.table).is_none_or(|table| table.state != TableState::Dropping)
+    });
+
+    if shard.state().sealed_for.is_some() {
+        // The replica may have been absorbed by a merge whose notification was lost.
+        if removal::remove_absorbed(host, shard.id()).await {
+            return;
+        }
+    }
+
+    splits::forget(host, shard);
+    let age = wanted.map(|descriptor| age(shard, descriptor));
+    if age == Some(GroupAge::Newer) {
+        return;
+    }
+    if let Some(descriptor) = wanted.filter(|_| age == Some(GroupAge::Present)) {
+        if let Some(table) = directory.table(descriptor.table) {
+            shard.set_history_ms(table.descriptor.history_ms);
+        }
+        bootstrap_if_due(host, shard, descriptor, &status, reconciler).await;
+
+        let mine = host.member.recovery();
+        let noted = directory.recovery();
+        // If the group was recovered from a lost quorum, its row in the catalog lists members of the former group
+        // until the catalog has adopted the surviving replica.
+        let adopted = !recovery::awaits_adoption(mine, noted, shard.id(), shard.replica());
+        if status.is_leader() {
+            if adopted {
+                members::align(host, shard, descriptor, &status);
+            }
+            splits::advance(host, shard, descriptor);
+            merges::advance(host, shard, descriptor);
+            exchanges::advance(host, shard, directory);
+        }
+
+        // Check even a replica that believes that it leads. If the group removed it while it was transferring its
+        // leadership, it has received no message about this.
+        if adopted && descriptor.replicas.iter().all(|replica| replica.id != shard.replica()) {
+            members::retire(host, shard, descriptor);
+        }
+    } else if (age == Some(GroupAge::Former) || is_gone(directory, shard))
+        && !retiring::owes_decisions(host, directory, shard)
+        && let Err(error) = destroy(host, shard).await
+    {
+        tracing::error!(shard = %shard.id(), %error, "cannot remove a replica; trying again");
     }
 }
 

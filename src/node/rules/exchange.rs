@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trivet_base::runtime::sleep;
-use trivet_base::types::{NodeId, Reason};
+use trivet_base::types::{Error, NodeId, Reason};
 
 use super::Rules;
 use super::quotas::{Demand, Quota};
@@ -68,11 +68,8 @@ async fn compare(rules: &Rules, demands: Vec<(Quota, Demand)>) {
     let answers = join_all(asked).await;
 
     // A node of a release without rules responds, too: it does not know the question.
-    let is_reached = |reason| !matches!(reason, Reason::NotReady | Reason::DeadlineExceeded);
-    let is_reached = |answer: &trivet_base::types::Result<_>| {
-        answer.as_ref().map_or_else(|error| is_reached(error.reason), |_| true)
-    };
-    let reached = answers.iter().filter(|(_, answer)| is_reached(answer)).count();
+    let is_silence = |error: &Error| matches!(error.reason, Reason::NotReady | Reason::DeadlineExceeded);
+    let reached = answers.iter().filter(|(_, answer)| !answer.as_ref().is_err_and(is_silence)).count();
     rules.counters.quotas.set_isolated(2 * (reached + 1) <= others.len() + 1);
 
     let now = member.clock().now();

@@ -80,9 +80,13 @@ impl Audit {
 
     /// Writes the record of a denial, unless there were too many in this minute.
     pub(super) fn note_denial(&self, now_ms: u64, record: impl FnOnce() -> Value) {
-        let (minute, mut denials) = (now_ms / 60_000, self.denials.lock());
-        *denials = (minute, if denials.0 == minute { denials.1.saturating_add(1) } else { 1 });
-        if denials.1 <= DENIALS_PER_MINUTE_MAX {
+        let minute = now_ms / 60_000;
+        let mut denials = self.denials.lock();
+        let (last_minute, earlier) = *denials;
+        let count = if last_minute == minute { earlier.saturating_add(1) } else { 1 };
+        *denials = (minute, count);
+
+        if count <= DENIALS_PER_MINUTE_MAX {
             self.note(&record())
         } else {
             ::metrics::counter!(AUDIT_DROPPED).increment(1)

@@ -137,13 +137,12 @@ impl Acceptors {
         self.verifier.verify_client_cert(own, intermediates, unix_time(now_ms)).map_err(|error| pem::flaw(&error))?;
 
         let (_, parsed) = parse_x509_certificate(own).map_err(|error| format!("cannot be read ({error})"))?;
-        let is_node = |name: &GeneralName<'_>| matches!(name, GeneralName::DNSName(name) if name.eq_ignore_ascii_case(&self.node_name));
-        if parsed
-            .subject_alternative_name()
-            .ok()
-            .flatten()
-            .is_some_and(|names| names.value.general_names.iter().any(is_node))
-        {
+        let is_node = |name: &GeneralName<'_>| match name {
+            GeneralName::DNSName(name) => name.eq_ignore_ascii_case(&self.node_name),
+            _ => false,
+        };
+        let alternative_names = parsed.subject_alternative_name().ok().flatten();
+        if alternative_names.is_some_and(|names| names.value.general_names.iter().any(is_node)) {
             return Ok(Credential::Node);
         }
 

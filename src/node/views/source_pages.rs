@@ -61,15 +61,16 @@ impl Comparison {
         loop {
             let source = self.source(reading.table)?;
             let deadline = retry_until.min(clock.now() + PAGE_TIMEOUT);
-            let page = (reading.oldest(), share.page_rows());
+            let at = reading.oldest();
+            let rows_max = share.page_rows();
             let read = match at_cut {
                 Some((view, input)) => {
                     let documents =
-                        documents_at_cut(&self.member, view, input, (start, &reading.end), page.0, page.1).await;
-                    let row = |(key, value)| (key, Version { timestamp: page.0, value: Some(value), expires_ms: None });
+                        documents_at_cut(&self.member, view, input, (start, &reading.end), at, rows_max).await;
+                    let row = |(key, value)| (key, Version { timestamp: at, value: Some(value), expires_ms: None });
                     documents.map(|(documents, next)| (documents.into_iter().map(row).collect(), next))
                 }
-                None => self.source_page_by((&source, bounds), start, &reading.end, page, deadline).await,
+                None => self.source_page_by((&source, bounds), start, &reading.end, (at, rows_max), deadline).await,
             };
 
             match read {

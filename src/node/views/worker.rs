@@ -144,25 +144,21 @@ pub(super) async fn run(
             continue;
         };
 
-        let stops = compiled.definition.on_bad_document == BadDocuments::Stop;
-        let maintenance = maintenance.clone();
-        let shard = shard.clone();
-        let progress = progress.clone();
         let throttle = Throttle::new(member.clock().now(), LoadCounts::of_replica(&shard));
         let state = shard.state();
         let worker = ViewWorker {
-            maintenance,
+            maintenance: maintenance.clone(),
             entry,
             source,
             table,
             layout,
             shard: shard.clone(),
+            stops: compiled.definition.on_bad_document == BadDocuments::Stop,
             compiled,
-            stops,
             expiring_after,
             range: (state.start.clone(), state.end.clone()),
             board: board.clone(),
-            progress,
+            progress: progress.clone(),
             throttle,
         };
 
@@ -176,25 +172,7 @@ pub(super) async fn run(
             sleep(RANGE_WAIT).await;
             continue;
         };
-
-        let gone = is_history_gone(&error);
-        if gone {
-            ::metrics::counter!(metrics::VIEW_FELL_BEHIND).increment(1);
-            let view = &worker.entry.descriptor.name;
-            tracing::warn!(view, shard = %shard.id(), %error, "a view needs changes that its source has already trimmed; the view is being rebuilt");
-            match worker.reset_trimmed_ranges().await {
-                Ok(()) => continue,
-                Err(error) => tracing::warn!(view, %error, "a view could not be rebuilt yet; trying again"),
-            }
-        }
-
-        let stopped = error.reason == Reason::ViewBehind;
-        sleep(match (gone, stopped) {
-            (true, _) => RESET_RETRY_WAIT,
-            (false, true) => STOPPED_WAIT,
-            (false, false) => RETRY_WAIT,
-        })
-        .await;
+        worker.recover_from(&error).await;
     }
 }
 
@@ -280,6 +258,23 @@ impl ViewWorker {
             if !event.lost.is_empty() {
                 running.push(self.request_positions(event.lost, RETRY_WAIT));
             }
+        }
+    }
+
+    /// Prepares the next start after an error that has ended all feeds: resets the ranges that need it, or pauses.
+    async fn recover_from(&self, error: &Error) {
+        if !is_history_gone(error) {
+            let has_stopped = error.reason == Reason::ViewBehind;
+            return sleep(if has_stopped { STOPPED_WAIT } else { RETRY_WAIT }).await;
+        }
+
+        ::metrics::counter!(metrics::VIEW_FELL_BEHIND).increment(1);
+        let view = &self.entry.descriptor.name;
+        tracing::warn!(view, shard = %self.shard.id(), %error, "a view needs changes that its source has already trimmed; the view is being rebuilt");
+
+        if let Err(error) = self.reset_trimmed_ranges().await {
+            tracing::warn!(view, %error, "a view could not be rebuilt yet; trying again");
+            sleep(RESET_RETRY_WAIT).await;
         }
     }
 

@@ -91,11 +91,9 @@ impl RoundDriver {
 
             let needs_round = cut.number == 0 || repaired > cut.local || !versions.are_in(&cut);
             if needs_round {
-                let tables = versions
-                    .into_snapshot()?
-                    .iter()
-                    .map(|(&table, &at)| (table, at.max(cut.version_of(table))))
-                    .collect();
+                // The version of a table never goes back from one cut to the next.
+                let snapshot = versions.into_snapshot()?;
+                let tables = snapshot.into_iter().map(|(table, at)| (table, at.max(cut.version_of(table)))).collect();
                 let recovery_ms = if cut.number == 0 { member.last_recovery_ms() } else { cut.recovery_ms };
                 let goal =
                     ViewCut { number: cut.number + 1, base: cut.number, tables, local: Timestamp::ZERO, recovery_ms };
