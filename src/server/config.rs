@@ -264,7 +264,7 @@ impl Default for Timers {
 
 /// An invalid value and the reason.
 #[derive(Debug, PartialEq)]
-pub(super) struct Problem {
+pub(super) struct InvalidValue {
     pub key: &'static str,
     pub message: String,
 }
@@ -330,9 +330,9 @@ impl Config {
     }
 
     /// Returns all invalid values.
-    pub(super) fn problems(&self) -> Vec<Problem> {
+    pub(super) fn problems(&self) -> Vec<InvalidValue> {
         let mut found = Vec::new();
-        let mut problem = |key, message: String| found.push(Problem { key, message });
+        let mut problem = |key, message: String| found.push(InvalidValue { key, message });
 
         if self.id.0 == 0 {
             problem("id", "is required: the id of this node, at least 1 and unique in the cluster".into());

@@ -2,7 +2,7 @@
 //!
 //! One file holds rows of many shards, and RocksDB cannot compact a damaged file. So new replicas would not suffice.
 //!
-//! 1. The node writes a [`Note`] into the store's directory. It also does so if the damage ends the process.
+//! 1. The node writes a [`DamageNote`] into the store's directory. It also does so if the damage ends the process.
 //! 2. It stops as soon as another member says that all shards can do without its store.
 //! 3. Before a node opens a store with a note, it asks again. If the answer is the same, it renames the store.
 //! 4. It joins through the addresses in the note, and then removes the note.
@@ -35,7 +35,7 @@ const ASIDE: &str = "store.damaged";
 /// The name of the note in a store's directory.
 const NOTE: &str = "DAMAGED";
 /// Interval between two checks for damage, and between two requests.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// Timeout of the request to one member.
 const ASK_TIMEOUT: Duration = Duration::from_secs(8);
 /// How long the last tasks of a stopped node may keep its store open.
@@ -49,15 +49,15 @@ const FREE_FACTOR_MIN: u64 = 2;
 
 /// What a node needs to reach its cluster without its store.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
-struct Note {
+struct DamageNote {
     cause: String,
     node: types::NodeId,
     cluster: ClusterId,
     addresses: Vec<String>,
 }
 
-impl Note {
-    fn read(store: &Path) -> Option<Note> {
+impl DamageNote {
+    fn read(store: &Path) -> Option<DamageNote> {
         serde_json::from_slice(&fs::read(store.join(NOTE)).ok()?).ok()
     }
 
@@ -67,8 +67,8 @@ impl Note {
         let addresses = peers.addresses();
         let Some(cluster) = peers.cluster().filter(|_| !addresses.is_empty()) else { return Ok(()) };
 
-        let note = Note { cause, node: node.id(), cluster, addresses };
-        if Note::read(store).as_ref() == Some(&note) {
+        let note = DamageNote { cause, node: node.id(), cluster, addresses };
+        if DamageNote::read(store).as_ref() == Some(&note) {
             return Ok(());
         }
         replace_file(&store.join(NOTE), &encode(&note), Survives::PowerLoss)
@@ -83,7 +83,7 @@ pub(super) fn fatal_hook(config: &Config, node: Arc<OnceLock<Weak<Node>>>) -> Fa
     Arc::new(move |error| {
         if matches!(error, storage::Error::Corruption(_))
             && let Some(node) = node.get().and_then(Weak::upgrade).filter(|node| node.member().damage().is_checked())
-            && let Err(error) = Note::write(&store, &node, "a file does not match its checksum".to_owned())
+            && let Err(error) = DamageNote::write(&store, &node, "a file does not match its checksum".to_owned())
         {
             tracing::error!(%error, "cannot record that the store is damaged");
         }
@@ -99,20 +99,20 @@ pub(super) async fn must_be_replaced(data: &Path, node: &Arc<Node>) {
     // A note at the start means that the node had to open its damaged store.
     let mut stop_from = node.clock().now();
     let mut has_note = false;
-    if let Some(note) = Note::read(&store) {
+    if let Some(note) = DamageNote::read(&store) {
         member.damage().note_store(note.cause);
         stop_from += RUN_MIN;
         has_note = true;
     }
 
     while member.identity().is_none() {
-        sleep(LOOK_EVERY).await;
+        sleep(CHECK_EVERY).await;
     }
     // The node is a member again, so the note of a replaced store has done its job. Usually there is none.
     let _ = fs::remove_file(data.join(ASIDE).join(NOTE));
 
     loop {
-        sleep(LOOK_EVERY).await;
+        sleep(CHECK_EVERY).await;
         let Some(cause) = member.damage().of_store() else {
             has_note = has_note && fs::remove_file(store.join(NOTE)).is_err();
             continue;
@@ -122,7 +122,7 @@ pub(super) async fn must_be_replaced(data: &Path, node: &Arc<Node>) {
         has_note = true;
         let path = store.clone();
         let own = node.clone();
-        let obstacle = match on_disk(move || Note::write(&path, &own, cause)).await {
+        let obstacle = match on_disk(move || DamageNote::write(&path, &own, cause)).await {
             Ok(()) => ask(member.peers(), &member.peers().addresses()).await.err(),
             Err(error) => Some(format!("the file {STORE}/{NOTE} cannot be written: {error}")),
         };
@@ -150,13 +150,13 @@ async fn ask(peers: &Peers, addresses: &[String]) -> Result<(), String> {
 /// Sets a closed store aside, if it has a note and the cluster can do without it.
 pub(super) async fn replace_if_permitted(config: &Config) -> Result<(), Error> {
     let store = config.data.join(STORE);
-    let Some(note) = Note::read(&store).filter(|note| note.node == config.id) else { return Ok(()) };
+    let Some(note) = DamageNote::read(&store).filter(|note| note.node == config.id) else { return Ok(()) };
 
     // If the store cannot be locked, the start reports that.
     let Ok(lock) = File::open(store.join("LOCK")) else { return Ok(()) };
     let closed = timeout(CLOSE_TIMEOUT, async {
         while flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
-            sleep(LOOK_EVERY).await;
+            sleep(CHECK_EVERY).await;
         }
     });
     if closed.await.is_none() {
@@ -173,7 +173,7 @@ pub(super) async fn replace_if_permitted(config: &Config) -> Result<(), Error> {
     let permitted = timeout(START_TIMEOUT, async {
         while let Err(obstacle) = ask(&peers, &note.addresses).await {
             tracing::warn!("the damaged store cannot be replaced yet: {obstacle}");
-            sleep(LOOK_EVERY).await;
+            sleep(CHECK_EVERY).await;
         }
     });
 
@@ -211,7 +211,7 @@ fn set_aside(data: &Path) -> io::Result<()> {
 
 /// The addresses through which the node must join, if it has set its store aside and has not joined since.
 pub(super) fn addresses_to_rejoin(config: &Config) -> Option<Vec<String>> {
-    let mut addresses = Note::read(&config.data.join(ASIDE))?.addresses;
+    let mut addresses = DamageNote::read(&config.data.join(ASIDE))?.addresses;
     addresses.extend(config.founders().into_values().chain(config.join.iter().cloned()));
     addresses.retain(|address| *address != config.advertise);
     addresses.sort();

@@ -59,7 +59,7 @@ impl ConfigError {
 
 /// The source of a value.
 #[derive(Clone, Debug)]
-enum Origin {
+enum ValueSource {
     Line(usize),
     Variable(String),
     Flag(String),
@@ -71,10 +71,10 @@ pub fn load(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Re
     merge_layers(flags, environment)?.finish(memory::available())
 }
 
-fn merge_layers(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Result<Merged, ConfigError> {
+fn merge_layers(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -> Result<MergedLayers, ConfigError> {
     let file = flags.config.clone().or_else(|| environment("TRIVET_CONFIG").map(PathBuf::from));
     let defaults = table_of(&Config::default());
-    let mut merged = Merged { table: defaults.clone(), origins: BTreeMap::new(), file: file.clone() };
+    let mut merged = MergedLayers { table: defaults.clone(), origins: BTreeMap::new(), file: file.clone() };
 
     if let Some(path) = &file {
         let text =
@@ -86,17 +86,17 @@ fn merge_layers(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -
         let name = variable(&key);
         let Some(text) = environment(&name) else { continue };
         let text = text.into_string().map_err(|_| ConfigError::one(format!("{name}: is not valid UTF-8")))?;
-        merged.add_text(&key, &text, Origin::Variable(name))?;
+        merged.add_text(&key, &text, ValueSource::Variable(name))?;
     }
 
     for (key, flag, value) in flags.given() {
-        merged.add(key, value, Origin::Flag(flag.into()))?;
+        merged.add(key, value, ValueSource::Flag(flag.into()))?;
     }
     for setting in &flags.set {
         let Some((key, text)) = setting.split_once('=') else {
             return Err(ConfigError::one(format!("--set {setting}: is not of the form key=value")));
         };
-        merged.add_text(key.trim(), text.trim(), Origin::Flag(format!("--set {}", key.trim())))?;
+        merged.add_text(key.trim(), text.trim(), ValueSource::Flag(format!("--set {}", key.trim())))?;
     }
     Ok(merged)
 }
@@ -128,8 +128,8 @@ pub(super) fn with_value(config: &Config, key: &str, text: &str) -> Result<Confi
     let unwritable = |error| ConfigError::one(format!("{key}: correct the configuration of this node first: {error}"));
     let table = Table::try_from(config).map_err(unwritable)?;
 
-    let mut merged = Merged { table, origins: BTreeMap::new(), file: None };
-    merged.add_text(key, text, Origin::Flag(key.to_owned()))?;
+    let mut merged = MergedLayers { table, origins: BTreeMap::new(), file: None };
+    merged.add_text(key, text, ValueSource::Flag(key.to_owned()))?;
     let changed = Config::deserialize_from(merged.table).map_err(ConfigError::one)?;
 
     match changed.problems().into_iter().find(|problem| problem.key == key) {
@@ -138,13 +138,13 @@ pub(super) fn with_value(config: &Config, key: &str, text: &str) -> Result<Confi
     }
 }
 
-struct Merged {
+struct MergedLayers {
     table: Table,
-    origins: BTreeMap<String, Origin>,
+    origins: BTreeMap<String, ValueSource>,
     file: Option<PathBuf>,
 }
 
-impl Merged {
+impl MergedLayers {
     fn add_file(&mut self, path: &Path, text: &str) -> Result<(), ConfigError> {
         let at = |offset: usize| line_of(text, offset);
         let located = |error: &toml::de::Error, key: Option<String>| {
@@ -172,22 +172,22 @@ impl Merged {
         collect_lines(spans.get_ref(), "", &mut lines);
         for (key, offset) in lines {
             let key = if key == "peers" { "found".to_owned() } else { key };
-            self.origins.insert(key, Origin::Line(at(offset)));
+            self.origins.insert(key, ValueSource::Line(at(offset)));
         }
         Ok(())
     }
 
     /// Adds a value given as text, and converts it to the type of the default.
-    fn add_text(&mut self, key: &str, text: &str, origin: Origin) -> Result<(), ConfigError> {
+    fn add_text(&mut self, key: &str, text: &str, origin: ValueSource) -> Result<(), ConfigError> {
         let value = match get(&self.table, key) {
             None | Some(Value::Table(_)) => {
                 return Err(ConfigError::one(format!(
                     "{}: there is no such key; `trivet serve --check-config` prints all keys",
-                    self.place(Some(&origin))
+                    self.describe_source(Some(&origin))
                 )));
             }
             Some(Value::Integer(_)) => text.trim().parse().map(Value::Integer).map_err(|_| {
-                ConfigError::one(format!("{}: `{text}` is not a whole number", self.place(Some(&origin))))
+                ConfigError::one(format!("{}: `{text}` is not a whole number", self.describe_source(Some(&origin))))
             })?,
             Some(Value::Array(_)) => {
                 let items = text.split(',').map(str::trim).filter(|item| !item.is_empty());
@@ -198,11 +198,11 @@ impl Merged {
         self.add(key, value, origin)
     }
 
-    fn add(&mut self, key: &str, value: Value, origin: Origin) -> Result<(), ConfigError> {
+    fn add(&mut self, key: &str, value: Value, origin: ValueSource) -> Result<(), ConfigError> {
         set(&mut self.table, key, value);
         // Check the type now, so that the error names this source of the value.
         Config::deserialize_from(self.table.clone())
-            .map_err(|message| ConfigError::one(format!("{}: {message}", self.place(Some(&origin)))))?;
+            .map_err(|message| ConfigError::one(format!("{}: {message}", self.describe_source(Some(&origin)))))?;
         self.origins.insert(key.to_owned(), origin);
         Ok(())
     }
@@ -218,16 +218,16 @@ impl Merged {
 
         let problems = problems.into_iter().map(|problem| match self.origins.get(problem.key) {
             // The flag names the key.
-            Some(Origin::Flag(flag)) => format!("{flag}: {}", problem.message),
-            origin => format!("{}: {}: {}", self.place(origin), problem.key, problem.message),
+            Some(ValueSource::Flag(flag)) => format!("{flag}: {}", problem.message),
+            origin => format!("{}: {}: {}", self.describe_source(origin), problem.key, problem.message),
         });
         Err(ConfigError::all(problems))
     }
 
-    fn place(&self, origin: Option<&Origin>) -> String {
+    fn describe_source(&self, origin: Option<&ValueSource>) -> String {
         match (origin, &self.file) {
-            (Some(Origin::Line(line)), Some(path)) => format!("{}:{line}", path.display()),
-            (Some(Origin::Variable(name) | Origin::Flag(name)), _) => name.clone(),
+            (Some(ValueSource::Line(line)), Some(path)) => format!("{}:{line}", path.display()),
+            (Some(ValueSource::Variable(name) | ValueSource::Flag(name)), _) => name.clone(),
             _ => "configuration".into(),
         }
     }

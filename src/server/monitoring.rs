@@ -7,7 +7,7 @@ use trivet_node::Node;
 use trivet_node::monitor::{Collector, MonitorOptions};
 
 use super::config::Config;
-use super::links::Series;
+use super::links::LinkMetrics;
 use crate::ops::Recorder;
 
 /// Starts monitoring. It ends when the node stops.
@@ -23,7 +23,7 @@ pub(super) fn start(config: &Config, node: &Arc<Node>, control: &Arc<Control>, r
     control.show_problems();
     trivet_base::runtime::spawn(super::capacity::run(node.clone(), control.clone()));
 
-    let links = Series::start(node.clone(), control.clone());
+    let links = LinkMetrics::start(node.clone(), control.clone());
     let node = Arc::downgrade(node);
     recorder.append(move || {
         node.upgrade().map(|node| node.monitor().table_metrics() + &links.render()).unwrap_or_default()

@@ -25,8 +25,8 @@ const ELECTION_WAIT_MAX: Duration = Duration::from_secs(10);
 /// The failure of the check `replicas` until the first comparison.
 const NOT_COMPARED: &str = "this node has not compared its replicas with their leaders yet";
 
-type Verdict = Result<(), String>;
-type NodeCheck = fn(&Node) -> Verdict;
+type CheckResult = Result<(), String>;
+type NodeCheck = fn(&Node) -> CheckResult;
 
 /// Whether the node should receive requests. Each list contains the checks of the one before it.
 #[derive(Clone, Default)]
@@ -42,13 +42,13 @@ pub(super) struct Readiness {
 
 impl Readiness {
     /// Adds a check that every request needs.
-    pub fn require(&self, name: &'static str, test: impl Fn() -> Verdict + Clone + Send + Sync + 'static) {
+    pub fn require(&self, name: &'static str, test: impl Fn() -> CheckResult + Clone + Send + Sync + 'static) {
         self.any.set(name, test.clone());
         self.require_beyond_any(name, test);
     }
 
     /// Adds a check that only reads at the level `any` can do without.
-    fn require_beyond_any(&self, name: &'static str, test: impl Fn() -> Verdict + Clone + Send + Sync + 'static) {
+    fn require_beyond_any(&self, name: &'static str, test: impl Fn() -> CheckResult + Clone + Send + Sync + 'static) {
         self.all.set(name, test.clone());
         self.writes.set(name, test);
     }
@@ -140,12 +140,12 @@ async fn await_replicas(ready: &Readiness, node: &Node, needs_no_comparison: Nod
     node.notices().set(ProblemCode::ReplicaLags, None);
 }
 
-fn is_only_node(node: &Node) -> Verdict {
+fn is_only_node(node: &Node) -> CheckResult {
     let directory = node.directory();
     if is_replaying(node, &directory) || directory.nodes().count() > 1 { Err(NOT_COMPARED.into()) } else { Ok(()) }
 }
 
-fn is_new_and_empty(node: &Node) -> Verdict {
+fn is_new_and_empty(node: &Node) -> CheckResult {
     let directory = node.directory();
     let mut replicated = directory.groups().filter(|group| group.id != ShardId::SYSTEM && group.replicas.len() > 1);
     if is_replaying(node, &directory) || replicated.any(|group| group.replica_on(node.id()).is_some()) {
@@ -159,31 +159,31 @@ fn is_replaying(node: &Node, directory: &Directory) -> bool {
     directory.node(node.id()).is_some_and(|row| row.incarnation != node.member().incarnation())
 }
 
-fn has_not_failed(node: &Node) -> Verdict {
+fn has_not_failed(node: &Node) -> CheckResult {
     let fatal = node.fatal().borrow().clone();
     fatal.map_or(Ok(()), |error| Err(error.to_string()))
 }
 
-fn is_member(node: &Node) -> Verdict {
+fn is_member(node: &Node) -> CheckResult {
     node.member().identity().map(|_| ()).ok_or_else(|| "not a member of a cluster yet".into())
 }
 
-fn is_listed(node: &Node) -> Verdict {
+fn is_listed(node: &Node) -> CheckResult {
     node.directory().node(node.id()).map(|_| ()).ok_or_else(|| "the catalog does not list this node yet".into())
 }
 
-fn is_in_service(node: &Node) -> Verdict {
+fn is_in_service(node: &Node) -> CheckResult {
     node.directory().why_out_of_service(node.id(), node.clock().wall_ms()).map_or(Ok(()), Err)
 }
 
-fn is_not_fenced(node: &Node) -> Verdict {
+fn is_not_fenced(node: &Node) -> CheckResult {
     if node.directory().mirror().is_some_and(|row| row.role == MirrorRole::Fenced) {
         return Err("this cluster is fenced, and refuses clients; see `trivet mirror status`".into());
     }
     Ok(())
 }
 
-fn accepts_writes(node: &Node) -> Verdict {
+fn accepts_writes(node: &Node) -> CheckResult {
     match node.directory().passive_mirror() {
         Some(row) => Err(format!("this cluster is {}, and refuses writes", row.role.in_words())),
         None => Ok(()),

@@ -17,9 +17,9 @@ use trivet_raft as raft;
 use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
 
 use super::config::{self, Config};
-use super::links::Supervisor;
+use super::links::RunnerSupervisor;
 use super::readiness::{Readiness, check_node};
-use super::settings::Settings;
+use super::settings::LiveSettings;
 use super::settings::effects::{scrub, sizes};
 use super::{ConfigError, Error, damaged_store, memory_budget, metrics};
 use crate::ops::{self, Balancing, Checks, Endpoints, Http, Recorder};
@@ -87,7 +87,7 @@ async fn listen(purpose: &'static str, address: &str) -> Result<TcpListener, Err
 /// A node that runs in this process.
 pub struct Running {
     config: Config,
-    settings: Arc<Settings>,
+    settings: Arc<LiveSettings>,
     clock: Clock,
     ready: Readiness,
     http: Http,
@@ -183,7 +183,7 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     }
     super::security::report(&config, &node, [grpc_addr, http_addr]);
     super::monitoring::start(&config, &node, &control, &recorder);
-    let settings = Settings::start(&config, &node);
+    let settings = LiveSettings::start(&config, &node);
     check_node(&live, &ready, &node);
     let rendered = recorder.clone();
     http.mount(crate::console::start(&node, &control, move || rendered.render()));
@@ -231,9 +231,9 @@ impl Running {
     }
 
     /// Starts the link runner, if the configuration has one.
-    pub(super) fn start_link_runner(&self) -> Option<Supervisor> {
+    pub(super) fn start_link_runner(&self) -> Option<RunnerSupervisor> {
         let endpoint = reachable(&self.config.advertise, &self.config.advertise, self.grpc_addr().port());
-        self.config.links.is_on().then(|| Supervisor::start(&self.config, &endpoint, self.clock.clone()))
+        self.config.links.is_on().then(|| RunnerSupervisor::start(&self.config, &endpoint, self.clock.clone()))
     }
 
     /// Stops the node in order: it reports that it is not ready, gives load balancers time to notice that, and

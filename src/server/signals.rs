@@ -7,7 +7,7 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::config::memory;
-use super::links::Supervisor;
+use super::links::RunnerSupervisor;
 use super::{Config, Error, Flags, Running, damaged_store, load, print, running};
 use crate::ops::logs;
 
@@ -57,7 +57,7 @@ pub async fn run(config: Config) -> Result<(), Error> {
     run_with(config, |_| None).await
 }
 
-async fn run_with(config: Config, start_runner: fn(&Running) -> Option<Supervisor>) -> Result<(), Error> {
+async fn run_with(config: Config, start_runner: fn(&Running) -> Option<RunnerSupervisor>) -> Result<(), Error> {
     let system = |source| Error::System { what: "signals cannot be received".into(), source };
     let mut signals = Signals::new().map_err(system)?;
     let mut may_replace_store = config.checks.replicas_percent > 0;
@@ -79,36 +79,41 @@ async fn run_with(config: Config, start_runner: fn(&Running) -> Option<Superviso
 
         let runner = start_runner(&running);
         match serve_and_stop(&config, running, runner, &mut signals).await {
-            End::Signal => {
+            StopCause::Signal => {
                 tracing::info!("stopped");
                 return Ok(());
             }
-            End::Failure(error) => return Err(Error::Node(error)),
-            End::DamagedStore => may_replace_store = true,
+            StopCause::Failure(error) => return Err(Error::Node(error)),
+            StopCause::DamagedStore => may_replace_store = true,
         }
     }
 }
 
 /// Why a node has stopped.
-enum End {
+enum StopCause {
     Signal,
     Failure(trivet_base::types::Error),
     DamagedStore,
 }
 
-async fn serve_and_stop(config: &Config, running: Running, runner: Option<Supervisor>, signals: &mut Signals) -> End {
+async fn serve_and_stop(
+    config: &Config,
+    running: Running,
+    runner: Option<RunnerSupervisor>,
+    signals: &mut Signals,
+) -> StopCause {
     let on_signal = |name: &str| {
         tracing::info!(signal = name, "stopping; a second signal ends the process at once");
-        End::Signal
+        StopCause::Signal
     };
 
     let mut fatal = running.node().fatal();
     let mut end = tokio::select! {
         name = signals.next() => on_signal(name),
-        Ok(error) = fatal.wait_for(Option::is_some) => error.clone().map_or(End::Signal, End::Failure),
+        Ok(error) = fatal.wait_for(Option::is_some) => error.clone().map_or(StopCause::Signal, StopCause::Failure),
         () = damaged_store::must_be_replaced(&config.data, running.node()) => {
             tracing::warn!("stopping to replace the damaged store");
-            End::DamagedStore
+            StopCause::DamagedStore
         }
     };
 
@@ -126,7 +131,7 @@ async fn serve_and_stop(config: &Config, running: Running, runner: Option<Superv
             name = signals.next() => name,
         };
         // The node may take long to stop. A second signal shows that the operator does not want to wait.
-        if !matches!(end, End::DamagedStore) {
+        if !matches!(end, StopCause::DamagedStore) {
             tracing::warn!(signal = name, "received a second signal: the process ends at once");
             std::process::exit(SECOND_SIGNAL_EXIT);
         }

@@ -32,7 +32,7 @@ use crate::{Config, Error, Listeners, Running, start_on};
 /// How long the node may take until it is ready.
 const READY_MAX: Duration = Duration::from_secs(60);
 /// How often the readiness is checked.
-const READY_STEP: Duration = Duration::from_millis(5);
+const READY_INTERVAL: Duration = Duration::from_millis(5);
 
 /// A cluster of one node in this process.
 ///
@@ -116,7 +116,7 @@ async fn start_in(data: PathBuf, limits: Limits) -> Result<Running, Error> {
             running.stop().await;
             return Err(Error::Node(error));
         }
-        sleep(READY_STEP).await;
+        sleep(READY_INTERVAL).await;
     }
     Ok(running)
 }

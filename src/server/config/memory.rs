@@ -58,11 +58,11 @@ fn machine_bytes(meminfo: &str) -> Option<u64> {
 
 /// The configured budget or the default one, in MiB.
 pub fn budget_mb(config: &Config, available_bytes: Option<u64>) -> u64 {
-    let wanted = match config.memory_mb {
+    let desired = match config.memory_mb {
         0 => available_bytes.map_or(USUAL_BUDGET_MB, |bytes| (bytes >> 20) * DEFAULT_PERCENT / 100),
         chosen => chosen,
     };
-    wanted.clamp(BUDGET_MB_MIN, MEMORY_MB_MAX)
+    desired.clamp(BUDGET_MB_MIN, MEMORY_MB_MAX)
 }
 
 /// The part of a budget for all caches and the write buffer, in MiB.
@@ -97,19 +97,19 @@ pub fn derive(config: &mut Config, available_bytes: Option<u64>, is_set: impl Fn
 
     // The operator's sizes stay as they are. All others shrink by the same factor until they fit.
     let taken: u64 = chosen.iter().map(|(_, size, _)| **size).sum();
-    let wanted: u64 = automatic.iter().map(|(.., full)| *full).chain(full_shares_mb(budget)).sum();
-    let granted = caches_mb(budget).saturating_sub(taken).min(wanted);
+    let desired: u64 = automatic.iter().map(|(.., full)| *full).chain(full_shares_mb(budget)).sum();
+    let granted = caches_mb(budget).saturating_sub(taken).min(desired);
     for (_, size, full) in automatic {
-        *size = (full * granted / wanted).max(KEY_MB_MIN);
+        *size = (full * granted / desired).max(KEY_MB_MIN);
     }
 }
 
 /// The sizes of [`SHARES`] in MiB. They divide the memory that the caches with configuration keys leave.
 pub fn shares_mb(config: &Config, budget_mb: u64) -> [u64; 8] {
     let full = full_shares_mb(budget_mb);
-    let wanted: u64 = full.iter().sum();
-    let granted = caches_mb(budget_mb).saturating_sub(keys_mb(config)).min(wanted);
-    full.map(|size| (size * granted / wanted).max(SHARE_MB_MIN))
+    let desired: u64 = full.iter().sum();
+    let granted = caches_mb(budget_mb).saturating_sub(keys_mb(config)).min(desired);
+    full.map(|size| (size * granted / desired).max(SHARE_MB_MIN))
 }
 
 /// The percentage of their full size that the limits on requests and answers get.

@@ -24,7 +24,7 @@ const CONCURRENT_MAX: usize = 16;
 
 /// The age of a view.
 #[derive(Serialize)]
-pub(super) struct Age {
+pub(super) struct ViewAge {
     id: TableId,
     /// Whether the view still lacked versions of its sources at the last check.
     behind: bool,
@@ -33,7 +33,7 @@ pub(super) struct Age {
 }
 
 /// The ages of the views whose shards and sources respond in time.
-pub(super) async fn of_views(node: &Node) -> Vec<Age> {
+pub(super) async fn measure_views(node: &Node) -> Vec<ViewAge> {
     let directory = node.directory();
     let deadline = node.clock().now() + MEASURE_TIMEOUT;
     let views = directory.tables().filter(|entry| entry.descriptor.view.is_some());
@@ -42,9 +42,9 @@ pub(super) async fn of_views(node: &Node) -> Vec<Age> {
     ages.into_iter().flatten().flatten().collect()
 }
 
-async fn measure(node: &Node, view: &TableEntry) -> Result<Age> {
+async fn measure(node: &Node, view: &TableEntry) -> Result<ViewAge> {
     let id = view.descriptor.id;
-    let asked = node.clock().now();
+    let started = node.clock().now();
     let proof = node.freshness().measure(view).await?;
 
     let mut oldest = Timestamp::ZERO;
@@ -53,10 +53,10 @@ async fn measure(node: &Node, view: &TableEntry) -> Result<Age> {
         match proof.oldest_lagging(&sections(node, view).await?) {
             Some(position) => oldest = position,
             None => {
-                return Ok(Age {
+                return Ok(ViewAge {
                     id,
                     behind: false,
-                    age_ms: Some((node.clock().now() - asked).as_millis() as u64 + 1),
+                    age_ms: Some((node.clock().now() - started).as_millis() as u64 + 1),
                 });
             }
         }
@@ -64,13 +64,13 @@ async fn measure(node: &Node, view: &TableEntry) -> Result<Age> {
 
     // The view has not caught up, so only the wall clock gives its age.
     let age_ms = (oldest != Timestamp::ZERO).then(|| node.clock().wall_ms().saturating_sub(oldest.millis()));
-    Ok(Age { id, behind: true, age_ms })
+    Ok(ViewAge { id, behind: true, age_ms })
 }
 
 async fn sections(node: &Node, view: &TableEntry) -> Result<Vec<Watermark>> {
-    let asked = view.shards.iter().map(|shard| async move {
+    let requests = view.shards.iter().map(|shard| async move {
         let answer = node.views().shards.watermarks(view, &shard.start).await?;
         answer.sections(&Bytes::copy_from_slice(&shard.start), &Bytes::copy_from_slice(&shard.end))
     });
-    Ok(try_join_all(asked).await?.into_iter().flatten().collect())
+    Ok(try_join_all(requests).await?.into_iter().flatten().collect())
 }

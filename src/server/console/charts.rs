@@ -18,7 +18,7 @@ const NODES_MAX: usize = 8;
 
 /// How the values of several nodes, and of several intervals, become one.
 #[derive(Clone, Copy)]
-enum Measure {
+enum Aggregation {
     /// The sum over the nodes, and then the mean over the intervals.
     Sum(fn(&Sample) -> Option<f32>),
     Highest(fn(&Sample) -> Option<f32>),
@@ -26,25 +26,25 @@ enum Measure {
     Quantile(f64, fn(&Sample) -> &[Bucket]),
 }
 
-const MEASURES: [(&str, Measure); 12] = [
-    ("calls_per_second", Measure::Sum(|sample| Some(sample.reads_per_second? + sample.writes_per_second?))),
-    ("reads_per_second", Measure::Sum(|sample| sample.reads_per_second)),
-    ("writes_per_second", Measure::Sum(|sample| sample.writes_per_second)),
-    ("failures_per_second", Measure::Sum(|sample| sample.failures_per_second)),
-    ("call_p50_ms", Measure::Quantile(0.5, |sample| &sample.call_times)),
-    ("call_p99_ms", Measure::Quantile(0.99, |sample| &sample.call_times)),
-    ("sync_p99_ms", Measure::Quantile(0.99, |sample| &sample.sync_times)),
-    ("view_lag_ms", Measure::Highest(|sample| sample.view_lag_ms)),
-    ("leaders", Measure::Highest(|sample| sample.leaders)),
-    ("cores", Measure::Highest(|sample| sample.cores)),
-    ("memory_bytes", Measure::Highest(|sample| sample.memory_bytes)),
-    ("free_bytes", Measure::Lowest(|sample| sample.free_bytes)),
+const MEASURES: [(&str, Aggregation); 12] = [
+    ("calls_per_second", Aggregation::Sum(|sample| Some(sample.reads_per_second? + sample.writes_per_second?))),
+    ("reads_per_second", Aggregation::Sum(|sample| sample.reads_per_second)),
+    ("writes_per_second", Aggregation::Sum(|sample| sample.writes_per_second)),
+    ("failures_per_second", Aggregation::Sum(|sample| sample.failures_per_second)),
+    ("call_p50_ms", Aggregation::Quantile(0.5, |sample| &sample.call_times)),
+    ("call_p99_ms", Aggregation::Quantile(0.99, |sample| &sample.call_times)),
+    ("sync_p99_ms", Aggregation::Quantile(0.99, |sample| &sample.sync_times)),
+    ("view_lag_ms", Aggregation::Highest(|sample| sample.view_lag_ms)),
+    ("leaders", Aggregation::Highest(|sample| sample.leaders)),
+    ("cores", Aggregation::Highest(|sample| sample.cores)),
+    ("memory_bytes", Aggregation::Highest(|sample| sample.memory_bytes)),
+    ("free_bytes", Aggregation::Lowest(|sample| sample.free_bytes)),
 ];
 
 /// One value for each step, by the name of the measure.
 type Series = BTreeMap<&'static str, Vec<Option<f32>>>;
 /// The samples of each interval of one step.
-type Step<'a> = Vec<Vec<&'a Sample>>;
+type StepSamples<'a> = Vec<Vec<&'a Sample>>;
 
 /// The response of `/api/v1/charts`.
 #[derive(Debug, Serialize)]
@@ -60,7 +60,7 @@ pub(super) struct Charts {
 
 /// The part of the history that a page shows.
 #[derive(Clone, Copy)]
-pub(super) struct Window {
+pub(super) struct ChartWindow {
     /// The samples up to this time have been requested from all nodes.
     pub until_ms: u64,
     pub span_ms: u64,
@@ -70,7 +70,7 @@ pub(super) struct Window {
 
 impl Charts {
     /// Combines the samples of each node, which must be sorted by time. Former members count while they have samples.
-    pub fn of(samples: &BTreeMap<NodeId, Vec<Sample>>, members: &[NodeId], window: Window) -> Charts {
+    pub fn from_samples(samples: &BTreeMap<NodeId, Vec<Sample>>, members: &[NodeId], window: ChartWindow) -> Charts {
         let span_ms = window.span_ms.clamp(SPAN_MIN_MS, SAMPLES_KEPT_MS);
         let step_ms = span_ms.div_ceil(STEPS_MAX).next_multiple_of(SAMPLE_EVERY_MS);
         let last_ms = window.until_ms - window.until_ms % SAMPLE_EVERY_MS;
@@ -86,8 +86,8 @@ impl Charts {
         };
         let series = |nodes: &[NodeId]| -> Series {
             let interval = |at_ms: &u64| nodes.iter().filter_map(|node| find(node, *at_ms)).collect();
-            let steps: Vec<Step<'_>> = steps.iter().map(|step| step.iter().map(interval).collect()).collect();
-            let values = |measure: Measure| steps.iter().map(|step| measure.of(step)).collect();
+            let steps: Vec<StepSamples<'_>> = steps.iter().map(|step| step.iter().map(interval).collect()).collect();
+            let values = |measure: Aggregation| steps.iter().map(|step| measure.combine(step)).collect();
             MEASURES.into_iter().map(|(name, measure)| (name, values(measure))).collect()
         };
 
@@ -106,19 +106,19 @@ impl Charts {
     }
 }
 
-impl Measure {
-    fn of(self, step: &Step<'_>) -> Option<f32> {
+impl Aggregation {
+    fn combine(self, step: &StepSamples<'_>) -> Option<f32> {
         let all = step.iter().flatten().copied();
         match self {
-            Measure::Sum(value) => {
+            Aggregation::Sum(value) => {
                 // In the other order, load that moves to another node during the step would count twice.
                 let sum = |interval: &Vec<&Sample>| interval.iter().copied().filter_map(value).reduce(|a, b| a + b);
                 let sums: Vec<f32> = step.iter().filter_map(sum).collect();
                 (!sums.is_empty()).then(|| sums.iter().sum::<f32>() / sums.len() as f32)
             }
-            Measure::Highest(value) => all.filter_map(value).reduce(f32::max),
-            Measure::Lowest(value) => all.filter_map(value).reduce(f32::min),
-            Measure::Quantile(share, buckets) => quantile(share, all.flat_map(buckets)),
+            Aggregation::Highest(value) => all.filter_map(value).reduce(f32::max),
+            Aggregation::Lowest(value) => all.filter_map(value).reduce(f32::min),
+            Aggregation::Quantile(share, buckets) => quantile(share, all.flat_map(buckets)),
         }
     }
 }
@@ -155,7 +155,7 @@ mod tests {
     fn charts(span_ms: u64, nodes: Vec<Vec<Sample>>) -> Charts {
         let samples: BTreeMap<NodeId, Vec<Sample>> = (1..).map(NodeId).zip(nodes).collect();
         let members: Vec<NodeId> = samples.keys().copied().collect();
-        Charts::of(&samples, &members, Window { until_ms: NOW_MS + 4_999, span_ms, node: None })
+        Charts::from_samples(&samples, &members, ChartWindow { until_ms: NOW_MS + 4_999, span_ms, node: None })
     }
 
     #[test]
@@ -194,7 +194,8 @@ mod tests {
     fn a_large_cluster_has_series_only_for_the_requested_node() {
         let members: Vec<NodeId> = (1..=9).map(NodeId).collect();
         let shown = |node| {
-            let charts = Charts::of(&BTreeMap::new(), &members, Window { until_ms: NOW_MS, span_ms: 0, node });
+            let charts =
+                Charts::from_samples(&BTreeMap::new(), &members, ChartWindow { until_ms: NOW_MS, span_ms: 0, node });
             charts.nodes.into_keys().collect::<Vec<_>>()
         };
         assert_eq!([None, Some(NodeId(9)), Some(NodeId(10))].map(shown), [vec![], vec![9], vec![]]);

@@ -12,17 +12,17 @@ const COPY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The result of the last round of requests.
 #[derive(Default)]
-pub(super) struct Copies {
+pub(super) struct SampleCopies {
     /// When the round began, in milliseconds since 1970.
-    pub asked_ms: u64,
+    pub requested_ms: u64,
     /// Whether another node has returned the samples that this node lost when it stopped.
     restored: bool,
 }
 
-impl Copies {
+impl SampleCopies {
     /// Requests the new samples of all other nodes.
-    pub async fn renew(&self, node: &Node) -> Copies {
-        let asked_ms = node.clock().wall_ms();
+    pub async fn renew(&self, node: &Node) -> SampleCopies {
+        let requested_ms = node.clock().wall_ms();
         let members: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
         let others: Vec<NodeId> = members.iter().copied().filter(|id| *id != node.id()).collect();
 
@@ -37,7 +37,7 @@ impl Copies {
             let lost = members.iter().filter(|id| !responding.contains(id));
             restored = !join_all(lost.map(|of| copy(node, *from, *of, 0))).await.contains(&false);
         }
-        Copies { asked_ms, restored }
+        SampleCopies { requested_ms, restored }
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use serde::Serialize;
 use trivet_base::types::{Problem, ProblemCode};
 
-use super::picture::{Picture, Shard, ShardState};
+use super::picture::{Picture, ShardPicture, ShardState};
 
 /// Maximum number of events kept.
 const EVENTS_MAX: usize = 200;
@@ -27,7 +27,7 @@ enum Tone {
 
 /// A change of the cluster, as one sentence.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Event {
+pub(super) struct ClusterEvent {
     /// When this node noticed the change.
     at_ms: u64,
     tone: Tone,
@@ -36,7 +36,7 @@ pub(super) struct Event {
 
 /// The recent events, newest first.
 #[derive(Clone, Default, Serialize)]
-pub(super) struct Events(VecDeque<Event>);
+pub(super) struct Events(VecDeque<ClusterEvent>);
 
 type Sentences = Vec<(Tone, String)>;
 
@@ -49,7 +49,7 @@ impl Events {
         }
 
         for (tone, text) in [role, nodes, problems, tables, shards].into_iter().flat_map(|changes| changes(old, new)) {
-            self.0.push_front(Event { at_ms: new.at_ms, tone, text });
+            self.0.push_front(ClusterEvent { at_ms: new.at_ms, tone, text });
         }
 
         self.0.truncate(EVENTS_MAX);
@@ -80,9 +80,9 @@ fn role(old: &Picture, new: &Picture) -> Sentences {
 }
 
 fn nodes(old: &Picture, new: &Picture) -> Sentences {
-    let mut said = Vec::new();
+    let mut sentences = Vec::new();
     for pair in paired(&old.nodes, &new.nodes, |node| node.id) {
-        let mut say = |tone, id, text: &str| said.push((tone, format!("Node {id} {text}.")));
+        let mut say = |tone, id, text: &str| sentences.push((tone, format!("Node {id} {text}.")));
         match pair {
             (Some(was), Some(is)) => {
                 let led = old.shards.iter().filter(|shard| shard.leader == Some(is.id)).count();
@@ -108,7 +108,7 @@ fn nodes(old: &Picture, new: &Picture) -> Sentences {
             (None, None) => {}
         }
     }
-    said
+    sentences
 }
 
 /// One event for each code and node, because the sentence of a lasting problem contains changing numbers.
@@ -133,11 +133,11 @@ fn problems(old: &Picture, new: &Picture) -> Sentences {
 }
 
 fn tables(old: &Picture, new: &Picture) -> Sentences {
-    let mut said = Vec::new();
+    let mut sentences = Vec::new();
     for (was, is) in paired(&old.tables, &new.tables, |table| table.id) {
         let Some(table) = was.or(is) else { continue };
         let kind = if table.view.is_some() { "view" } else { "table" };
-        let mut say = |text: &str| said.push((Tone::Info, format!("The {kind} {} {text}.", table.name)));
+        let mut say = |text: &str| sentences.push((Tone::Info, format!("The {kind} {} {text}.", table.name)));
         let (Some(was), Some(is)) = (was, is) else {
             say(if is.is_some() { "was created" } else { "was dropped" });
             continue;
@@ -156,12 +156,12 @@ fn tables(old: &Picture, new: &Picture) -> Sentences {
             say(&format!("was renamed to {}", is.name));
         }
     }
-    said
+    sentences
 }
 
 /// What happened to a shard. Shards with the same change share one event.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Change {
+enum ShardChange {
     Stopped,
     Electing,
     TakenOver { by: u64, from: u64 },
@@ -171,30 +171,30 @@ enum Change {
     Complete,
 }
 
-fn changes(was: &Shard, is: &Shard, alive: &BTreeSet<u64>) -> Vec<Change> {
+fn changes(was: &ShardPicture, is: &ShardPicture, alive: &BTreeSet<u64>) -> Vec<ShardChange> {
     let state = match (was.state, is.state) {
         (was, is) if was == is => None,
-        (_, ShardState::Stopped) => Some(Change::Stopped),
-        (_, ShardState::Electing) => Some(Change::Electing),
-        (ShardState::Reduced, _) => Some(Change::Complete),
+        (_, ShardState::Stopped) => Some(ShardChange::Stopped),
+        (_, ShardState::Electing) => Some(ShardChange::Electing),
+        (ShardState::Reduced, _) => Some(ShardChange::Complete),
         _ => None,
     };
 
     // The first election of a new shard is part of its creation.
     let is_new = was.state == ShardState::Electing && was.last_leader.is_none();
     let leader = is.leader.filter(|_| is.leader != was.leader && !is_new).map(|node| match was.last_leader {
-        Some(from) if !alive.contains(&from) => Change::TakenOver { by: node, from },
-        Some(from) if was.leader.is_some() => Change::Transferred { from, to: node },
-        _ => Change::Elected { node },
+        Some(from) if !alive.contains(&from) => ShardChange::TakenOver { by: node, from },
+        Some(from) if was.leader.is_some() => ShardChange::Transferred { from, to: node },
+        _ => ShardChange::Elected { node },
     });
 
     let copies = is.holders().filter(|node| !was.holders().any(|held| held == *node));
-    copies.map(|to| Change::Copied { to }).chain(state).chain(leader).collect()
+    copies.map(|to| ShardChange::Copied { to }).chain(state).chain(leader).collect()
 }
 
 fn shards(old: &Picture, new: &Picture) -> Sentences {
     let alive = new.nodes.iter().filter(|node| node.alive).map(|node| node.id).collect();
-    let mut counts: BTreeMap<Change, usize> = BTreeMap::new();
+    let mut counts: BTreeMap<ShardChange, usize> = BTreeMap::new();
     for (was, is) in paired(&old.shards, &new.shards, |shard| shard.id).into_iter().filter_map(|(was, is)| was.zip(is))
     {
         for change in changes(was, is, &alive) {
@@ -205,17 +205,17 @@ fn shards(old: &Picture, new: &Picture) -> Sentences {
     let sentence = |(change, shards)| {
         let shards = count(shards);
         match change {
-            Change::Stopped => (Tone::Bad, format!("{shards} stopped serving, because too few copies respond.")),
-            Change::Electing => (Tone::Warn, format!("{shards} began to elect a leader. Calls wait meanwhile.")),
-            Change::TakenOver { by, from } => {
+            ShardChange::Stopped => (Tone::Bad, format!("{shards} stopped serving, because too few copies respond.")),
+            ShardChange::Electing => (Tone::Warn, format!("{shards} began to elect a leader. Calls wait meanwhile.")),
+            ShardChange::TakenOver { by, from } => {
                 (Tone::Good, format!("Node {by} took over {shards} from node {from}, with all acknowledged writes."))
             }
-            Change::Elected { node } => (Tone::Good, format!("Node {node} was elected to lead {shards}.")),
-            Change::Transferred { from, to } => {
+            ShardChange::Elected { node } => (Tone::Good, format!("Node {node} was elected to lead {shards}.")),
+            ShardChange::Transferred { from, to } => {
                 (Tone::Info, format!("Node {to} leads {shards} instead of node {from}."))
             }
-            Change::Copied { to } => (Tone::Info, format!("Node {to} receives a copy of {shards}.")),
-            Change::Complete => (Tone::Good, format!("All copies of {shards} respond again.")),
+            ShardChange::Copied { to } => (Tone::Info, format!("Node {to} receives a copy of {shards}.")),
+            ShardChange::Complete => (Tone::Good, format!("All copies of {shards} respond again.")),
         }
     };
     counts.into_iter().map(sentence).collect()

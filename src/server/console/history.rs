@@ -19,7 +19,7 @@ const EARLY_MAX_MS: u64 = 500;
 
 /// A sample as `/api/v1/history` shows it. A percentile is `None` if nothing was measured.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Point {
+pub(super) struct HistoryPoint {
     at_ms: u64,
     calls_per_second: Option<f32>,
     failures_per_second: Option<f32>,
@@ -32,9 +32,9 @@ pub(super) struct Point {
     free_bytes: Option<f32>,
 }
 
-impl From<Sample> for Point {
-    fn from(sample: Sample) -> Point {
-        Point {
+impl From<Sample> for HistoryPoint {
+    fn from(sample: Sample) -> HistoryPoint {
+        HistoryPoint {
             at_ms: sample.at_ms,
             calls_per_second: sample.calls_per_second,
             failures_per_second: sample.failures_per_second,
@@ -52,7 +52,7 @@ impl From<Sample> for Point {
 /// Turns the readings of one process into samples. No counter is ever compared across a restart.
 #[derive(Default)]
 pub(super) struct Sampler {
-    last: Option<(Instant, Reading)>,
+    last: Option<(Instant, MetricsReading)>,
 }
 
 impl Sampler {
@@ -62,14 +62,14 @@ impl Sampler {
     }
 
     /// The sample for the time since the last reading. Unlike the metric of calls, `rates` omits forwarded calls.
-    pub fn take(&mut self, now: Instant, wall_ms: u64, reading: Reading, rates: Rates) -> Option<Sample> {
+    pub fn take(&mut self, now: Instant, wall_ms: u64, reading: MetricsReading, rates: Rates) -> Option<Sample> {
         if self.last.as_ref().is_some_and(|(then, _)| now - *then < INTERVAL_MIN) {
             return None;
         }
 
         let sample = self.last.as_ref().map(|(then, last)| {
             let seconds = (now - *then).as_secs_f64();
-            let rate = |of: fn(&Reading) -> Option<f64>| Some(((of(&reading)? - of(last)?) / seconds) as f32);
+            let rate = |of: fn(&MetricsReading) -> Option<f64>| Some(((of(&reading)? - of(last)?) / seconds) as f32);
             Sample {
                 at_ms: (wall_ms + EARLY_MAX_MS) / SAMPLE_EVERY_MS * SAMPLE_EVERY_MS,
                 calls_per_second: rate(|reading| reading.calls),
@@ -93,11 +93,11 @@ impl Sampler {
 
 /// The metrics at one moment, each over all its labels.
 #[derive(Default)]
-pub(super) struct Reading {
+pub(super) struct MetricsReading {
     calls: Option<f64>,
     failures: Option<f64>,
-    call_times: Buckets,
-    sync_times: Buckets,
+    call_times: CumulativeBuckets,
+    sync_times: CumulativeBuckets,
     view_lag: f64,
     leaders: Option<f64>,
     processor_seconds: Option<f64>,
@@ -105,10 +105,10 @@ pub(super) struct Reading {
     free_bytes: Option<f64>,
 }
 
-impl Reading {
+impl MetricsReading {
     /// Parses Prometheus text.
-    pub fn parse(text: &str) -> Reading {
-        let mut reading = Reading::default();
+    pub fn parse(text: &str) -> MetricsReading {
+        let mut reading = MetricsReading::default();
         for line in text.lines() {
             let Some((series, value)) = line.rsplit_once(' ') else { continue };
             let Some(value) = value.parse().ok().filter(|value: &f64| value.is_finite()) else { continue };
@@ -144,9 +144,9 @@ fn waits_by_design(labels: &str) -> bool {
 
 /// A histogram: ascending bounds in seconds, each with the number of samples up to it.
 #[derive(Default)]
-struct Buckets(Vec<(f64, f64)>);
+struct CumulativeBuckets(Vec<(f64, f64)>);
 
-impl Buckets {
+impl CumulativeBuckets {
     fn add(&mut self, labels: &str, samples: f64) {
         let Some(bound) = label(labels, "le=\"").and_then(|bound| bound.parse().ok()) else { return };
         match self.0.binary_search_by(|(known, _)| known.total_cmp(&bound)) {
@@ -156,7 +156,7 @@ impl Buckets {
     }
 
     /// The buckets with the samples that `last` lacks.
-    fn since(&self, last: &Buckets) -> Vec<Bucket> {
+    fn since(&self, last: &CumulativeBuckets) -> Vec<Bucket> {
         let mut buckets = Vec::new();
         let mut lower = 0.0;
         let mut below = 0.0;
@@ -182,13 +182,13 @@ mod tests {
     use super::*;
 
     /// The points for readings at these wall times.
-    fn history_of(readings: impl IntoIterator<Item = (u64, String)>) -> Vec<Point> {
+    fn history_of(readings: impl IntoIterator<Item = (u64, String)>) -> Vec<HistoryPoint> {
         let mut sampler = Sampler::default();
         let start = Clock::system().now();
         let take = |(ms, text): (u64, String)| {
-            sampler.take(start + Duration::from_millis(ms), ms, Reading::parse(&text), Rates::default())
+            sampler.take(start + Duration::from_millis(ms), ms, MetricsReading::parse(&text), Rates::default())
         };
-        readings.into_iter().filter_map(take).map(Point::from).collect()
+        readings.into_iter().filter_map(take).map(HistoryPoint::from).collect()
     }
 
     fn calls(method: &str, samples: [u32; 3]) -> String {

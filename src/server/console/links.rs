@@ -6,13 +6,13 @@ use trivet_base::types::{LinkReport, LinkState, Result, RetainedLog};
 /// The response of `/api/v1/links`.
 #[derive(Default, Serialize)]
 pub(super) struct LinkList {
-    links: Vec<Entry>,
+    links: Vec<LinkSummary>,
     /// Why the links cannot be read.
     failure: Option<String>,
 }
 
 #[derive(Serialize)]
-struct Entry {
+struct LinkSummary {
     state: LinkState,
     lag_ms: u128,
     max_lag_ms: u128,
@@ -33,18 +33,18 @@ struct Entry {
 }
 
 impl LinkList {
-    pub(super) fn of(read: Result<Vec<LinkReport>>) -> LinkList {
+    pub(super) fn from_reports(read: Result<Vec<LinkReport>>) -> LinkList {
         match read {
-            Ok(links) => LinkList { links: links.into_iter().map(Entry::of).collect(), failure: None },
+            Ok(links) => LinkList { links: links.into_iter().map(LinkSummary::from_report).collect(), failure: None },
             Err(error) => LinkList { links: Vec::new(), failure: Some(error.message) },
         }
     }
 }
 
-impl Entry {
-    fn of(report: LinkReport) -> Entry {
+impl LinkSummary {
+    fn from_report(report: LinkReport) -> LinkSummary {
         let [from, to] = report.row.link.ends();
-        Entry {
+        LinkSummary {
             state: report.state(),
             lag_ms: report.lag().as_millis(),
             max_lag_ms: report.row.link.max_lag().as_millis(),

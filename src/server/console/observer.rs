@@ -15,18 +15,18 @@ use trivet_node::Node;
 use trivet_node::monitor::SamplesAsk;
 use trivet_wire::admin::{SlowEntry, TableLoads};
 
-use super::ages::{self, Age};
-use super::charts::{Charts, Window};
-use super::copies::Copies;
+use super::ages::{self, ViewAge};
+use super::charts::{ChartWindow, Charts};
+use super::copies::SampleCopies;
 use super::events::Events;
-use super::history::{Point, Reading, Sampler};
+use super::history::{HistoryPoint, MetricsReading, Sampler};
 use super::links::LinkList;
 use super::picture::Picture;
 
 /// How long an answer is shared. Pages refresh once a second.
 const SHARED_FOR: Duration = Duration::from_millis(900);
 /// Interval between two checks of the local state.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// Pause after a survey without a browser, for each node. All nodes together survey once in this time on average.
 const PAUSE_PER_NODE: Duration = Duration::from_secs(2);
 /// The console shows the slow calls up to this age.
@@ -43,48 +43,48 @@ type Metrics = Arc<dyn Fn() -> String + Send + Sync>;
 
 /// The response of `/api/v1/cluster`.
 #[derive(Default, Serialize)]
-pub(super) struct Survey {
+pub(super) struct ClusterSurvey {
     #[serde(flatten)]
     picture: Picture,
     events: Events,
-    backups: Vec<Backup>,
+    backups: Vec<ExpectedBackup>,
 }
 
 /// A directory or bucket that expects its next backup.
 #[derive(Serialize)]
-struct Backup {
+struct ExpectedBackup {
     place: String,
     due_ms: u64,
 }
 
 /// The response of `/api/v1/tables`.
 #[derive(Default, Serialize)]
-pub(super) struct Tables {
+pub(super) struct TableSurvey {
     #[serde(flatten)]
     loads: TableLoads,
-    views: Vec<Age>,
+    views: Vec<ViewAge>,
 }
 
 /// The response of `/api/v1/history`.
 #[derive(Serialize)]
-pub(super) struct Past {
-    points: Vec<Point>,
+pub(super) struct NodeHistory {
+    points: Vec<HistoryPoint>,
     events: Events,
 }
 
 /// The newest answer to one question, and until when it is shared.
-type Shared<T> = tokio::sync::Mutex<(Arc<T>, Option<Instant>)>;
+type SharedAnswer<T> = tokio::sync::Mutex<(Arc<T>, Option<Instant>)>;
 
 /// The state of a node's console.
 pub(super) struct Observer {
     node: Weak<Node>,
     control: Weak<Control>,
     clock: Clock,
-    survey: Shared<Survey>,
-    tables: Shared<Tables>,
-    links: Shared<LinkList>,
-    slow_entries: Shared<SlowEntries>,
-    copies: Shared<Copies>,
+    survey: SharedAnswer<ClusterSurvey>,
+    tables: SharedAnswer<TableSurvey>,
+    links: SharedAnswer<LinkList>,
+    slow_entries: SharedAnswer<SlowEntries>,
+    copies: SharedAnswer<SampleCopies>,
 }
 
 impl Observer {
@@ -94,11 +94,11 @@ impl Observer {
             node: Arc::downgrade(node),
             control: Arc::downgrade(control),
             clock: node.clock().clone(),
-            survey: Shared::default(),
-            tables: Shared::default(),
-            links: Shared::default(),
-            slow_entries: Shared::default(),
-            copies: Shared::default(),
+            survey: SharedAnswer::default(),
+            tables: SharedAnswer::default(),
+            links: SharedAnswer::default(),
+            slow_entries: SharedAnswer::default(),
+            copies: SharedAnswer::default(),
         });
 
         spawn(observer.clone().record(metrics));
@@ -115,7 +115,7 @@ impl Observer {
     /// the node begins to stop, so that no request keeps the storage open.
     async fn share<T, F>(
         &self,
-        shared: &Shared<T>,
+        shared: &SharedAnswer<T>,
         ask: impl FnOnce(Arc<Node>, Arc<Control>, Arc<T>) -> F,
     ) -> Option<Arc<T>>
     where
@@ -137,7 +137,7 @@ impl Observer {
     }
 
     /// The cluster as its nodes report it.
-    pub async fn survey(&self) -> Option<Arc<Survey>> {
+    pub async fn survey(&self) -> Option<Arc<ClusterSurvey>> {
         self.share(&self.survey, |node, control, last| async move {
             // Nodes report at once, even if the status then waits for a silent one.
             let at_ms = node.clock().wall_ms();
@@ -149,24 +149,25 @@ impl Observer {
             let mut events = last.events.clone();
             events.add(&last.picture, &picture);
             let regular = directory.holds().filter(|(_, hold)| hold.awaits_next);
-            let backups = regular.map(|(place, hold)| Backup { place: place.to_owned(), due_ms: hold.until_ms });
-            Survey { picture, events, backups: backups.collect() }
+            let backups =
+                regular.map(|(place, hold)| ExpectedBackup { place: place.to_owned(), due_ms: hold.until_ms });
+            ClusterSurvey { picture, events, backups: backups.collect() }
         })
         .await
     }
 
     /// The load of the tables and the age of the views.
-    pub async fn tables(&self) -> Option<Arc<Tables>> {
+    pub async fn tables(&self) -> Option<Arc<TableSurvey>> {
         self.share(&self.tables, |node, control, _| async move {
-            let (loads, views) = futures::join!(control.table_loads(), ages::of_views(&node));
-            Tables { loads, views }
+            let (loads, views) = futures::join!(control.table_loads(), ages::measure_views(&node));
+            TableSurvey { loads, views }
         })
         .await
     }
 
     /// The links with their status.
     pub async fn links(&self) -> Option<Arc<LinkList>> {
-        self.share(&self.links, |_, control, _| async move { LinkList::of(control.links().await) }).await
+        self.share(&self.links, |_, control, _| async move { LinkList::from_reports(control.links().await) }).await
     }
 
     /// The slow calls of all nodes, with their keys.
@@ -177,24 +178,24 @@ impl Observer {
 
     /// The series of the cluster for the last `span_ms`, and those of one node or of each.
     pub async fn charts(&self, span_ms: u64, only: Option<NodeId>) -> Option<Charts> {
-        let until_ms = self.copy().await?.asked_ms.saturating_sub(SAMPLE_DELAY_MS);
+        let until_ms = self.copy().await?.requested_ms.saturating_sub(SAMPLE_DELAY_MS);
         let node = self.running()?;
 
         let known = node.monitor().samples();
         let members = node.directory().nodes().map(|row| row.id).collect::<Vec<_>>();
         let samples =
             known.nodes().into_iter().map(|node| (node, known.of(SamplesAsk { node, after_ms: 0 }))).collect();
-        Some(Charts::of(&samples, &members, Window { until_ms, span_ms, node: only }))
+        Some(Charts::from_samples(&samples, &members, ChartWindow { until_ms, span_ms, node: only }))
     }
 
     /// What this node has recorded. It asks no other node.
-    pub async fn past(&self) -> Past {
+    pub async fn history(&self) -> NodeHistory {
         let events = self.survey.lock().await.0.events.clone();
         let own = |node: Arc<Node>| node.monitor().samples().of(SamplesAsk { node: node.id(), after_ms: 0 });
-        Past { points: self.running().into_iter().flat_map(own).map(Point::from).collect(), events }
+        NodeHistory { points: self.running().into_iter().flat_map(own).map(HistoryPoint::from).collect(), events }
     }
 
-    async fn copy(&self) -> Option<Arc<Copies>> {
+    async fn copy(&self) -> Option<Arc<SampleCopies>> {
         self.share(&self.copies, |node, _, last| async move { last.renew(&node).await }).await
     }
 
@@ -210,7 +211,7 @@ impl Observer {
         while self.running().is_some() {
             let metrics = metrics.clone();
             // Rendering reads files in /proc.
-            if let Ok(reading) = spawn_blocking(move || Reading::parse(&metrics())).await
+            if let Ok(reading) = spawn_blocking(move || MetricsReading::parse(&metrics())).await
                 && let Some(node) = self.running()
             {
                 let monitor = node.monitor();
@@ -225,15 +226,15 @@ impl Observer {
     async fn watch(self: Arc<Self>) {
         let mut surveyed = None;
         loop {
-            sleep(LOOK_EVERY).await;
-            let Some(signs) = self.running().map(|node| Signs::of(&node)) else { return };
+            sleep(CHECK_EVERY).await;
+            let Some(signals) = self.running().map(|node| ChangeSignals::observe(&node)) else { return };
 
-            if surveyed.as_ref() != Some(&signs) || !self.survey.lock().await.0.picture.healthy {
+            if surveyed.as_ref() != Some(&signals) || !self.survey.lock().await.0.picture.healthy {
                 // A shared answer may be older than the change.
                 self.survey.lock().await.1 = None;
                 self.survey().await;
-                sleep(PAUSE_PER_NODE * signs.alive.len() as u32).await;
-                surveyed = Some(signs);
+                sleep(PAUSE_PER_NODE * signals.alive.len() as u32).await;
+                surveyed = Some(signals);
             }
         }
     }
@@ -241,17 +242,17 @@ impl Observer {
 
 /// The local state that changes when something happens in the cluster.
 #[derive(PartialEq, Eq)]
-struct Signs {
+struct ChangeSignals {
     revision: Timestamp,
     alive: Vec<bool>,
     leaders: Vec<Option<NodeId>>,
     slow_disk: bool,
 }
 
-impl Signs {
-    fn of(node: &Node) -> Signs {
+impl ChangeSignals {
+    fn observe(node: &Node) -> ChangeSignals {
         let directory = node.directory();
-        Signs {
+        ChangeSignals {
             revision: directory.revision(),
             alive: directory.nodes().map(|row| node.member().is_alive(row.id)).collect(),
             leaders: node.replicas().of_tables().iter().map(|shard| shard.leader().map(|(_, node)| node)).collect(),

@@ -26,9 +26,9 @@ pub(super) struct Picture {
     pub healthy: bool,
     pub problems: Vec<Problem>,
     pub notes: Vec<String>,
-    pub nodes: Vec<Member>,
-    pub tables: Vec<Table>,
-    pub shards: Vec<Shard>,
+    pub nodes: Vec<NodePicture>,
+    pub tables: Vec<TablePicture>,
+    pub shards: Vec<ShardPicture>,
     preferred_zone: Option<String>,
     pub mirror: Option<Pairing>,
 }
@@ -44,7 +44,7 @@ pub(super) struct Pairing {
 
 /// A node of the cluster, whether it responds or not.
 #[derive(Serialize)]
-pub(super) struct Member {
+pub(super) struct NodePicture {
     pub id: u64,
     pub alive: bool,
     pub standing: String,
@@ -61,17 +61,17 @@ pub(super) struct Member {
 
 /// A table or view.
 #[derive(Serialize)]
-pub(super) struct Table {
+pub(super) struct TablePicture {
     pub id: TableId,
     pub name: String,
     pub shards: usize,
     copies: u32,
-    pub view: Option<View>,
+    pub view: Option<ViewPicture>,
 }
 
 /// A view, without its definition, which can contain values.
 #[derive(Serialize)]
-pub(super) struct View {
+pub(super) struct ViewPicture {
     pub state: &'static str,
     sources: Vec<TableId>,
 }
@@ -93,7 +93,7 @@ pub(super) enum ShardState {
 
 /// A shard. Its replicas are named by their nodes.
 #[derive(Serialize)]
-pub(super) struct Shard {
+pub(super) struct ShardPicture {
     pub id: u64,
     table: String,
     pub state: ShardState,
@@ -120,17 +120,17 @@ impl Picture {
     /// The picture of a status. Rates and new leaders follow from the comparison with the `last` picture.
     pub fn new(status: ClusterStatus, at_ms: u64, last: &Picture) -> Picture {
         let alive = status.nodes.iter().filter(|node| node.alive).map(|node| node.id.0).collect();
-        let known: BTreeMap<u64, &Shard> = last.shards.iter().map(|shard| (shard.id, shard)).collect();
+        let known: BTreeMap<u64, &ShardPicture> = last.shards.iter().map(|shard| (shard.id, shard)).collect();
         let named = status.tables.iter().flat_map(|table| table.shards.iter().map(|shard| (&*table.table.name, shard)));
         let shards = named.chain(status.system.iter().map(|shard| (CATALOG, shard))).map(|(table, details)| {
-            let mut shard = Shard::new(table, details, &alive);
+            let mut shard = ShardPicture::new(table, details, &alive);
             if let Some(was) = known.get(&shard.id) {
                 shard.compare(was, last.at_ms, at_ms);
             }
             shard
         });
 
-        let nodes = status.nodes.into_iter().map(|node| Member {
+        let nodes = status.nodes.into_iter().map(|node| NodePicture {
             id: node.id.0,
             alive: node.alive,
             standing: node.standing,
@@ -153,7 +153,7 @@ impl Picture {
             notes: status.notes.iter().filter(is_no_problem).map(|note| without_key(note)).collect(),
             problems: status.findings,
             nodes: nodes.collect(),
-            tables: status.tables.iter().map(Table::new).collect(),
+            tables: status.tables.iter().map(TablePicture::new).collect(),
             shards: shards.collect(),
             preferred_zone: None,
             mirror: None,
@@ -174,8 +174,8 @@ impl Picture {
     }
 }
 
-impl Table {
-    fn new(TableDetails { table, shards }: &TableDetails) -> Table {
+impl TablePicture {
+    fn new(TableDetails { table, shards }: &TableDetails) -> TablePicture {
         let view = table.view.as_ref().map(|view| {
             let state = match view {
                 ViewDescriptor { paused: true, .. } => "paused",
@@ -183,14 +183,14 @@ impl Table {
                 ViewDescriptor { rebuilding: true, .. } => "rebuilding",
                 _ => "building",
             };
-            View { state, sources: view.sources.clone() }
+            ViewPicture { state, sources: view.sources.clone() }
         });
-        Table { id: table.id, name: table.name.clone(), shards: shards.len(), copies: table.replication, view }
+        TablePicture { id: table.id, name: table.name.clone(), shards: shards.len(), copies: table.replication, view }
     }
 }
 
-impl Shard {
-    fn new(table: &str, details: &ShardDetails, alive: &BTreeSet<u64>) -> Shard {
+impl ShardPicture {
+    fn new(table: &str, details: &ShardDetails, alive: &BTreeSet<u64>) -> ShardPicture {
         let nodes = |voter: bool| -> Vec<u64> {
             details.replicas.iter().filter(|replica| replica.voter == voter).map(|replica| replica.node.0).collect()
         };
@@ -213,7 +213,7 @@ impl Shard {
 
         // A leader that has lost its majority still claims to lead, but commits nothing.
         let leader = details.leader.map(|node| node.0).filter(|_| state != ShardState::Stopped);
-        Shard {
+        ShardPicture {
             id: details.id.0,
             table: table.to_owned(),
             state,
@@ -230,7 +230,7 @@ impl Shard {
         }
     }
 
-    fn compare(&mut self, was: &Shard, then_ms: u64, now_ms: u64) {
+    fn compare(&mut self, was: &ShardPicture, then_ms: u64, now_ms: u64) {
         // Only the leader measures the size, and the data does not shrink during an election.
         self.bytes = self.bytes.or(was.bytes);
 

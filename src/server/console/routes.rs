@@ -79,7 +79,7 @@ async fn cluster(State(observer): State<Arc<Observer>>) -> Response {
 }
 
 async fn history(State(observer): State<Arc<Observer>>) -> Response {
-    Json(observer.past().await).into_response()
+    Json(observer.history().await).into_response()
 }
 
 async fn links(State(observer): State<Arc<Observer>>) -> Response {

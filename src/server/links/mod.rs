@@ -9,6 +9,6 @@ mod series;
 mod settings;
 mod supervisor;
 
-pub(crate) use series::Series;
+pub(crate) use series::LinkMetrics;
 pub use settings::Links;
-pub(crate) use supervisor::Supervisor;
+pub(crate) use supervisor::RunnerSupervisor;

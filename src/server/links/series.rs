@@ -17,12 +17,12 @@ const READ_EVERY: Duration = Duration::from_secs(2);
 
 /// The links and the mirror on which this node reports.
 #[derive(Clone, Default)]
-pub(crate) struct Series(Arc<Mutex<(Vec<LinkReport>, Option<MirrorReport>)>>);
+pub(crate) struct LinkMetrics(Arc<Mutex<(Vec<LinkReport>, Option<MirrorReport>)>>);
 
-impl Series {
+impl LinkMetrics {
     /// Follows the links until the node begins to stop.
-    pub(crate) fn start(node: Arc<Node>, control: Arc<Control>) -> Series {
-        let series = Series::default();
+    pub(crate) fn start(node: Arc<Node>, control: Arc<Control>) -> LinkMetrics {
+        let series = LinkMetrics::default();
         let shown = series.0.clone();
         spawn(async move {
             let follow = async {
@@ -67,13 +67,13 @@ impl Series {
             metric("trivet_link_retained_bytes", "gauge", "Log that PostgreSQL keeps", |link| {
                 link.status.retained.unwrap_or_default().bytes as f64
             }),
-            of_mirror(mirror.as_ref()),
+            render_mirror(mirror.as_ref()),
         ]
         .concat()
     }
 }
 
-fn of_mirror(report: Option<&MirrorReport>) -> String {
+fn render_mirror(report: Option<&MirrorReport>) -> String {
     let gauge = |name: &str, help: &str, series: Option<String>| {
         let series = series.map(|series| format!("{name}{series}\n")).unwrap_or_default();
         format!("# HELP {name} {help}; on the catalog's leader\n# TYPE {name} gauge\n{series}\n")

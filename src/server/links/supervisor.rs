@@ -18,17 +18,17 @@ const STABLE_AFTER: Duration = Duration::from_secs(60);
 const TOKEN_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The task that starts and restarts the runner.
-pub(crate) struct Supervisor {
+pub(crate) struct RunnerSupervisor {
     stopping: CancellationToken,
     task: Task<()>,
 }
 
-impl Supervisor {
+impl RunnerSupervisor {
     /// Starts the runner of the node at `endpoint`.
-    pub(crate) fn start(config: &Config, endpoint: &str, clock: Clock) -> Supervisor {
+    pub(crate) fn start(config: &Config, endpoint: &str, clock: Clock) -> RunnerSupervisor {
         let stopping = CancellationToken::new();
         let task = spawn(supervise(child::command(config, endpoint), config.links.clone(), clock, stopping.clone()));
-        Supervisor { stopping, task }
+        RunnerSupervisor { stopping, task }
     }
 
     /// Returns when the runner has ended.

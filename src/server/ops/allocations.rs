@@ -9,7 +9,7 @@ use std::cell::Cell;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A thread adds this many allocations to the total at once. So the total lags by less than this for each thread.
-const STEP: u64 = 256;
+const BATCH_SIZE: u64 = 256;
 
 static TOTAL: AtomicU64 = AtomicU64::new(0);
 
@@ -32,8 +32,8 @@ pub(super) fn total() -> u64 {
 fn count() {
     let own = OWN.get().wrapping_add(1);
     OWN.set(own);
-    if own.is_multiple_of(STEP) {
-        TOTAL.fetch_add(STEP, Ordering::Relaxed);
+    if own.is_multiple_of(BATCH_SIZE) {
+        TOTAL.fetch_add(BATCH_SIZE, Ordering::Relaxed);
     }
 }
 
@@ -81,9 +81,9 @@ mod tests {
             allocator.dealloc(allocator.alloc_zeroed(small), small);
         };
         std::thread::scope(|threads| {
-            threads.spawn(|| (0..STEP).for_each(three));
-            threads.spawn(|| (0..STEP).for_each(three));
+            threads.spawn(|| (0..BATCH_SIZE).for_each(three));
+            threads.spawn(|| (0..BATCH_SIZE).for_each(three));
         });
-        assert_eq!(total(), 2 * 3 * STEP);
+        assert_eq!(total(), 2 * 3 * BATCH_SIZE);
     }
 }

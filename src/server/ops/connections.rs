@@ -35,7 +35,7 @@ pub(super) fn connections_max() -> usize {
 }
 
 /// The open connections of the HTTP port.
-pub(super) struct Connections {
+pub(super) struct HttpConnections {
     max: usize,
     clock: Clock,
     opened: Instant,
@@ -49,7 +49,7 @@ pub(super) struct Connections {
 
 /// The use of one connection.
 pub(super) struct Activity {
-    all: Arc<Connections>,
+    all: Arc<HttpConnections>,
     /// The time of the last use, in nanoseconds since the port was opened.
     used: AtomicU64,
     /// Number of requests in progress, and how many of them are sending a stream.
@@ -57,25 +57,25 @@ pub(super) struct Activity {
     streams: AtomicUsize,
 }
 
-/// The entry of a connection in [`Connections`]. Dropping it removes the entry.
-pub(super) struct Place {
+/// The entry of a connection in [`HttpConnections`]. Dropping it removes the entry.
+pub(super) struct ConnectionSlot {
     id: u64,
     activity: Arc<Activity>,
 }
 
 /// A request in progress.
-pub(super) struct Busy {
+pub(super) struct ActiveRequest {
     activity: Arc<Activity>,
     is_stream: bool,
     /// Number of requests that were in progress when this one began.
     others: usize,
 }
 
-impl Connections {
-    pub(super) fn new(max: usize, clock: Clock) -> Arc<Connections> {
+impl HttpConnections {
+    pub(super) fn new(max: usize, clock: Clock) -> Arc<HttpConnections> {
         let opened = clock.now();
         let sockets = Mutex::default();
-        Arc::new(Connections { max, clock, opened, next_id: 0.into(), busy: 0.into(), sockets })
+        Arc::new(HttpConnections { max, clock, opened, next_id: 0.into(), busy: 0.into(), sockets })
     }
 
     fn now(&self) -> u64 {
@@ -87,7 +87,7 @@ impl Connections {
     }
 
     /// Adds a connection. At the limit, closes another one.
-    pub(super) fn enter(self: &Arc<Self>, stream: &impl AsFd) -> io::Result<Place> {
+    pub(super) fn enter(self: &Arc<Self>, stream: &impl AsFd) -> io::Result<ConnectionSlot> {
         let socket = stream.as_fd().try_clone_to_owned()?.into();
         let mut sockets = self.sockets.lock();
 
@@ -103,7 +103,7 @@ impl Connections {
         let id = self.next_id.fetch_add(1, Relaxed);
         let activity = self.new_activity();
         sockets.insert(id, (activity.clone(), socket));
-        Ok(Place { id, activity })
+        Ok(ConnectionSlot { id, activity })
     }
 
     /// Closes the connections that are idle, and those whose reader has stalled. A call has its own deadline.
@@ -133,9 +133,9 @@ fn close(socket: &TcpStream) {
 
 impl Activity {
     /// Marks the connection as busy until the result is dropped.
-    pub(super) fn begin(self: &Arc<Self>) -> Busy {
+    pub(super) fn begin(self: &Arc<Self>) -> ActiveRequest {
         self.requests.fetch_add(1, Relaxed);
-        Busy { activity: self.clone(), is_stream: false, others: self.all.busy.fetch_add(1, Relaxed) }
+        ActiveRequest { activity: self.clone(), is_stream: false, others: self.all.busy.fetch_add(1, Relaxed) }
     }
 
     fn touch(&self) {
@@ -143,7 +143,7 @@ impl Activity {
     }
 }
 
-impl Busy {
+impl ActiveRequest {
     /// Refuses a data request if only the connections reserved for probes are free.
     pub(super) fn check_limit(&self) -> Result<()> {
         let limit = self.activity.all.max * BUSY_MAX / (BUSY_MAX + RESERVED);
@@ -174,7 +174,7 @@ impl Busy {
     }
 }
 
-impl Drop for Busy {
+impl Drop for ActiveRequest {
     fn drop(&mut self) {
         self.note_progress();
         self.activity.streams.fetch_sub(self.is_stream.into(), Relaxed);
@@ -183,15 +183,15 @@ impl Drop for Busy {
     }
 }
 
-impl Place {
+impl ConnectionSlot {
     pub(super) fn activity(&self) -> Arc<Activity> {
         self.activity.clone()
     }
 }
 
-impl Guard for Place {}
+impl Guard for ConnectionSlot {}
 
-impl Drop for Place {
+impl Drop for ConnectionSlot {
     fn drop(&mut self) {
         self.activity.all.sockets.lock().remove(&self.id);
     }
@@ -206,18 +206,18 @@ mod tests {
     use super::*;
 
     /// Opens a connection, and returns its place and its socket.
-    fn connect(all: &Arc<Connections>, listener: &TcpListener) -> (Place, TcpStream) {
+    fn connect(all: &Arc<HttpConnections>, listener: &TcpListener) -> (ConnectionSlot, TcpStream) {
         let socket = TcpStream::connect(listener.local_addr().expect("bound")).expect("it listens");
         (all.enter(&socket).expect("a descriptor"), socket)
     }
 
-    fn is_open((_, socket): &(Place, TcpStream)) -> bool {
+    fn is_open((_, socket): &(ConnectionSlot, TcpStream)) -> bool {
         { socket }.write_all(b"x").is_ok()
     }
 
     #[tokio::test(start_paused = true)]
     async fn idle_connections_and_stalled_streams_are_closed_but_calls_are_not() {
-        let all = Connections::new(9, Clock::system());
+        let all = HttpConnections::new(9, Clock::system());
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let [idle, calling, stalled] = [(); 3].map(|()| connect(&all, &listener));
         let _call = calling.0.activity.begin();
@@ -231,7 +231,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_new_connection_replaces_an_idle_one_and_data_leave_a_reserve() {
-        let all = Connections::new(3, Clock::system());
+        let all = HttpConnections::new(3, Clock::system());
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let [first, second, idle] = [(); 3].map(|()| connect(&all, &listener));
         let calls = [&first, &second].map(|(place, _)| place.activity.begin());

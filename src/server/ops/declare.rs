@@ -17,7 +17,7 @@ use metrics::{
 /// Runs `describe`, and registers every described metric with the current recorder.
 pub fn declare(describe: impl FnOnce()) {
     with_recorder(|recorder| {
-        let declaring = Declaring { recorder, described: RefCell::default(), registered: RefCell::default() };
+        let declaring = DeclaringRecorder { recorder, described: RefCell::default(), registered: RefCell::default() };
         with_local_recorder(&declaring, describe);
 
         // A metric that its module has registered with labels must not also appear without them.
@@ -29,30 +29,30 @@ pub fn declare(describe: impl FnOnce()) {
             let key = Key::from_name(name);
             let metadata = Metadata::new(module_path!(), Level::INFO, None);
             match kind {
-                Kind::Counter => drop(recorder.register_counter(&key, &metadata)),
-                Kind::Gauge => drop(recorder.register_gauge(&key, &metadata)),
-                Kind::Histogram => drop(recorder.register_histogram(&key, &metadata)),
+                MetricKind::Counter => drop(recorder.register_counter(&key, &metadata)),
+                MetricKind::Gauge => drop(recorder.register_gauge(&key, &metadata)),
+                MetricKind::Histogram => drop(recorder.register_histogram(&key, &metadata)),
             }
         }
     });
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Kind {
+enum MetricKind {
     Counter,
     Gauge,
     Histogram,
 }
 
 /// Passes all calls on to the recorder. Collects the names of the metrics that are described or registered.
-struct Declaring<'a> {
+struct DeclaringRecorder<'a> {
     recorder: &'a dyn Recorder,
-    described: RefCell<BTreeSet<(Kind, String)>>,
+    described: RefCell<BTreeSet<(MetricKind, String)>>,
     registered: RefCell<BTreeSet<String>>,
 }
 
-impl Declaring<'_> {
-    fn describe(&self, kind: Kind, name: &KeyName) {
+impl DeclaringRecorder<'_> {
+    fn describe(&self, kind: MetricKind, name: &KeyName) {
         self.described.borrow_mut().insert((kind, name.as_str().to_owned()));
     }
 
@@ -61,19 +61,19 @@ impl Declaring<'_> {
     }
 }
 
-impl Recorder for Declaring<'_> {
+impl Recorder for DeclaringRecorder<'_> {
     fn describe_counter(&self, name: KeyName, unit: Option<Unit>, description: SharedString) {
-        self.describe(Kind::Counter, &name);
+        self.describe(MetricKind::Counter, &name);
         self.recorder.describe_counter(name, unit, description);
     }
 
     fn describe_gauge(&self, name: KeyName, unit: Option<Unit>, description: SharedString) {
-        self.describe(Kind::Gauge, &name);
+        self.describe(MetricKind::Gauge, &name);
         self.recorder.describe_gauge(name, unit, description);
     }
 
     fn describe_histogram(&self, name: KeyName, unit: Option<Unit>, description: SharedString) {
-        self.describe(Kind::Histogram, &name);
+        self.describe(MetricKind::Histogram, &name);
         self.recorder.describe_histogram(name, unit, description);
     }
 

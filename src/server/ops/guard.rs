@@ -22,9 +22,9 @@ use trivet_control::{Control, LOGIN_LASTS};
 use trivet_node::security::{Gatekeeper, Permit, TrustedProxies};
 use trivet_wire::access::LoginRequest;
 
-use super::connections::Busy;
+use super::connections::ActiveRequest;
 use super::listener::Visitor;
-use crate::rest::{self, Arrival, Gateway, Refusal};
+use crate::rest::{self, Gateway, HttpArrival, Refusal};
 use crate::service::Recipient;
 
 /// The name of the cookie. Browsers accept a cookie with this prefix only over TLS, and only for the host that sets it.
@@ -36,7 +36,7 @@ const LOGOUT: &str = "/api/v1/logout";
 const SESSION: &str = "/api/v1/session";
 
 /// The settings and the parts of the node that the checks need.
-pub(super) struct Guard {
+pub(super) struct HttpGuard {
     /// Whether the node runs with TLS.
     pub(super) tls: bool,
     /// The host names under which the console answers without TLS.
@@ -50,7 +50,7 @@ pub(super) struct Guard {
 }
 
 /// Adds the routes of logins, and guards all routes.
-pub(super) fn guarded(routes: Router, guard: Arc<Guard>) -> Router {
+pub(super) fn guarded(routes: Router, guard: Arc<HttpGuard>) -> Router {
     let logins = Router::new()
         .route(LOGIN, post(login).layer(DefaultBodyLimit::max(LOGIN_BYTES_MAX)))
         .route(LOGOUT, post(logout))
@@ -59,7 +59,7 @@ pub(super) fn guarded(routes: Router, guard: Arc<Guard>) -> Router {
 }
 
 async fn check(
-    State(guard): State<Arc<Guard>>,
+    State(guard): State<Arc<HttpGuard>>,
     ConnectInfo(mut visitor): ConnectInfo<Visitor>,
     request: Request,
     next: Next,
@@ -91,7 +91,7 @@ async fn require_monitor(permit: &Permit) -> Result<()> {
     permit.check(|caller| caller.require(Need::Cluster(Right::Monitor)))
 }
 
-impl Guard {
+impl HttpGuard {
     /// Counts a response for the budget of answers. The budget may refuse a report, which has passed no gRPC service.
     async fn count(&self, response: Response, recipient: Arc<Recipient>, is_report: bool) -> Result<Response, Refusal> {
         let budget = self.gateway.read().as_ref().map(|gateway| gateway.answers().clone());
@@ -105,7 +105,7 @@ impl Guard {
     }
 
     /// Serves a data route. The cookie does not count here, so no page can act with the login of a browser.
-    async fn serve_data(&self, visitor: Visitor, busy: &Busy, request: Request) -> Result<Response, Refusal> {
+    async fn serve_data(&self, visitor: Visitor, busy: &ActiveRequest, request: Request) -> Result<Response, Refusal> {
         if !visitor.peer.tls {
             self.check_host(request.headers())?;
         }
@@ -113,7 +113,7 @@ impl Guard {
 
         let authorization = request.headers().get(header::AUTHORIZATION).cloned();
         let gateway = self.gateway.read().clone();
-        let mut response = rest::serve(Arrival { gateway, peer: visitor.peer, authorization }, request).await?;
+        let mut response = rest::serve(HttpArrival { gateway, peer: visitor.peer, authorization }, request).await?;
         // Without this, a page of another site could show a value as an image.
         response.headers_mut().insert("cross-origin-resource-policy", HeaderValue::from_static("same-origin"));
         Ok(response)
@@ -143,7 +143,7 @@ impl Guard {
         if path.starts_with("/api/") {
             let authorization = token.and_then(|token| HeaderValue::try_from(token).ok());
             let gateway = self.gateway.read().clone();
-            request.extensions_mut().insert(Arrival { gateway, peer: visitor.peer.clone(), authorization });
+            request.extensions_mut().insert(HttpArrival { gateway, peer: visitor.peer.clone(), authorization });
         }
         request.extensions_mut().insert(ConnectInfo(visitor));
         Ok(next.run(request).await)
@@ -205,7 +205,7 @@ enum Login {
 
 /// `Json` requires its content type, which the form of another site cannot send.
 async fn login(
-    State(guard): State<Arc<Guard>>,
+    State(guard): State<Arc<HttpGuard>>,
     ConnectInfo(visitor): ConnectInfo<Visitor>,
     Json(login): Json<Login>,
 ) -> Result<Response, Refusal> {
@@ -222,7 +222,7 @@ async fn login(
 }
 
 async fn logout(
-    State(guard): State<Arc<Guard>>,
+    State(guard): State<Arc<HttpGuard>>,
     ConnectInfo(visitor): ConnectInfo<Visitor>,
     headers: HeaderMap,
 ) -> Result<Response, Refusal> {
@@ -231,7 +231,7 @@ async fn logout(
 }
 
 async fn session(
-    State(guard): State<Arc<Guard>>,
+    State(guard): State<Arc<HttpGuard>>,
     ConnectInfo(visitor): ConnectInfo<Visitor>,
     version: Version,
     headers: HeaderMap,

@@ -12,13 +12,13 @@ use trivet_base::runtime::Instant;
 /// The time within which a load balancer checks twice. The slowest common interval is 30 seconds.
 const TWO_PROBES_WITHIN: Duration = Duration::from_secs(70);
 
-type Test = dyn Fn() -> Result<(), String> + Send + Sync;
-type Named = Vec<(&'static str, Arc<Test>)>;
+type CheckFn = dyn Fn() -> Result<(), String> + Send + Sync;
+type NamedChecks = Vec<(&'static str, Arc<CheckFn>)>;
 
 /// A list of named checks. All clones share it.
 #[derive(Clone, Default)]
 pub struct Checks {
-    named: Arc<RwLock<Named>>,
+    named: Arc<RwLock<NamedChecks>>,
 }
 
 /// The result of one check.

@@ -25,9 +25,9 @@ use trivet_base::runtime::{self, Clock, Task};
 use trivet_control::Control;
 use trivet_node::security::{Certificates, Gatekeeper, TrustedProxies};
 
-use super::connections::Connections;
-use super::guard::{Guard, guarded};
-use super::listener::{Bounded, Visitor};
+use super::connections::HttpConnections;
+use super::guard::{HttpGuard, guarded};
+use super::listener::{BoundedListener, Visitor};
 use super::{Checks, Probes, Recorder};
 use crate::rest::Gateway;
 
@@ -67,13 +67,13 @@ pub struct Http {
     address: SocketAddr,
     closing: CancellationToken,
     served: Task<()>,
-    connections: Arc<Connections>,
-    pages: Pages,
-    guard: Arc<Guard>,
+    connections: Arc<HttpConnections>,
+    pages: MountedRoutes,
+    guard: Arc<HttpGuard>,
 }
 
 /// Further routes, which exist only once the node has started.
-type Pages = Arc<OnceLock<Router>>;
+type MountedRoutes = Arc<OnceLock<Router>>;
 
 impl Http {
     /// Serves HTTP on this listener until [`Http::close`] is called.
@@ -99,14 +99,14 @@ impl Http {
         let address = listener.local_addr()?;
         let closing = CancellationToken::new();
         let signal = closing.clone().cancelled_owned();
-        let bounded = Bounded::new(listener, endpoints.certificates.clone());
+        let bounded = BoundedListener::new(listener, endpoints.certificates.clone());
         let connections = bounded.connections();
 
-        let pages = Pages::default();
+        let pages = MountedRoutes::default();
         let tls = endpoints.certificates.is_some();
         let hosts = endpoints.hosts.clone();
         let proxies = balancing.proxies.clone();
-        let guard = Arc::new(Guard { tls, hosts, proxies, node: OnceLock::new(), gateway: RwLock::new(None) });
+        let guard = Arc::new(HttpGuard { tls, hosts, proxies, node: OnceLock::new(), gateway: RwLock::new(None) });
         let routes = guarded(router(endpoints, balancing, writes, pages.clone()), guard.clone());
 
         let serve = axum::serve(bounded, routes.into_make_service_with_connect_info::<Visitor>())
@@ -162,7 +162,7 @@ async fn not_found() -> Response {
     (StatusCode::NOT_FOUND, "not found; see / for the valid paths\n").into_response()
 }
 
-fn router(endpoints: Endpoints, balancing: Balancing, writes: Checks, pages: Pages) -> Router {
+fn router(endpoints: Endpoints, balancing: Balancing, writes: Checks, pages: MountedRoutes) -> Router {
     Router::new()
         .route("/", get(page))
         .route("/metrics", get(metrics))

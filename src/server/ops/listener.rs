@@ -13,7 +13,7 @@ use tokio::net::{TcpListener, TcpStream};
 use trivet_base::runtime::{self, Clock, Guarded, Instant};
 use trivet_node::security::{Certificates, MaybeTls, Peer, Port, is_handshake};
 
-use super::connections::{Activity, Connections, Place, connections_max};
+use super::connections::{Activity, ConnectionSlot, HttpConnections, connections_max};
 use crate::service::{Recipient, Watched, show_progress};
 
 /// How often idle connections are closed.
@@ -23,7 +23,7 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 /// How long a connection to a node with TLS may take to send its first bytes and to complete its handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
-type Accepted = (Guarded<Watched<MaybeTls>, Place>, Visitor);
+type Accepted = (Guarded<Watched<MaybeTls>, ConnectionSlot>, Visitor);
 
 /// The other end of a connection.
 #[derive(Clone)]
@@ -39,37 +39,37 @@ impl fmt::Debug for Visitor {
     }
 }
 
-impl Connected<IncomingStream<'_, Bounded>> for Visitor {
-    fn connect_info(stream: IncomingStream<'_, Bounded>) -> Visitor {
+impl Connected<IncomingStream<'_, BoundedListener>> for Visitor {
+    fn connect_info(stream: IncomingStream<'_, BoundedListener>) -> Visitor {
         stream.remote_addr().clone()
     }
 }
 
 /// A listener that limits the number of connections.
-pub(super) struct Bounded {
+pub(super) struct BoundedListener {
     listener: TcpListener,
     certificates: Option<Arc<Certificates>>,
-    open: Arc<Connections>,
+    open: Arc<HttpConnections>,
     clock: Clock,
     next_sweep: Instant,
     handshakes: FuturesUnordered<BoxFuture<'static, Option<Accepted>>>,
 }
 
-impl Bounded {
-    pub(super) fn new(listener: TcpListener, certificates: Option<Arc<Certificates>>) -> Bounded {
+impl BoundedListener {
+    pub(super) fn new(listener: TcpListener, certificates: Option<Arc<Certificates>>) -> BoundedListener {
         let clock = Clock::system();
-        let open = Connections::new(connections_max(), clock.clone());
+        let open = HttpConnections::new(connections_max(), clock.clone());
         let next_sweep = clock.now();
-        Bounded { listener, certificates, open, clock, next_sweep, handshakes: FuturesUnordered::new() }
+        BoundedListener { listener, certificates, open, clock, next_sweep, handshakes: FuturesUnordered::new() }
     }
 
-    pub(super) fn connections(&self) -> Arc<Connections> {
+    pub(super) fn connections(&self) -> Arc<HttpConnections> {
         self.open.clone()
     }
 }
 
-impl Listener for Bounded {
-    type Io = Guarded<Watched<MaybeTls>, Place>;
+impl Listener for BoundedListener {
+    type Io = Guarded<Watched<MaybeTls>, ConnectionSlot>;
     type Addr = Visitor;
 
     async fn accept(&mut self) -> Accepted {
@@ -82,8 +82,8 @@ impl Listener for Bounded {
                 }
                 next = self.listener.accept() => {
                     match next.and_then(|(stream, _)| Ok((self.open.enter(&stream)?, stream))) {
-                        Ok((place, stream)) => {
-                            self.handshakes.push(Box::pin(greet(stream, place, self.certificates.clone())));
+                        Ok((slot, stream)) => {
+                            self.handshakes.push(Box::pin(greet(stream, slot, self.certificates.clone())));
                         }
                         Err(_) => runtime::sleep(ACCEPT_PAUSE).await,
                     }
@@ -98,7 +98,7 @@ impl Listener for Bounded {
     }
 }
 
-async fn greet(stream: TcpStream, place: Place, certificates: Option<Arc<Certificates>>) -> Option<Accepted> {
+async fn greet(stream: TcpStream, slot: ConnectionSlot, certificates: Option<Arc<Certificates>>) -> Option<Accepted> {
     let greeting = async {
         stream.set_nodelay(true)?;
         show_progress(&stream);
@@ -116,6 +116,6 @@ async fn greet(stream: TcpStream, place: Place, certificates: Option<Arc<Certifi
     };
 
     let (stream, peer) = runtime::timeout(HANDSHAKE_TIMEOUT, greeting).await?.ok()?;
-    let visitor = Visitor { peer: Arc::new(peer), activity: place.activity(), recipient: Arc::default() };
-    Some((Guarded::new(Watched::new(stream, visitor.recipient.clone()), place), visitor))
+    let visitor = Visitor { peer: Arc::new(peer), activity: slot.activity(), recipient: Arc::default() };
+    Some((Guarded::new(Watched::new(stream, visitor.recipient.clone()), slot), visitor))
 }

@@ -33,7 +33,9 @@ const FOLDERS: &[(&str, &[&str])] = &[
 
 /// Modules that had another name in a release, with today's name. A filter may use either.
 const RENAMED: &[(&str, &str)] = &[
+    ("channel::link", "channel::transport"),
     ("control::standing", "control::node_states"),
+    ("peers::links", "peers::connections"),
     ("raft::birth", "raft::initial_state"),
     ("router::door", "router::entry_point"),
     ("service::door", "service::entry_point"),

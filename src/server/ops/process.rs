@@ -8,8 +8,8 @@ use std::fs;
 use parking_lot::Mutex;
 use trivet_control::ProcessorReading;
 
-use cgroup::Groups;
-use meter::Meter;
+use cgroup::ControlGroups;
+use meter::QuotaMeter;
 
 /// Clock ticks per second in /proc (USER_HZ). It is 100 on every Linux platform that Trivet supports.
 const TICKS_PER_SECOND: f64 = 100.0;
@@ -31,16 +31,16 @@ pub struct ProcessorTime {
 
 /// Reads the current processor time; `None` if the system does not report it.
 pub fn processor_time() -> Option<ProcessorTime> {
-    static METER: Mutex<Meter> = Mutex::new(Meter::new());
+    static METER: Mutex<QuotaMeter> = Mutex::new(QuotaMeter::new());
     // Lock first, so that the meter gets the readings in their order.
     let mut meter = METER.lock();
-    Some(meter.read(real_time()?, Groups::own().and_then(|groups| groups.quota())))
+    Some(meter.read(real_time()?, ControlGroups::own().and_then(|groups| groups.quota())))
 }
 
 /// Reads the counters of the real machine and of the quota, for a node with this many threads.
 pub fn processor_reading(machine: u64, threads: u32) -> Option<ProcessorReading> {
     let ProcessorTime { cores, used_ms, idle_ms, .. } = real_time()?;
-    let quota = Groups::own().and_then(|groups| groups.quota());
+    let quota = ControlGroups::own().and_then(|groups| groups.quota());
     let (quota, throttled_ms) = (quota.map(|quota| quota.cores), quota.map_or(0, |quota| quota.throttled_ms));
     Some(ProcessorReading { machine, cores: cores.min(threads).into(), quota, used_ms, idle_ms, throttled_ms })
 }
@@ -53,7 +53,7 @@ fn real_time() -> Option<ProcessorTime> {
 
 /// The memory that the cgroup of this process allows, in bytes; `None` without a limit.
 pub fn memory_limit() -> Option<u64> {
-    Groups::own()?.memory_bytes()
+    ControlGroups::own()?.memory_bytes()
 }
 
 /// Returns the user and system time of a process in seconds, from its /proc/PID/stat.

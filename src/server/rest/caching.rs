@@ -10,7 +10,7 @@ use axum::http::{HeaderMap, HeaderValue, header};
 
 /// The lifetime of a response in caches, in whole seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Lifetime {
+pub(super) struct CacheLifetime {
     /// The age of the state, rounded up.
     age: u64,
     /// The age at which the response is stale.
@@ -19,14 +19,19 @@ pub(super) struct Lifetime {
     is_public: bool,
 }
 
-impl Lifetime {
+impl CacheLifetime {
     /// The lifetime of a state that is at most `age` old, and has a row that expires after `expires_in`.
-    pub(super) fn new(max_age: Duration, age: Duration, expires_in: Option<Duration>, is_public: bool) -> Lifetime {
+    pub(super) fn new(
+        max_age: Duration,
+        age: Duration,
+        expires_in: Option<Duration>,
+        is_public: bool,
+    ) -> CacheLifetime {
         let age = age.as_secs().saturating_add(1);
         let at_expiry = expires_in.map_or(u64::MAX, |left| age.saturating_add(left.as_secs()));
         // Caches need not understand greater numbers.
         let max_age = max_age.as_secs().min(at_expiry).min(i32::MAX as u64);
-        Lifetime { age, max_age, is_public }
+        CacheLifetime { age, max_age, is_public }
     }
 
     fn nginx_seconds(self) -> u64 {
@@ -40,7 +45,7 @@ impl Lifetime {
     }
 
     pub(super) fn write_to(self, headers: &mut HeaderMap) {
-        let Lifetime { age, max_age, is_public } = self;
+        let CacheLifetime { age, max_age, is_public } = self;
         let control = if is_public {
             headers.insert("x-accel-expires", self.nginx_seconds().into());
             format!("public, max-age=0, s-maxage={max_age}")
@@ -64,7 +69,7 @@ mod tests {
             samples.iter().flat_map(|&a| samples.iter().flat_map(move |&b| samples.map(|c| (a, b, c))))
         {
             let ms = Duration::from_millis;
-            let lifetime = Lifetime::new(ms(max_age), ms(age), Some(ms(expires_in)), true);
+            let lifetime = CacheLifetime::new(ms(max_age), ms(age), Some(ms(expires_in)), true);
             let allowed_ms = max_age.saturating_sub(age).min(expires_in);
             let standard_ms = lifetime.max_age.saturating_sub(lifetime.age) * 1_000;
             let nginx_ms = if lifetime.nginx_seconds() > 0 { (lifetime.nginx_seconds() + 1) * 1_000 } else { 0 };

@@ -12,12 +12,12 @@ use trivet_base::types::{Error, Reason, Result, parse_duration};
 use trivet_node::security::Peer;
 
 use super::gateway::Gateway;
-use super::methods::{self, Unary};
+use super::methods::{self, UnaryMethod};
 use super::plain_json::Dialect;
 use super::refusal::Refusal;
 use crate::service::inbound::Reservation;
 use crate::service::protections::CONDITION_HEADERS;
-use crate::service::{Framed, IdempotencyKey, Messages, Origin};
+use crate::service::{CallOrigin, FramedRequest, IdempotencyKey, ResponseMessages};
 
 /// The timeout of a call, as a duration such as `500ms`.
 const TIMEOUT_HEADER: &str = "trivet-timeout";
@@ -28,7 +28,7 @@ const KEY_HEADER: &str = "idempotency-key";
 
 /// The facts about a request that the HTTP port has established.
 #[derive(Clone)]
-pub struct Arrival {
+pub struct HttpArrival {
     /// `None` while the node starts or stops.
     pub gateway: Option<Arc<Gateway>>,
     /// The caller's connection, with the address that a trusted proxy has named.
@@ -41,7 +41,7 @@ pub struct Arrival {
 /// JSON, and all requests if the setting `http_data` says so.
 pub struct Caller {
     pub(super) gateway: Arc<Gateway>,
-    origin: Origin,
+    origin: CallOrigin,
     key: Option<String>,
 }
 
@@ -49,14 +49,14 @@ impl<S: Send + Sync> FromRequestParts<S> for Caller {
     type Rejection = Refusal;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Caller, Refusal> {
-        let arrival = parts.extensions.get::<Arrival>().cloned();
+        let arrival = parts.extensions.get::<HttpArrival>().cloned();
         Caller::new(arrival.ok_or_else(|| Error::internal("the request has not passed the guard of the port"))?, parts)
     }
 }
 
 impl Caller {
-    pub(super) fn new(arrival: Arrival, request: &Parts) -> Result<Caller, Refusal> {
-        let Arrival { gateway, peer, authorization } = arrival;
+    pub(super) fn new(arrival: HttpArrival, request: &Parts) -> Result<Caller, Refusal> {
+        let HttpArrival { gateway, peer, authorization } = arrival;
         let gateway = gateway
             .ok_or_else(|| Error::new(Reason::NotReady, "this node is starting or stopping: use another node"))?;
         if !gateway.is_open_to(&peer, request.version, &request.headers) {
@@ -78,7 +78,7 @@ impl Caller {
         }
 
         let key = single(headers, KEY_HEADER)?.map(IdempotencyKey::parse).transpose()?.map(str::to_owned);
-        Ok(Caller { gateway, origin: Origin { peer, metadata: metadata(headers, authorization)? }, key })
+        Ok(Caller { gateway, origin: CallOrigin { peer, metadata: metadata(headers, authorization)? }, key })
     }
 
     /// Calls a unary method such as `/trivet.v1.Kv/Get` with ProtoJSON. Returns ProtoJSON, or the error.
@@ -95,7 +95,7 @@ impl Caller {
 
     pub(super) async fn transcode(
         &self,
-        method: &'static Unary,
+        method: &'static UnaryMethod,
         json: Bytes,
         dialect: Dialect,
         memory: Option<Reservation>,
@@ -115,11 +115,11 @@ impl Caller {
     }
 
     /// Calls a method, and returns the messages of its response.
-    pub(super) async fn open(&self, method: &'static str, request: &impl Message) -> Result<Messages> {
-        self.send(method, Framed::encode(request)?).await
+    pub(super) async fn open(&self, method: &'static str, request: &impl Message) -> Result<ResponseMessages> {
+        self.send(method, FramedRequest::encode(request)?).await
     }
 
-    async fn send(&self, method: &'static str, request: Framed) -> Result<Messages> {
+    async fn send(&self, method: &'static str, request: FramedRequest) -> Result<ResponseMessages> {
         let key = self.key.as_ref().map(|key| IdempotencyKey::new(key, method, request.message()));
         self.gateway.services.call(method, self.origin.clone(), key, request).await
     }
@@ -160,7 +160,7 @@ pub(super) fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'
 }
 
 /// Whether a browser reports that a page of another origin has caused the request. Browsers send `Sec-Fetch-Site` only
-/// to HTTPS and to loopback addresses. Elsewhere, they send `Origin` with every write and every read by a script.
+/// to HTTPS and to loopback addresses. Elsewhere, they send `CallOrigin` with every write and every read by a script.
 fn is_from_another_site(headers: &HeaderMap) -> bool {
     if let Some(site) = headers.get("sec-fetch-site") {
         return site != "same-origin" && site != "none";

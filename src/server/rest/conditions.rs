@@ -34,7 +34,7 @@ fn tags(headers: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &[u8]> {
 
 /// The tests of a write, of which one must hold; none without a condition. A condition that the node cannot test is
 /// refused, never ignored.
-pub(super) fn of_write(headers: &HeaderMap) -> Result<Vec<Test>> {
+pub(super) fn tests_of_write(headers: &HeaderMap) -> Result<Vec<Test>> {
     // RFC 9110 has If-Match take the place of the date.
     let has_if_match = headers.contains_key(header::IF_MATCH);
     if headers.contains_key(header::IF_UNMODIFIED_SINCE) && !has_if_match {

@@ -8,13 +8,13 @@ use axum::response::{IntoResponse, Response};
 use trivet_base::types::Error;
 
 use super::body::BodyLimit;
-use super::caller::{Arrival, Caller};
+use super::caller::{Caller, HttpArrival};
 use super::parameters::{self, BOUNDS, DIALECT, PAGE, Parameters};
 use super::plain_json::Dialect;
-use super::reads::Read;
+use super::reads::RowRead;
 use super::refusal::Refusal;
-use super::routes::{Action, ROUTES, Route, Segments};
-use super::writes::Write;
+use super::routes::{ROUTES, Route, RouteAction, Segments};
+use super::writes::RowWrite;
 use super::{conditions, events, methods, openapi};
 
 /// Whether a path belongs to the data routes. They check the caller's rights themselves, through the gRPC services.
@@ -23,7 +23,7 @@ pub fn is_data_path(path: &str) -> bool {
 }
 
 /// Answers a request for a data path.
-pub async fn serve(arrival: Arrival, request: Request) -> Result<Response, Refusal> {
+pub async fn serve(arrival: HttpArrival, request: Request) -> Result<Response, Refusal> {
     let (request, body) = request.into_parts();
     dispatch(Caller::new(arrival, &request)?, &request, body).await
 }
@@ -71,27 +71,27 @@ async fn serve_route(
 
     let caller = caller.without_conditions();
     match (route.action, key) {
-        (Action::Describe, _) => {
+        (RouteAction::Describe, _) => {
             caller.admit(route.path).await?;
             Ok(([(header::CONTENT_TYPE, "application/json")], openapi::document()).into_response())
         }
-        (Action::Follow, _) => Box::pin(events::follow(caller, table, &parameters, headers)).await,
-        (Action::Read, None) => Read::new(&caller, table, &parameters)?.page(&parameters).await,
-        (Action::Read, Some(_)) if parameters.has_any(BOUNDS) || parameters.has_any(PAGE) => {
+        (RouteAction::Follow, _) => Box::pin(events::follow(caller, table, &parameters, headers)).await,
+        (RouteAction::Read, None) => RowRead::new(&caller, table, &parameters)?.page(&parameters).await,
+        (RouteAction::Read, Some(_)) if parameters.has_any(BOUNDS) || parameters.has_any(PAGE) => {
             Err(Error::invalid("`key` selects one row: leave out the parameters of a page").into())
         }
-        (Action::Read, Some(key)) => Read::new(&caller, table, &parameters)?.row(key, headers).await,
+        (RouteAction::Read, Some(key)) => RowRead::new(&caller, table, &parameters)?.row(key, headers).await,
         (_, None) => Err(Error::invalid("the request names no row: add its key to the path, or send `?key=`").into()),
-        (Action::Delete, Some(key)) => Write::new(&caller, table, key, headers)?.delete().await,
-        (Action::Put, Some(key)) => {
-            let write = Write::new(&caller, table, key, headers)?;
+        (RouteAction::Delete, Some(key)) => RowWrite::new(&caller, table, key, headers)?.delete().await,
+        (RouteAction::Put, Some(key)) => {
+            let write = RowWrite::new(&caller, table, key, headers)?;
             let ttl_ms = parameters.millis("ttl")?;
             let limit = BodyLimit::of_value(caller.gateway.services.limits());
             let (value, _) = limit.read(&caller, route.path, headers, body).await?;
             write.put(value, ttl_ms).await
         }
-        (Action::Increment, Some(key)) => {
-            let write = Write::new(&caller, table, key, headers)?;
+        (RouteAction::Increment, Some(key)) => {
+            let write = RowWrite::new(&caller, table, key, headers)?;
             let ttl_ms = parameters.millis("ttl")?;
             let (json, _) = BodyLimit::SMALL.read(&caller, route.path, headers, body).await?;
             write.increment(&json, ttl_ms).await

@@ -18,18 +18,18 @@ use trivet_wire::proto::v1::{self, changes_request};
 use super::caller::{Caller, decoded, single};
 use super::parameters::{Bounds, Parameters, parse_cursor, show_cursor};
 use super::refusal::Refusal;
-use super::rows::Shown;
-use crate::service::Messages;
+use super::rows::JsonRow;
+use crate::service::ResponseMessages;
 
 const CHANGES: &str = "/trivet.v1.Kv/Changes";
 /// The second header keeps nginx from buffering the events.
 const HEADERS: [(&str, &str); 2] = [("content-type", "text/event-stream"), ("x-accel-buffering", "no")];
 
 /// The state of a stream.
-enum Source {
+enum EventStream {
     /// The start position is known, and the gRPC stream is not open yet.
     Positioned(Box<(Caller, v1::ChangesRequest)>),
-    Open(Messages),
+    Open(ResponseMessages),
 }
 
 /// Starts a stream. An error before the first event is an ordinary error response.
@@ -68,9 +68,9 @@ pub(super) async fn follow(
         // The client needs an id before the first change. Otherwise it would reconnect at a later "now", and miss some.
         let start: v1::ChangesResponse = caller.unary("/trivet.v1.Kv/ChangesPage", &request).await?;
         request.cursor = start.cursor.clone();
-        (Some(Ok(events_of(&start)?)), Source::Positioned(Box::new((caller, request))))
+        (Some(Ok(events_of(&start)?)), EventStream::Positioned(Box::new((caller, request))))
     } else {
-        (None, Source::Open(caller.open(CHANGES, &request).await?))
+        (None, EventStream::Open(caller.open(CHANGES, &request).await?))
     };
 
     let rest = stream::try_unfold(source, next_page);
@@ -78,20 +78,20 @@ pub(super) async fn follow(
     Ok((HEADERS, Body::from_stream(text)).into_response())
 }
 
-async fn next_page(source: Source) -> Result<Option<(String, Source)>> {
+async fn next_page(source: EventStream) -> Result<Option<(String, EventStream)>> {
     let mut messages = match source {
-        Source::Positioned(start) => start.0.open(CHANGES, &start.1).await?,
-        Source::Open(messages) => messages,
+        EventStream::Positioned(start) => start.0.open(CHANGES, &start.1).await?,
+        EventStream::Open(messages) => messages,
     };
     let Some(message) = messages.next().await? else { return Ok(None) };
-    Ok(Some((events_of(&decoded(message)?)?, Source::Open(messages))))
+    Ok(Some((events_of(&decoded(message)?)?, EventStream::Open(messages))))
 }
 
 fn events_of(page: &v1::ChangesResponse) -> Result<String> {
     let mut text = String::new();
     for (at, change) in page.changes.iter().enumerate() {
         // JSON escapes line breaks, so no value can end its event early.
-        let json = serde_json::to_string(&Shown::from(change)).map_err(|error| Error::internal(error.to_string()))?;
+        let json = serde_json::to_string(&JsonRow::from(change)).map_err(|error| Error::internal(error.to_string()))?;
         text.extend([if at == 0 { "data: " } else { "\ndata: " }, &json, "\n"]);
     }
     text.extend(["id: ", &show_cursor(&page.cursor), "\n\n"]);

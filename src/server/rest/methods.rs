@@ -13,7 +13,7 @@ use trivet_wire::proto::DESCRIPTORS;
 use super::body::without_bom;
 use super::plain_json::{Dialect, PlainMessage};
 use super::proto_json::to_protobuf;
-use crate::service::Framed;
+use crate::service::FramedRequest;
 
 /// A longer message is converted on a thread for blocking work, so that it delays no other call.
 const INLINE_BYTES_MAX: usize = 64 << 10;
@@ -26,31 +26,31 @@ static LONG_CONVERSIONS: Semaphore = Semaphore::const_new(LONG_CONVERSIONS_MAX);
 pub(super) static POOL: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(DESCRIPTORS).expect("the embedded descriptors are valid"));
 
-static METHODS: LazyLock<BTreeMap<String, Unary>> = LazyLock::new(|| {
+static METHODS: LazyLock<BTreeMap<String, UnaryMethod>> = LazyLock::new(|| {
     let mut all = BTreeMap::new();
     for service in POOL.services() {
         for descriptor in service.methods().filter(|one| !one.is_client_streaming() && !one.is_server_streaming()) {
             let path = format!("/{}/{}", service.full_name(), descriptor.name());
-            all.insert(path.clone(), Unary { path, descriptor });
+            all.insert(path.clone(), UnaryMethod { path, descriptor });
         }
     }
     all
 });
 
 /// A gRPC method with one request and one response.
-pub(super) struct Unary {
+pub(super) struct UnaryMethod {
     /// The path, such as `/trivet.v1.Kv/Get`.
     pub(super) path: String,
     pub(super) descriptor: MethodDescriptor,
 }
 
 /// All unary methods, sorted by path.
-pub(super) fn all() -> impl Iterator<Item = &'static Unary> {
+pub(super) fn all() -> impl Iterator<Item = &'static UnaryMethod> {
     METHODS.values()
 }
 
 /// The unary method with this path.
-pub(super) fn find(path: &str) -> Result<&'static Unary> {
+pub(super) fn find(path: &str) -> Result<&'static UnaryMethod> {
     METHODS.get(path).ok_or_else(|| Error::invalid(format!("{path} is no unary method: see /openapi.json")))
 }
 
@@ -65,14 +65,15 @@ pub(super) fn instead_of_stream(path: &str) -> Option<&'static str> {
     }
 }
 
-impl Unary {
+impl UnaryMethod {
     /// Converts ProtoJSON to a request. An empty body is an empty message.
-    pub(super) async fn parse(&self, json: Bytes, dialect: Dialect, limits: Limits) -> Result<Framed> {
+    pub(super) async fn parse(&self, json: Bytes, dialect: Dialect, limits: Limits) -> Result<FramedRequest> {
         if json.is_empty() {
-            return Framed::around(&[]);
+            return FramedRequest::around(&[]);
         }
         let input = self.descriptor.input();
-        convert(json.len(), move || Framed::around(&to_protobuf(&input, without_bom(&json), dialect, &limits)?)).await
+        convert(json.len(), move || FramedRequest::around(&to_protobuf(&input, without_bom(&json), dialect, &limits)?))
+            .await
     }
 
     /// Converts a response to ProtoJSON. Fields with default values are written too, so `applied` is never missing.

@@ -33,8 +33,8 @@ mod routes;
 mod rows;
 mod writes;
 
-pub(crate) use caller::Arrival;
 pub use caller::Caller;
+pub(crate) use caller::HttpArrival;
 pub(crate) use dispatch::{is_data_path, serve};
 pub(crate) use gateway::Gateway;
 pub use gateway::HttpData;

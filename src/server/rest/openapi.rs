@@ -6,9 +6,9 @@ use std::sync::LazyLock;
 use prost_reflect::{FieldDescriptor, FileDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
 
-use super::methods::{self, POOL, Unary};
-use super::parameters::{DIALECT, Form};
-use super::routes::{Action, ROUTES, Route};
+use super::methods::{self, POOL, UnaryMethod};
+use super::parameters::{DIALECT, ParameterType};
+use super::routes::{ROUTES, Route, RouteAction};
 use crate::service::protections::takes_key;
 
 const JSON: &str = "application/json";
@@ -128,7 +128,7 @@ fn collect_types(message: &MessageDescriptor, names: &mut BTreeSet<String>) {
     }
 }
 
-fn method_operation(method: &Unary) -> Value {
+fn method_operation(method: &UnaryMethod) -> Value {
     let descriptor = &method.descriptor;
     let service = method.descriptor.parent_service();
     let flags = DIALECT.iter().map(
@@ -156,35 +156,37 @@ fn route_operation(route: &Route) -> Value {
         in_path.map(|name| json!({ "name": name, "in": "path", "required": true, "schema": text })).collect();
     for parameter in route.parameters.iter().copied().flatten() {
         let schema = match parameter.form {
-            Form::Text => text.clone(),
-            Form::Texts => json!({ "type": "array", "items": text }),
-            Form::Duration => json!({ "type": "string", "pattern": "^([0-9]+(ms|s|m|h|d))+$", "example": "5s" }),
-            Form::Number => json!({ "type": "string", "pattern": "^[0-9]+$" }),
-            Form::Flag => json!({ "type": "boolean" }),
+            ParameterType::Text => text.clone(),
+            ParameterType::Texts => json!({ "type": "array", "items": text }),
+            ParameterType::Duration => {
+                json!({ "type": "string", "pattern": "^([0-9]+(ms|s|m|h|d))+$", "example": "5s" })
+            }
+            ParameterType::Number => json!({ "type": "string", "pattern": "^[0-9]+$" }),
+            ParameterType::Flag => json!({ "type": "boolean" }),
         };
         let name = parameter.name;
         let about = parameter.about;
-        let required = name == "key" && route.action != Action::Read;
+        let required = name == "key" && route.action != RouteAction::Read;
         parameters
             .push(json!({ "name": name, "in": "query", "required": required, "description": about, "schema": schema }));
     }
 
     let if_match = header("If-Match", "The ETags of which the row must have one, or `*` if it must exist.");
     match route.action {
-        Action::Describe => {}
-        Action::Follow => parameters.push(header("Last-Event-ID", "Continue after the event with this id.")),
-        Action::Read => parameters.extend([if_match, header("If-None-Match", "The ETag that the caller has.")]),
-        Action::Put | Action::Delete | Action::Increment => {
+        RouteAction::Describe => {}
+        RouteAction::Follow => parameters.push(header("Last-Event-ID", "Continue after the event with this id.")),
+        RouteAction::Read => parameters.extend([if_match, header("If-None-Match", "The ETag that the caller has.")]),
+        RouteAction::Put | RouteAction::Delete | RouteAction::Increment => {
             parameters.extend([if_match, header("If-None-Match", "`*` if the row must not exist."), key_header()]);
         }
     }
 
     let written = json!({ "204": { "description": "Written. The header `ETag` has the new version." } });
     let (about, request, mut responses) = match route.action {
-        Action::Describe => {
+        RouteAction::Describe => {
             ("Returns this document.", None, json!({ "200": content("OpenAPI.", JSON, json!({ "type": "object" })) }))
         }
-        Action::Read => {
+        RouteAction::Read => {
             let mut found = content("The value of the row. The header `ETag` has its version.", RAW, raw);
             if !route.path.ends_with("{key}") {
                 found["description"] = "A page of rows, or with `key` the value of that row.".into();
@@ -192,14 +194,14 @@ fn route_operation(route: &Route) -> Value {
             }
             ("Reads rows.", None, json!({ "200": found, "304": { "description": "The row has not changed." } }))
         }
-        Action::Put => ("Sets one row.", Some(body(RAW, raw)), written),
-        Action::Delete => ("Deletes one row.", None, written),
-        Action::Increment => (
+        RouteAction::Put => ("Sets one row.", Some(body(RAW, raw)), written),
+        RouteAction::Delete => ("Deletes one row.", None, written),
+        RouteAction::Increment => (
             "Adds to a decimal integer. A sum outside the bounds gives 409.",
             Some(body(JSON, reference("Increment"))),
             json!({ "200": content("The sum.", JSON, reference("Sum")) }),
         ),
-        Action::Follow => (
+        RouteAction::Follow => (
             "Sends changes as they happen.",
             None,
             json!({ "200": content("Server-sent events. Each has a `Row` as its data.", "text/event-stream", text) }),
@@ -208,14 +210,14 @@ fn route_operation(route: &Route) -> Value {
     responses["default"] = failure();
 
     let groups: &[Headers] = match route.action {
-        Action::Describe | Action::Follow => &[],
-        Action::Read => &[OF_ROWS, OF_READS],
-        Action::Put | Action::Delete | Action::Increment => &[OF_ROWS],
+        RouteAction::Describe | RouteAction::Follow => &[],
+        RouteAction::Read => &[OF_ROWS, OF_READS],
+        RouteAction::Put | RouteAction::Delete | RouteAction::Increment => &[OF_ROWS],
     };
     for response in responses.as_object_mut().into_iter().flat_map(Map::values_mut) {
         groups.iter().for_each(|headers| declare(response, headers));
     }
-    if route.action != Action::Describe {
+    if route.action != RouteAction::Describe {
         parameters.extend(call_headers());
     }
 

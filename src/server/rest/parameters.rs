@@ -11,7 +11,7 @@ use trivet_wire::proto::v1::{FieldTest, ScanRange};
 
 /// The type of a parameter's value.
 #[derive(Clone, Copy)]
-pub(super) enum Form {
+pub(super) enum ParameterType {
     Text,
     /// A text that may occur several times.
     Texts,
@@ -23,45 +23,65 @@ pub(super) enum Form {
 /// A query parameter, with its description for OpenAPI.
 pub(super) struct Parameter {
     pub(super) name: &'static str,
-    pub(super) form: Form,
+    pub(super) form: ParameterType,
     pub(super) about: &'static str,
 }
 
-const fn parameter(name: &'static str, form: Form, about: &'static str) -> Parameter {
+const fn parameter(name: &'static str, form: ParameterType, about: &'static str) -> Parameter {
     Parameter { name, form, about }
 }
 
 pub(super) const KEY: &[Parameter] =
-    &[parameter("key", Form::Text, "The key of one row. Unlike a path, this can be `..`, or contain `/`.")];
+    &[parameter("key", ParameterType::Text, "The key of one row. Unlike a path, this can be `..`, or contain `/`.")];
 pub(super) const TTL: &[Parameter] =
-    &[parameter("ttl", Form::Duration, "The time to live. An increment sets it only if it creates the row.")];
+    &[parameter("ttl", ParameterType::Duration, "The time to live. An increment sets it only if it creates the row.")];
 pub(super) const LEVEL: &[Parameter] = &[
-    parameter("max_age", Form::Duration, "Accept a state of this age, and let caches keep it for the remaining time."),
-    parameter("at_least", Form::Number, "Accept any state that contains this version."),
-    parameter("as_of", Form::Number, "Read the state at this version."),
-    parameter("or_older", Form::Duration, "During an outage, accept a state of this age. It is marked as degraded."),
-    parameter("max_source_age", Form::Duration, "Fail if the state may be further behind the source of its link."),
+    parameter(
+        "max_age",
+        ParameterType::Duration,
+        "Accept a state of this age, and let caches keep it for the remaining time.",
+    ),
+    parameter("at_least", ParameterType::Number, "Accept any state that contains this version."),
+    parameter("as_of", ParameterType::Number, "Read the state at this version."),
+    parameter(
+        "or_older",
+        ParameterType::Duration,
+        "During an outage, accept a state of this age. It is marked as degraded.",
+    ),
+    parameter(
+        "max_source_age",
+        ParameterType::Duration,
+        "Fail if the state may be further behind the source of its link.",
+    ),
 ];
 pub(super) const BOUNDS: &[Parameter] = &[
-    parameter("tag", Form::Text, "Only keys with this tag, or in this group. For a view: a value of `partition_by`."),
-    parameter("prefix", Form::Text, "Only keys that begin with these bytes."),
-    parameter("from", Form::Text, "The first key of a range."),
-    parameter("to", Form::Text, "The first key after a range."),
-    parameter("cursor", Form::Text, "Continue after the page or event that had this cursor."),
+    parameter(
+        "tag",
+        ParameterType::Text,
+        "Only keys with this tag, or in this group. For a view: a value of `partition_by`.",
+    ),
+    parameter("prefix", ParameterType::Text, "Only keys that begin with these bytes."),
+    parameter("from", ParameterType::Text, "The first key of a range."),
+    parameter("to", ParameterType::Text, "The first key after a range."),
+    parameter("cursor", ParameterType::Text, "Continue after the page or event that had this cursor."),
 ];
 pub(super) const PAGE: &[Parameter] = &[
-    parameter("limit", Form::Number, "The maximum of rows in the page."),
-    parameter("reverse", Form::Flag, "Return the keys in descending order."),
-    parameter("filter", Form::Texts, "Only documents that pass all these tests, such as `total>100` or `note absent`."),
+    parameter("limit", ParameterType::Number, "The maximum of rows in the page."),
+    parameter("reverse", ParameterType::Flag, "Return the keys in descending order."),
+    parameter(
+        "filter",
+        ParameterType::Texts,
+        "Only documents that pass all these tests, such as `total>100` or `note absent`.",
+    ),
 ];
 pub(super) const DIALECT: &[Parameter] = &[parameter(
     "plain",
-    Form::Flag,
+    ParameterType::Flag,
     "Write keys as texts, and values and operands as JSON, in the request and the response. The schemas show ProtoJSON.",
 )];
 pub(super) const CHANGES: &[Parameter] = &[
-    parameter("after", Form::Number, "Without a cursor: start after this version instead of now."),
-    parameter("with_previous", Form::Flag, "Also send the value that each change has replaced."),
+    parameter("after", ParameterType::Number, "Without a cursor: start after this version instead of now."),
+    parameter("with_previous", ParameterType::Flag, "Also send the value that each change has replaced."),
 ];
 
 /// The keys that a scan or a stream of changes selects.
@@ -86,7 +106,7 @@ impl Parameters {
                 let known = if known.is_empty() { "none" } else { &known };
                 return Err(Error::invalid(format!("unknown parameter `{name}`: this route takes {known}")));
             };
-            if !matches!(form, Form::Texts) && given.bytes(name).is_some() {
+            if !matches!(form, ParameterType::Texts) && given.bytes(name).is_some() {
                 return Err(Error::invalid(format!("the parameter `{name}` occurs twice: send it once")));
             }
 

@@ -21,7 +21,7 @@ pub(super) enum Dialect {
 
 /// What a field holds, if plain JSON writes it in another way than ProtoJSON.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Content {
+pub(super) enum FieldContent {
     /// A text, which a request may also give as a number.
     Text,
     /// The value of a row or the body of a job: a document, or any text.
@@ -32,8 +32,8 @@ pub(super) enum Content {
     Fields,
 }
 
-impl Content {
-    pub(super) fn of(field: &FieldDescriptor) -> Option<Content> {
+impl FieldContent {
+    pub(super) fn for_field(field: &FieldDescriptor) -> Option<FieldContent> {
         match (field.kind(), field.parent_message().name(), field.name()) {
             // Callers only pass these back.
             (Kind::Bytes, _, "cursor" | "page_token" | "request") => None,
@@ -51,11 +51,11 @@ impl Content {
     pub(super) fn encode(self, field: &FieldDescriptor, json: &RawValue) -> Result<Vec<u8>, String> {
         let json = json.get();
         let text = match (self, json.as_bytes().first()) {
-            (Content::Json, _) => json.to_owned(),
+            (FieldContent::Json, _) => json.to_owned(),
             (_, Some(b'"')) => serde_json::from_str(json).map_err(|error| error.to_string())?,
             (_, Some(b'n')) if field.kind() == Kind::String && !field.is_list() => return Ok(Vec::new()),
             (_, Some(b'n')) => return Err("null is no key or value: leave the field out".into()),
-            (Content::Text, Some(b'{' | b'[')) => return Err("send a text or a number".into()),
+            (FieldContent::Text, Some(b'{' | b'[')) => return Err("send a text or a number".into()),
             _ => json.to_owned(),
         };
 
@@ -75,7 +75,7 @@ pub(super) struct PlainMessage<'a>(pub(super) &'a DynamicMessage);
 struct PlainValue<'a> {
     field: &'a FieldDescriptor,
     value: &'a Value,
-    content: Option<Content>,
+    content: Option<FieldContent>,
 }
 
 impl Serialize for PlainMessage<'_> {
@@ -83,7 +83,7 @@ impl Serialize for PlainMessage<'_> {
         let mut object = writer.serialize_map(None)?;
         for field in self.0.descriptor().fields().filter(|it| !it.supports_presence() || self.0.has_field(it)) {
             let value = self.0.get_field(&field);
-            let shown = PlainValue { field: &field, value: &value, content: Content::of(&field) };
+            let shown = PlainValue { field: &field, value: &value, content: FieldContent::for_field(&field) };
 
             if shown.content.is_some() && is_binary(&value) {
                 let name = format!("{}{BASE64_SUFFIX}", field.json_name());
@@ -107,9 +107,9 @@ fn is_binary(value: &Value) -> bool {
 impl PlainValue<'_> {
     fn serialize_text<S: Serializer>(&self, text: &str, writer: S) -> Result<S::Ok, S::Error> {
         let may_embed = match self.content {
-            Some(Content::Fields) if text.is_empty() => return writer.serialize_map(Some(0))?.end(),
-            Some(Content::Json | Content::Fields) => true,
-            Some(Content::Value) => text.trim_start().starts_with(['{', '[']),
+            Some(FieldContent::Fields) if text.is_empty() => return writer.serialize_map(Some(0))?.end(),
+            Some(FieldContent::Json | FieldContent::Fields) => true,
+            Some(FieldContent::Value) => text.trim_start().starts_with(['{', '[']),
             _ => false,
         };
         match may_embed.then(|| serde_json::from_str::<&RawValue>(text)) {

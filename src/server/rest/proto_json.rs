@@ -15,7 +15,7 @@ use serde::de::{self, Deserialize, DeserializeSeed, Deserializer, MapAccess, Seq
 use serde_json::value::RawValue;
 use trivet_base::types::{Error, Limits, Result};
 
-use super::plain_json::{BASE64_SUFFIX, Content, Dialect};
+use super::plain_json::{BASE64_SUFFIX, Dialect, FieldContent};
 use crate::service::inbound::{ElementCount, ListLimit};
 
 /// Maximum length of a number, a flag or the name of a variant. The error for a wrong one quotes it.
@@ -66,7 +66,7 @@ struct ObjectVisitor<'a, 'b> {
 struct ListVisitor<'a, 'b> {
     conversion: &'a mut Conversion<'b>,
     field: &'a FieldDescriptor,
-    content: Option<Content>,
+    content: Option<FieldContent>,
     /// The number of elements in all lists of the field's message.
     in_message: &'a mut usize,
 }
@@ -76,16 +76,20 @@ struct ValueSeed<'a, 'b> {
     conversion: &'a mut Conversion<'b>,
     field: &'a FieldDescriptor,
     /// How to read the value, unless it is in ProtoJSON.
-    content: Option<Content>,
+    content: Option<FieldContent>,
 }
 
 /// The field with this name, and its form in plain JSON if the name selects that.
-fn find_field(message: &MessageDescriptor, name: &str, dialect: Dialect) -> Option<(FieldDescriptor, Option<Content>)> {
+fn find_field(
+    message: &MessageDescriptor,
+    name: &str,
+    dialect: Dialect,
+) -> Option<(FieldDescriptor, Option<FieldContent>)> {
     let named = |name| message.get_field_by_json_name(name).or_else(|| message.get_field_by_name(name));
     match (dialect, name.strip_suffix(BASE64_SUFFIX)) {
         (Dialect::Proto, _) => Some((named(name)?, None)),
         (Dialect::Plain, Some(name)) => Some((named(name).filter(|field| field.kind() == Kind::Bytes)?, None)),
-        (Dialect::Plain, None) => named(name).map(|field| (field.clone(), Content::of(&field))),
+        (Dialect::Plain, None) => named(name).map(|field| (field.clone(), FieldContent::for_field(&field))),
     }
 }
 
@@ -164,7 +168,7 @@ impl<'de> Visitor<'de> for ListVisitor<'_, '_> {
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<Vec<u8>, A::Error> {
         let ListVisitor { conversion, field, content, in_message } = self;
-        let limit = ListLimit::of(field.parent_message().full_name());
+        let limit = ListLimit::for_message(field.parent_message().full_name());
 
         let mut encoded = Vec::new();
         for at in 0_usize.. {

@@ -11,15 +11,15 @@ use trivet_base::runtime::Instant;
 use trivet_base::types::{Error, Reason, Result};
 use trivet_wire::proto::v1::{self, read_level::Level, scan_request};
 
-use super::caching::Lifetime;
+use super::caching::CacheLifetime;
 use super::caller::Caller;
 use super::conditions;
 use super::parameters::{Bounds, Parameters, show_cursor};
 use super::refusal::Refusal;
-use super::rows::Shown;
+use super::rows::JsonRow;
 
 /// A read in progress.
-pub(super) struct Read<'a> {
+pub(super) struct RowRead<'a> {
     caller: &'a Caller,
     table: String,
     level: v1::ReadLevel,
@@ -27,14 +27,14 @@ pub(super) struct Read<'a> {
 }
 
 #[derive(Serialize)]
-struct Page<'a> {
-    rows: Vec<Shown<'a>>,
+struct JsonPage<'a> {
+    rows: Vec<JsonRow<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cursor: Option<String>,
 }
 
-impl<'a> Read<'a> {
-    pub(super) fn new(caller: &'a Caller, table: String, parameters: &Parameters) -> Result<Read<'a>> {
+impl<'a> RowRead<'a> {
+    pub(super) fn new(caller: &'a Caller, table: String, parameters: &Parameters) -> Result<RowRead<'a>> {
         let level = match (parameters.millis("max_age")?, parameters.number("at_least")?, parameters.number("as_of")?) {
             (None, None, None) => Level::Linearizable(true),
             (Some(ms), None, None) => Level::MaxAgeMs(ms),
@@ -46,7 +46,7 @@ impl<'a> Read<'a> {
         let or_older_ms = parameters.millis("or_older")?.unwrap_or_default();
         let max_source_age_ms = parameters.millis("max_source_age")?;
         let level = v1::ReadLevel { level: Some(level), any_replica: false, or_older_ms, max_source_age_ms };
-        Ok(Read { caller, table, level, started: caller.gateway.services.clock().now() })
+        Ok(RowRead { caller, table, level, started: caller.gateway.services.clock().now() })
     }
 
     /// Returns the raw value of a row.
@@ -62,7 +62,11 @@ impl<'a> Read<'a> {
                 text += "; the keys of a view begin with a tag in braces: read '{VALUE}', or use `/rows?tag=VALUE`";
             }
             let error = Error::new(Reason::UnknownDocument, text);
-            return Ok(described(Refusal::from(error).into_response(), &source, self.lifetime(&source, None)));
+            return Ok(with_freshness_headers(
+                Refusal::from(error).into_response(),
+                &source,
+                self.lifetime(&source, None),
+            ));
         };
         if conditions::lists(headers, header::IF_MATCH, version) == Some(false) {
             return Err(conditions::failed(Some(version)).into());
@@ -70,7 +74,7 @@ impl<'a> Read<'a> {
 
         let lifetime = self.lifetime(&source, expires_ms);
         // A 304 would make a cache renew its copy, which a degraded answer must not do.
-        let may_confirm = !source.degraded && lifetime.is_none_or(Lifetime::may_confirm);
+        let may_confirm = !source.degraded && lifetime.is_none_or(CacheLifetime::may_confirm);
         let mut response = if may_confirm && conditions::lists(headers, header::IF_NONE_MATCH, version) == Some(true) {
             StatusCode::NOT_MODIFIED.into_response()
         } else {
@@ -82,7 +86,7 @@ impl<'a> Read<'a> {
         if let Some(expires_ms) = expires_ms {
             response.headers_mut().insert("trivet-expires-ms", expires_ms.into());
         }
-        Ok(described(response, &source, lifetime))
+        Ok(with_freshness_headers(response, &source, lifetime))
     }
 
     /// Returns one page of a scan.
@@ -109,16 +113,16 @@ impl<'a> Read<'a> {
             self.caller.unary("/trivet.v1.Kv/FilteredScan", &request).await?
         };
 
-        let rows = answer.rows.iter().map(Shown::from).collect();
+        let rows = answer.rows.iter().map(JsonRow::from).collect();
         let cursor = answer.cursor.as_deref().map(show_cursor);
-        let response = Json(Page { rows, cursor }).into_response();
+        let response = Json(JsonPage { rows, cursor }).into_response();
         let source = answer.header.unwrap_or_default();
         let lifetime = self.lifetime(&source, answer.rows.iter().filter_map(|row| row.expires_ms).min());
-        Ok(described(response, &source, lifetime))
+        Ok(with_freshness_headers(response, &source, lifetime))
     }
 
     /// How long caches may keep the answer. `None` without `max_age` or a proven age, and for a degraded answer.
-    fn lifetime(&self, source: &v1::Header, expires_ms: Option<u64>) -> Option<Lifetime> {
+    fn lifetime(&self, source: &v1::Header, expires_ms: Option<u64>) -> Option<CacheLifetime> {
         let Some(Level::MaxAgeMs(max_age_ms)) = self.level.level else { return None };
         let proven = Duration::from_micros(source.age_us.filter(|_| !source.degraded)?);
         let gateway = &self.caller.gateway;
@@ -135,12 +139,12 @@ impl<'a> Read<'a> {
                 Duration::from_millis(max_ms).saturating_sub(Duration::from_micros(source.source_age_us?) + passed);
             expires_in = Some(expires_in.map_or(left, |expires_in| expires_in.min(left)));
         }
-        Some(Lifetime::new(Duration::from_millis(max_age_ms), age, expires_in, gateway.is_public(&self.table)))
+        Some(CacheLifetime::new(Duration::from_millis(max_age_ms), age, expires_in, gateway.is_public(&self.table)))
     }
 }
 
 /// Adds the headers that say how fresh a response is. Without a lifetime, the port marks it as `no-store`.
-fn described(mut response: Response, source: &v1::Header, lifetime: Option<Lifetime>) -> Response {
+fn with_freshness_headers(mut response: Response, source: &v1::Header, lifetime: Option<CacheLifetime>) -> Response {
     let headers = response.headers_mut();
     headers.insert("trivet-as-of", source.as_of.into());
     if let Some(micros) = source.source_age_us {

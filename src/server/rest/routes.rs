@@ -5,7 +5,7 @@ use super::parameters::{BOUNDS, CHANGES, KEY, LEVEL, PAGE, Parameter, TTL};
 
 /// The work of a route.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Action {
+pub(super) enum RouteAction {
     Describe,
     Read,
     Put,
@@ -19,7 +19,7 @@ pub(super) struct Route {
     pub(super) verb: &'static str,
     /// The path. `{table}` and `{key}` each match one segment.
     pub(super) path: &'static str,
-    pub(super) action: Action,
+    pub(super) action: RouteAction,
     pub(super) parameters: &'static [&'static [Parameter]],
     /// The name of the operation in OpenAPI.
     pub(super) name: &'static str,
@@ -28,7 +28,7 @@ pub(super) struct Route {
 const fn route(
     verb: &'static str,
     path: &'static str,
-    action: Action,
+    action: RouteAction,
     parameters: &'static [&'static [Parameter]],
     name: &'static str,
 ) -> Route {
@@ -36,16 +36,16 @@ const fn route(
 }
 
 pub(super) const ROUTES: &[Route] = &[
-    route("GET", "/v1/tables/{table}/rows/{key}", Action::Read, &[LEVEL], "getRow"),
-    route("PUT", "/v1/tables/{table}/rows/{key}", Action::Put, &[TTL], "putRow"),
-    route("DELETE", "/v1/tables/{table}/rows/{key}", Action::Delete, &[], "deleteRow"),
-    route("POST", "/v1/tables/{table}/rows/{key}/increment", Action::Increment, &[TTL], "incrementRow"),
-    route("GET", "/v1/tables/{table}/rows", Action::Read, &[KEY, BOUNDS, PAGE, LEVEL], "getRows"),
-    route("PUT", "/v1/tables/{table}/rows", Action::Put, &[KEY, TTL], "putRowByQuery"),
-    route("DELETE", "/v1/tables/{table}/rows", Action::Delete, &[KEY], "deleteRowByQuery"),
-    route("POST", "/v1/tables/{table}/increment", Action::Increment, &[KEY, TTL], "incrementRowByQuery"),
-    route("GET", "/v1/tables/{table}/changes", Action::Follow, &[BOUNDS, CHANGES], "followChanges"),
-    route("GET", "/openapi.json", Action::Describe, &[], "describe"),
+    route("GET", "/v1/tables/{table}/rows/{key}", RouteAction::Read, &[LEVEL], "getRow"),
+    route("PUT", "/v1/tables/{table}/rows/{key}", RouteAction::Put, &[TTL], "putRow"),
+    route("DELETE", "/v1/tables/{table}/rows/{key}", RouteAction::Delete, &[], "deleteRow"),
+    route("POST", "/v1/tables/{table}/rows/{key}/increment", RouteAction::Increment, &[TTL], "incrementRow"),
+    route("GET", "/v1/tables/{table}/rows", RouteAction::Read, &[KEY, BOUNDS, PAGE, LEVEL], "getRows"),
+    route("PUT", "/v1/tables/{table}/rows", RouteAction::Put, &[KEY, TTL], "putRowByQuery"),
+    route("DELETE", "/v1/tables/{table}/rows", RouteAction::Delete, &[KEY], "deleteRowByQuery"),
+    route("POST", "/v1/tables/{table}/increment", RouteAction::Increment, &[KEY, TTL], "incrementRowByQuery"),
+    route("GET", "/v1/tables/{table}/changes", RouteAction::Follow, &[BOUNDS, CHANGES], "followChanges"),
+    route("GET", "/openapi.json", RouteAction::Describe, &[], "describe"),
 ];
 
 /// The segments of a path that match `{table}` and `{key}`, still percent-encoded.

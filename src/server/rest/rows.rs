@@ -7,7 +7,7 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 use trivet_wire::proto::v1;
 
 /// A row of a page, a change, or the value that a change has replaced.
-pub(super) struct Shown<'a> {
+pub(super) struct JsonRow<'a> {
     key: Option<&'a [u8]>,
     /// `None` for a deletion.
     value: Option<&'a [u8]>,
@@ -16,23 +16,23 @@ pub(super) struct Shown<'a> {
     previous: Option<&'a v1::Versioned>,
 }
 
-impl<'a> From<&'a v1::Row> for Shown<'a> {
-    fn from(row: &'a v1::Row) -> Shown<'a> {
+impl<'a> From<&'a v1::Row> for JsonRow<'a> {
+    fn from(row: &'a v1::Row) -> JsonRow<'a> {
         let v1::Row { key, version, value, expires_ms } = row;
-        Shown { key: Some(key), value: value.as_deref(), version: *version, expires_ms: *expires_ms, previous: None }
+        JsonRow { key: Some(key), value: value.as_deref(), version: *version, expires_ms: *expires_ms, previous: None }
     }
 }
 
-impl<'a> From<&'a v1::Change> for Shown<'a> {
-    fn from(change: &'a v1::Change) -> Shown<'a> {
+impl<'a> From<&'a v1::Change> for JsonRow<'a> {
+    fn from(change: &'a v1::Change) -> JsonRow<'a> {
         let v1::Change { key, version, value, expires_ms, previous } = change;
         let value = value.as_deref();
         let previous = previous.as_ref();
-        Shown { key: Some(key), value, version: *version, expires_ms: *expires_ms, previous }
+        JsonRow { key: Some(key), value, version: *version, expires_ms: *expires_ms, previous }
     }
 }
 
-impl Serialize for Shown<'_> {
+impl Serialize for JsonRow<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut object = serializer.serialize_map(None)?;
         for (name, binary_name, bytes) in [("key", "key_base64", self.key), ("value", "value_base64", self.value)] {
@@ -54,7 +54,7 @@ impl Serialize for Shown<'_> {
         if let Some(v1::Versioned { version, value, expires_ms }) = self.previous {
             let version = *version;
             let expires_ms = *expires_ms;
-            let previous = Shown { key: None, value: Some(value), version, expires_ms, previous: None };
+            let previous = JsonRow { key: None, value: Some(value), version, expires_ms, previous: None };
             object.serialize_entry("previous", &previous)?;
         }
         object.end()

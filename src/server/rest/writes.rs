@@ -15,7 +15,7 @@ use super::conditions::{self, entity_tag};
 use super::refusal::Refusal;
 
 /// A write of one row, before its operation is known.
-pub(super) struct Write<'a> {
+pub(super) struct RowWrite<'a> {
     caller: &'a Caller,
     table: String,
     key: Bytes,
@@ -43,9 +43,9 @@ impl<'de> Deserialize<'de> for Integer {
     }
 }
 
-impl<'a> Write<'a> {
-    pub(super) fn new(caller: &'a Caller, table: String, key: Bytes, headers: &HeaderMap) -> Result<Write<'a>> {
-        Ok(Write { caller, table, key, tests: conditions::of_write(headers)? })
+impl<'a> RowWrite<'a> {
+    pub(super) fn new(caller: &'a Caller, table: String, key: Bytes, headers: &HeaderMap) -> Result<RowWrite<'a>> {
+        Ok(RowWrite { caller, table, key, tests: conditions::tests_of_write(headers)? })
     }
 
     pub(super) async fn put(self, value: Bytes, ttl_ms: Option<u64>) -> Result<Response, Refusal> {
@@ -83,19 +83,19 @@ impl<'a> Write<'a> {
     /// Sends the write with its first test. If the row has the version of another test, sends it again with that one. Shards
     /// store the outcomes, so a repeat with an idempotency key makes the same attempts.
     async fn send(self, action: Action) -> Result<v1::WriteResponse> {
-        let Write { caller, table, key, mut tests } = self;
+        let RowWrite { caller, table, key, mut tests } = self;
         if tests.len() <= 1 {
-            return Write::attempt(caller, table, key, tests.pop(), action).await;
+            return RowWrite::attempt(caller, table, key, tests.pop(), action).await;
         }
 
         let mut outcome =
-            Write::attempt(caller, table.clone(), key.clone(), tests.first().cloned(), action.clone()).await?;
+            RowWrite::attempt(caller, table.clone(), key.clone(), tests.first().cloned(), action.clone()).await?;
         for attempt in 1..tests.len() {
             let unmet = outcome.observed.as_ref().filter(|observed| observed.operation.is_none());
             let current = unmet.and_then(|observed| observed.current.as_ref()).map(|row| Test::IfVersion(row.version));
             let Some(test) = current.filter(|test| tests.contains(test)) else { break };
             outcome =
-                Write::attempt(&caller.for_attempt(attempt), table.clone(), key.clone(), Some(test), action.clone())
+                RowWrite::attempt(&caller.for_attempt(attempt), table.clone(), key.clone(), Some(test), action.clone())
                     .await?;
         }
         Ok(outcome)

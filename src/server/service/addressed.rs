@@ -44,9 +44,9 @@ impl<S: Service<Request, Response = Response, Error = Infallible>> Service<Reque
     }
 
     fn call(&mut self, request: Request) -> Self::Future {
-        if let Some(meant) = request.headers().get(CLUSTER_HEADER)
+        if let Some(cluster) = request.headers().get(CLUSTER_HEADER)
             && let Some(identity) = self.node.as_ref().and_then(|node| node.member().identity())
-            && meant.as_bytes() != identity.cluster.to_string().as_bytes()
+            && cluster.as_bytes() != identity.cluster.to_string().as_bytes()
         {
             let text = format!(
                 "this node belongs to cluster {}, but the call is for another one: check the address",

@@ -82,13 +82,13 @@ const LIST_IN_PARTS: &str =
 const LIST_TABLES: &str = "trivet.v1.Table/List returns the same tables in parts";
 
 /// Returns the response, or an error if it is longer than the caller accepts.
-fn whole<A: Message>(answer: A, size_limit: SizeLimit) -> Result<A> {
+fn within_limit<A: Message>(answer: A, size_limit: SizeLimit) -> Result<A> {
     size_limit.check(answer.encoded_len(), LIST_TABLES).map(|()| answer)
 }
 
 /// Spells out the ids in the error of a call about a shard or a node. The caller has named the shard by its number, and
 /// may have no right to see its table.
-fn plainly<A>(result: Result<A>) -> Result<A> {
+fn with_ids_in_words<A>(result: Result<A>) -> Result<A> {
     result.map_err(|error| error.with_ids_in_words(|shard| format!("shard {}", shard.0)))
 }
 
@@ -112,9 +112,9 @@ impl Edge {
     where
         T: From<A>,
     {
-        let asked = deadline::asked(metadata).unwrap_or(DEADLINE_DEFAULT);
+        let requested = deadline::requested(metadata).unwrap_or(DEADLINE_DEFAULT);
         let revision = stated_revision(metadata).map_err(|error| to_status(&error))?;
-        issued_at(revision, self.administer_for(deadline::granted(Some(asked)), effect, work)).await
+        issued_at(revision, self.administer_for(deadline::granted(Some(requested)), effect, work)).await
     }
 
     /// Like [`Edge::administer`], but with this timeout instead of the one that the caller requested.
@@ -131,7 +131,7 @@ impl Edge {
         let by = started + timeout;
 
         let result = async {
-            let _place = self.admit_administration()?;
+            let _slot = self.admit_administration()?;
             let Some((_, control)) = self.entry_point().node() else {
                 return Err(Error::new(Reason::NotReady, "there is no node behind this port"));
             };
@@ -211,7 +211,7 @@ impl table_server::Table for Table {
 
     async fn list(&self, request: Request<v1::ListTablesRequest>) -> Result<Response<v1::ListTablesResponse>, Status> {
         let (metadata, extensions, message) = request.into_parts();
-        let size_limit = SizeLimit::of(&extensions, message.partial, self.edge.limits());
+        let size_limit = SizeLimit::for_call(&extensions, message.partial, self.edge.limits());
         let visible = Visible::to(&extensions);
         self.edge
             .administer(&metadata, Effect::None, async |control| {
@@ -229,7 +229,8 @@ impl table_server::Table for Table {
 impl view_server::View for View {
     async fn create(&self, request: Request<v1::CreateViewRequest>) -> Result<Response<v1::ViewInfo>, Status> {
         let (metadata, _, message) = request.into_parts();
-        let timeout = deadline::asked(&metadata).map_or(DEADLINE_DEFAULT, |asked| asked.min(DEADLINE_DEFAULT));
+        let timeout =
+            deadline::requested(&metadata).map_or(DEADLINE_DEFAULT, |requested| requested.min(DEADLINE_DEFAULT));
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 control.create_sampled_view(NewView::decode(message)?, timeout).await
@@ -257,7 +258,7 @@ impl view_server::View for View {
 
     async fn list(&self, request: Request<v1::ListViewsRequest>) -> Result<Response<v1::ListViewsResponse>, Status> {
         let (metadata, extensions, message) = request.into_parts();
-        let size_limit = SizeLimit::of(&extensions, message.partial, self.edge.limits());
+        let size_limit = SizeLimit::for_call(&extensions, message.partial, self.edge.limits());
         let visible = Visible::to(&extensions);
         self.edge
             .administer(&metadata, Effect::None, async |control| {
@@ -284,8 +285,8 @@ impl view_server::View for View {
         request: Request<v1::VerifyViewRequest>,
     ) -> Result<Response<v1::VerifyViewResponse>, Status> {
         let (metadata, _, message) = request.into_parts();
-        let asked = deadline::asked(&metadata).unwrap_or(VERIFY_DEADLINE_MAX);
-        let timeout = deadline::granted_within(asked, VERIFY_DEADLINE_MAX);
+        let requested = deadline::requested(&metadata).unwrap_or(VERIFY_DEADLINE_MAX);
+        let timeout = deadline::granted_within(requested, VERIFY_DEADLINE_MAX);
         let effect = if message.repair { Effect::Change } else { Effect::None };
         self.edge
             .administer_for(timeout, effect, async |control| {
@@ -298,13 +299,13 @@ impl view_server::View for View {
 #[tonic::async_trait]
 impl cluster_server::Cluster for Cluster {
     async fn topology(&self, request: Request<v1::TopologyRequest>) -> Result<Response<v1::TopologyResponse>, Status> {
-        let size_limit = SizeLimit::of(request.extensions(), false, self.edge.limits());
+        let size_limit = SizeLimit::for_call(request.extensions(), false, self.edge.limits());
         let answer = async |control: &Control| {
             let rules = Some((&control.rules()).into());
             let mut topology = v1::TopologyResponse { rules, ..control.topology().into() };
             let visible = Visible::to(request.extensions());
             topology.tables.retain(|table| visible.table(&table.name));
-            whole(topology, size_limit)
+            within_limit(topology, size_limit)
         };
         let mut response = self.edge.administer(request.metadata(), Effect::None, answer).await?;
 
@@ -316,11 +317,11 @@ impl cluster_server::Cluster for Cluster {
     }
 
     async fn status(&self, request: Request<v1::StatusRequest>) -> Result<Response<v1::StatusResponse>, Status> {
-        let size_limit = SizeLimit::of(request.extensions(), false, self.edge.limits());
+        let size_limit = SizeLimit::for_call(request.extensions(), false, self.edge.limits());
         let answer = async |control: &Control| {
             let mut status = control.status().await;
             Visible::to(request.extensions()).notes(&mut status.notes);
-            whole(v1::StatusResponse::from(status), size_limit)
+            within_limit(v1::StatusResponse::from(status), size_limit)
         };
         self.edge.administer(request.metadata(), Effect::None, answer).await
     }
@@ -370,14 +371,16 @@ impl cluster_server::Cluster for Cluster {
         let (metadata, _, question) = request.into_parts();
         let shard = ShardId(question.shard);
         self.edge
-            .administer(&metadata, Effect::None, async |control| plainly(control.describe_shard(shard).await))
+            .administer(&metadata, Effect::None, async |control| with_ids_in_words(control.describe_shard(shard).await))
             .await
     }
 
     async fn checksum(&self, request: Request<v1::ChecksumRequest>) -> Result<Response<v1::ChecksumResponse>, Status> {
         let (metadata, _, question) = request.into_parts();
         let shard = ShardId(question.shard);
-        self.edge.administer(&metadata, Effect::None, async |control| plainly(control.checksum(shard).await)).await
+        self.edge
+            .administer(&metadata, Effect::None, async |control| with_ids_in_words(control.checksum(shard).await))
+            .await
     }
 
     async fn transfer_leader(
@@ -389,7 +392,7 @@ impl cluster_server::Cluster for Cluster {
         let to = NodeId(message.to_node);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                plainly(control.transfer_leader(shard, to).await).map(|()| v1::TransferLeaderResponse {})
+                with_ids_in_words(control.transfer_leader(shard, to).await).map(|()| v1::TransferLeaderResponse {})
             })
             .await
     }
@@ -401,7 +404,7 @@ impl cluster_server::Cluster for Cluster {
         let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                plainly(
+                with_ids_in_words(
                     control.split_shard(ShardId(message.shard), SplitPoint::decode(message.at)?, message.dry_run).await,
                 )
             })
@@ -415,7 +418,7 @@ impl cluster_server::Cluster for Cluster {
         let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let shard = plainly(
+                let shard = with_ids_in_words(
                     control.merge_shards(ShardId(message.left), ShardId(message.right), message.dry_run).await,
                 )?;
                 Ok(v1::MergeShardsResponse { shard: Some(shard.into()) })
@@ -453,7 +456,7 @@ impl cluster_server::Cluster for Cluster {
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
                 let state = NodeState::named(&message.standing)?;
-                plainly(control.set_node_state(node, state, message.dry_run).await)?;
+                with_ids_in_words(control.set_node_state(node, state, message.dry_run).await)?;
                 Ok(Visible::to(&extensions).balance(control.balance(Some((node, state))).await?))
             })
             .await
@@ -466,7 +469,7 @@ impl cluster_server::Cluster for Cluster {
         let (metadata, _, message) = request.into_parts();
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                plainly(control.decommission(NodeId(message.node), message.dry_run).await)
+                with_ids_in_words(control.decommission(NodeId(message.node), message.dry_run).await)
                     .map(|()| v1::DecommissionResponse {})
             })
             .await
@@ -500,7 +503,7 @@ impl cluster_server::Cluster for Cluster {
         let to = NodeId(message.to_node);
         self.edge
             .administer(&metadata, Effect::Change, async |control| {
-                let shard = plainly(control.move_shard(shard, from, to, message.dry_run).await)?;
+                let shard = with_ids_in_words(control.move_shard(shard, from, to, message.dry_run).await)?;
                 Ok(v1::MoveShardResponse { shard: Some(shard.into()) })
             })
             .await

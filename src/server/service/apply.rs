@@ -36,13 +36,13 @@ pub struct Apply(pub Edge);
 #[tonic::async_trait]
 impl apply_server::Apply for Apply {
     async fn list_objects(&self, request: Request<v1::ListObjectsRequest>) -> Answered<v1::ListObjectsResponse> {
-        let (metadata, extensions, asked) = request.into_parts();
+        let (metadata, extensions, message) = request.into_parts();
         let visible = Visible::to(&extensions);
-        let size_limit = SizeLimit::of(&extensions, true, self.0.limits());
+        let size_limit = SizeLimit::for_call(&extensions, true, self.0.limits());
 
         let list = async |control: &Control| {
             let mut objects = control.objects().await?;
-            objects.retain(|it| (it.kind, &it.name) > (asked.after_kind, &asked.after_name) && visible.object(it));
+            objects.retain(|it| (it.kind, &it.name) > (message.after_kind, &message.after_name) && visible.object(it));
             let (objects, more) = first_items(objects, size_limit, "")?;
 
             let kinds = [ObjectKind::Setting, ObjectKind::Table, ObjectKind::View, ObjectKind::Role, ObjectKind::Link];
@@ -53,11 +53,11 @@ impl apply_server::Apply for Apply {
     }
 
     async fn run_step(&self, request: Request<v1::RunStepRequest>) -> Answered<v1::RunStepResponse> {
-        let (metadata, extensions, asked) = request.into_parts();
-        let v1::Step { expected, request: change } = asked.step.unwrap_or_default();
+        let (metadata, extensions, message) = request.into_parts();
+        let v1::Step { expected, request: change } = message.step.unwrap_or_default();
         let conditions = Conditions::of(&expected).map_err(|error| to_status(&error))?;
-        let conditions = conditions.for_mirror(asked.mirror.map(LinkId));
-        let edition = asked.view_edition.map(Edition::from);
+        let conditions = conditions.for_mirror(message.mirror.map(LinkId));
+        let edition = message.view_edition.map(Edition::from);
 
         let call = Request::from_parts(metadata.clone(), extensions, ());
         if let Err(refusal) = conditions.guard(self.pass_on(call, change, edition)).await {

@@ -21,7 +21,7 @@ use super::guard::effects::effects_of;
 use super::guard::fields::{escaped, lines_of};
 use super::guard::plans::{self, record_of, require_rights};
 use super::guard::steps::step_of;
-use super::inbound::Shape;
+use super::inbound::MessageShape;
 use super::parts::Caller;
 
 /// Maximum number of characters of a title, before they are escaped. The details of a step are never shortened.
@@ -33,60 +33,62 @@ type Answered<A> = Result<Response<A>, Status>;
 pub struct Approval(pub Edge);
 
 /// One call, on a node that has the newest plans.
-struct Call {
+struct ApprovalCall {
     node: Arc<Node>,
     permit: Arc<Permit>,
 }
 
 impl Approval {
-    async fn call(&self, extensions: &Extensions) -> Result<Call> {
+    async fn call(&self, extensions: &Extensions) -> Result<ApprovalCall> {
         let (Some(permit), Some((node, _))) = (Caller::permit(extensions), self.0.entry_point().node()) else {
             return Err(Error::invalid("approvals need TLS: start the nodes with --tls DIR (`trivet cert` makes one)"));
         };
         plans::catch_up(node).await?;
-        Ok(Call { node: node.clone(), permit })
+        Ok(ApprovalCall { node: node.clone(), permit })
     }
 }
 
 #[tonic::async_trait]
 impl approval_server::Approval for Approval {
     async fn set_approvals(&self, request: Request<v1::SetApprovalsRequest>) -> Answered<v1::SetApprovalsResponse> {
-        let (metadata, caller, asked) = request.into_parts();
-        self.0.administer(&metadata, Effect::Change, async |_| self.call(&caller).await?.set(asked.on).await).await
+        let (metadata, caller, message) = request.into_parts();
+        self.0.administer(&metadata, Effect::Change, async |_| self.call(&caller).await?.set(message.on).await).await
     }
 
     async fn propose(&self, request: Request<v1::ProposeRequest>) -> Answered<v1::PlanInfo> {
-        let (metadata, caller, asked) = request.into_parts();
+        let (metadata, caller, message) = request.into_parts();
         self.0
             .administer(&metadata, Effect::Change, async |_| {
                 // The steps are messages within the message, so nothing has counted their lists yet.
-                for step in &asked.steps {
-                    Shape::of_method(&step.method).weigh(&step.request, self.0.limits())?;
+                for step in &message.steps {
+                    MessageShape::of_method(&step.method).weigh(&step.request, self.0.limits())?;
                 }
-                self.call(&caller).await?.propose(&asked).await
+                self.call(&caller).await?.propose(&message).await
             })
             .await
     }
 
     async fn list_plans(&self, request: Request<v1::ListPlansRequest>) -> Answered<v1::ListPlansResponse> {
-        let (metadata, caller, asked) = request.into_parts();
-        self.0.administer(&metadata, Effect::None, async |_| self.call(&caller).await?.list(&asked.id)).await
+        let (metadata, caller, message) = request.into_parts();
+        self.0.administer(&metadata, Effect::None, async |_| self.call(&caller).await?.list(&message.id)).await
     }
 
     async fn approve(&self, request: Request<v1::ApproveRequest>) -> Answered<v1::PlanInfo> {
-        let (metadata, caller, asked) = request.into_parts();
-        self.0.administer(&metadata, Effect::Change, async |_| self.call(&caller).await?.approve(&asked.id).await).await
+        let (metadata, caller, message) = request.into_parts();
+        self.0
+            .administer(&metadata, Effect::Change, async |_| self.call(&caller).await?.approve(&message.id).await)
+            .await
     }
 
     async fn withdraw(&self, request: Request<v1::WithdrawRequest>) -> Answered<v1::WithdrawResponse> {
-        let (metadata, caller, asked) = request.into_parts();
+        let (metadata, caller, message) = request.into_parts();
         self.0
-            .administer(&metadata, Effect::Change, async |_| self.call(&caller).await?.withdraw(&asked.id).await)
+            .administer(&metadata, Effect::Change, async |_| self.call(&caller).await?.withdraw(&message.id).await)
             .await
     }
 }
 
-impl Call {
+impl ApprovalCall {
     fn now_ms(&self) -> u64 {
         self.node.clock().wall_ms()
     }
@@ -95,31 +97,31 @@ impl Call {
         change_plans(&self.node, PlanChange::Require(on)).await.map(|_| v1::SetApprovalsResponse {})
     }
 
-    async fn propose(&self, asked: &v1::ProposeRequest) -> Result<v1::PlanInfo> {
-        if asked.check_only && (self.permit.is_node() || !self.node.directory().approvals().on) {
+    async fn propose(&self, message: &v1::ProposeRequest) -> Result<v1::PlanInfo> {
+        if message.check_only && (self.permit.is_node() || !self.node.directory().approvals().on) {
             return Ok(v1::PlanInfo::default());
         }
-        if asked.steps.len() > PLAN_STEPS_MAX {
+        if message.steps.len() > PLAN_STEPS_MAX {
             return Err(Error::invalid(format!("a plan has at most {PLAN_STEPS_MAX} steps: propose it in parts")));
         }
 
         // The plan leaves out the requests that need no approval.
         let mut steps = Vec::new();
-        for proposed in &asked.steps {
+        for proposed in &message.steps {
             steps.extend(step_of(&proposed.method, &proposed.request, self.now_ms())?.map(|(step, _)| step));
         }
-        if steps.is_empty() && !asked.check_only {
+        if steps.is_empty() && !message.check_only {
             return Err(Error::invalid("no step needs approval: make the change without a proposal"));
         }
 
         self.permit.check(|caller| require_rights(caller, &self.node.directory(), &steps))?;
-        if asked.check_only {
+        if message.check_only {
             return plans::require_approved(&self.node, &self.permit, steps).map(|()| v1::PlanInfo::default());
         }
 
         let id = plans::propose(&self.node, &self.permit, steps).await?;
         let directory = self.node.directory();
-        whole(&directory.plan(&id, self.now_ms())?, &directory)
+        plan_details(&directory.plan(&id, self.now_ms())?, &directory)
     }
 
     fn list(&self, id: &str) -> Result<v1::ListPlansResponse> {
@@ -127,9 +129,9 @@ impl Call {
         let plans = if id.is_empty() {
             let mut all = directory.plans(self.now_ms());
             all.retain(|current| self.permit.inspect(|caller| self.sees(caller, &directory, current)) == Some(Ok(())));
-            all.iter().map(|current| outline(current, 1)).collect()
+            all.iter().map(|current| plan_outline(current, 1)).collect()
         } else {
-            vec![whole(&self.visible(&directory, id)?, &directory)?]
+            vec![plan_details(&self.visible(&directory, id)?, &directory)?]
         };
         Ok(v1::ListPlansResponse { on: directory.approvals().on, plans })
     }
@@ -150,7 +152,7 @@ impl Call {
         let directory = self.node.directory();
         let approved = directory.plan(id, self.now_ms())?;
         self.permit.note("approved", record_of(&approved));
-        whole(&approved, &directory)
+        plan_details(&approved, &directory)
     }
 
     async fn withdraw(&self, id: &str) -> Result<v1::WithdrawResponse> {
@@ -175,7 +177,7 @@ impl Call {
 }
 
 /// A plan with the titles of its first steps.
-fn outline(current: &CurrentPlan<'_>, steps_max: usize) -> v1::PlanInfo {
+fn plan_outline(current: &CurrentPlan<'_>, steps_max: usize) -> v1::PlanInfo {
     let CurrentPlan { id, plan, progress, .. } = current;
     let steps = plan.steps.iter().enumerate().take(steps_max).map(|(at, step)| {
         let read = step_of(&step.method, &step.request, plan.expires_ms.saturating_sub(PLAN_LASTS_MS)).ok().flatten();
@@ -201,8 +203,8 @@ fn outline(current: &CurrentPlan<'_>, steps_max: usize) -> v1::PlanInfo {
 }
 
 /// A plan with all fields of all steps, and the effects of those that can still run.
-fn whole(current: &CurrentPlan<'_>, directory: &Directory) -> Result<v1::PlanInfo> {
-    let mut info = outline(current, usize::MAX);
+fn plan_details(current: &CurrentPlan<'_>, directory: &Directory) -> Result<v1::PlanInfo> {
+    let mut info = plan_outline(current, usize::MAX);
 
     let is_open = current.state().is_open();
     let mut changed = BTreeSet::<&String>::new();

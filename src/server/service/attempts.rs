@@ -24,14 +24,14 @@ const RECORDS_MAX: usize = 4_096;
 
 /// The calls that a further attempt may continue.
 #[derive(Default)]
-pub struct Attempts {
+pub struct TransactionAttempts {
     /// The newer and the older records, by the expected request id and a hash of the keys.
-    records: Mutex<[HashMap<(RequestId, u64), Attempt>; 2]>,
+    records: Mutex<[HashMap<(RequestId, u64), TransactionAttempt>; 2]>,
 }
 
 /// One attempt of a transaction.
 #[derive(Debug)]
-pub struct Attempt {
+pub struct TransactionAttempt {
     /// The limits that have counted this attempt or an earlier one.
     pub counted: CountedLimits,
     id: RequestId,
@@ -40,19 +40,25 @@ pub struct Attempt {
     expires: Instant,
 }
 
-impl Attempts {
+impl TransactionAttempts {
     /// Begins an attempt, which may continue an earlier one. `None` for a transaction without a request id.
-    pub fn begin(&self, transaction: &Transaction, now: Instant) -> Option<Box<Attempt>> {
+    pub fn begin(&self, transaction: &Transaction, now: Instant) -> Option<Box<TransactionAttempt>> {
         let id = transaction.request?;
         let keys = hash_of_keys(transaction);
         let recorded = self.records.lock().iter_mut().find_map(|records| records.remove(&(id, keys)));
 
-        let first = || Attempt { counted: CountedLimits::default(), id, keys, number: 1, expires: now + CALL_TIME_MAX };
+        let first = || TransactionAttempt {
+            counted: CountedLimits::default(),
+            id,
+            keys,
+            number: 1,
+            expires: now + CALL_TIME_MAX,
+        };
         Some(Box::new(recorded.filter(|attempt| now < attempt.expires).unwrap_or_else(first)))
     }
 
     /// Records an attempt that has certainly had no effect.
-    pub fn finish(&self, attempt: Attempt, result: &Result<Response>) {
+    pub fn finish(&self, attempt: TransactionAttempt, result: &Result<Response>) {
         let id = match result {
             _ if attempt.counted.is_empty() || attempt.number >= ATTEMPTS_MAX => return,
             Ok(Response::Written(outcome)) if !outcome.body.applied => next_attempt_id(attempt.id),
@@ -64,7 +70,7 @@ impl Attempts {
         if newer.len() >= RECORDS_MAX {
             *older = std::mem::take(newer);
         }
-        newer.insert((id, attempt.keys), Attempt { id, number: attempt.number + 1, ..attempt });
+        newer.insert((id, attempt.keys), TransactionAttempt { id, number: attempt.number + 1, ..attempt });
     }
 }
 
@@ -87,7 +93,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn only_one_attempt_with_the_same_keys_continues_an_attempt_without_an_effect() {
-        let attempts = Attempts::default();
+        let attempts = TransactionAttempts::default();
         let now = Clock::system().now();
         let write = Request::Write(Default::default());
         let applied = testing::echo_node().execute("t", write, Context::new(now, Rank::TOP)).await;

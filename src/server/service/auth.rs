@@ -75,10 +75,10 @@ impl auth_server::Auth for Auth {
     }
 
     async fn change(&self, request: Request<v1::AccessChange>) -> Answered<v1::IssuedToken> {
-        let (metadata, extensions, asked) = request.into_parts();
+        let (metadata, extensions, message) = request.into_parts();
         self.0
             .administer(&metadata, Effect::Change, async |control| {
-                let change = asked.change.ok_or_else(|| Error::invalid("the request names no change"))?;
+                let change = message.change.ok_or_else(|| Error::invalid("the request names no change"))?;
                 control.change_access(&*permit(&extensions)?, change).await
             })
             .await

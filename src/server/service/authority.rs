@@ -3,7 +3,7 @@
 //! A gRPC target may list several addresses (`ipv4:10.0.0.1:7401,10.0.0.2:7401`), over which the client balances its
 //! calls. Some libraries, among them those based on gRPC's C core, then send the whole list as `:authority`. Such a
 //! list is not a valid authority by RFC 3986, so the HTTP/2 library resets the stream with PROTOCOL_ERROR. Trivet does
-//! not use the authority. So [`Readable`] can change the received bytes to make the list valid: from the first comma
+//! not use the authority. So [`AuthorityRewriter`] can change the received bytes to make the list valid: from the first comma
 //! on, it replaces each delimiter with a character that is allowed in a host name.
 //!
 //! Header blocks are compressed (HPACK, RFC 7541) with a table that both sides build from the headers that were sent. A
@@ -63,7 +63,7 @@ const CODES: [(u32, u32, u32); 8] = [
 
 /// Wraps the stream from an HTTP/2 client and replaces lists of addresses with valid authorities.
 #[derive(Debug)]
-pub struct Readable<S> {
+pub struct AuthorityRewriter<S> {
     stream: S,
     /// Number of bytes that pass without being examined: the rest of the preface, or of a frame that needs no change.
     passing: usize,
@@ -73,10 +73,10 @@ pub struct Readable<S> {
     given: Option<usize>,
 }
 
-impl<S> Readable<S> {
+impl<S> AuthorityRewriter<S> {
     /// Wraps a stream, which must start with the client's first byte.
-    pub fn new(stream: S) -> Readable<S> {
-        Readable { stream, passing: PREFACE_BYTES, held: Vec::new(), given: None }
+    pub fn new(stream: S) -> AuthorityRewriter<S> {
+        AuthorityRewriter { stream, passing: PREFACE_BYTES, held: Vec::new(), given: None }
     }
 
     /// The wrapped stream.
@@ -85,7 +85,7 @@ impl<S> Readable<S> {
     }
 
     /// Examines received bytes. Returns how many of them the reader gets now. The rest is buffered.
-    fn look(&mut self, bytes: &mut [u8]) -> usize {
+    fn rewrite_frames(&mut self, bytes: &mut [u8]) -> usize {
         let mut at = 0;
         while at < bytes.len() {
             if self.passing > 0 {
@@ -95,13 +95,13 @@ impl<S> Readable<S> {
                 continue;
             }
 
-            match missing(&bytes[at..]) {
-                Missing::Nothing(length) => {
-                    read_frame(&mut bytes[at..at + length]);
+            match frame_state(&bytes[at..]) {
+                FrameState::Complete(length) => {
+                    rewrite_authority(&mut bytes[at..at + length]);
                     at += length;
                 }
-                Missing::NoHeaders(length) => self.passing = length,
-                Missing::Bytes(_) => {
+                FrameState::Unexamined(length) => self.passing = length,
+                FrameState::Missing(_) => {
                     self.held.extend_from_slice(&bytes[at..]);
                     return at;
                 }
@@ -112,32 +112,32 @@ impl<S> Readable<S> {
 }
 
 /// Whether a received frame is complete.
-enum Missing {
+enum FrameState {
     /// The frame is a complete HEADERS frame of this length.
-    Nothing(usize),
+    Complete(usize),
     /// The frame has this length and passes unchanged, because it is not a HEADERS frame or is too long.
-    NoHeaders(usize),
+    Unexamined(usize),
     /// At least this many bytes of the frame are missing.
-    Bytes(usize),
+    Missing(usize),
 }
 
-fn missing(frame: &[u8]) -> Missing {
+fn frame_state(frame: &[u8]) -> FrameState {
     let Some(&[high, middle, low, kind, ..]) = frame.first_chunk::<FRAME_HEAD_BYTES>() else {
-        return Missing::Bytes(FRAME_HEAD_BYTES - frame.len());
+        return FrameState::Missing(FRAME_HEAD_BYTES - frame.len());
     };
 
     let length = FRAME_HEAD_BYTES + u32::from_be_bytes([0, high, middle, low]) as usize;
     if kind != HEADERS || length > FRAME_HEAD_BYTES + HEADERS_BYTES_MAX {
-        Missing::NoHeaders(length)
+        FrameState::Unexamined(length)
     } else if frame.len() < length {
-        Missing::Bytes(length - frame.len())
+        FrameState::Missing(length - frame.len())
     } else {
-        Missing::Nothing(length)
+        FrameState::Complete(length)
     }
 }
 
 /// Makes the authority in a HEADERS frame valid. A malformed frame stays as it is, and the HTTP/2 library refuses it.
-fn read_frame(frame: &mut [u8]) {
+fn rewrite_authority(frame: &mut [u8]) {
     let flags = frame[4];
     let padding = usize::from(flags & PADDED != 0);
     let before = FRAME_HEAD_BYTES + padding + if flags & PRIORITY != 0 { 5 } else { 0 };
@@ -251,7 +251,7 @@ fn code_at(value: &[u8], at: usize) -> Option<(u32, u32)> {
     None
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for AuthorityRewriter<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let this = &mut *self;
         loop {
@@ -271,10 +271,10 @@ impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
             if this.held.is_empty() {
                 let before = buffer.filled().len();
                 ready!(Pin::new(&mut this.stream).poll_read(cx, buffer))?;
-                let come = buffer.filled().len() - before;
-                let kept = this.look(&mut buffer.filled_mut()[before..]);
+                let received = buffer.filled().len() - before;
+                let kept = this.rewrite_frames(&mut buffer.filled_mut()[before..]);
                 buffer.set_filled(before + kept);
-                if kept > 0 || come == 0 {
+                if kept > 0 || received == 0 {
                     return Poll::Ready(Ok(()));
                 }
                 continue;
@@ -288,26 +288,26 @@ impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
                 this.held.len(),
                 this.passing
             );
-            match missing(&this.held) {
-                Missing::Bytes(count) => {
+            match frame_state(&this.held) {
+                FrameState::Missing(count) => {
                     let had = this.held.len();
                     this.held.resize(had + count, 0);
                     let mut rest = ReadBuf::new(&mut this.held[had..]);
                     let polled = Pin::new(&mut this.stream).poll_read(cx, &mut rest);
-                    let come = rest.filled().len();
-                    this.held.truncate(had + come);
+                    let received = rest.filled().len();
+                    this.held.truncate(had + received);
                     ready!(polled)?;
-                    if come == 0 {
+                    if received == 0 {
                         // The client has closed the connection in the middle of a frame. Pass on what has arrived.
                         this.given = Some(0);
                     }
                 }
-                Missing::NoHeaders(length) => {
+                FrameState::Unexamined(length) => {
                     this.passing = length - this.held.len();
                     this.given = Some(0);
                 }
-                Missing::Nothing(_) => {
-                    read_frame(&mut this.held);
+                FrameState::Complete(_) => {
+                    rewrite_authority(&mut this.held);
                     this.given = Some(0);
                 }
             }
@@ -315,7 +315,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Readable<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Readable<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for AuthorityRewriter<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write(cx, bytes)
     }
@@ -401,10 +401,10 @@ mod tests {
             let (mut client, server) = tokio::io::duplex(piece);
             let bytes = bytes.clone();
             let sending = runtime::spawn(async move { client.write_all(&bytes).await });
-            let mut come = Vec::new();
-            Readable::new(server).read_to_end(&mut come).await.expect("read");
+            let mut received = Vec::new();
+            AuthorityRewriter::new(server).read_to_end(&mut received).await.expect("read");
             sending.await.expect("no panic").expect("sent");
-            assert_eq!(come, expected, "in pieces of {piece} bytes");
+            assert_eq!(received, expected, "in pieces of {piece} bytes");
         }
     }
 
@@ -412,8 +412,8 @@ mod tests {
     async fn a_valid_authority_and_an_incomplete_frame_are_passed_on_unchanged() {
         let one = frame(HEADERS, 4, &[&[0x41][..], &plain(b"[::1]:7401")].concat());
         let all = [&[0; PREFACE_BYTES][..], &one, &one[..one.len() - 3]].concat();
-        let mut come = Vec::new();
-        Readable::new(&all[..]).read_to_end(&mut come).await.expect("read");
-        assert_eq!(come, all);
+        let mut received = Vec::new();
+        AuthorityRewriter::new(&all[..]).read_to_end(&mut received).await.expect("read");
+        assert_eq!(received, all);
     }
 }

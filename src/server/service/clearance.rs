@@ -9,7 +9,7 @@ use trivet_node::router::Context;
 use trivet_node::security::Permit;
 
 use super::edge::Edge;
-use super::steering::{Asker, Steered};
+use super::steering::{CallSender, Steered};
 
 impl Edge {
     /// Refuses a request, or determines how to execute it. `permit` is `None` on a node without TLS.
@@ -18,7 +18,7 @@ impl Edge {
     pub async fn clear(
         &self,
         permit: Option<&Permit>,
-        asker: Asker<'_>,
+        sender: CallSender<'_>,
         table: &str,
         request: &Request,
         context: &Context,
@@ -35,6 +35,6 @@ impl Edge {
         if let Some(rules) = self.rules().filter(|_| request.is_write()) {
             rules.check_quotas(table, request).inspect_err(|error| self.meters().failed(error))?;
         }
-        self.steer_request(table, request, asker, context.rank, context.deadline).await
+        self.steer_request(table, request, sender, context.rank, context.deadline).await
     }
 }

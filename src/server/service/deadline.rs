@@ -37,18 +37,18 @@ impl Effect {
     }
 }
 
-/// The timeout of a call. `asked` is the timeout that the caller set, if any.
-pub fn granted(asked: Option<Duration>) -> Duration {
-    asked.map_or(DEFAULT, |asked| granted_within(asked, MAX))
+/// The timeout of a call. `requested` is the timeout that the caller set, if any.
+pub fn granted(requested: Option<Duration>) -> Duration {
+    requested.map_or(DEFAULT, |requested| granted_within(requested, MAX))
 }
 
 /// The timeout of a call to a method whose limit is `max` instead of [`MAX`].
-pub fn granted_within(asked: Duration, max: Duration) -> Duration {
-    asked.min(max).saturating_sub(HEADROOM.min(asked / 10))
+pub fn granted_within(requested: Duration, max: Duration) -> Duration {
+    requested.min(max).saturating_sub(HEADROOM.min(requested / 10))
 }
 
 /// Reads the caller's timeout from the headers of a call. An invalid value is ignored, as in the gRPC library.
-pub fn asked(metadata: &MetadataMap) -> Option<Duration> {
+pub fn requested(metadata: &MetadataMap) -> Option<Duration> {
     parse(metadata.get("grpc-timeout")?.to_str().ok()?)
 }
 
@@ -87,9 +87,9 @@ mod tests {
             assert_eq!(parse(wrong), None, "{wrong}");
         }
         let mut metadata = MetadataMap::new();
-        assert_eq!(asked(&metadata), None);
+        assert_eq!(requested(&metadata), None);
         metadata.insert("grpc-timeout", "250m".parse().expect("ASCII"));
-        assert_eq!(asked(&metadata), Some(Duration::from_millis(250)));
+        assert_eq!(requested(&metadata), Some(Duration::from_millis(250)));
     }
 
     #[test]

@@ -11,7 +11,7 @@ use trivet_base::types::{Class, Error, Limits, Rank, Reason, Request, RequestId,
 use trivet_node::router::Context;
 use trivet_node::rules::Rules;
 
-use super::attempts::Attempts;
+use super::attempts::TransactionAttempts;
 use super::entry_point::EntryPoint;
 use super::inbound::RequestBudget;
 use super::metrics::{Meters, Method};
@@ -22,23 +22,23 @@ use super::processor::Processor;
 /// their memory. Overload is noticed much earlier ([`Processor`], `pipeline`).
 pub const CALLS_MAX: usize = trivet_node::Tuning::CALLS_MAX;
 /// Further slots for administrative calls, so that an operator can raise a limit that clients have reached.
-const ADMINISTRATION_PLACES: usize = 1_024;
+const ADMINISTRATION_SLOTS: usize = 1_024;
 /// Suggested wait for callers that were refused because of too many calls.
 const OVERLOADED_RETRY_AFTER: Duration = Duration::from_millis(100);
 
 /// State and functions shared by all gRPC services. Clones are cheap and refer to the same state.
 #[derive(Clone)]
 pub struct Edge {
-    shared: Arc<Shared>,
+    shared: Arc<EdgeState>,
 }
 
-struct Shared {
+struct EdgeState {
     entry_point: EntryPoint,
     limits: Limits,
     budget: Arc<RequestBudget>,
     relayed: Arc<RequestBudget>,
     answers: AnswerBudget,
-    attempts: Attempts,
+    attempts: TransactionAttempts,
     clock: Clock,
     stopping: CancellationToken,
     in_flight: AtomicUsize,
@@ -47,11 +47,11 @@ struct Shared {
     processor: Processor,
 }
 
-trivet_base::thread_safe!(Shared: entry_point, limits, budget, relayed, answers, attempts, clock, stopping, in_flight, idle, meters, processor);
+trivet_base::thread_safe!(EdgeState: entry_point, limits, budget, relayed, answers, attempts, clock, stopping, in_flight, idle, meters, processor);
 
 /// Counts one call as in progress until it is dropped.
 pub struct CallSlot<'a> {
-    shared: &'a Shared,
+    shared: &'a EdgeState,
 }
 
 impl Drop for CallSlot<'_> {
@@ -69,13 +69,13 @@ impl Edge {
     /// Creates the shared state. `entry_point` gives access to the node.
     pub fn new(entry_point: EntryPoint, limits: Limits, clock: Clock) -> Edge {
         let budget = RequestBudget::new(&limits);
-        let shared = Shared {
+        let shared = EdgeState {
             entry_point,
             limits,
             relayed: budget.share_of_relayed(),
             budget,
             answers: AnswerBudget::default(),
-            attempts: Attempts::default(),
+            attempts: TransactionAttempts::default(),
             processor: Processor::new(clock.clone()),
             clock,
             stopping: CancellationToken::new(),
@@ -107,7 +107,7 @@ impl Edge {
     }
 
     /// The transactions that a further attempt may continue.
-    pub fn attempts(&self) -> &Attempts {
+    pub fn attempts(&self) -> &TransactionAttempts {
         &self.shared.attempts
     }
 
@@ -167,7 +167,7 @@ impl Edge {
 
     /// Like [`Edge::admit`], for an administrative call. The setting `overload.calls_max` does not limit it.
     pub fn admit_administration(&self) -> Result<CallSlot<'_>> {
-        self.admit_up_to(CALLS_MAX + ADMINISTRATION_PLACES)
+        self.admit_up_to(CALLS_MAX + ADMINISTRATION_SLOTS)
     }
 
     fn calls_max(&self) -> usize {
@@ -194,12 +194,12 @@ impl Edge {
     pub async fn answer(&self, table: &str, request: Request, context: Context) -> Result<Response> {
         let admitted = self.admit();
         let result = match admitted {
-            Ok(_place) if self.shared.clock.now() >= context.deadline => {
+            Ok(_slot) if self.shared.clock.now() >= context.deadline => {
                 self.shared.meters.abandoned.increment(1);
                 let text = "the deadline passed before the node could begin with the call; use a longer deadline";
                 Err(Error::new(Reason::DeadlineExceeded, text))
             }
-            Ok(_place) => {
+            Ok(_slot) => {
                 let id = request_id(&request);
                 let result = self.shared.entry_point.execute(table, request, context).await;
                 if let (Err(error), Some(id)) = (&result, id) {

@@ -26,7 +26,7 @@ use super::deadline;
 use super::edge::{Edge, stopping_error};
 use super::metrics::Method;
 use super::parts::Caller;
-use super::steering::Asker;
+use super::steering::CallSender;
 
 /// Default interval after which a page is sent even without changes.
 const EVERY: Duration = Duration::from_secs(1);
@@ -34,15 +34,15 @@ const EVERY: Duration = Duration::from_secs(1);
 const EVERY_MIN: Duration = Duration::from_millis(10);
 
 /// Requests pages of changes from this node.
-struct Behind {
+struct LocalChanges {
     edge: Edge,
     table: String,
 }
 
 /// The state of one stream of changes.
-pub struct Follower {
+pub struct ChangeStream {
     edge: Edge,
-    following: Following<Behind>,
+    following: Following<LocalChanges>,
     /// The caller's deadline for the whole stream, if it set one.
     deadline: Option<Instant>,
     /// The identity of the caller, on a node with TLS.
@@ -51,11 +51,11 @@ pub struct Follower {
     request: types::Request,
 }
 
-impl Follower {
+impl ChangeStream {
     /// Creates the stream for a call. Refuses a call that is incomplete or exceeds the limits.
-    pub fn open(edge: Edge, request: Request<v1::ChangesRequest>) -> Result<Follower> {
-        let asked = deadline::asked(request.metadata());
-        let deadline = asked.and_then(|asked| edge.clock().now().checked_add(asked));
+    pub fn open(edge: Edge, request: Request<v1::ChangesRequest>) -> Result<ChangeStream> {
+        let requested = deadline::requested(request.metadata());
+        let deadline = requested.and_then(|requested| edge.clock().now().checked_add(requested));
         let permit = Caller::permit(request.extensions());
 
         let (table, question) = request.into_inner().decode(edge.limits())?;
@@ -68,15 +68,15 @@ impl Follower {
         }
 
         changes.wait = if changes.wait.is_zero() { EVERY } else { changes.wait.max(EVERY_MIN) };
-        let behind = Behind { edge: edge.clone(), table: table.clone() };
-        let following = Following::new(behind, edge.clock().clone(), changes);
-        Ok(Follower { edge, following, deadline, permit, table, request })
+        let source = LocalChanges { edge: edge.clone(), table: table.clone() };
+        let following = Following::new(source, edge.clock().clone(), changes);
+        Ok(ChangeStream { edge, following, deadline, permit, table, request })
     }
 
     /// Checks that the stream may begin.
-    pub async fn clear(&mut self, asker: Asker<'_>, rank: Rank) -> Result<()> {
+    pub async fn clear(&mut self, sender: CallSender<'_>, rank: Rank) -> Result<()> {
         let context = Context::new(self.edge.clock().now() + deadline::DEFAULT, rank);
-        self.edge.clear(self.permit.as_deref(), asker, &self.table, &self.request, &context).await?.delayed().await;
+        self.edge.clear(self.permit.as_deref(), sender, &self.table, &self.request, &context).await?.delayed().await;
         Ok(())
     }
 
@@ -103,9 +103,9 @@ impl Follower {
 
     /// The stream of all further pages.
     pub fn pages(self) -> impl Stream<Item = std::result::Result<v1::ChangesResponse, Status>> + Send {
-        stream::try_unfold(self, |mut follower| async move {
-            let page = follower.next().await.map_err(|error| to_status(&error))?;
-            Ok(page.map(|page| (page, follower)))
+        stream::try_unfold(self, |mut changes| async move {
+            let page = changes.next().await.map_err(|error| to_status(&error))?;
+            Ok(page.map(|page| (page, changes)))
         })
     }
 }
@@ -119,7 +119,7 @@ fn bytes_of(page: &ChangesPage) -> usize {
     sizes.sum()
 }
 
-impl Ask for Behind {
+impl Ask for LocalChanges {
     fn ask(&self, request: ChangesRequest) -> BoxFuture<'static, Result<Answer<ChangesPage>>> {
         let edge = self.edge.clone();
         let table = self.table.clone();

@@ -40,7 +40,7 @@ use super::inbound::{SHORT_MESSAGE_BYTES_MAX, metered, request_bytes_max};
 use super::kv::Kv;
 use super::library::Library;
 use super::link::Links;
-use super::listen::{self, Connections};
+use super::listen::{self, GrpcConnections};
 use super::mirror::Mirror;
 use super::orders::Orders;
 use super::orders_expiry;
@@ -77,7 +77,7 @@ const ABORT_TIMEOUT: Duration = Duration::from_secs(1);
 const HANDSHAKES_TIMEOUT: Duration = Duration::from_millis(500);
 /// How long a stopping node serves connections that it has asked to end, and how often it looks whether they have.
 const LEAVE_TIMEOUT: Duration = Duration::from_secs(2);
-const LEAVE_STEP: Duration = Duration::from_millis(5);
+const LEAVE_INTERVAL: Duration = Duration::from_millis(5);
 /// The methods whose streams end only when the node stops.
 const ENDLESS_METHODS: [&str; 2] = ["/trivet.v1.Kv/Pipeline", "/trivet.internal.Peer/Frames"];
 
@@ -119,7 +119,7 @@ pub struct GrpcOptions {
 pub struct Grpc {
     address: SocketAddr,
     edge: Edge,
-    connections: Connections,
+    connections: GrpcConnections,
     closing: CancellationToken,
     health: HealthReporter,
     library: Library,
@@ -152,7 +152,7 @@ impl Grpc {
         let edge = Edge::new(entry_point, limits, clock.clone());
         let health = HealthReporter::new();
         let keeper = edge.entry_point().node().and_then(|(node, _)| node.gatekeeper().cloned());
-        let connections = Connections::new(keeper);
+        let connections = GrpcConnections::new(keeper);
         let closing = CancellationToken::new();
         let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
@@ -169,7 +169,7 @@ impl Grpc {
             let edge = edge.clone();
             async move { edge.stopping().run_until_cancelled(edge.answers().watch()).await }
         });
-        let library = Library::of(address, edge.clone());
+        let library = Library::new(address, edge.clone());
         runtime::spawn({
             let library = library.clone();
             async move { library.edge().stopping().run_until_cancelled(queue_gauges::report(&library)).await }
@@ -231,7 +231,7 @@ impl Grpc {
         self.closing.cancel();
         runtime::timeout(LEAVE_TIMEOUT, async {
             while !self.connections.have_left() {
-                runtime::sleep(LEAVE_STEP).await;
+                runtime::sleep(LEAVE_INTERVAL).await;
             }
         })
         .await;
@@ -288,7 +288,7 @@ fn status(serving: bool) -> ServingStatus {
 }
 
 /// Looks at each request before it is routed. Replaces the address of a trusted proxy by that of its caller.
-fn arrive(request: http::Request<Body>, connections: &Connections, options: &GrpcOptions) -> http::Request<Body> {
+fn arrive(request: http::Request<Body>, connections: &GrpcConnections, options: &GrpcOptions) -> http::Request<Body> {
     let (mut parts, body) = request.into_parts();
     if let Some(caller) = parts.extensions.get_mut::<Caller>() {
         match parts.uri.path() {

@@ -35,7 +35,7 @@ const KEPT_MS: u64 = 86_400_000;
 /// Maximum length of a key.
 const KEY_BYTES_MAX: usize = 255;
 /// Pause while another call creates the table.
-const CREATION_STEP: Duration = Duration::from_millis(50);
+const CREATION_PAUSE: Duration = Duration::from_millis(50);
 
 /// The caller's name for one logical write.
 #[derive(Clone, Debug)]
@@ -79,7 +79,7 @@ struct KeyOwner {
 }
 
 impl KeyOwner {
-    fn of(caller: &Principal<'_>) -> KeyOwner {
+    fn from_principal(caller: &Principal<'_>) -> KeyOwner {
         KeyOwner {
             name: caller.name.to_owned(),
             qualified_name: caller.qualified_name(),
@@ -181,7 +181,7 @@ impl RequestIds {
                 _ => {}
             }
         }
-        sleep(CREATION_STEP).await;
+        sleep(CREATION_PAUSE).await;
         Ok(())
     }
 }
@@ -219,8 +219,10 @@ impl IdSource {
             return Err(key_beside_id());
         }
 
-        let owner =
-            permit.map(|permit| permit.check(|caller| Ok(KeyOwner::of(caller)))).transpose()?.unwrap_or_default();
+        let owner = permit
+            .map(|permit| permit.check(|caller| Ok(KeyOwner::from_principal(caller))))
+            .transpose()?
+            .unwrap_or_default();
         *id = Some(match time_of_uuid(&key.text).filter(|_| !owner.has_namesake) {
             Some(issued_ms) => request_id(hash(&owner.name, key.text.as_bytes()), issued_ms),
             None => Box::pin(self.ids.stored(edge, owner, key, context)).await?,

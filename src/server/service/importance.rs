@@ -20,7 +20,7 @@ impl Importance {
     /// Reads the metadata of a call.
     ///
     /// Errors: `INVALID_REQUEST` for an unknown class, a user that is too long, or if a value is not ASCII text.
-    pub fn of(metadata: &MetadataMap) -> Result<Importance> {
+    pub fn from_metadata(metadata: &MetadataMap) -> Result<Importance> {
         let class = text(metadata, CLASS_HEADER)?.map(str::parse).transpose()?;
 
         let decoded = |user: &str| percent_decoded(user.as_bytes()).and_then(|bytes| String::from_utf8(bytes).ok());
@@ -65,7 +65,7 @@ mod tests {
             for (name, value) in headers {
                 metadata.insert(*name, value.parse().expect("ASCII"));
             }
-            Importance::of(&metadata).map(|importance| importance.rank(&edge, Class::Normal))
+            Importance::from_metadata(&metadata).map(|importance| importance.rank(&edge, Class::Normal))
         };
         assert_eq!(of(&[]).expect("valid").class(), Class::Normal);
         assert_ne!(of(&[]), of(&[]), "calls without a user get different ranks");

@@ -31,7 +31,7 @@ pub struct InProcess {
 
 /// The caller of a call.
 #[derive(Clone)]
-pub struct Origin {
+pub struct CallOrigin {
     /// The other end of the caller's connection.
     pub peer: Arc<Peer>,
     /// The gRPC metadata, with the caller's token.
@@ -39,35 +39,35 @@ pub struct Origin {
 }
 
 /// The messages of a response.
-pub struct Messages {
+pub struct ResponseMessages {
     body: Body,
     /// Received bytes that were not returned yet.
     pending: Bytes,
 }
 
 /// An encoded request, with the prefix of gRPC.
-pub struct Framed(Vec<u8>);
+pub struct FramedRequest(Vec<u8>);
 
-impl Framed {
+impl FramedRequest {
     /// Encodes a request directly behind its prefix, without a copy.
-    pub fn encode(message: &impl Message) -> Result<Framed> {
-        let mut framed = Framed::with_prefix(message.encoded_len())?;
+    pub fn encode(message: &impl Message) -> Result<FramedRequest> {
+        let mut framed = FramedRequest::with_prefix(message.encoded_len())?;
         message.encode_raw(&mut framed.0);
         Ok(framed)
     }
 
     /// Takes a request that is encoded already.
-    pub fn around(message: &[u8]) -> Result<Framed> {
-        let mut framed = Framed::with_prefix(message.len())?;
+    pub fn around(message: &[u8]) -> Result<FramedRequest> {
+        let mut framed = FramedRequest::with_prefix(message.len())?;
         framed.0.extend_from_slice(message);
         Ok(framed)
     }
 
-    fn with_prefix(length: usize) -> Result<Framed> {
+    fn with_prefix(length: usize) -> Result<FramedRequest> {
         let mut framed = Vec::with_capacity(PREFIX_BYTES + length);
         framed.put_u8(0);
         framed.put_u32(u32::try_from(length).map_err(|_| Error::invalid("the message is longer than 4 GiB"))?);
-        Ok(Framed(framed))
+        Ok(FramedRequest(framed))
     }
 
     /// The request without the prefix.
@@ -114,7 +114,7 @@ impl InProcess {
     }
 
     /// Checks that the node admits a caller at all. `name` names the request in the audit log.
-    pub async fn admit(&self, name: &'static str, origin: &Origin) -> Result<()> {
+    pub async fn admit(&self, name: &'static str, origin: &CallOrigin) -> Result<()> {
         let Some(keeper) = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper()) else {
             return Ok(());
         };
@@ -127,24 +127,24 @@ impl InProcess {
     pub async fn call(
         &self,
         method: &'static str,
-        origin: Origin,
+        origin: CallOrigin,
         key: Option<IdempotencyKey>,
-        message: Framed,
-    ) -> Result<Messages> {
+        message: FramedRequest,
+    ) -> Result<ResponseMessages> {
         let mut request = Request::new(Body::from(message.0));
         *request.method_mut() = Method::POST;
         *request.uri_mut() = Uri::from_static(method);
         *request.headers_mut() = origin.metadata;
-        request.extensions_mut().insert(Caller::of(origin.peer));
+        request.extensions_mut().insert(Caller::new(origin.peer));
         request.extensions_mut().insert(IdSource { ids: self.ids.clone(), key });
 
         let Ok(response) = self.routes.clone().oneshot(request).await;
         check_status(response.headers())?;
-        Ok(Messages { body: response.into_body(), pending: Bytes::new() })
+        Ok(ResponseMessages { body: response.into_body(), pending: Bytes::new() })
     }
 }
 
-impl Messages {
+impl ResponseMessages {
     /// The next message. `None` at the end of a successful call.
     pub async fn next(&mut self) -> Result<Option<Bytes>> {
         loop {

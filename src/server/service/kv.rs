@@ -19,7 +19,7 @@ use trivet_wire::proto::v1::{self, kv_server};
 use trivet_wire::{Question, error_of_status, max_source_age, name_failed_operation, to_status};
 
 use super::edge::{Edge, stopping_error};
-use super::follow::Follower;
+use super::follow::ChangeStream;
 use super::idempotency::IdSource;
 use super::importance::Importance;
 use super::inbound::PipelineBody;
@@ -27,7 +27,7 @@ use super::measure::{SentBy, TraceContext, trace_of};
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit, distinct};
 use super::pipeline::pipeline;
-use super::steering::{Asker, Steered};
+use super::steering::{CallSender, Steered};
 use super::subjects::RowCall;
 use super::{deadline, snapshot};
 
@@ -70,21 +70,22 @@ impl Kv {
     {
         let started = self.edge.clock().now();
         let (metadata, extensions, question) = request.into_parts();
-        let deadline = started + deadline::granted(deadline::asked(&metadata));
+        let deadline = started + deadline::granted(deadline::requested(&metadata));
         let older = question.older();
         let max_source_age = max_source_age(question.freshness());
 
         let decoded = question.decode(self.edge.limits()).and_then(|(table, question)| {
-            let importance = Importance::of(&metadata)?;
+            let importance = Importance::from_metadata(&metadata)?;
             let rank = importance.rank(&self.edge, Class::of(&question));
             Ok((table, question, importance.user, rank))
         });
         let (table, mut question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
 
         let permit = Caller::permit(&extensions);
-        let recheck = Recheck::of(permit.as_ref(), &question);
-        let asker = Asker { user: user.as_deref(), address: Caller::address(&extensions) };
-        let steered = self.edge.clear(permit.as_deref(), asker, &table, &question, &Context::new(deadline, rank)).await;
+        let recheck = Recheck::for_request(permit.as_ref(), &question);
+        let sender = CallSender { user: user.as_deref(), address: Caller::address(&extensions) };
+        let steered =
+            self.edge.clear(permit.as_deref(), sender, &table, &question, &Context::new(deadline, rank)).await;
         let Steered { rank, fallback, attempt, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
 
         let context = Context::new(deadline, rank);
@@ -96,16 +97,17 @@ impl Kv {
             admitted = Err(error);
         }
 
-        let subject = RowCall::of(&table, &question, asker, permit.as_deref());
+        let subject = RowCall::new(&table, &question, sender, permit.as_deref());
         let answered = match admitted {
             Ok(_admitted) => match older {
                 // Boxed, because the future of every call would otherwise have space for this rare one.
                 Some(age) => {
-                    let work = Box::pin(size_limit.ask_or_older(&self.edge, &table, question, context, age, fallback));
+                    let work =
+                        Box::pin(size_limit.execute_or_older(&self.edge, &table, question, context, age, fallback));
                     self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&subject).await
                 }
                 None => {
-                    let work = pin!(size_limit.ask(&self.edge, &table, question, context));
+                    let work = pin!(size_limit.execute(&self.edge, &table, question, context));
                     self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&subject).await
                 }
             },
@@ -156,7 +158,7 @@ impl kv_server::Kv for Kv {
     }
 
     async fn batch_get(&self, request: Request<v1::BatchGetRequest>) -> Result<Response<v1::BatchGetResponse>, Status> {
-        let size_limit = SizeLimit::of(request.extensions(), request.get_ref().partial, self.edge.limits());
+        let size_limit = SizeLimit::for_call(request.extensions(), request.get_ref().partial, self.edge.limits());
         self.within(size_limit, Method::BatchGet, request).await
     }
 
@@ -177,7 +179,7 @@ impl kv_server::Kv for Kv {
         request: Request<v1::IncrementAtLeastRequest>,
     ) -> Result<Response<v1::WriteResponse>, Status> {
         let v1::IncrementAtLeastRequest { table, key, delta, min, .. } = request.get_ref().clone();
-        let timeout = deadline::granted(deadline::asked(request.metadata()));
+        let timeout = deadline::granted(deadline::requested(request.metadata()));
         let deadline = self.edge.clock().now() + timeout;
         let refusal = match self.unary::<_, v1::WriteResponse>(Method::Increment, request).await {
             Ok(mut answer) => {
@@ -254,7 +256,7 @@ impl kv_server::Kv for Kv {
     }
 
     async fn history(&self, request: Request<v1::HistoryRequest>) -> Result<Response<v1::ScanResponse>, Status> {
-        let size_limit = SizeLimit::of(request.extensions(), request.get_ref().partial, self.edge.limits());
+        let size_limit = SizeLimit::for_call(request.extensions(), request.get_ref().partial, self.edge.limits());
         self.within(size_limit, Method::History, request).await
     }
 
@@ -264,7 +266,7 @@ impl kv_server::Kv for Kv {
 
     async fn snapshot(&self, request: Request<v1::SnapshotRequest>) -> Result<Response<v1::SnapshotResponse>, Status> {
         let started = self.edge.clock().now();
-        let until = started + deadline::granted(deadline::asked(request.metadata()));
+        let until = started + deadline::granted(deadline::requested(request.metadata()));
         let v1::SnapshotRequest { tables, beyond_cut } = request.into_inner();
         let chosen = snapshot::choose(&self.edge, &distinct(tables), beyond_cut, until).await;
         self.edge.answered(Method::Snapshot, started);
@@ -275,7 +277,7 @@ impl kv_server::Kv for Kv {
     type ScanStream = Answers<v1::ScanResponse>;
 
     async fn scan(&self, request: Request<v1::ScanRequest>) -> Result<Response<Self::ScanStream>, Status> {
-        let mut pages = Pages::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
+        let mut pages = ScanPages::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
         // If the first page fails, the whole call fails.
         let first = match pages.next().await {
             Ok(first) => first,
@@ -306,14 +308,14 @@ impl kv_server::Kv for Kv {
 
     async fn changes(&self, request: Request<v1::ChangesRequest>) -> Result<Response<Self::ChangesStream>, Status> {
         let address = Caller::address(request.extensions());
-        let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
-        let mut follower = Follower::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
+        let importance = Importance::from_metadata(request.metadata()).map_err(|error| self.refused(&error))?;
+        let mut changes = ChangeStream::open(self.edge.clone(), request).map_err(|error| self.refused(&error))?;
 
-        let asker = Asker { user: importance.user.as_deref(), address };
-        follower.clear(asker, importance.rank(&self.edge, Class::Normal)).await.map_err(|error| to_status(&error))?;
+        let sender = CallSender { user: importance.user.as_deref(), address };
+        changes.clear(sender, importance.rank(&self.edge, Class::Normal)).await.map_err(|error| to_status(&error))?;
         // If the first page fails, the whole call fails.
-        let first = follower.next().await.map_err(|error| to_status(&error))?;
-        let all = stream::StreamExt::chain(stream::iter(first.map(Ok)), follower.pages());
+        let first = changes.next().await.map_err(|error| to_status(&error))?;
+        let all = stream::StreamExt::chain(stream::iter(first.map(Ok)), changes.pages());
         Ok(Response::new(Box::pin(all)))
     }
 
@@ -325,7 +327,7 @@ impl kv_server::Kv for Kv {
     ) -> Result<Response<Self::PipelineStream>, Status> {
         Caller::opens_stream(request.extensions());
         let caller = request.extensions().get::<Caller>().cloned();
-        let importance = Importance::of(request.metadata()).map_err(|error| self.refused(&error))?;
+        let importance = Importance::from_metadata(request.metadata()).map_err(|error| self.refused(&error))?;
 
         let edge = self.edge.clone();
         let body: PipelineBody = request.extensions_mut().remove().expect("`inbound` wraps every service");
@@ -357,13 +359,13 @@ fn impose(importance: &Importance, edge: &Edge, call: &mut v1::Call) {
 
 /// A scan in progress. The next page is requested only when the connection has accepted the previous one. So for a slow
 /// reader, at most one page is held in memory.
-struct Pages {
+struct ScanPages {
     edge: Edge,
     table: String,
     scan: ScanRequest,
     max_source_age: Option<Duration>,
     /// Number of rows still to return. `None` if there is no limit.
-    wanted: Option<u64>,
+    rows_left: Option<u64>,
     /// The caller's deadline for the whole scan, if it set one.
     deadline: Option<Instant>,
     /// The end user, if the caller names one.
@@ -381,33 +383,33 @@ struct Pages {
     over: bool,
 }
 
-impl Pages {
-    fn open(edge: Edge, request: Request<v1::ScanRequest>) -> types::Result<Pages> {
+impl ScanPages {
+    fn open(edge: Edge, request: Request<v1::ScanRequest>) -> types::Result<ScanPages> {
         let deadline = whole_deadline(&edge, request.metadata());
         let (metadata, extensions, question) = request.into_parts();
         // Here, `limit` is the number of rows on all pages together. In other methods, it is the number of rows on one
         // page.
-        let wanted = Some(question.limit).filter(|&limit| limit != 0);
+        let rows_left = Some(question.limit).filter(|&limit| limit != 0);
         let max_source_age = max_source_age(question.level);
         let (table, request) = question.decode(edge.limits())?;
         let types::Request::Scan(scan) = request else {
             return Err(Error::internal("a scan request was decoded as a request of a different type"));
         };
 
-        let class = if wanted.is_some() { Class::of(&types::Request::Scan(scan.clone())) } else { Class::Bulk };
-        let importance = Importance::of(&metadata)?;
+        let class = if rows_left.is_some() { Class::of(&types::Request::Scan(scan.clone())) } else { Class::Bulk };
+        let importance = Importance::from_metadata(&metadata)?;
         let rank = importance.rank(&edge, class);
         let user = importance.user;
 
         let address = Caller::address(&extensions);
         let trace = trace_of(&metadata);
         let permit = Caller::permit(&extensions);
-        Ok(Pages {
+        Ok(ScanPages {
             edge,
             table,
             scan,
             max_source_age,
-            wanted,
+            rows_left,
             deadline,
             user,
             address,
@@ -431,7 +433,7 @@ impl Pages {
         }
 
         let rows_max = self.edge.limits().page_rows_max;
-        self.scan.rows_max = self.wanted.map_or(rows_max, |wanted| rows_max.min(wanted as usize));
+        self.scan.rows_max = self.rows_left.map_or(rows_max, |rows_left| rows_max.min(rows_left as usize));
         let request = types::Request::Scan(self.scan.clone());
         let rank = self.clear(&request).await?;
         // Only the first page can be refused. Otherwise the work for the earlier pages would be wasted.
@@ -451,8 +453,8 @@ impl Pages {
         };
 
         self.scan.cursor.clone_from(&page.cursor);
-        self.wanted = self.wanted.map(|wanted| wanted.saturating_sub(page.count));
-        self.over = page.cursor.is_none() || self.wanted == Some(0);
+        self.rows_left = self.rows_left.map(|rows_left| rows_left.saturating_sub(page.count));
+        self.over = page.cursor.is_none() || self.rows_left == Some(0);
         Ok(page)
     }
 
@@ -464,8 +466,8 @@ impl Pages {
     }
 
     async fn read(&self, request: types::Request, rank: Rank, is_first: bool) -> types::Result<v1::ScanResponse> {
-        let asker = Asker { user: self.user.as_deref(), address: self.address };
-        let subject = RowCall::of(&self.table, &request, asker, self.permit.as_deref());
+        let sender = CallSender { user: self.user.as_deref(), address: self.address };
+        let subject = RowCall::new(&self.table, &request, sender, self.permit.as_deref());
         let edge = &self.edge;
         let table = &self.table;
         let timeout = self.timeout();
@@ -485,12 +487,12 @@ impl Pages {
     /// Clears the next page, and returns its rank. A limit only delays the pages after the first.
     async fn clear(&self, request: &types::Request) -> types::Result<Rank> {
         loop {
-            let asker = Asker { user: self.user.as_deref(), address: self.address };
+            let sender = CallSender { user: self.user.as_deref(), address: self.address };
             let now = self.edge.clock().now();
             let timeout = self.timeout();
             let rules_change = self.edge.rules_change();
             let context = Context::new(now + timeout, self.rank);
-            let wait = match self.edge.clear(self.permit.as_deref(), asker, &self.table, request, &context).await {
+            let wait = match self.edge.clear(self.permit.as_deref(), sender, &self.table, request, &context).await {
                 Ok(steered) => return Ok(steered.delayed().await.rank),
                 Err(Error { reason: Reason::RateLimited, retry_after: Some(wait), .. }) if self.begun => wait,
                 Err(error) => return Err(error),
@@ -514,5 +516,5 @@ impl Pages {
 
 /// The caller's deadline for a whole stream. It may be later than the maximum for single calls.
 fn whole_deadline(edge: &Edge, metadata: &MetadataMap) -> Option<Instant> {
-    edge.clock().now().checked_add(deadline::asked(metadata)?)
+    edge.clock().now().checked_add(deadline::requested(metadata)?)
 }

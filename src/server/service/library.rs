@@ -28,7 +28,7 @@ use super::measure::{SentBy, trace_of};
 use super::metrics::Method;
 use super::parts::Caller;
 use super::pipeline::serve_own_call;
-use super::steering::Asker;
+use super::steering::CallSender;
 use super::subjects::LibraryCall;
 
 /// Longest wait for the first connection to this node's own port.
@@ -46,17 +46,17 @@ const UNCONFIRMED: &str =
 pub struct Library {
     edge: Edge,
     endpoint: Arc<str>,
-    connected: Arc<Mutex<Option<Arc<Connected>>>>,
+    connected: Arc<Mutex<Option<Arc<LibraryHandles>>>>,
 }
 
-struct Connected {
+struct LibraryHandles {
     client: Client,
     orders: Orders,
     queues: Cache<String, Queue>,
 }
 
 /// An admitted call. Its handles have the address, the class, the end user and the timeout of the call.
-pub struct Call {
+pub struct AdmittedCall {
     library: Library,
     importance: Importance,
     address: Option<IpAddr>,
@@ -70,7 +70,7 @@ pub struct Call {
 
 impl Library {
     /// Prepares a client that connects to this port later.
-    pub fn of(port: SocketAddr, edge: Edge) -> Library {
+    pub fn new(port: SocketAddr, edge: Edge) -> Library {
         Library { edge, endpoint: own_endpoint(port).into(), connected: Arc::default() }
     }
 
@@ -90,7 +90,7 @@ impl Library {
         Ok(self.connected().await?.orders.clone())
     }
 
-    async fn connected(&self) -> Result<Arc<Connected>> {
+    async fn connected(&self) -> Result<Arc<LibraryHandles>> {
         let mut connected = self.connected.lock().await;
         if let Some(connected) = &*connected {
             return Ok(connected.clone());
@@ -98,7 +98,7 @@ impl Library {
         Ok(connected.insert(Box::pin(self.connect()).await?).clone())
     }
 
-    async fn connect(&self) -> Result<Arc<Connected>> {
+    async fn connect(&self) -> Result<Arc<LibraryHandles>> {
         let keeper = self.edge.entry_point().node().and_then(|(node, _)| node.gatekeeper());
         let tls = keeper.map(|keeper| keeper.certificates().outgoing().clone());
         let endpoints = [self.endpoint.to_string()];
@@ -111,7 +111,7 @@ impl Library {
         }
 
         let orders = Orders::with_clock(client.clone(), self.edge.clock().clone());
-        Ok(Arc::new(Connected { client, orders, queues: Cache::new(QUEUES_MAX) }))
+        Ok(Arc::new(LibraryHandles { client, orders, queues: Cache::new(QUEUES_MAX) }))
     }
 
     /// Drops the client's connection to this node's own port. Otherwise the closing port would wait for that
@@ -130,10 +130,10 @@ impl Library {
         effect: Effect,
         metadata: MetadataMap,
         mut extensions: Extensions,
-        work: impl FnOnce(Call) -> F,
+        work: impl FnOnce(AdmittedCall) -> F,
     ) -> Result<Response<A>, Status> {
         let started = self.edge.clock().now();
-        let timeout = deadline::granted(deadline::asked(&metadata));
+        let timeout = deadline::granted(deadline::requested(&metadata));
         let default = match method {
             Method::CreateOrder | Method::Checkout | Method::Transition | Method::UpdateOrder => Class::Critical,
             _ => Class::Normal,
@@ -141,15 +141,22 @@ impl Library {
 
         let mut rank = Rank::TOP;
         let result = async {
-            let importance = Importance::of(&metadata)?;
+            let importance = Importance::from_metadata(&metadata)?;
             rank = importance.rank(&self.edge, default);
-            let _place = self.edge.admit()?;
+            let _slot = self.edge.admit()?;
             let _admitted = self.edge.processor().admit(rank)?;
 
             let address = Caller::address(&extensions);
-            let subject = Arc::new(LibraryCall::of(importance.user.clone(), extensions.remove()));
-            let call =
-                Call { library: self.clone(), importance, address, rank, effect, timeout, subject: subject.clone() };
+            let subject = Arc::new(LibraryCall::new(importance.user.clone(), extensions.remove()));
+            let call = AdmittedCall {
+                library: self.clone(),
+                importance,
+                address,
+                rank,
+                effect,
+                timeout,
+                subject: subject.clone(),
+            };
 
             let work = std::pin::pin!(work(call));
             let work = waiting(Wait::Forward, work);
@@ -169,7 +176,7 @@ impl Library {
     }
 }
 
-impl Call {
+impl AdmittedCall {
     /// A handle to the orders, on behalf of the caller.
     pub async fn orders(&self) -> Result<Orders> {
         let Importance { class, user, .. } = &self.importance;
@@ -209,12 +216,12 @@ impl Call {
     /// Fails if a rule refuses this caller. A call checks that before it prepares anything for a later request.
     pub async fn check_refusals(&self, table: &str, verb: Verb) -> Result<()> {
         let edge = &self.library.edge;
-        let asker = Asker { user: self.importance.user.as_deref(), address: self.address };
-        let facts = Facts { table, verb, user: asker.user, class: self.rank.class(), address: asker.address };
+        let sender = CallSender { user: self.importance.user.as_deref(), address: self.address };
+        let facts = Facts { table, verb, user: sender.user, class: self.rank.class(), address: sender.address };
 
         // A call that passes must not count for a limit here, because its requests do.
         if edge.rules().is_some_and(|rules| rules.refuses(&facts)) {
-            Box::pin(edge.steer_and_wait(table, verb, asker, self.rank, edge.clock().now() + self.timeout)).await?;
+            Box::pin(edge.steer_and_wait(table, verb, sender, self.rank, edge.clock().now() + self.timeout)).await?;
         }
         Ok(())
     }

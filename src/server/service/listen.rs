@@ -6,12 +6,12 @@
 //! connections are closed without a response. Refused connections are counted, and logged at most once a minute.
 //!
 //! A node with TLS also accepts a handshake. It still accepts HTTP/2 in plaintext, for health checks and to tell
-//! callers that they need TLS. [`Connections::watch`] closes connections that lose their right to stay open.
+//! callers that they need TLS. [`GrpcConnections::watch`] closes connections that lose their right to stay open.
 //!
 //! At most [`CONNECTIONS_MAX`] connections are open. Further ones wait in the kernel's queue.
 //!
 //! When the port closes, it still serves the connections in the kernel's queue, because their callers may have sent
-//! a request. It then waits until its connections have ended. [`Connections::abort`] ends those that take too long.
+//! a request. It then waits until its connections have ended. [`GrpcConnections::abort`] ends those that take too long.
 
 use std::collections::HashMap;
 use std::io;
@@ -33,7 +33,7 @@ use tonic::transport::server::Connected;
 use trivet_base::runtime::{self, Clock, Guard, Guarded, Instant};
 use trivet_node::security::{Gatekeeper, MaybeTls, Peer, Port, is_handshake};
 
-use super::authority::Readable;
+use super::authority::AuthorityRewriter;
 use super::coalescing::Coalescing;
 use super::metrics::{CONNECTIONS, CONNECTIONS_REFUSED};
 use super::outbound::{Recipient, Watched, show_progress};
@@ -59,22 +59,22 @@ const NOT_HTTP1: &str = "This port speaks gRPC (HTTP/2). Metrics and health are 
 
 /// The open connections of a port.
 #[derive(Clone, Default)]
-pub struct Connections {
-    open: Arc<Mutex<Open>>,
+pub struct GrpcConnections {
+    open: Arc<Mutex<OpenConnections>>,
     /// The security of the node; `None` without TLS.
     keeper: Option<Arc<Gatekeeper>>,
 }
 
 #[derive(Default)]
-struct Open {
+struct OpenConnections {
     next: u64,
-    switches: HashMap<u64, Arc<Switch>>,
+    switches: HashMap<u64, Arc<AbortSwitch>>,
     /// Alive while the port listens, or a connection has not finished its handshake.
     arrivals: Option<mpsc::WeakSender<io::Result<Connection>>>,
 }
 
-/// Lets [`Connections::abort`] end one connection.
-struct Switch {
+/// Lets [`GrpcConnections::abort`] end one connection.
+struct AbortSwitch {
     off: AtomicBool,
     reader: AtomicWaker,
     peer: Arc<Peer>,
@@ -85,17 +85,17 @@ struct Switch {
     has_endless_stream: AtomicBool,
 }
 
-impl Switch {
+impl AbortSwitch {
     fn abort(&self) {
         self.off.store(true, Ordering::Release);
         self.reader.wake();
     }
 }
 
-impl Connections {
+impl GrpcConnections {
     /// The connections of a node with this security.
-    pub fn new(keeper: Option<Arc<Gatekeeper>>) -> Connections {
-        Connections { open: Arc::default(), keeper }
+    pub fn new(keeper: Option<Arc<Gatekeeper>>) -> GrpcConnections {
+        GrpcConnections { open: Arc::default(), keeper }
     }
 
     /// Aborts all open connections.
@@ -131,13 +131,13 @@ impl Connections {
         }
     }
 
-    fn switches(&self) -> Vec<Arc<Switch>> {
+    fn switches(&self) -> Vec<Arc<AbortSwitch>> {
         self.open.lock().switches.values().cloned().collect()
     }
 
-    fn enter(&self, stream: MaybeTls, peer: Peer, place: OwnedSemaphorePermit) -> Connection {
+    fn enter(&self, stream: MaybeTls, peer: Peer, slot: OwnedSemaphorePermit) -> Connection {
         let barred = !peer.tls && self.keeper.as_ref().is_some_and(|keeper| keeper.must_close(&peer));
-        let switch = Arc::new(Switch {
+        let switch = Arc::new(AbortSwitch {
             off: false.into(),
             reader: AtomicWaker::new(),
             peer: peer.into(),
@@ -155,15 +155,15 @@ impl Connections {
 
         let recipient = Arc::new(Recipient::default());
         let stream = Watched::new(stream, recipient.clone());
-        let entry = Entry { switch, recipient, id, connections: self.clone(), _place: place };
-        Readable::new(Guarded::new(Coalescing::new(stream), entry))
+        let entry = ConnectionEntry { switch, recipient, id, connections: self.clone(), _slot: slot };
+        AuthorityRewriter::new(Guarded::new(Coalescing::new(stream), entry))
     }
 }
 
 /// Accepts connections until `closing` fires. The returned stream contains those that speak HTTP/2.
 pub fn accept(
     listener: TcpListener,
-    connections: Connections,
+    connections: GrpcConnections,
     closing: CancellationToken,
     clock: Clock,
 ) -> ReceiverStream<io::Result<Connection>> {
@@ -171,19 +171,19 @@ pub fn accept(
     let (sender, receiver) = mpsc::channel(1);
     connections.open.lock().arrivals = Some(sender.downgrade());
 
-    let strangers = Arc::new(RefusalLog { clock, logged: Mutex::new(None) });
+    let refusals = Arc::new(RefusalLog { clock, logged: Mutex::new(None) });
     runtime::spawn(async move {
-        let places = Arc::new(Semaphore::new(CONNECTIONS_MAX));
-        let greet = |stream, peer, place| {
-            let greeting = NewConnection { stream, peer, place, strangers: strangers.clone() };
+        let slots = Arc::new(Semaphore::new(CONNECTIONS_MAX));
+        let greet = |stream, peer, slot| {
+            let greeting = NewConnection { stream, peer, slot, refusals: refusals.clone() };
             runtime::spawn(greeting.run(connections.clone(), sender.clone()));
         };
 
         let accept = async {
             loop {
-                let place = places.clone().acquire_owned().await.expect("the semaphore is never closed");
+                let slot = slots.clone().acquire_owned().await.expect("the semaphore is never closed");
                 match listener.accept().await {
-                    Ok((stream, peer)) => greet(stream, peer, place),
+                    Ok((stream, peer)) => greet(stream, peer, slot),
                     Err(_) => runtime::sleep(ACCEPT_PAUSE).await,
                 }
             }
@@ -196,12 +196,12 @@ pub fn accept(
 
         // Closing the socket resets the connections in its queue, so empty the queue right before.
         let Ok(listener) = listener.into_std() else { return };
-        let next = || places.clone().try_acquire_owned().ok().and_then(|place| Some((listener.accept().ok()?, place)));
+        let next = || slots.clone().try_acquire_owned().ok().and_then(|slot| Some((listener.accept().ok()?, slot)));
         let queued: Vec<_> = std::iter::from_fn(next).collect();
         drop(listener);
-        for ((stream, peer), place) in queued {
+        for ((stream, peer), slot) in queued {
             if let Ok(stream) = stream.set_nonblocking(true).and_then(|()| TcpStream::from_std(stream)) {
-                greet(stream, peer, place);
+                greet(stream, peer, slot);
             }
         }
     });
@@ -212,12 +212,12 @@ pub fn accept(
 struct NewConnection {
     stream: TcpStream,
     peer: SocketAddr,
-    place: OwnedSemaphorePermit,
-    strangers: Arc<RefusalLog>,
+    slot: OwnedSemaphorePermit,
+    refusals: Arc<RefusalLog>,
 }
 
 impl NewConnection {
-    async fn run(mut self, connections: Connections, sender: mpsc::Sender<io::Result<Connection>>) {
+    async fn run(mut self, connections: GrpcConnections, sender: mpsc::Sender<io::Result<Connection>>) {
         // Disables Nagle's algorithm, which delays small frames until the previous ones are acknowledged.
         let _ = self.stream.set_nodelay(true);
         show_progress(&self.stream);
@@ -231,25 +231,25 @@ impl NewConnection {
                 let stream = MaybeTls::Left(self.stream);
                 let peer = Peer::plaintext(self.peer.ip());
                 // Sending fails if the port is closing and the server has already ended.
-                let _ = sender.send(Ok(connections.enter(stream, peer, self.place))).await;
+                let _ = sender.send(Ok(connections.enter(stream, peer, self.slot))).await;
                 return;
             }
-            Some(Ok(count)) => language(&head[..count]),
+            Some(Ok(count)) => guess_protocol(&head[..count]),
         };
 
         if let ("tls", Some(keeper)) = (spoken, &connections.keeper) {
             match runtime::timeout(PREFACE_TIMEOUT, keeper.certificates().accept(Port::Grpc, self.stream)).await {
-                Some(Ok((stream, peer))) => drop(sender.send(Ok(connections.enter(stream, peer, self.place))).await),
+                Some(Ok((stream, peer))) => drop(sender.send(Ok(connections.enter(stream, peer, self.slot))).await),
                 Some(Err(error)) => {
-                    self.strangers.note(self.peer, spoken, &format!("the TLS handshake failed ({error})"))
+                    self.refusals.note(self.peer, spoken, &format!("the TLS handshake failed ({error})"))
                 }
-                None => self.strangers.note(self.peer, spoken, "the TLS handshake took too long"),
+                None => self.refusals.note(self.peer, spoken, "the TLS handshake took too long"),
             }
             return;
         }
 
         let why = if spoken == "tls" { "this node runs without TLS" } else { "this port speaks gRPC over HTTP/2" };
-        self.strangers.note(self.peer, spoken, why);
+        self.refusals.note(self.peer, spoken, why);
         if spoken == "http1" {
             let answer = format!(
                 "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{NOT_HTTP1}",
@@ -266,7 +266,7 @@ impl NewConnection {
 }
 
 /// The protocol that the first bytes of a connection suggest.
-fn language(head: &[u8]) -> &'static str {
+fn guess_protocol(head: &[u8]) -> &'static str {
     const METHODS: [&[u8]; 7] = [b"GET ", b"POST ", b"HEAD ", b"PUT ", b"OPTIONS ", b"DELETE ", b"PATCH "];
     match head {
         _ if is_handshake(head) => "tls",
@@ -294,25 +294,25 @@ impl RefusalLog {
 }
 
 /// A connection that speaks HTTP/2.
-pub type Connection = Readable<Guarded<Coalescing<Watched<MaybeTls>>, Entry>>;
+pub type Connection = AuthorityRewriter<Guarded<Coalescing<Watched<MaybeTls>>, ConnectionEntry>>;
 
-/// The entry of an open connection in [`Connections`]. Dropping it removes the connection from there.
-pub struct Entry {
-    switch: Arc<Switch>,
+/// The entry of an open connection in [`GrpcConnections`]. Dropping it removes the connection from there.
+pub struct ConnectionEntry {
+    switch: Arc<AbortSwitch>,
     recipient: Arc<Recipient>,
     id: u64,
-    connections: Connections,
-    _place: OwnedSemaphorePermit,
+    connections: GrpcConnections,
+    _slot: OwnedSemaphorePermit,
 }
 
-impl Drop for Entry {
+impl Drop for ConnectionEntry {
     fn drop(&mut self) {
         self.connections.open.lock().switches.remove(&self.id);
         gauge!(CONNECTIONS).decrement(1);
     }
 }
 
-impl Guard for Entry {
+impl Guard for ConnectionEntry {
     fn may_read(&self, context: &mut Context<'_>) -> io::Result<()> {
         self.switch.reader.register(context.waker());
         // Read the switch after registering the waker, so that an abort in between is not missed.
@@ -326,7 +326,7 @@ impl Connected for Connection {
 
     fn connect_info(&self) -> Caller {
         let entry = self.stream().guard();
-        let mut caller = Caller::of(entry.switch.peer.clone());
+        let mut caller = Caller::new(entry.switch.peer.clone());
         caller.recipient = Some(entry.recipient.clone());
         caller
     }
@@ -338,10 +338,10 @@ mod tests {
 
     use super::*;
 
-    async fn port() -> (SocketAddr, Connections, CancellationToken, ReceiverStream<io::Result<Connection>>) {
+    async fn port() -> (SocketAddr, GrpcConnections, CancellationToken, ReceiverStream<io::Result<Connection>>) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("bound");
-        let connections = Connections::default();
+        let connections = GrpcConnections::default();
         let closing = CancellationToken::new();
         let incoming = accept(listener, connections.clone(), closing.clone(), Clock::system());
         (address, connections, closing, incoming)

@@ -89,5 +89,5 @@ pub use entry_point::EntryPoint;
 pub use former_names::*;
 pub use grpc::{Grpc, GrpcOptions, Health, services};
 pub(crate) use idempotency::IdempotencyKey;
-pub(crate) use in_process::{Framed, InProcess, Messages, Origin};
+pub(crate) use in_process::{CallOrigin, FramedRequest, InProcess, ResponseMessages};
 pub(crate) use outbound::{AnswerBudget, Recipient, Watched, show_progress};

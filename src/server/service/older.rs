@@ -11,7 +11,7 @@ use super::parts::SizeLimit;
 impl SizeLimit {
     /// Executes a read. If that fails within half of its time, or if `at_once` is set, accepts a state of this age from
     /// any replica.
-    pub async fn ask_or_older(
+    pub async fn execute_or_older(
         &self,
         edge: &Edge,
         table: &str,
@@ -21,18 +21,18 @@ impl SizeLimit {
         at_once: bool,
     ) -> Result<Response> {
         let (Some(level), Some(older)) = (request.level(), request.older(age)) else {
-            return self.ask(edge, table, request, context).await;
+            return self.execute(edge, table, request, context).await;
         };
 
         if !at_once {
             let now = edge.clock().now();
             let half = context.deadline.saturating_duration_since(now) / 2;
-            let first = self.ask(edge, table, request, Context { deadline: now + half, ..context }).await;
+            let first = self.execute(edge, table, request, Context { deadline: now + half, ..context }).await;
             if !first.as_ref().is_err_and(Error::is_outage) {
                 return first;
             }
         }
 
-        self.ask(edge, table, older, context).await.map(|response| response.degraded(level))
+        self.execute(edge, table, older, context).await.map(|response| response.degraded(level))
     }
 }

@@ -13,7 +13,7 @@ use trivet_wire::{max_source_age, to_status};
 
 use super::deadline::Effect;
 use super::idempotency::{IdSource, key_beside_id, owner_of_key};
-use super::library::{Call, Library};
+use super::library::{AdmittedCall, Library};
 use super::metrics::Method;
 
 /// The implementation behind `OrdersServer`.
@@ -37,7 +37,7 @@ impl Orders {
         let (metadata, extensions, params) = request.into_parts();
         let owner = owner_of_key(&extensions);
 
-        let answer = |call: Call| async move {
+        let answer = |call: AdmittedCall| async move {
             call.subject.note_place(place.0.to_owned(), place.1);
             let params = W::try_from(params)?;
             work(call.orders().await?.with_id_owner(owner?.as_deref()), params).await.map(A::from)
@@ -77,7 +77,7 @@ impl orders_server::Orders for Orders {
         &self,
         mut request: Request<v1::CreateOrderRequest>,
     ) -> Result<Response<v1::CreateOrderResponse>, Status> {
-        self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
+        self.identify(&mut request, "requestId", |message| Some(&mut message.request_id))?;
 
         let fields = OwnFields::try_from(request.get_ref());
         let is_credit_note = !request.get_ref().credit.is_empty();
@@ -96,7 +96,7 @@ impl orders_server::Orders for Orders {
         &self,
         mut request: Request<v1::CheckoutRequest>,
     ) -> Result<Response<v1::CheckoutResponse>, Status> {
-        self.identify(&mut request, "order.requestId", |asked| Some(&mut asked.order.as_mut()?.request_id))?;
+        self.identify(&mut request, "order.requestId", |message| Some(&mut message.order.as_mut()?.request_id))?;
         let work = async |orders: orders::Orders, checkout: Checkout| orders.checkout(&checkout).await;
         let place = (ORDERS, request.get_ref().order.as_ref().map(|order| order.business_key.clone()));
         self.call(Method::Checkout, Effect::Change, place, request, work).await
@@ -106,7 +106,7 @@ impl orders_server::Orders for Orders {
         &self,
         mut request: Request<v1::TransitionRequest>,
     ) -> Result<Response<v1::TransitionResponse>, Status> {
-        self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
+        self.identify(&mut request, "requestId", |message| Some(&mut message.request_id))?;
         let work = async |orders: orders::Orders, params: TransitionParams| orders.transition(&params).await;
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::Transition, Effect::Change, place, request, work).await
@@ -116,7 +116,7 @@ impl orders_server::Orders for Orders {
         &self,
         mut request: Request<v1::UpdateOrderRequest>,
     ) -> Result<Response<v1::UpdateOrderResponse>, Status> {
-        self.identify(&mut request, "requestId", |asked| Some(&mut asked.request_id))?;
+        self.identify(&mut request, "requestId", |message| Some(&mut message.request_id))?;
         let work = async |orders: orders::Orders, update: Update| orders.update(&update).await;
         let place = (ORDERS, Some(request.get_ref().order_id.clone()));
         self.call(Method::UpdateOrder, Effect::Change, place, request, work).await
@@ -124,7 +124,7 @@ impl orders_server::Orders for Orders {
 
     async fn get_steps(&self, request: Request<v1::GetStepsRequest>) -> Result<Response<v1::StepsResponse>, Status> {
         let (metadata, extensions, _) = request.into_parts();
-        let answer = |call: Call| async move {
+        let answer = |call: AdmittedCall| async move {
             call.subject.note_place(ORDERS.to_owned(), None);
             call.orders().await?.steps().await.map(v1::StepsResponse::from)
         };

@@ -46,7 +46,7 @@ pub struct Caller {
 
 impl Caller {
     /// The client of a new connection.
-    pub fn of(peer: impl Into<Arc<Peer>>) -> Caller {
+    pub fn new(peer: impl Into<Arc<Peer>>) -> Caller {
         Caller { pipelines: Arc::default(), peer: peer.into(), permit: None, recipient: None }
     }
 
@@ -78,7 +78,7 @@ pub struct Recheck(Box<(Arc<Permit>, Request)>);
 
 impl Recheck {
     /// `None` if the request does not wait for changes, or the node checks no rights.
-    pub fn of(permit: Option<&Arc<Permit>>, request: &Request) -> Option<Recheck> {
+    pub fn for_request(permit: Option<&Arc<Permit>>, request: &Request) -> Option<Recheck> {
         let permit = permit.filter(|_| matches!(request, Request::Changes(_)))?;
         Some(Recheck(Box::new((permit.clone(), request.clone()))))
     }
@@ -105,7 +105,7 @@ impl SizeLimit {
     /// The limit for a unary call. `extensions` are those of the call's request. The limit always allows one value of
     /// the maximum size. If an operator raises that maximum above 4 MiB, the clients must be configured to accept such
     /// messages.
-    pub fn of(extensions: &Extensions, partial: bool, limits: &Limits) -> SizeLimit {
+    pub fn for_call(extensions: &Extensions, partial: bool, limits: &Limits) -> SizeLimit {
         // Only calls on a connection have a `Caller`. A simulation has no connections, and all its clients are Rust
         // clients.
         let ours = extensions.get::<Caller>().is_none_or(|caller| caller.pipelines.load(Ordering::Relaxed));
@@ -130,7 +130,7 @@ impl SizeLimit {
     /// Executes a request. Returns a partial response only if the caller accepts that.
     ///
     /// This is not an `async fn`, whose future would keep further copies of the arguments.
-    pub fn ask<'a>(
+    pub fn execute<'a>(
         &'a self,
         edge: &'a Edge,
         table: &'a str,
@@ -269,8 +269,8 @@ mod tests {
         let all: Vec<TableInfo> = (1..=9_000).map(table).collect();
         let size_limit = |partial| {
             let mut extensions = Extensions::new();
-            extensions.insert(Caller::of(Peer::plaintext([127, 0, 0, 1].into())));
-            SizeLimit::of(&extensions, partial, &Limits::default())
+            extensions.insert(Caller::new(Peer::plaintext([127, 0, 0, 1].into())));
+            SizeLimit::for_call(&extensions, partial, &Limits::default())
         };
         let refusal = first_items(all.clone(), size_limit(false), "go on").expect_err("nine mebibytes");
         assert!(refusal.message.ends_with("go on"), "{refusal}");
@@ -294,10 +294,10 @@ mod tests {
     fn only_clients_with_a_pipelined_stream_get_long_responses() {
         let mut extensions = Extensions::new();
         let limits = Limits::default();
-        assert_eq!(SizeLimit::of(&extensions, false, &limits), SizeLimit::on_stream(false), "in a simulation");
-        extensions.insert(Caller::of(Peer::plaintext([127, 0, 0, 1].into())));
-        assert_eq!(SizeLimit::of(&extensions, false, &limits).bytes_max, CLIENT_BYTES_MAX);
+        assert_eq!(SizeLimit::for_call(&extensions, false, &limits), SizeLimit::on_stream(false), "in a simulation");
+        extensions.insert(Caller::new(Peer::plaintext([127, 0, 0, 1].into())));
+        assert_eq!(SizeLimit::for_call(&extensions, false, &limits).bytes_max, CLIENT_BYTES_MAX);
         Caller::opens_stream(&extensions);
-        assert_eq!(SizeLimit::of(&extensions, false, &limits), SizeLimit::on_stream(false));
+        assert_eq!(SizeLimit::for_call(&extensions, false, &limits), SizeLimit::on_stream(false));
     }
 }

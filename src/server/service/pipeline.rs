@@ -45,9 +45,9 @@ use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call, PipelineResponse};
 use trivet_wire::{self as wire, to_failure, to_status};
 
-use self::gets::{Gets, PlainGet};
+use self::gets::{GetBatch, PlainGet};
 pub(super) use self::work::serve_own_call;
-use self::work::{Done, Finished, Started, Work, serve_call};
+use self::work::{EntryResult, EntryWork, FinishedEntry, StartedEntry, serve_call};
 use super::edge::{Edge, stopping_error};
 use super::inbound::{Arrivals, Reservation};
 use super::metrics::Method;
@@ -102,7 +102,7 @@ where
         may_have_new_rules: true,
         rules_sent: 0,
         flushing: false,
-        stopping: Stop::Awaited(stopping),
+        stopping: StopState::Awaited(stopping),
         failure: None,
         address: caller.as_ref().map(|caller| caller.peer.address),
         permit: caller.and_then(|caller| caller.permit),
@@ -113,7 +113,7 @@ where
     pipeline
 }
 
-enum Stop {
+enum StopState {
     Awaited(Pin<Box<WaitForCancellationFutureOwned>>),
     Lingering(Pin<Box<dyn Future<Output = ()> + Send>>),
     Due,
@@ -152,7 +152,7 @@ struct Pipeline<S, F, Fut> {
     address: Option<IpAddr>,
     /// The identity of the client, on a node with TLS.
     permit: Option<Arc<Permit>>,
-    stopping: Stop,
+    stopping: StopState,
     /// The error that ended the client's side. It is sent to the client after the last answer.
     failure: Option<Status>,
 }
@@ -160,8 +160,8 @@ struct Pipeline<S, F, Fut> {
 impl<S, F, Fut> Pipeline<S, F, Fut>
 where
     S: Stream<Item = Result<Arrivals, Status>> + Unpin,
-    F: Fn(Started) -> Fut,
-    Fut: Future<Output = Finished>,
+    F: Fn(StartedEntry) -> Fut,
+    Fut: Future<Output = FinishedEntry>,
 {
     fn is_full(&self) -> bool {
         self.calls >= CALLS_MAX || self.running_bytes >= BYTES_MAX
@@ -169,20 +169,20 @@ where
 
     /// Starts the calls of the last message, as far as the limits allow.
     fn start_waiting(&mut self) {
-        let mut batches: VecDeque<Gets> = VecDeque::new();
+        let mut batches: VecDeque<GetBatch> = VecDeque::new();
         // If no call is running, the next one may start even if it is larger than the limit. Otherwise it would never be
         // answered.
         while (self.calls == 0 || !self.is_full())
             && let Some((call, size, at)) = self.waiting.pop_front()
         {
             self.waiting_bytes -= size;
-            let Some(get) = PlainGet::of(&call, &self.edge, self.address, self.permit.as_deref()) else {
+            let Some(get) = PlainGet::from_call(&call, &self.edge, self.address, self.permit.as_deref()) else {
                 self.start(call, size, at);
                 continue;
             };
 
             let position = batches.iter().position(|gets| gets.accepts(&get, FLUSH_GETS)).unwrap_or_else(|| {
-                batches.push_back(Gets::new(at));
+                batches.push_back(GetBatch::new(at));
                 batches.len() - 1
             });
             self.count(size);
@@ -194,19 +194,19 @@ where
         self.start_batches(batches);
     }
 
-    fn start_batches(&mut self, batches: impl IntoIterator<Item = Gets>) {
+    fn start_batches(&mut self, batches: impl IntoIterator<Item = GetBatch>) {
         for gets in batches {
             let size = gets.bytes;
             let at = gets.at;
-            let work = Work::Gets(Box::new(gets), self.address, self.permit.clone());
-            self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
+            let work = EntryWork::Gets(Box::new(gets), self.address, self.permit.clone());
+            self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work, size, at }));
         }
     }
 
     fn start(&mut self, call: Call, size: usize, at: Instant) {
         self.count(size);
-        let work = Work::Call(Box::new(call), self.address, self.permit.clone());
-        self.running.push((self.serve)(Started { edge: self.edge.clone(), work, size, at }));
+        let work = EntryWork::Call(Box::new(call), self.address, self.permit.clone());
+        self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work, size, at }));
     }
 
     /// Counts a call of this size as running.
@@ -227,7 +227,7 @@ where
     fn probe(&mut self) {
         assert!(!self.probing, "a second probe starts");
         let at = self.edge.clock().now() + PROBE_INTERVAL;
-        self.running.push((self.serve)(Started { edge: self.edge.clone(), work: Work::Probe, size: 0, at }));
+        self.running.push((self.serve)(StartedEntry { edge: self.edge.clone(), work: EntryWork::Probe, size: 0, at }));
         self.probing = true;
         self.active = false;
     }
@@ -236,9 +236,9 @@ where
     fn follow_rules(&mut self) {
         if let Some(rules) = self.edge.rules() {
             let edge = self.edge.clone();
-            let work = Work::Rules(rules.changes());
+            let work = EntryWork::Rules(rules.changes());
             let at = self.edge.clock().now();
-            self.running.push((self.serve)(Started { edge, work, size: 0, at }));
+            self.running.push((self.serve)(StartedEntry { edge, work, size: 0, at }));
         }
     }
 
@@ -314,7 +314,7 @@ where
         let mut bytes = 0;
         let mut gets = 0;
         let mut now = None;
-        let bytes_max = if self.edge.answers().is_used() { SCARCE_FLUSH_BYTES } else { FLUSH_BYTES };
+        let bytes_max = if self.edge.answers().is_exhausted() { SCARCE_FLUSH_BYTES } else { FLUSH_BYTES };
 
         while bytes < bytes_max
             && !self.flushing
@@ -323,8 +323,8 @@ where
             let known = answers.len();
             self.running_bytes -= finished.size;
             match finished.done {
-                Done::Answer(answer) => answers.push(answer),
-                Done::Gets(batch) => {
+                EntryResult::Answer(answer) => answers.push(answer),
+                EntryResult::Gets(batch) => {
                     answers.extend(batch.answers);
                     self.calls -= batch.returned.len();
                     for call in batch.returned {
@@ -332,8 +332,8 @@ where
                         self.start(call, size, finished.at);
                     }
                 }
-                Done::Probe => self.end_probe(finished.at),
-                Done::Rules => {
+                EntryResult::Probe => self.end_probe(finished.at),
+                EntryResult::Rules => {
                     self.follow_rules();
                     self.may_have_new_rules = true;
                 }
@@ -366,15 +366,15 @@ where
     fn poll_stop(&mut self, cx: &mut Context<'_>) -> bool {
         loop {
             match &mut self.stopping {
-                Stop::Awaited(signal) => match signal.as_mut().poll(cx) {
-                    Poll::Ready(()) => self.stopping = Stop::Lingering(Box::pin(runtime::sleep(LINGER))),
+                StopState::Awaited(signal) => match signal.as_mut().poll(cx) {
+                    Poll::Ready(()) => self.stopping = StopState::Lingering(Box::pin(runtime::sleep(LINGER))),
                     Poll::Pending => return false,
                 },
-                Stop::Lingering(time) => match time.as_mut().poll(cx) {
-                    Poll::Ready(()) => self.stopping = Stop::Due,
+                StopState::Lingering(time) => match time.as_mut().poll(cx) {
+                    Poll::Ready(()) => self.stopping = StopState::Due,
                     Poll::Pending => return false,
                 },
-                Stop::Due => return true,
+                StopState::Due => return true,
             }
         }
     }
@@ -383,8 +383,8 @@ where
 impl<S, F, Fut> Stream for Pipeline<S, F, Fut>
 where
     S: Stream<Item = Result<Arrivals, Status>> + Unpin,
-    F: Fn(Started) -> Fut + Unpin,
-    Fut: Future<Output = Finished>,
+    F: Fn(StartedEntry) -> Fut + Unpin,
+    Fut: Future<Output = FinishedEntry>,
 {
     type Item = Result<PipelineResponse, Status>;
 
@@ -481,9 +481,9 @@ mod tests {
     fn the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let at = edge.clock().now();
-        let size = size_of_val(&serve_call(Started {
+        let size = size_of_val(&serve_call(StartedEntry {
             edge,
-            work: Work::Call(Box::new(get(1, "k")), None, None),
+            work: EntryWork::Call(Box::new(get(1, "k")), None, None),
             size: 0,
             at,
         }));

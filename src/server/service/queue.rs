@@ -23,7 +23,7 @@ use trivet_wire::{Question, name_failed_operation};
 
 use super::deadline::Effect;
 use super::guard::visible::Visible;
-use super::library::{Call, Library};
+use super::library::{AdmittedCall, Library};
 use super::metrics::Method;
 use super::parts::Caller;
 use super::queue_gauges::COUNTED_MAX;
@@ -34,7 +34,7 @@ const RIGHTS_CHECK_EVERY: Duration = Duration::from_millis(100);
 
 type Answered<A> = Result<Response<A>, Status>;
 /// The work of a call, without its type. So the compiler generates `Library::call` once for each type of response.
-type Work<'a, A> = Box<dyn FnOnce(Call) -> BoxFuture<'a, Result<A>> + Send + 'a>;
+type BoxedWork<'a, A> = Box<dyn FnOnce(AdmittedCall) -> BoxFuture<'a, Result<A>> + Send + 'a>;
 
 /// The implementation behind `QueueServer` and `LeasesServer`.
 pub struct Queues(pub Library);
@@ -44,11 +44,11 @@ impl Queues {
         &'a self,
         method: Method,
         request: Request<Q>,
-        work: impl FnOnce(Call, Q) -> F + Send + 'a,
+        work: impl FnOnce(AdmittedCall, Q) -> F + Send + 'a,
     ) -> BoxFuture<'a, Answered<A>> {
-        let (metadata, extensions, asked) = request.into_parts();
+        let (metadata, extensions, message) = request.into_parts();
         let effect = if method == Method::QueueRead { Effect::None } else { Effect::Change };
-        let work: Work<'a, A> = Box::new(move |call| work(call, asked).boxed());
+        let work: BoxedWork<'a, A> = Box::new(move |call| work(call, message).boxed());
         self.0.call(method, effect, metadata, extensions, work).boxed()
     }
 
@@ -61,10 +61,10 @@ impl Queues {
     }
 }
 
-fn new_job(asked: v1::PutRequest) -> NewJob {
-    let attempts = if asked.attempts_max == 0 { ATTEMPTS_DEFAULT } else { asked.attempts_max };
-    let delay = Duration::from_millis(asked.delay_ms);
-    NewJob::new(asked.key, asked.body).after(delay).attempts(attempts).priority(asked.priority)
+fn new_job(message: v1::PutRequest) -> NewJob {
+    let attempts = if message.attempts_max == 0 { ATTEMPTS_DEFAULT } else { message.attempts_max };
+    let delay = Duration::from_millis(message.delay_ms);
+    NewJob::new(message.key, message.body).after(delay).attempts(attempts).priority(message.priority)
 }
 
 /// Requires the rights to change a queue, and records the call if the queue is audited. `key` is that of its job, if any.
@@ -83,17 +83,17 @@ pub async fn allow_queue(permit: &Permit, queue: &str, key: Option<&str>) -> Res
 #[tonic::async_trait]
 impl queue_server::Queue for Queues {
     async fn put(&self, request: Request<v1::PutRequest>) -> Answered<v1::PutResponse> {
-        self.call(Method::QueuePut, request, |call, asked| async move {
-            let queue = call.job(&asked.queue, &asked.key).await?;
-            Ok(v1::PutResponse { created: queue.put(new_job(asked)).await? })
+        self.call(Method::QueuePut, request, |call, message| async move {
+            let queue = call.job(&message.queue, &message.key).await?;
+            Ok(v1::PutResponse { created: queue.put(new_job(message)).await? })
         })
         .await
     }
 
     async fn replace(&self, request: Request<v1::PutRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueuePut, request, |call, asked| async move {
-            let queue = call.job(&asked.queue, &asked.key).await?;
-            Ok(queue.replace(new_job(asked)).await?.into())
+        self.call(Method::QueuePut, request, |call, message| async move {
+            let queue = call.job(&message.queue, &message.key).await?;
+            Ok(queue.replace(new_job(message)).await?.into())
         })
         .await
     }
@@ -101,16 +101,16 @@ impl queue_server::Queue for Queues {
     async fn put_in_transaction(&self, request: Request<v1::PutInTransactionRequest>) -> Answered<WriteResponse> {
         let permit = Caller::permit(request.extensions());
         let limits = *self.0.edge().limits();
-        self.call(Method::QueuePut, request, |call, asked| async move {
-            let (table, decoded) = asked.transaction.unwrap_or_default().decode(&limits)?;
-            if asked.jobs.len() > TRANSACTION_OPERATIONS_MAX {
+        self.call(Method::QueuePut, request, |call, message| async move {
+            let (table, decoded) = message.transaction.unwrap_or_default().decode(&limits)?;
+            if message.jobs.len() > TRANSACTION_OPERATIONS_MAX {
                 return Err(Error::new(Reason::BatchTooLarge, "the transaction has too many jobs: split it"));
             }
 
             // The guard has only admitted the caller, and the node's client has all rights. So the rights are checked
             // here.
             if let Some(permit) = &permit {
-                for job in &asked.jobs {
+                for job in &message.jobs {
                     allow_queue(permit, &job.queue, Some(&job.key)).await?;
                 }
                 permit.allow(&table, &decoded).await?;
@@ -124,7 +124,7 @@ impl queue_server::Queue for Queues {
             }
 
             let mut jobs = Vec::new();
-            for job in asked.jobs {
+            for job in message.jobs {
                 jobs.push((call.job(&job.queue, &job.key).await?, new_job(job)));
             }
 
@@ -142,15 +142,15 @@ impl queue_server::Queue for Queues {
 
     async fn take(&self, request: Request<v1::TakeRequest>) -> Answered<v1::TakeResponse> {
         let permit = Caller::permit(request.extensions());
-        self.call(Method::QueueTake, request, |call, asked| async move {
-            let limit = asked.limit.max(1) as usize;
-            let take = Take { limit, lease: lease(asked.lease_ms), wait: wait(&call, asked.wait_ms) };
-            let queue = call.queue(&asked.queue).await?;
-            let table = table_of_queue(&asked.queue);
-            let queue = if asked.existing { queue.existing() } else { queue };
+        self.call(Method::QueueTake, request, |call, message| async move {
+            let limit = message.limit.max(1) as usize;
+            let take = Take { limit, lease: lease(message.lease_ms), wait: wait(&call, message.wait_ms) };
+            let queue = call.queue(&message.queue).await?;
+            let table = table_of_queue(&message.queue);
+            let queue = if message.existing { queue.existing() } else { queue };
 
             let jobs = while_allowed(permit, &table, Keys::ALL, self.until_stop(queue.take(&take))).await?;
-            if jobs.is_empty() && asked.existing {
+            if jobs.is_empty() && message.existing {
                 queue.require().await?;
             }
             Ok(v1::TakeResponse { jobs: jobs.into_iter().map(Into::into).collect() })
@@ -165,60 +165,65 @@ impl queue_server::Queue for Queues {
     }
 
     async fn ack(&self, request: Request<v1::AckRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueStep, request, |call, asked| async move {
-            Ok(call.job(&asked.queue, &asked.key).await?.ack(&Receipt::new(asked.key, asked.token)).await?.into())
+        self.call(Method::QueueStep, request, |call, message| async move {
+            Ok(call
+                .job(&message.queue, &message.key)
+                .await?
+                .ack(&Receipt::new(message.key, message.token))
+                .await?
+                .into())
         })
         .await
     }
 
     async fn fail(&self, request: Request<v1::FailRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueStep, request, |call, asked| async move {
-            let queue = call.job(&asked.queue, &asked.key).await?;
-            let receipt = Receipt::new(asked.key, asked.token);
-            let pause = asked.retry_after_ms.map(Duration::from_millis);
-            Ok(queue.fail(&receipt, &asked.error, pause).await?.into())
+        self.call(Method::QueueStep, request, |call, message| async move {
+            let queue = call.job(&message.queue, &message.key).await?;
+            let receipt = Receipt::new(message.key, message.token);
+            let pause = message.retry_after_ms.map(Duration::from_millis);
+            Ok(queue.fail(&receipt, &message.error, pause).await?.into())
         })
         .await
     }
 
     async fn renew(&self, request: Request<v1::RenewRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueStep, request, |call, asked| async move {
-            let queue = call.job(&asked.queue, &asked.key).await?;
-            let receipt = Receipt::new(asked.key, asked.token);
-            Ok(queue.renew(&receipt, lease(asked.lease_ms)).await?.into())
+        self.call(Method::QueueStep, request, |call, message| async move {
+            let queue = call.job(&message.queue, &message.key).await?;
+            let receipt = Receipt::new(message.key, message.token);
+            Ok(queue.renew(&receipt, lease(message.lease_ms)).await?.into())
         })
         .await
     }
 
     async fn get(&self, request: Request<v1::JobRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueRead, request, |call, asked| async move {
-            Ok(call.job(&asked.queue, &asked.key).await?.get(&asked.key).await?.into())
+        self.call(Method::QueueRead, request, |call, message| async move {
+            Ok(call.job(&message.queue, &message.key).await?.get(&message.key).await?.into())
         })
         .await
     }
 
     async fn cancel(&self, request: Request<v1::JobRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueStep, request, |call, asked| async move {
-            Ok(call.job(&asked.queue, &asked.key).await?.cancel(&asked.key).await?.into())
+        self.call(Method::QueueStep, request, |call, message| async move {
+            Ok(call.job(&message.queue, &message.key).await?.cancel(&message.key).await?.into())
         })
         .await
     }
 
     async fn revive(&self, request: Request<v1::JobRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueStep, request, |call, asked| async move {
-            Ok(call.job(&asked.queue, &asked.key).await?.revive(&asked.key).await?.into())
+        self.call(Method::QueueStep, request, |call, message| async move {
+            Ok(call.job(&message.queue, &message.key).await?.revive(&message.key).await?.into())
         })
         .await
     }
 
     async fn reschedule(&self, request: Request<v1::RescheduleRequest>) -> Answered<v1::Job> {
-        self.call(Method::QueueStep, request, |call, asked| async move {
-            let due = asked.due.map(|due| match due {
+        self.call(Method::QueueStep, request, |call, message| async move {
+            let due = message.due.map(|due| match due {
                 v1::reschedule_request::Due::DelayMs(delay_ms) => Due::After(Duration::from_millis(delay_ms)),
                 v1::reschedule_request::Due::DueMs(due_ms) => Due::At(due_ms),
             });
-            let change = Reschedule { due, priority: asked.priority };
-            Ok(call.job(&asked.queue, &asked.key).await?.reschedule(&asked.key, &change).await?.into())
+            let change = Reschedule { due, priority: message.priority };
+            Ok(call.job(&message.queue, &message.key).await?.reschedule(&message.key, &change).await?.into())
         })
         .await
     }
@@ -226,21 +231,21 @@ impl queue_server::Queue for Queues {
     async fn list(&self, request: Request<v1::ListRequest>) -> Answered<v1::ListResponse> {
         let visible = Visible::to(request.extensions());
         let clock = self.0.edge().clock();
-        self.call(Method::QueueRead, request, |call, asked| queue_list::page(call, clock, visible, asked)).await
+        self.call(Method::QueueRead, request, |call, message| queue_list::page(call, clock, visible, message)).await
     }
 
     async fn count(&self, request: Request<v1::CountRequest>) -> Answered<v1::CountResponse> {
-        self.call(Method::QueueRead, request, |call, asked| async move {
-            let limit = if asked.limit == 0 { COUNTED_MAX } else { asked.limit };
-            Ok(call.queue(&asked.queue).await?.count(Some(limit)).await?.into())
+        self.call(Method::QueueRead, request, |call, message| async move {
+            let limit = if message.limit == 0 { COUNTED_MAX } else { message.limit };
+            Ok(call.queue(&message.queue).await?.count(Some(limit)).await?.into())
         })
         .await
     }
 
     async fn list_dead(&self, request: Request<v1::ListDeadRequest>) -> Answered<v1::ListDeadResponse> {
-        self.call(Method::QueueRead, request, |call, asked| async move {
-            let limit = if asked.limit == 0 { DEAD_PAGE_MAX } else { asked.limit as usize };
-            let page = call.queue(&asked.queue).await?.dead(asked.after.as_deref(), limit).await?;
+        self.call(Method::QueueRead, request, |call, message| async move {
+            let limit = if message.limit == 0 { DEAD_PAGE_MAX } else { message.limit as usize };
+            let page = call.queue(&message.queue).await?.dead(message.after.as_deref(), limit).await?;
             Ok(v1::ListDeadResponse { jobs: page.jobs.into_iter().map(Into::into).collect(), next: page.next })
         })
         .await
@@ -251,13 +256,13 @@ impl queue_server::Queue for Queues {
 impl leases_server::Leases for Queues {
     async fn acquire(&self, request: Request<v1::AcquireRequest>) -> Answered<v1::AcquireResponse> {
         let permit = Caller::permit(request.extensions());
-        self.call(Method::Lease, request, |call, asked| async move {
+        self.call(Method::Lease, request, |call, message| async move {
             let leases = call.leases().await?;
-            let lasts = lease(asked.lease_ms);
-            let wait = wait(&call, asked.wait_ms);
+            let lasts = lease(message.lease_ms);
+            let wait = wait(&call, message.wait_ms);
 
-            let acquired = self.until_stop(leases.acquire(&asked.name, &asked.holder, lasts, wait));
-            Ok(match while_allowed(permit, LEASES_TABLE, Keys::Under(asked.name.as_bytes()), acquired).await? {
+            let acquired = self.until_stop(leases.acquire(&message.name, &message.holder, lasts, wait));
+            Ok(match while_allowed(permit, LEASES_TABLE, Keys::Under(message.name.as_bytes()), acquired).await? {
                 Acquired::Granted(lease) => v1::AcquireResponse { granted: true, lease: Some(lease.into()) },
                 Acquired::Busy(lease) => v1::AcquireResponse { granted: false, lease: Some(lease.into()) },
             })
@@ -266,15 +271,15 @@ impl leases_server::Leases for Queues {
     }
 
     async fn renew(&self, request: Request<v1::RenewLeaseRequest>) -> Answered<v1::Lease> {
-        self.call(Method::Lease, request, |call, asked| async move {
-            Ok(call.leases().await?.renew(&asked.name, asked.token, lease(asked.lease_ms)).await?.into())
+        self.call(Method::Lease, request, |call, message| async move {
+            Ok(call.leases().await?.renew(&message.name, message.token, lease(message.lease_ms)).await?.into())
         })
         .await
     }
 
     async fn release(&self, request: Request<v1::ReleaseRequest>) -> Answered<v1::ReleaseResponse> {
-        self.call(Method::Lease, request, |call, asked| async move {
-            Ok(v1::ReleaseResponse { released: call.leases().await?.release(&asked.name, asked.token).await? })
+        self.call(Method::Lease, request, |call, message| async move {
+            Ok(v1::ReleaseResponse { released: call.leases().await?.release(&message.name, message.token).await? })
         })
         .await
     }
@@ -309,6 +314,6 @@ pub fn lease(lease_ms: u64) -> Duration {
 }
 
 /// How long a call may wait. The other half of its time remains for the work after the wait.
-fn wait(call: &Call, wait_ms: u64) -> Duration {
+fn wait(call: &AdmittedCall, wait_ms: u64) -> Duration {
     Duration::from_millis(wait_ms).min(call.timeout / 2)
 }

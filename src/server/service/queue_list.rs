@@ -7,7 +7,7 @@ use trivet_client::queue::queue_of_table;
 use trivet_wire::proto::queue::v1;
 
 use super::guard::visible::Visible;
-use super::library::Call;
+use super::library::AdmittedCall;
 
 /// Maximum number of queues in a page.
 const PAGE_MAX: usize = 100;
@@ -17,8 +17,13 @@ const COUNTED_DEFAULT: u64 = 4_096;
 const COUNTS_AT_ONCE: usize = 4;
 
 /// Returns a page of queues. A queue that cannot be counted does not fail the call.
-pub async fn page(call: Call, clock: &Clock, visible: Visible, asked: v1::ListRequest) -> Result<v1::ListResponse> {
-    let limit = if asked.limit == 0 { PAGE_MAX } else { asked.limit as usize };
+pub async fn page(
+    call: AdmittedCall,
+    clock: &Clock,
+    visible: Visible,
+    request: v1::ListRequest,
+) -> Result<v1::ListResponse> {
+    let limit = if request.limit == 0 { PAGE_MAX } else { request.limit as usize };
     if limit > PAGE_MAX {
         return Err(Error::invalid(format!("list at most {PAGE_MAX} queues at a time")));
     }
@@ -28,20 +33,20 @@ pub async fn page(call: Call, clock: &Clock, visible: Visible, asked: v1::ListRe
     let tables = call.client().await?.admin().within(call.timeout).tables().await?;
     let mut names = Vec::new();
     for table in tables.iter().map(|table| &table.table.name).filter(|table| visible.rows(table)) {
-        names.extend(queue_of_table(table).filter(|name| Some(*name) > asked.after.as_deref()).map(str::to_owned));
+        names.extend(queue_of_table(table).filter(|name| Some(*name) > request.after.as_deref()).map(str::to_owned));
     }
 
     names.sort_unstable();
     let next = (names.len() > limit).then(|| names[limit - 1].clone());
     names.truncate(limit);
 
-    let count_limit = if asked.count_limit == 0 { COUNTED_DEFAULT } else { asked.count_limit };
+    let count_limit = if request.count_limit == 0 { COUNTED_DEFAULT } else { request.count_limit };
     let counts: Vec<_> = names.into_iter().map(|name| counted(&call, name, count_limit, until).boxed()).collect();
     let queues = stream::iter(counts).buffered(COUNTS_AT_ONCE).collect::<Vec<_>>().boxed().await;
     Ok(v1::ListResponse { queues, next })
 }
 
-async fn counted(call: &Call, name: String, limit: u64, until: Instant) -> v1::QueueInfo {
+async fn counted(call: &AdmittedCall, name: String, limit: u64, until: Instant) -> v1::QueueInfo {
     let counted = timeout_at(until, async { call.queue(&name).await?.count(Some(limit)).await }).await;
     let (counts, error) = match counted {
         Some(Ok(counts)) => (Some(counts.into()), String::new()),

@@ -31,7 +31,7 @@ use super::metrics::Method;
 use super::outbound::Recipient;
 use super::parts::Caller;
 use super::queue::{allow_queue, lease, while_allowed};
-use super::steering::Asker;
+use super::steering::CallSender;
 
 /// Interval after which a response is sent even without jobs.
 const HEARTBEAT: Duration = Duration::from_secs(5);
@@ -51,18 +51,18 @@ struct Deliveries {
     permit: Option<Arc<Permit>>,
     /// The caller's deadline for the whole stream, if it set one.
     deadline: Option<Instant>,
-    worker: Worker,
+    worker: QueueWorker,
     recipient: Option<Arc<Recipient>>,
 }
 
 /// The worker, as rules see it.
-struct Worker {
+struct QueueWorker {
     user: Option<String>,
     class: Class,
     address: Option<IpAddr>,
 }
 
-impl Worker {
+impl QueueWorker {
     /// Whether a rule refuses the worker's writes to this table.
     fn is_refused(&self, edge: &Edge, table: &str) -> bool {
         let facts =
@@ -79,7 +79,7 @@ pub async fn open(
     let (metadata, extensions, mut requests) = request.into_parts();
     let edge = library.edge().clone();
     let permit = Caller::permit(&extensions);
-    let whole = deadline::asked(&metadata).map(|asked| deadline::granted_within(asked, Duration::MAX));
+    let whole = deadline::requested(&metadata).map(|requested| deadline::granted_within(requested, Duration::MAX));
     let deadline = whole.and_then(|whole| edge.clock().now().checked_add(whole));
 
     let first = edge.stopping().run_until_cancelled(timeout(deadline::DEFAULT, requests.message())).await;
@@ -87,7 +87,7 @@ pub async fn open(
         return Err(to_status(&Error::invalid("the stream has no request: send the name of the queue first")));
     };
 
-    let importance = Importance::of(&metadata);
+    let importance = Importance::from_metadata(&metadata);
     let address = Caller::address(&extensions);
     let recipient = Caller::recipient(&extensions);
     let opened = library.call(Method::QueueTake, Effect::Change, metadata, extensions, move |call| {
@@ -100,10 +100,10 @@ pub async fn open(
 
             // The opening counts as a write, even if no job is due.
             let table = table_of_queue(&first.queue);
-            let asker = Asker { user: importance.user.as_deref(), address };
+            let sender = CallSender { user: importance.user.as_deref(), address };
             let rank = importance.rank(&edge, Class::Normal);
             let until = edge.clock().now() + call.timeout;
-            edge.steer_and_wait(&table, Verb::Write, asker, rank, until).await?;
+            edge.steer_and_wait(&table, Verb::Write, sender, rank, until).await?;
 
             let mut receiver = queue.receive(lease(first.lease_ms))?;
             receiver.credit().grant(first.credit as usize)?;
@@ -111,7 +111,7 @@ pub async fn open(
             let response = response(queue.clone(), jobs).await;
 
             let name = first.queue;
-            let worker = Worker { user: importance.user, class: rank.class(), address };
+            let worker = QueueWorker { user: importance.user, class: rank.class(), address };
             let rest =
                 Deliveries { edge, name, queue, receiver, requests, ended: None, permit, deadline, worker, recipient };
             Ok(stream::iter([Ok(response)]).chain(rest.responses()).boxed())

@@ -37,13 +37,13 @@ impl Rule {
     }
 
     /// Waits until the switches differ from those that the caller has, at most until `end`, and returns them.
-    async fn next_switches(&self, asked: &v1::SwitchesRequest, end: Instant) -> Result<v1::SwitchesResponse> {
-        Limits::check_user(&asked.user)?;
-        let _place = self.edge.admit()?;
+    async fn next_switches(&self, message: &v1::SwitchesRequest, end: Instant) -> Result<v1::SwitchesResponse> {
+        Limits::check_user(&message.user)?;
+        let _slot = self.edge.admit()?;
         let node = self.node()?;
         let clock = self.edge.clock();
 
-        let after_ms = if asked.after_time_ms == 0 { clock.wall_ms() } else { asked.after_time_ms };
+        let after_ms = if message.after_time_ms == 0 { clock.wall_ms() } else { message.after_time_ms };
         loop {
             // Subscribe before reading the rules, so that a change in between is not missed.
             let changed = self.edge.rules_change();
@@ -51,7 +51,7 @@ impl Rule {
             let now_ms = clock.wall_ms();
             let due = known.next_change_ms(after_ms).map(|due_ms| Duration::from_millis(due_ms.saturating_sub(now_ms)));
             let wait = end.saturating_duration_since(clock.now()).min(due.unwrap_or(Duration::MAX));
-            if known.revision > asked.after_revision || wait.is_zero() {
+            if known.revision > message.after_revision || wait.is_zero() {
                 break;
             }
             self.edge
@@ -65,23 +65,23 @@ impl Rule {
         let directory = node.directory();
         let rules = directory.rules().map(|(name, rule)| (name.to_owned(), rule.clone())).collect();
         let set = RuleSet { revision: directory.revision().0, rules };
-        Ok(v1::SwitchesResponse::of(&set, Some(&*asked.user).filter(|user| !user.is_empty()), clock.wall_ms()))
+        Ok(v1::SwitchesResponse::of(&set, Some(&*message.user).filter(|user| !user.is_empty()), clock.wall_ms()))
     }
 
     async fn decide(&self, request: Request<v1::CheckRequest>, started: Instant) -> Result<Allowance> {
-        let (metadata, extensions, mut asked) = request.into_parts();
-        let mut importance = Importance::of(&metadata)?;
-        Limits::check_user(&asked.user)?;
-        importance.user = Some(std::mem::take(&mut asked.user)).filter(|user| !user.is_empty()).or(importance.user);
+        let (metadata, extensions, mut message) = request.into_parts();
+        let mut importance = Importance::from_metadata(&metadata)?;
+        Limits::check_user(&message.user)?;
+        importance.user = Some(std::mem::take(&mut message.user)).filter(|user| !user.is_empty()).or(importance.user);
 
-        let mut check = Check::try_from(asked)?;
+        let mut check = Check::try_from(message)?;
         check.address = check.address.or(Caller::address(&extensions));
 
-        let _place = self.edge.admit()?;
+        let _slot = self.edge.admit()?;
         let rank = importance.rank(&self.edge, Class::Normal);
         let _admitted = self.edge.processor().admit(rank)?;
 
-        let deadline = started + deadline::granted(deadline::asked(&metadata));
+        let deadline = started + deadline::granted(deadline::requested(&metadata));
         self.node()?.rules().check(&check, importance.user.as_deref(), rank.class(), deadline).await
     }
 
@@ -112,7 +112,7 @@ impl rule_server::Rule for Rule {
 
     async fn switches(&self, request: Request<v1::SwitchesRequest>) -> Result<Response<v1::SwitchesResponse>, Status> {
         // A tenth of the caller's time is left for the answer.
-        let granted = deadline::asked(request.metadata()).map_or(WAIT_MAX, |asked| asked - asked / 10);
+        let granted = deadline::requested(request.metadata()).map_or(WAIT_MAX, |timeout| timeout - timeout / 10);
         let wait = Duration::from_millis(request.get_ref().wait_ms.into()).min(granted).min(WAIT_MAX);
         self.respond(self.next_switches(request.get_ref(), self.edge.clock().now() + wait).await)
     }

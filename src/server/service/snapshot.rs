@@ -35,18 +35,18 @@ pub async fn choose(edge: &Edge, tables: &[String], beyond_cut: bool, until: Ins
         return Ok(version);
     }
 
-    let present = snapshot::choose(&Reads { edge, beyond_cut }, tables, edge.clock(), until).await;
+    let present = snapshot::choose(&LocalReads { edge, beyond_cut }, tables, edge.clock(), until).await;
     // The cluster may have become a mirror meanwhile.
     cut().await?.map_or(present, Ok)
 }
 
 /// The reads of this node.
-struct Reads<'a> {
+struct LocalReads<'a> {
     edge: &'a Edge,
     beyond_cut: bool,
 }
 
-impl SnapshotReads for Reads<'_> {
+impl SnapshotReads for LocalReads<'_> {
     fn present(&self) -> Timestamp {
         self.edge.clock().stamp()
     }

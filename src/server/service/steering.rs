@@ -15,12 +15,12 @@ use trivet_client::queue::{is_announcement, queue_of_table};
 use trivet_node::rules::Verdict;
 use trivet_node::security::Permit;
 
-use super::attempts::Attempt;
+use super::attempts::TransactionAttempt;
 use super::edge::Edge;
 
 /// The caller of a call, as far as rules need it.
 #[derive(Clone, Copy, Debug)]
-pub struct Asker<'a> {
+pub struct CallSender<'a> {
     /// The end user, if the caller names one.
     pub user: Option<&'a str>,
     /// The address that the call comes from, if it is known.
@@ -36,8 +36,8 @@ pub struct Steered {
     pub fallback: bool,
     /// How long to delay the call, because a rule spreads calls evenly.
     pub wait: Duration,
-    /// For a transaction that a rule concerns. Pass it with the result to `Attempts::finish`.
-    pub attempt: Option<Box<Attempt>>,
+    /// For a transaction that a rule concerns. Pass it with the result to `TransactionAttempts::finish`.
+    pub attempt: Option<Box<TransactionAttempt>>,
 }
 
 impl Steered {
@@ -80,12 +80,12 @@ impl Edge {
         table: &str,
         verb: Verb,
         request: Option<&Request>,
-        asker: Asker<'_>,
+        sender: CallSender<'_>,
         rank: Rank,
         deadline: Instant,
     ) -> Result<Steered> {
         let Some(rules) = self.rules().filter(|_| table != LINKS_TABLE) else { return Ok(Steered::unchanged(rank)) };
-        let call = Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address };
+        let call = Facts { table, verb, user: sender.user, class: rank.class(), address: sender.address };
 
         // The first job with a priority announces it in every lane. Only the job itself counts for limits.
         if queue_of_table(table).is_some() && request.is_some_and(is_announcement) && !rules.refuses(&call) {
@@ -98,7 +98,7 @@ impl Edge {
         } else {
             rules.judge(&call, deadline)
         };
-        self.steered(verdict, asker, rank)
+        self.steered(verdict, sender, rank)
     }
 
     /// Like `steer`, for a request. The rules of all tables of a transaction apply to it.
@@ -106,15 +106,15 @@ impl Edge {
         &'a self,
         table: &'a str,
         request: &'a Request,
-        asker: Asker<'a>,
+        sender: CallSender<'a>,
         rank: Rank,
         deadline: Instant,
     ) -> impl Future<Output = Result<Steered>> + 'a {
         match request {
             Request::Transact(transaction) => {
-                Either::Right(Box::pin(self.steer_transaction(transaction, request, asker, rank, deadline)))
+                Either::Right(Box::pin(self.steer_transaction(transaction, request, sender, rank, deadline)))
             }
-            _ => Either::Left(self.steer(table, Verb::of(request), Some(request), asker, rank, deadline)),
+            _ => Either::Left(self.steer(table, Verb::of(request), Some(request), sender, rank, deadline)),
         }
     }
 
@@ -122,14 +122,14 @@ impl Edge {
         &self,
         transaction: &Transaction,
         request: &Request,
-        asker: Asker<'_>,
+        sender: CallSender<'_>,
         rank: Rank,
         deadline: Instant,
     ) -> Result<Steered> {
         let Some(rules) = self.rules() else { return Ok(Steered::unchanged(rank)) };
         let mut parts = Vec::new();
         for (table, verb) in transaction.tables() {
-            parts.push(Facts { table, verb, user: asker.user, class: rank.class(), address: asker.address });
+            parts.push(Facts { table, verb, user: sender.user, class: rank.class(), address: sender.address });
         }
         if !parts.iter().any(|part| rules.concern(part)) {
             return Ok(Steered::unchanged(rank));
@@ -148,13 +148,13 @@ impl Edge {
         let attempt = self.attempts().begin(transaction, self.clock().now());
         let counted = attempt.as_ref().map(|attempt| &attempt.counted);
         let verdict = rules.judge_attempt(&parts, Some(request), counted, deadline).await;
-        Ok(Steered { attempt, ..self.steered(verdict, asker, rank)? })
+        Ok(Steered { attempt, ..self.steered(verdict, sender, rank)? })
     }
 
-    fn steered(&self, verdict: Result<Verdict>, asker: Asker<'_>, rank: Rank) -> Result<Steered> {
+    fn steered(&self, verdict: Result<Verdict>, sender: CallSender<'_>, rank: Rank) -> Result<Steered> {
         let verdict = verdict.inspect_err(|error| self.meters().failed(error))?;
         let rank = match verdict.class.filter(|class| *class != rank.class()) {
-            Some(class) => self.rank_of(class, asker.user),
+            Some(class) => self.rank_of(class, sender.user),
             None => rank,
         };
         Ok(Steered { rank, fallback: verdict.fallback, wait: verdict.wait, attempt: None })
@@ -178,10 +178,10 @@ impl Edge {
         &self,
         table: &str,
         verb: Verb,
-        asker: Asker<'_>,
+        sender: CallSender<'_>,
         rank: Rank,
         deadline: Instant,
     ) -> Result<Steered> {
-        Ok(self.steer(table, verb, None, asker, rank, deadline).await?.delayed().await)
+        Ok(self.steer(table, verb, None, sender, rank, deadline).await?.delayed().await)
     }
 }

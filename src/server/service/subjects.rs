@@ -10,19 +10,19 @@ use trivet_node::monitor::{HasSubject, Subject};
 use trivet_node::security::Permit;
 
 use super::parts::Caller;
-use super::steering::Asker;
+use super::steering::CallSender;
 
 /// A call of the service `Kv`.
 pub struct RowCall<'a> {
     table: &'a str,
-    first: First,
+    first: FirstKey,
     keys: usize,
-    asker: Asker<'a>,
+    sender: CallSender<'a>,
     permit: Option<&'a Permit>,
 }
 
 /// The first key of a request.
-enum First {
+enum FirstKey {
     None,
     Key(Bytes),
     Partition(Arc<Lookup>),
@@ -30,12 +30,12 @@ enum First {
 
 impl<'a> RowCall<'a> {
     /// Notes the key, because the request is gone when the call ends.
-    pub fn of(table: &'a str, request: &Request, asker: Asker<'a>, permit: Option<&'a Permit>) -> RowCall<'a> {
-        let key = |key: Option<&Bytes>| key.cloned().map_or(First::None, First::Key);
+    pub fn new(table: &'a str, request: &Request, sender: CallSender<'a>, permit: Option<&'a Permit>) -> RowCall<'a> {
+        let key = |key: Option<&Bytes>| key.cloned().map_or(FirstKey::None, FirstKey::Key);
         let (first, keys) = match request {
             Request::Read(read) => (key(read.keys.first()), read.keys.len()),
             Request::Write(write) => (key(write.keys().next()), write.operations.len()),
-            Request::History { key, .. } => (First::Key(key.clone()), 1),
+            Request::History { key, .. } => (FirstKey::Key(key.clone()), 1),
             // The right to read `table` must not reveal a key of another table.
             Request::Transact(transaction) => {
                 let anchor = transaction.anchor().filter(|(of, _)| *of == table);
@@ -44,24 +44,24 @@ impl<'a> RowCall<'a> {
             Request::Scan(scan) => match scan.bounds.unfiltered() {
                 ScanBounds::Tag(start) | ScanBounds::Prefix(start) => (key(Some(start)), 0),
                 ScanBounds::Range(start, _) => (key(start.as_ref()), 0),
-                ScanBounds::Lookup(lookup) => (First::Partition(lookup.clone()), 0),
-                ScanBounds::All | ScanBounds::Stored | ScanBounds::Filtered(_) => (First::None, 0),
+                ScanBounds::Lookup(lookup) => (FirstKey::Partition(lookup.clone()), 0),
+                ScanBounds::All | ScanBounds::Stored | ScanBounds::Filtered(_) => (FirstKey::None, 0),
             },
             Request::Feed(feed) => (key(feed.rows.first().map(|(key, _)| key)), feed.rows.len()),
-            Request::Changes(_) | Request::Claim(_) => (First::None, 0),
+            Request::Changes(_) | Request::Claim(_) => (FirstKey::None, 0),
         };
-        RowCall { table, first, keys, asker, permit }
+        RowCall { table, first, keys, sender, permit }
     }
 }
 
 impl HasSubject for RowCall<'_> {
     fn subject(&self) -> Subject<'_> {
         let key = match &self.first {
-            First::None => None,
-            First::Key(key) => Some(&key[..]),
-            First::Partition(lookup) => lookup.partition.first().map(String::as_bytes),
+            FirstKey::None => None,
+            FirstKey::Key(key) => Some(&key[..]),
+            FirstKey::Partition(lookup) => lookup.partition.first().map(String::as_bytes),
         };
-        let Asker { user, address, .. } = self.asker;
+        let CallSender { user, address, .. } = self.sender;
         Subject { table: self.table, key, keys: self.keys, caller: self.permit.and_then(name), address, user }
     }
 
@@ -79,7 +79,7 @@ pub struct LibraryCall {
 
 impl LibraryCall {
     /// A call of this caller for this end user.
-    pub fn of(user: Option<String>, caller: Option<Caller>) -> LibraryCall {
+    pub fn new(user: Option<String>, caller: Option<Caller>) -> LibraryCall {
         LibraryCall { user, caller, place: OnceLock::new() }
     }
 

@@ -22,24 +22,24 @@ use crate::config::Config;
 use crate::ops::logs;
 
 /// The configuration of a running node.
-pub(super) struct Settings {
+pub(super) struct LiveSettings {
     node: Weak<Node>,
     configured: Config,
-    applied: Mutex<Applied>,
+    applied: Mutex<AppliedSettings>,
 }
 
-struct Applied {
+struct AppliedSettings {
     /// The settings of the cluster, once the node has read the catalog.
     stored: Option<BTreeMap<String, String>>,
     effective: Config,
 }
 
-impl Settings {
+impl LiveSettings {
     /// Applies the configuration, and follows the catalog until the node stops.
-    pub(super) fn start(config: &Config, node: &Arc<Node>) -> Arc<Settings> {
+    pub(super) fn start(config: &Config, node: &Arc<Node>) -> Arc<LiveSettings> {
         effects::apply(config, false, node);
-        let applied = Mutex::new(Applied { stored: None, effective: config.clone() });
-        let settings = Arc::new(Settings { node: Arc::downgrade(node), configured: config.clone(), applied });
+        let applied = Mutex::new(AppliedSettings { stored: None, effective: config.clone() });
+        let settings = Arc::new(LiveSettings { node: Arc::downgrade(node), configured: config.clone(), applied });
         node.tuning().register(settings.clone());
 
         // Subscribe before the first update, so that a change in between is not missed.
@@ -85,7 +85,7 @@ impl Settings {
                 tracing::info!(%key, %value, "a setting has changed");
             }
         }
-        *applied = Applied { stored: Some(stored), effective };
+        *applied = AppliedSettings { stored: Some(stored), effective };
     }
 }
 
@@ -98,7 +98,7 @@ fn effective(configured: &Config, stored: &BTreeMap<String, String>) -> Config {
     })
 }
 
-impl Configuration for Settings {
+impl Configuration for LiveSettings {
     fn check(&self, key: &str, value: Option<&str>) -> Result<Option<String>> {
         let normal = |changed| keys::live_values(&changed).remove(key);
         let checked = match value {

@@ -9,7 +9,7 @@ const MEMORY_UNLIMITED: u64 = 1 << 60;
 
 /// A limit of processor time.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Quota {
+pub struct ProcessorQuota {
     /// Cores that the group may use; may be a fraction.
     pub cores: f64,
     /// Total length of the periods in which the group, or an enclosing one, has used up its quota, in milliseconds.
@@ -17,7 +17,7 @@ pub struct Quota {
 }
 
 /// The groups of a process, as the files below a root directory describe them.
-pub struct Groups {
+pub struct ControlGroups {
     root: PathBuf,
     /// The text of /proc/self/cgroup.
     memberships: String,
@@ -25,22 +25,22 @@ pub struct Groups {
     mounts: String,
 }
 
-impl Groups {
+impl ControlGroups {
     /// The groups of this process. They are looked up each time, because a process can be moved while it runs.
-    pub fn own() -> Option<Groups> {
-        Groups::below(Path::new("/"))
+    pub fn own() -> Option<ControlGroups> {
+        ControlGroups::below(Path::new("/"))
     }
 
-    fn below(root: &Path) -> Option<Groups> {
+    fn below(root: &Path) -> Option<ControlGroups> {
         let memberships = text(root, "proc/self/cgroup")?;
         let mounts = text(root, "proc/self/mountinfo")?;
-        Some(Groups { root: root.to_owned(), memberships, mounts })
+        Some(ControlGroups { root: root.to_owned(), memberships, mounts })
     }
 
     /// The tightest limit of processor time, if there is one.
-    pub fn quota(&self) -> Option<Quota> {
+    pub fn quota(&self) -> Option<ProcessorQuota> {
         let quotas = self.directories("cpu")?.into_iter().filter_map(|group| quota_of(&group));
-        quotas.reduce(|one, two| Quota {
+        quotas.reduce(|one, two| ProcessorQuota {
             cores: one.cores.min(two.cores),
             throttled_ms: one.throttled_ms.saturating_add(two.throttled_ms),
         })
@@ -86,7 +86,7 @@ impl Groups {
 }
 
 /// The quota of one group, without those of the enclosing groups.
-fn quota_of(group: &Path) -> Option<Quota> {
+fn quota_of(group: &Path) -> Option<ProcessorQuota> {
     // Without a limit, version 2 has `max` and version 1 has -1 in place of the first number.
     let (quota_us, period_us): (u64, u64) = match text(group, "cpu.max") {
         Some(both) => {
@@ -99,7 +99,7 @@ fn quota_of(group: &Path) -> Option<Quota> {
     let stat = text(group, "cpu.stat").unwrap_or_default();
     let periods = stat.lines().find_map(|line| line.strip_prefix("nr_throttled ")?.parse::<u64>().ok());
     let throttled_ms = periods.unwrap_or(0).saturating_mul(period_us) / 1_000;
-    (quota_us > 0 && period_us > 0).then(|| Quota { cores: quota_us as f64 / period_us as f64, throttled_ms })
+    (quota_us > 0 && period_us > 0).then(|| ProcessorQuota { cores: quota_us as f64 / period_us as f64, throttled_ms })
 }
 
 fn text(directory: &Path, file: &str) -> Option<String> {
@@ -121,7 +121,7 @@ mod tests {
                              40 36 0:36 / /cg/unified rw - cgroup2 cgroup2 rw\n";
     const VERSION_2: &str = "30 24 0:26 / /cg rw,nosuid shared:4 - cgroup2 cgroup2 rw,nsdelegate\n";
 
-    fn limits(memberships: &str, mounts: &str, files: &[(&str, &str)]) -> (Option<Quota>, Option<u64>) {
+    fn limits(memberships: &str, mounts: &str, files: &[(&str, &str)]) -> (Option<ProcessorQuota>, Option<u64>) {
         let root = tempfile::tempdir().expect("a directory");
         for (path, content) in [("proc/self/cgroup", memberships), ("proc/self/mountinfo", mounts)].iter().chain(files)
         {
@@ -129,7 +129,7 @@ mod tests {
             fs::create_dir_all(path.parent().expect("a folder")).expect("created");
             fs::write(path, content).expect("written");
         }
-        let groups = Groups::below(root.path()).expect("both files exist");
+        let groups = ControlGroups::below(root.path()).expect("both files exist");
         (groups.quota(), groups.memory_bytes())
     }
 
@@ -145,7 +145,7 @@ mod tests {
             ("cg/memory/node/memory.limit_in_bytes", "9223372036854771712\n"),
         ];
         let found = limits("4:memory:/box/node\n3:cpuset:/\n2:cpu,cpuacct:/box\n0::/\n", VERSION_1, &files);
-        assert_eq!(found, (Some(Quota { cores: 0.15, throttled_ms: 70 }), Some(256 << 20)));
+        assert_eq!(found, (Some(ProcessorQuota { cores: 0.15, throttled_ms: 70 }), Some(256 << 20)));
         assert_eq!(limits("4:memory:/elsewhere\n2:cpu,cpuacct:/\n", VERSION_1, &files), (None, None));
     }
 
@@ -162,9 +162,9 @@ mod tests {
             ("cg/pods/one/node/memory.high", "1000\n"),
         ];
         let found = limits("0::/pods/one/node\n", VERSION_2, &files);
-        assert_eq!(found, (Some(Quota { cores: 2.5, throttled_ms: 300 }), Some(1_000)));
+        assert_eq!(found, (Some(ProcessorQuota { cores: 2.5, throttled_ms: 300 }), Some(1_000)));
         let own_namespace = limits("0::/\n", VERSION_2, &[("cg/cpu.max", "50000 100000\n")]);
-        assert_eq!(own_namespace, (Some(Quota { cores: 0.5, throttled_ms: 0 }), None));
+        assert_eq!(own_namespace, (Some(ProcessorQuota { cores: 0.5, throttled_ms: 0 }), None));
     }
 
     #[test]

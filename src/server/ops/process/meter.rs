@@ -5,7 +5,7 @@
 //! quota below one core counts as one slow core. The balancer then needs to know nothing about quotas.
 
 use super::ProcessorTime;
-use super::cgroup::Quota;
+use super::cgroup::ProcessorQuota;
 
 /// Shortest time between two readings that the meter uses, in milliseconds. The counters advance in steps of 10 ms and
 /// of whole periods, so a shorter interval says little about a small quota.
@@ -13,20 +13,20 @@ const INTERVAL_MS_MIN: f64 = 500.0;
 
 /// Adds up readings. It works on differences, because a quota can be set, changed or removed at any time.
 #[derive(Debug, Default)]
-pub struct Meter {
+pub struct QuotaMeter {
     /// The last reading that was used: the time of the real machine, and the throttled time.
     last: Option<(ProcessorTime, Option<u64>)>,
     sum: Option<ProcessorTime>,
 }
 
-impl Meter {
+impl QuotaMeter {
     /// A meter without readings.
-    pub const fn new() -> Meter {
-        Meter { last: None, sum: None }
+    pub const fn new() -> QuotaMeter {
+        QuotaMeter { last: None, sum: None }
     }
 
     /// Takes a reading of the real machine, and returns the time to report.
-    pub fn read(&mut self, real: ProcessorTime, quota: Option<Quota>) -> ProcessorTime {
+    pub fn read(&mut self, real: ProcessorTime, quota: Option<ProcessorQuota>) -> ProcessorTime {
         let quota = quota.filter(|quota| quota.cores < f64::from(real.cores));
         let reading = (real, quota.map(|quota| quota.throttled_ms));
         let cores = quota.map_or(real.cores, |quota| quota.cores.ceil() as u32);
@@ -71,9 +71,10 @@ mod tests {
 
     /// The cores, and the used, idle and total time that are reported for one second.
     fn second(cores: f64, used_ms: u64, throttled_ms: u64) -> (u32, u64, u64, u64) {
-        let mut meter = Meter::new();
-        let first = meter.read(machine(5_000, 90), Some(Quota { cores, throttled_ms: 40 }));
-        let then = meter.read(machine(6_000, 90 + used_ms), Some(Quota { cores, throttled_ms: 40 + throttled_ms }));
+        let mut meter = QuotaMeter::new();
+        let first = meter.read(machine(5_000, 90), Some(ProcessorQuota { cores, throttled_ms: 40 }));
+        let then =
+            meter.read(machine(6_000, 90 + used_ms), Some(ProcessorQuota { cores, throttled_ms: 40 + throttled_ms }));
         (then.cores, then.used_ms - first.used_ms, then.idle_ms - first.idle_ms, then.all_ms - first.all_ms)
     }
 
@@ -93,8 +94,8 @@ mod tests {
 
     #[test]
     fn without_a_quota_below_the_cores_of_the_machine_its_time_is_reported() {
-        for quota in [None, Some(Quota { cores: 8.0, throttled_ms: 0 })] {
-            let mut meter = Meter::new();
+        for quota in [None, Some(ProcessorQuota { cores: 8.0, throttled_ms: 0 })] {
+            let mut meter = QuotaMeter::new();
             for real in [machine(100, 10), machine(110, 20), machine(9_000, 500)] {
                 assert_eq!(meter.read(real, quota), real);
             }
@@ -103,9 +104,9 @@ mod tests {
 
     #[test]
     fn a_quota_that_is_set_later_applies_from_then_on_and_frequent_readings_lose_nothing() {
-        let mut meter = Meter::new();
+        let mut meter = QuotaMeter::new();
         let first = meter.read(machine(1_000, 900), None);
-        let quota = Some(Quota { cores: 0.25, throttled_ms: 77_000 });
+        let quota = Some(ProcessorQuota { cores: 0.25, throttled_ms: 77_000 });
         let mut last = first;
         for step in 1..=100 {
             last = meter.read(machine(1_000 + 20 * step, 900 + step), quota);

@@ -12,7 +12,7 @@ use trivet_wire::proto::v1;
 
 use super::*;
 use crate::rest::methods;
-use crate::service::inbound::Shape;
+use crate::service::inbound::MessageShape;
 
 thread_local! {
     /// The bytes that this thread holds, and their maximum.
@@ -94,7 +94,7 @@ fn drawn_requests_of_all_methods_are_converted_as_the_library_does() {
         let mut found = to_protobuf(&input, json.as_bytes(), Dialect::Proto, &Limits::default()).ok();
 
         if let Some(encoded) = &mut found {
-            Shape::of_method(&method.path).weigh(encoded, &Limits::default()).expect("within the limits");
+            MessageShape::of_method(&method.path).weigh(encoded, &Limits::default()).expect("within the limits");
             // The library packs a list of numbers more tightly. No request with an idempotency key has such a list.
             if !crate::service::protections::takes_key(&method.path) {
                 *encoded = DynamicMessage::decode(input, &encoded[..]).expect("valid").encode_to_vec();
@@ -120,7 +120,7 @@ fn no_drawn_body_takes_more_than_a_few_times_its_length() {
         (r#"{""#, "\\n", r#"":1}"#),
     ];
     let input = input_of("/trivet.v1.Kv/Batch");
-    let shape = Shape::of_method("/trivet.v1.Kv/Batch");
+    let shape = MessageShape::of_method("/trivet.v1.Kv/Batch");
     let limits = Limits::default();
 
     let mut random = SmallRng::seed_from_u64(2);
@@ -152,7 +152,7 @@ fn both_parsers_stop_at_the_first_element_beyond_a_limit() {
         let input = input_of(method);
         let list = format!(r#"{{"{name}":[{}"#, vec![element; count_max].join(","));
         let full = to_protobuf(&input, format!("{list}]}}").as_bytes(), Dialect::Proto, &limits).expect("at the limit");
-        let shape = Shape::of_method(method);
+        let shape = MessageShape::of_method(method);
         assert_eq!(with_peak(|| shape.weigh(&full, &limits).is_ok()), (true, 0), "{method}");
 
         // A parser that went on would report the garbage at the end.

@@ -28,7 +28,7 @@ type Checked = Result<Option<String>>;
 
 /// Which callers may call a method.
 #[derive(Clone, Copy)]
-pub(super) enum Decision {
+pub(super) enum Access {
     /// All callers.
     Open,
     /// Only nodes.
@@ -38,69 +38,75 @@ pub(super) enum Decision {
     /// All admitted callers. The service then checks the keys of each request.
     Rows,
     /// The callers that pass this check of the request's message.
-    Message(fn(&Scope<'_>, Bytes) -> Checked),
+    Message(fn(&RightsScope<'_>, Bytes) -> Checked),
 }
 
 /// A decision by a check of the decoded message.
 macro_rules! by {
     ($message:ty, $check:expr) => {
-        Decision::Message(|scope, bytes| {
-            let check: fn(&Scope<'_>, $message) -> Checked = $check;
+        Access::Message(|scope, bytes| {
+            let check: fn(&RightsScope<'_>, $message) -> Checked = $check;
             let unreadable = |error| Error::invalid(format!("the message cannot be read: {error}"));
             check(scope, <$message>::decode(bytes).map_err(unreadable)?)
         })
     };
 }
 
-const MONITOR: Decision = by!((), |scope, ()| scope.looks(Need::Cluster(Monitor)));
+const MONITOR: Access = by!((), |scope, ()| scope.requires(Need::Cluster(Monitor)));
 
 /// `steps` says which of these methods need approval.
-pub(super) const METHODS: &[(&str, Decision)] = &[
-    ("/trivet.v1.Kv/Get", Decision::Rows),
-    ("/trivet.v1.Kv/Put", Decision::Rows),
-    ("/trivet.v1.Kv/BatchGet", Decision::Rows),
-    ("/trivet.v1.Kv/Batch", Decision::Rows),
-    ("/trivet.v1.Kv/Transact", Decision::Rows),
-    ("/trivet.v1.Kv/Delete", Decision::Rows),
-    ("/trivet.v1.Kv/Increment", Decision::Rows),
-    ("/trivet.v1.Kv/IncrementAtLeast", Decision::Rows),
-    ("/trivet.v1.Kv/CompareAndSwap", Decision::Rows),
-    ("/trivet.v1.Kv/Scan", Decision::Rows),
-    ("/trivet.v1.Kv/ScanPage", Decision::Rows),
-    ("/trivet.v1.Kv/Lookup", Decision::Rows),
-    ("/trivet.v1.Kv/FilteredScan", Decision::Rows),
-    ("/trivet.v1.Kv/FilteredLookup", Decision::Rows),
-    ("/trivet.v1.Kv/History", Decision::Rows),
-    ("/trivet.v1.Kv/Rollback", Decision::Rows),
-    ("/trivet.v1.Kv/Changes", Decision::Rows),
-    ("/trivet.v1.Kv/ChangesPage", Decision::Rows),
-    ("/trivet.v1.Kv/Claim", Decision::Rows),
-    ("/trivet.v1.Kv/Feed", Decision::Rows),
-    ("/trivet.v1.Kv/Pipeline", Decision::Rows),
+pub(super) const METHODS: &[(&str, Access)] = &[
+    ("/trivet.v1.Kv/Get", Access::Rows),
+    ("/trivet.v1.Kv/Put", Access::Rows),
+    ("/trivet.v1.Kv/BatchGet", Access::Rows),
+    ("/trivet.v1.Kv/Batch", Access::Rows),
+    ("/trivet.v1.Kv/Transact", Access::Rows),
+    ("/trivet.v1.Kv/Delete", Access::Rows),
+    ("/trivet.v1.Kv/Increment", Access::Rows),
+    ("/trivet.v1.Kv/IncrementAtLeast", Access::Rows),
+    ("/trivet.v1.Kv/CompareAndSwap", Access::Rows),
+    ("/trivet.v1.Kv/Scan", Access::Rows),
+    ("/trivet.v1.Kv/ScanPage", Access::Rows),
+    ("/trivet.v1.Kv/Lookup", Access::Rows),
+    ("/trivet.v1.Kv/FilteredScan", Access::Rows),
+    ("/trivet.v1.Kv/FilteredLookup", Access::Rows),
+    ("/trivet.v1.Kv/History", Access::Rows),
+    ("/trivet.v1.Kv/Rollback", Access::Rows),
+    ("/trivet.v1.Kv/Changes", Access::Rows),
+    ("/trivet.v1.Kv/ChangesPage", Access::Rows),
+    ("/trivet.v1.Kv/Claim", Access::Rows),
+    ("/trivet.v1.Kv/Feed", Access::Rows),
+    ("/trivet.v1.Kv/Pipeline", Access::Rows),
     ("/trivet.v1.Kv/Snapshot", by!(v1::SnapshotRequest, snapshot)),
-    ("/trivet.internal.Peer/Frames", Decision::Nodes),
-    ("/trivet.internal.Peer/Snapshot", Decision::Nodes),
-    ("/trivet.internal.Peer/Ask", Decision::Nodes),
-    ("/trivet.v1.Table/Create", by!(v1::CreateTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
-    ("/trivet.v1.Table/Drop", by!(v1::DropTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
-    ("/trivet.v1.Table/Truncate", by!(v1::TruncateTableRequest, |scope, asked| scope.defines(&asked.name, &asked))),
+    ("/trivet.internal.Peer/Frames", Access::Nodes),
+    ("/trivet.internal.Peer/Snapshot", Access::Nodes),
+    ("/trivet.internal.Peer/Ask", Access::Nodes),
+    ("/trivet.v1.Table/Create", by!(v1::CreateTableRequest, |scope, request| scope.defines(&request.name, &request))),
+    ("/trivet.v1.Table/Drop", by!(v1::DropTableRequest, |scope, request| scope.defines(&request.name, &request))),
+    (
+        "/trivet.v1.Table/Truncate",
+        by!(v1::TruncateTableRequest, |scope, request| scope.defines(&request.name, &request)),
+    ),
     ("/trivet.v1.Table/Alter", by!(v1::AlterTableRequest, alter_table)),
-    ("/trivet.v1.Table/Describe", by!(v1::DescribeTableRequest, |scope, asked| scope.sees(&asked.name))),
-    ("/trivet.v1.Table/List", Decision::Identity),
+    ("/trivet.v1.Table/Describe", by!(v1::DescribeTableRequest, |scope, request| scope.sees(&request.name))),
+    ("/trivet.v1.Table/List", Access::Identity),
     ("/trivet.v1.View/Create", by!(v1::CreateViewRequest, create_view)),
-    ("/trivet.v1.View/Describe", by!(v1::DescribeViewRequest, |scope, asked| scope.sees(&described_view(&asked)?.0))),
-    ("/trivet.v1.View/List", Decision::Identity),
-    ("/trivet.v1.View/Pause", by!(v1::PauseViewRequest, |scope, asked| scope.defines(&asked.name, &asked))),
+    (
+        "/trivet.v1.View/Describe",
+        by!(v1::DescribeViewRequest, |scope, request| scope.sees(&described_view(&request)?.0)),
+    ),
+    ("/trivet.v1.View/List", Access::Identity),
+    ("/trivet.v1.View/Pause", by!(v1::PauseViewRequest, |scope, request| scope.defines(&request.name, &request))),
     ("/trivet.v1.View/Verify", by!(v1::VerifyViewRequest, verify_view)),
-    ("/trivet.v1.Cluster/Topology", Decision::Identity),
-    ("/trivet.v1.Cluster/TableLoads", Decision::Identity),
+    ("/trivet.v1.Cluster/Topology", Access::Identity),
+    ("/trivet.v1.Cluster/TableLoads", Access::Identity),
     ("/trivet.v1.Cluster/Status", MONITOR),
     ("/trivet.v1.Cluster/SlowCalls", MONITOR),
     ("/trivet.v1.Cluster/DescribeShard", MONITOR),
     ("/trivet.v1.Cluster/Balance", MONITOR),
     ("/trivet.v1.Cluster/Capacity", MONITOR),
-    ("/trivet.v1.Cluster/Checksum", by!((), |scope, ()| scope.looks(Need::Cluster(Cluster)))),
-    ("/trivet.v1.Cluster/Probe", by!((), |scope, ()| scope.looks(Need::Cluster(Cluster)))),
+    ("/trivet.v1.Cluster/Checksum", by!((), |scope, ()| scope.requires(Need::Cluster(Cluster)))),
+    ("/trivet.v1.Cluster/Probe", by!((), |scope, ()| scope.requires(Need::Cluster(Cluster)))),
     ("/trivet.v1.Cluster/TransferLeader", by!(v1::TransferLeaderRequest, operate)),
     ("/trivet.v1.Cluster/SplitShard", by!(v1::SplitShardRequest, operate)),
     ("/trivet.v1.Cluster/MergeShards", by!(v1::MergeShardsRequest, operate)),
@@ -109,40 +115,40 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.v1.Cluster/SetStanding", by!(v1::SetStandingRequest, operate)),
     ("/trivet.v1.Cluster/Decommission", by!(v1::DecommissionRequest, operate)),
     ("/trivet.v1.Cluster/Upgrade", by!(v1::UpgradeRequest, operate)),
-    ("/trivet.v1.Cluster/HoldHistory", by!(v1::HoldHistoryRequest, |scope, asked| scope.changes(Backup, &asked))),
+    ("/trivet.v1.Cluster/HoldHistory", by!(v1::HoldHistoryRequest, |scope, request| scope.changes(Backup, &request))),
     ("/trivet.v1.Rule/Apply", by!(v1::ApplyRulesRequest, operate)),
     // Every client receives the rules anyway, to read its switches.
-    ("/trivet.v1.Rule/List", Decision::Identity),
-    ("/trivet.v1.Rule/Switches", Decision::Identity),
+    ("/trivet.v1.Rule/List", Access::Identity),
+    ("/trivet.v1.Rule/Switches", Access::Identity),
     // As in every call, the end user is a claim of the caller.
-    ("/trivet.v1.Rule/Check", Decision::Identity),
-    ("/trivet.v1.Auth/Login", Decision::Open),
-    ("/trivet.v1.Auth/Logout", Decision::Identity),
-    ("/trivet.v1.Auth/WhoAmI", Decision::Identity),
-    ("/trivet.v1.Auth/List", by!((), |scope, ()| scope.looks(Need::Cluster(Users)))),
+    ("/trivet.v1.Rule/Check", Access::Identity),
+    ("/trivet.v1.Auth/Login", Access::Open),
+    ("/trivet.v1.Auth/Logout", Access::Identity),
+    ("/trivet.v1.Auth/WhoAmI", Access::Identity),
+    ("/trivet.v1.Auth/List", by!((), |scope, ()| scope.requires(Need::Cluster(Users)))),
     ("/trivet.v1.Auth/Change", by!(v1::AccessChange, change_access)),
     ("/trivet.v1.Auth/Callers", MONITOR),
-    ("/trivet.v1.Approval/SetApprovals", by!(v1::SetApprovalsRequest, |scope, asked| scope.changes(Users, &asked))),
+    ("/trivet.v1.Approval/SetApprovals", by!(v1::SetApprovalsRequest, |scope, request| scope.changes(Users, &request))),
     // The service checks the rights for the steps of a plan, and writes the audit log.
     ("/trivet.v1.Approval/Propose", by!((), |_, ()| Ok(None))),
-    ("/trivet.v1.Approval/ListPlans", Decision::Identity),
-    ("/trivet.v1.Approval/Approve", Decision::Identity),
-    ("/trivet.v1.Approval/Withdraw", Decision::Identity),
-    ("/trivet.v1.Backup/Limits", Decision::Identity),
+    ("/trivet.v1.Approval/ListPlans", Access::Identity),
+    ("/trivet.v1.Approval/Approve", Access::Identity),
+    ("/trivet.v1.Approval/Withdraw", Access::Identity),
+    ("/trivet.v1.Backup/Limits", Access::Identity),
     ("/trivet.v1.Backup/Rename", by!(v1::RenameTablesRequest, rename_tables)),
     // The export changes nothing, but it reveals hashes, so the audit log records it.
-    ("/trivet.v1.Backup/ExportAccess", by!(v1::ExportAccessRequest, |scope, asked| scope.changes(Users, &asked))),
+    ("/trivet.v1.Backup/ExportAccess", by!(v1::ExportAccessRequest, |scope, request| scope.changes(Users, &request))),
     ("/trivet.v1.Backup/ImportAccess", by!(v1::ImportAccessRequest, import_access)),
-    ("/trivet.v1.Apply/ListObjects", Decision::Identity),
+    ("/trivet.v1.Apply/ListObjects", Access::Identity),
     ("/trivet.v1.Apply/RunStep", by!(v1::RunStepRequest, run_step)),
     ("/trivet.v1.Zone/ListZones", MONITOR),
     ("/trivet.v1.Zone/ChangeZones", by!(v1::ChangeZonesRequest, operate)),
-    ("/trivet.v1.Link/ListLinks", Decision::Identity),
+    ("/trivet.v1.Link/ListLinks", Access::Identity),
     ("/trivet.v1.Link/CreateLink", by!(v1::CreateLinkRequest, create_link)),
     ("/trivet.v1.Link/ChangeLink", by!(v1::ChangeLinkRequest, operate)),
     // Every link runner asks for the role.
     ("/trivet.v1.Mirror/GetMirror", by!(v1::GetMirrorRequest, get_mirror)),
-    ("/trivet.v1.Mirror/GetMirrorSchema", Decision::Identity),
+    ("/trivet.v1.Mirror/GetMirrorSchema", Access::Identity),
     (mirror::CHANGE_MIRROR, by!(v1::ChangeMirrorRequest, change_mirror)),
     ("/trivet.v1.Settings/ListSettings", MONITOR),
     ("/trivet.v1.Settings/ChangeSettings", by!(v1::ChangeSettingsRequest, operate)),
@@ -156,18 +162,18 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
     ("/trivet.orders.v1.Orders/GetOrder", by!((), |scope, ()| scope.reads(&[ORDERS, ORDERS_ARCHIVE]))),
     (
         "/trivet.orders.v1.Orders/ListUserOrders",
-        by!(orders::ListUserOrdersRequest, |scope, asked| scope.reads_tag(ORDERS_BY_USER, &asked.user_id)),
+        by!(orders::ListUserOrdersRequest, |scope, request| scope.reads_tag(ORDERS_BY_USER, &request.user_id)),
     ),
     ("/trivet.orders.v1.Orders/UserStats", by!(orders::UserStatsRequest, user_stats)),
     (
         "/trivet.orders.v1.Orders/GetProduct",
-        by!(orders::GetProductRequest, |scope, asked| scope.reads_tag(PRODUCTS, &asked.product_id)),
+        by!(orders::GetProductRequest, |scope, request| scope.reads_tag(PRODUCTS, &request.product_id)),
     ),
     ("/trivet.orders.v1.Orders/Archive", by!((), |scope, ()| scope.writes(&[ORDERS, ORDERS_ARCHIVE], Keys::ALL, ""))),
     ("/trivet.queue.v1.Queue/Put", by!(queue::PutRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Replace", by!(queue::PutRequest, |scope, job| scope.queues(&job.queue, &job.key))),
-    ("/trivet.queue.v1.Queue/PutInTransaction", Decision::Rows),
-    ("/trivet.queue.v1.Queue/Take", by!(queue::TakeRequest, |scope, asked| scope.queues(&asked.queue, ""))),
+    ("/trivet.queue.v1.Queue/PutInTransaction", Access::Rows),
+    ("/trivet.queue.v1.Queue/Take", by!(queue::TakeRequest, |scope, request| scope.queues(&request.queue, ""))),
     ("/trivet.queue.v1.Queue/Ack", by!(queue::AckRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Fail", by!(queue::FailRequest, |scope, job| scope.queues(&job.queue, &job.key))),
     ("/trivet.queue.v1.Queue/Renew", by!(queue::RenewRequest, |scope, job| scope.queues(&job.queue, &job.key))),
@@ -177,38 +183,41 @@ pub(super) const METHODS: &[(&str, Decision)] = &[
         "/trivet.queue.v1.Queue/Reschedule",
         by!(queue::RescheduleRequest, |scope, job| scope.queues(&job.queue, &job.key)),
     ),
-    ("/trivet.queue.v1.Queue/Receive", Decision::Rows),
-    ("/trivet.queue.v1.Queue/List", Decision::Identity),
+    ("/trivet.queue.v1.Queue/Receive", Access::Rows),
+    ("/trivet.queue.v1.Queue/List", Access::Identity),
     ("/trivet.queue.v1.Queue/Get", by!(queue::JobRequest, |scope, job| scope.reads_queue(&job.queue))),
-    ("/trivet.queue.v1.Queue/Count", by!(queue::CountRequest, |scope, asked| scope.reads_queue(&asked.queue))),
-    ("/trivet.queue.v1.Queue/ListDead", by!(queue::ListDeadRequest, |scope, asked| scope.reads_queue(&asked.queue))),
-    ("/trivet.queue.v1.Leases/Acquire", by!(queue::AcquireRequest, |scope, asked| scope.leases(&asked.name))),
-    ("/trivet.queue.v1.Leases/Renew", by!(queue::RenewLeaseRequest, |scope, asked| scope.leases(&asked.name))),
-    ("/trivet.queue.v1.Leases/Release", by!(queue::ReleaseRequest, |scope, asked| scope.leases(&asked.name))),
-    ("/grpc.health.v1.Health/Check", Decision::Open),
-    ("/grpc.health.v1.Health/Watch", Decision::Open),
-    ("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Decision::Identity),
-    ("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", Decision::Identity),
+    ("/trivet.queue.v1.Queue/Count", by!(queue::CountRequest, |scope, request| scope.reads_queue(&request.queue))),
+    (
+        "/trivet.queue.v1.Queue/ListDead",
+        by!(queue::ListDeadRequest, |scope, request| scope.reads_queue(&request.queue)),
+    ),
+    ("/trivet.queue.v1.Leases/Acquire", by!(queue::AcquireRequest, |scope, request| scope.leases(&request.name))),
+    ("/trivet.queue.v1.Leases/Renew", by!(queue::RenewLeaseRequest, |scope, request| scope.leases(&request.name))),
+    ("/trivet.queue.v1.Leases/Release", by!(queue::ReleaseRequest, |scope, request| scope.leases(&request.name))),
+    ("/grpc.health.v1.Health/Check", Access::Open),
+    ("/grpc.health.v1.Health/Watch", Access::Open),
+    ("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Access::Identity),
+    ("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", Access::Identity),
 ];
 
 /// The name and the decision of a method. `None` for a method without a decision.
-pub(super) fn decision(path: &str) -> Option<(&'static str, Decision)> {
+pub(super) fn decision(path: &str) -> Option<(&'static str, Access)> {
     METHODS.iter().find(|(method, _)| *method == path).copied()
 }
 
 /// The input of a check.
-pub(super) struct Scope<'a> {
+pub(super) struct RightsScope<'a> {
     pub(super) caller: &'a Principal<'a>,
     pub(super) directory: &'a Directory,
 }
 
-impl Scope<'_> {
-    fn looks(&self, need: Need<'_>) -> Checked {
+impl RightsScope<'_> {
+    fn requires(&self, need: Need<'_>) -> Checked {
         self.caller.require(need).map(|()| None)
     }
 
     fn sees(&self, table: &str) -> Checked {
-        self.looks(Need::See(self.directory.granted_name(table)))
+        self.requires(Need::See(self.directory.granted_name(table)))
     }
 
     fn changes(&self, right: Right, request: &dyn Debug) -> Checked {
@@ -224,13 +233,13 @@ impl Scope<'_> {
     fn reads(&self, tables: &[&str]) -> Checked {
         tables
             .iter()
-            .try_fold(None, |_, table| self.looks(Need::Table(Read, self.directory.granted_name(table), Keys::ALL)))
+            .try_fold(None, |_, table| self.requires(Need::Table(Read, self.directory.granted_name(table), Keys::ALL)))
     }
 
     /// Requires the right to read the rows that a view has for one value of its `partition_by`.
     fn reads_tag(&self, view: &str, value: &str) -> Checked {
         let prefix = format!("{{{}}}", percent_encoded(value.as_bytes()));
-        self.looks(Need::Table(Read, self.directory.granted_name(view), Keys::Under(prefix.as_bytes())))
+        self.requires(Need::Table(Read, self.directory.granted_name(view), Keys::Under(prefix.as_bytes())))
     }
 
     /// Requires the rights to read and write. If a table is audited, the record names `subject`, never a value.
@@ -255,23 +264,23 @@ impl Scope<'_> {
     }
 }
 
-fn operate(scope: &Scope<'_>, request: impl Debug) -> Checked {
+fn operate(scope: &RightsScope<'_>, request: impl Debug) -> Checked {
     scope.changes(Cluster, &request)
 }
 
 /// An operator decides that a job runs again, so the audit log records it even if the queue is not audited.
-fn revive(scope: &Scope<'_>, job: queue::JobRequest) -> Checked {
+fn revive(scope: &RightsScope<'_>, job: queue::JobRequest) -> Checked {
     scope.queues(&job.queue, &job.key).map(|_| Some(format!("{} {}", table_of_queue(&job.queue), job.key)))
 }
 
 /// A snapshot of all tables reveals only a version, so it needs no right.
-fn snapshot(scope: &Scope<'_>, request: v1::SnapshotRequest) -> Checked {
+fn snapshot(scope: &RightsScope<'_>, request: v1::SnapshotRequest) -> Checked {
     request.tables.iter().try_fold(None, |_, table| scope.sees(table))
 }
 
 /// Grants follow names. So a caller may rename only a table that it can already read and write, and only to such a
 /// name.
-fn alter_table(scope: &Scope<'_>, request: v1::AlterTableRequest) -> Checked {
+fn alter_table(scope: &RightsScope<'_>, request: v1::AlterTableRequest) -> Checked {
     if let Some(new_name) = &request.new_name {
         scope.defines(new_name, &request)?;
         scope.writes(&[&request.name, new_name], Keys::ALL, "")?;
@@ -280,7 +289,7 @@ fn alter_table(scope: &Scope<'_>, request: v1::AlterTableRequest) -> Checked {
 }
 
 /// Each new name needs the same rights as in [`alter_table`].
-fn rename_tables(scope: &Scope<'_>, request: v1::RenameTablesRequest) -> Checked {
+fn rename_tables(scope: &RightsScope<'_>, request: v1::RenameTablesRequest) -> Checked {
     for v1::TableRenaming { name, new_name, .. } in request.tables.iter().cloned() {
         alter_table(scope, v1::AlterTableRequest { name, new_name: Some(new_name), ..Default::default() })?;
     }
@@ -288,7 +297,7 @@ fn rename_tables(scope: &Scope<'_>, request: v1::RenameTablesRequest) -> Checked
 }
 
 /// The record of an import has no hash.
-fn import_access(scope: &Scope<'_>, mut request: v1::ImportAccessRequest) -> Checked {
+fn import_access(scope: &RightsScope<'_>, mut request: v1::ImportAccessRequest) -> Checked {
     use v1::import_access_request::Entry;
     match &mut request.entry {
         Some(Entry::User(user)) => user.password_hash = user.password_hash.take().map(|_| "(hidden)".into()),
@@ -299,10 +308,10 @@ fn import_access(scope: &Scope<'_>, mut request: v1::ImportAccessRequest) -> Che
 }
 
 /// A step needs the rights of its request. Its outcome also reveals the definitions of the objects that it expects.
-fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
+fn run_step(scope: &RightsScope<'_>, request: v1::RunStepRequest) -> Checked {
     let step = request.step.unwrap_or_default();
     let call = step.call().and_then(|(method, message)| Some((decision(method)?.1, message)));
-    let Some((Decision::Message(check), message)) = call else {
+    let Some((Access::Message(check), message)) = call else {
         return Err(Error::invalid("the step has no request that this node knows"));
     };
 
@@ -317,42 +326,42 @@ fn run_step(scope: &Scope<'_>, request: v1::RunStepRequest) -> Checked {
     for object in &step.expected {
         match object.kind() {
             v1::ObjectKind::Table | v1::ObjectKind::View => scope.sees(&object.name),
-            v1::ObjectKind::Role => scope.looks(Need::Cluster(Users)),
-            _ => scope.looks(Need::Cluster(Cluster)),
+            v1::ObjectKind::Role => scope.requires(Need::Cluster(Users)),
+            _ => scope.requires(Need::Cluster(Cluster)),
         }?;
     }
     Ok(record)
 }
 
-fn get_mirror(scope: &Scope<'_>, request: v1::GetMirrorRequest) -> Checked {
+fn get_mirror(scope: &RightsScope<'_>, request: v1::GetMirrorRequest) -> Checked {
     request.decoded()?.map_or(Ok(()), |change| mirror::require_rights(scope.caller, &change)).map(|()| None)
 }
 
-fn change_mirror(scope: &Scope<'_>, request: v1::ChangeMirrorRequest) -> Checked {
+fn change_mirror(scope: &RightsScope<'_>, request: v1::ChangeMirrorRequest) -> Checked {
     let change = request.decoded()?;
     mirror::require_rights(scope.caller, &change).map(|()| Some(format!("{change:?}")))
 }
 
 /// A view copies its sources.
-fn create_view(scope: &Scope<'_>, request: v1::CreateViewRequest) -> Checked {
+fn create_view(scope: &RightsScope<'_>, request: v1::CreateViewRequest) -> Checked {
     let definition = Definition::parse_without_expressions(&request.definition)?;
     scope.reads(&definition.source_tables())?;
     scope.defines(&definition.name, &request)
 }
 
 /// A link reads or writes its table. The audit log records only valid definitions, because others may contain a secret.
-fn create_link(scope: &Scope<'_>, request: v1::CreateLinkRequest) -> Checked {
-    scope.looks(Need::Cluster(Cluster))?;
+fn create_link(scope: &RightsScope<'_>, request: v1::CreateLinkRequest) -> Checked {
+    scope.requires(Need::Cluster(Cluster))?;
     let link = request.link()?;
     let right = if link.is_source() { Write } else { Read };
     for table in link.table_names() {
-        scope.looks(Need::Table(right, scope.directory.granted_name(table), Keys::ALL))?;
+        scope.requires(Need::Table(right, scope.directory.granted_name(table), Keys::ALL))?;
     }
     Ok(request.dry_run.is_none().then(|| format!("{} {link:?}", request.name)))
 }
 
 /// The result shows rows of the view and keys of its sources.
-fn verify_view(scope: &Scope<'_>, request: v1::VerifyViewRequest) -> Checked {
+fn verify_view(scope: &RightsScope<'_>, request: v1::VerifyViewRequest) -> Checked {
     scope.reads(&[&request.name])?;
     let view = trivet_base::catalog::change::view_named(scope.directory, &request.name)?.descriptor.view.iter();
     for source in view.flat_map(|view| &view.sources).filter_map(|&source| scope.directory.descriptor(source)) {
@@ -361,8 +370,8 @@ fn verify_view(scope: &Scope<'_>, request: v1::VerifyViewRequest) -> Checked {
     if request.repair { scope.defines(&request.name, &request) } else { Ok(None) }
 }
 
-fn change_access(scope: &Scope<'_>, request: v1::AccessChange) -> Checked {
-    let Some(mut change) = request.change else { return scope.looks(Need::Cluster(Users)) };
+fn change_access(scope: &RightsScope<'_>, request: v1::AccessChange) -> Checked {
+    let Some(mut change) = request.change else { return scope.requires(Need::Cluster(Users)) };
     if let AccessChange::CreateUser(user) | AccessChange::AlterUser(user) = &mut change {
         user.password = user.password.take().map(|_| "(hidden)".into());
     }
@@ -376,12 +385,12 @@ fn change_access(scope: &Scope<'_>, request: v1::AccessChange) -> Checked {
     }
 }
 
-fn create_order(scope: &Scope<'_>, request: orders::CreateOrderRequest) -> Checked {
+fn create_order(scope: &RightsScope<'_>, request: orders::CreateOrderRequest) -> Checked {
     let recorded = scope.writes(&[ORDERS, ORDER_KEYS], Keys::ALL, &request.business_key)?;
     scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
 }
 
-fn checkout(scope: &Scope<'_>, request: orders::CheckoutRequest) -> Checked {
+fn checkout(scope: &RightsScope<'_>, request: orders::CheckoutRequest) -> Checked {
     let queues: Vec<String> = request.jobs.iter().map(|job| table_of_queue(&job.queue)).collect();
     let tables = [ORDERS, ORDER_KEYS].into_iter().chain(CHECKOUT_TABLES).chain(queues.iter().map(String::as_str));
     let recorded =
@@ -389,22 +398,22 @@ fn checkout(scope: &Scope<'_>, request: orders::CheckoutRequest) -> Checked {
     scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
 }
 
-fn user_stats(scope: &Scope<'_>, request: orders::UserStatsRequest) -> Checked {
+fn user_stats(scope: &RightsScope<'_>, request: orders::UserStatsRequest) -> Checked {
     let views: &[&str] = if request.with_archived { &[ORDERS_BY_USER, ARCHIVE_BY_USER] } else { &[USER_STATS] };
     views.iter().try_fold(None, |_, view| scope.reads_tag(view, &request.user_id))
 }
 
-fn transition(scope: &Scope<'_>, request: orders::TransitionRequest) -> Checked {
+fn transition(scope: &RightsScope<'_>, request: orders::TransitionRequest) -> Checked {
     change_order(scope, &request.order_id, request.to() == orders::OrderStatus::Cancelled)
 }
 
-fn update_order(scope: &Scope<'_>, request: orders::UpdateOrderRequest) -> Checked {
+fn update_order(scope: &RightsScope<'_>, request: orders::UpdateOrderRequest) -> Checked {
     change_order(scope, &request.order_id, request.to() == trivet_client::orders::Status::Cancelled.as_str())
 }
 
 /// The request does not say whether a checkout has made the order. So every cancellation needs the rights to return stock
 /// and money, if the cluster has these tables.
-fn change_order(scope: &Scope<'_>, order_id: &str, cancels: bool) -> Checked {
+fn change_order(scope: &RightsScope<'_>, order_id: &str, cancels: bool) -> Checked {
     let mut tables = vec![ORDERS];
     if cancels {
         tables.extend([PRODUCT_STOCK, USER_BALANCES].into_iter().filter(|name| scope.directory.name_is_taken(name)));

@@ -33,11 +33,11 @@ use trivet_node::Node;
 use trivet_node::security::{Gatekeeper, Permit};
 use trivet_wire::{error_of_status, to_status};
 
-use self::methods::{Decision, RECORDED_MAX, Scope};
+use self::methods::{Access, RECORDED_MAX, RightsScope};
 use self::plans::{Clearance, StartedStep};
 use super::edge::Edge;
 use super::explain::unknown_service;
-use super::inbound::{BodyReader, PREFIX_BYTES, Reservation, Shape};
+use super::inbound::{BodyReader, MessageShape, PREFIX_BYTES, Reservation};
 use super::parts::Caller;
 
 /// Maximum size of a message from a caller that has not proved an identity.
@@ -50,7 +50,7 @@ const MESSAGE_TIMEOUT: Duration = Duration::from_secs(30);
 const CATALOG_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Clone)]
-struct Guard {
+struct GrpcGuard {
     edge: Edge,
     node: Arc<Node>,
     keeper: Arc<Gatekeeper>,
@@ -59,14 +59,15 @@ struct Guard {
 /// Guards all routes, if the node runs with TLS.
 pub fn guarded(routes: axum::Router, node: &Arc<Node>, edge: &Edge) -> axum::Router {
     let Some(keeper) = node.gatekeeper() else { return routes };
-    routes.layer(from_fn_with_state(Guard { edge: edge.clone(), node: node.clone(), keeper: keeper.clone() }, serve))
+    routes
+        .layer(from_fn_with_state(GrpcGuard { edge: edge.clone(), node: node.clone(), keeper: keeper.clone() }, serve))
 }
 
-async fn serve(State(guard): State<Guard>, request: Request, next: Next) -> Response {
+async fn serve(State(guard): State<GrpcGuard>, request: Request, next: Next) -> Response {
     guard.serve(request, next).await.unwrap_or_else(|error| to_status(&error).into_http())
 }
 
-impl Guard {
+impl GrpcGuard {
     async fn serve(self, mut request: Request, next: Next) -> Result<Response> {
         let Some((method, decision)) = methods::decision(request.uri().path()) else {
             return Ok(unknown_service().await.map(Body::new));
@@ -80,15 +81,15 @@ impl Guard {
 
         let mut change = None;
         match decision {
-            Decision::Open => drop(message(&self.edge, &mut request, OPEN_BYTES_MAX).await?),
-            Decision::Nodes => permit.admit_node()?,
-            Decision::Identity | Decision::Rows => permit.admit().await?,
-            Decision::Message(check) => {
+            Access::Open => drop(message(&self.edge, &mut request, OPEN_BYTES_MAX).await?),
+            Access::Nodes => permit.admit_node()?,
+            Access::Identity | Access::Rows => permit.admit().await?,
+            Access::Message(check) => {
                 permit.admit().await?;
                 let (message, memory) = message(&self.edge, &mut request, MESSAGE_BYTES_MAX).await?;
                 let checked = || {
                     let directory = self.node.directory();
-                    permit.check(|caller| check(&Scope { caller, directory: &directory }, message.clone()))
+                    permit.check(|caller| check(&RightsScope { caller, directory: &directory }, message.clone()))
                 };
                 let described = match checked() {
                     // The catalog cache may be outdated, or still empty after a restart.
@@ -144,7 +145,7 @@ fn empty_response() -> Response {
 
 /// Returns the only message of a request with its memory, and leaves the same bytes in the request.
 async fn message(edge: &Edge, request: &mut Request, bytes_max: usize) -> Result<(bytes::Bytes, Reservation)> {
-    let shape = Shape::of_method(request.uri().path());
+    let shape = MessageShape::of_method(request.uri().path());
     let reader = BodyReader::new(edge.clone(), tonic::body::Body::new(std::mem::take(request.body_mut())));
     let read = timeout(MESSAGE_TIMEOUT, reader.only_message(shape, bytes_max)).await;
     let (framed, memory) =

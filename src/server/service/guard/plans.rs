@@ -18,7 +18,7 @@ use trivet_node::Node;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1;
 
-use super::methods::{Decision, Scope, decision};
+use super::methods::{Access, RightsScope, decision};
 use super::mirror;
 use super::steps::{RUN_STEP, decode, step_of};
 
@@ -189,8 +189,8 @@ pub fn require_approved(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> R
 /// Checks that a caller could make all these calls if approvals were off.
 pub fn require_rights(caller: &Principal<'_>, directory: &Directory, steps: &[PlanStep]) -> Result<()> {
     steps.iter().try_for_each(|step| match decision(&step.method) {
-        Some((_, Decision::Message(check))) => {
-            check(&Scope { caller, directory }, step.request.clone().into()).map(drop)
+        Some((_, Access::Message(check))) => {
+            check(&RightsScope { caller, directory }, step.request.clone().into()).map(drop)
         }
         _ => Err(Error::invalid(format!("this node does not know {}: upgrade it", step.method))),
     })

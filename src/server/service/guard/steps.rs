@@ -22,7 +22,7 @@ pub(super) const RUN_STEP: &str = "/trivet.v1.Apply/RunStep";
 const SECRET: &str = "(not stored: the proposer chooses it)";
 
 /// What a request that needs approval does.
-pub struct Summary {
+pub struct StepSummary {
     /// The effect in a few words. It can contain any text of the caller.
     pub title: String,
     objects: Vec<String>,
@@ -32,13 +32,13 @@ pub struct Summary {
 }
 
 /// Reads a request at a time in milliseconds since 1970. Returns it without secrets, unless it needs no approval.
-type Reader = fn(&[u8], u64) -> Result<Option<(Vec<u8>, Summary)>>;
+type Reader = fn(&[u8], u64) -> Result<Option<(Vec<u8>, StepSummary)>>;
 
 /// A reader from a function of the decoded request.
 macro_rules! read {
     ($message:ty, $summarize:expr) => {
         |bytes, now_ms| {
-            let summarize: fn(&mut $message, u64) -> Result<Option<Summary>> = $summarize;
+            let summarize: fn(&mut $message, u64) -> Result<Option<StepSummary>> = $summarize;
             let mut request = decode::<$message>(bytes)?;
             Ok(summarize(&mut request, now_ms)?.map(|summary| (request.encode_to_vec(), summary)))
         }
@@ -47,25 +47,27 @@ macro_rules! read {
 
 /// The methods with requests that need approval.
 const GUARDED: &[(&str, Reader)] = &[
-    ("/trivet.v1.Table/Create", read!(v1::CreateTableRequest, |asked, _| Ok(create_table(asked)))),
-    ("/trivet.v1.Table/Drop", read!(v1::DropTableRequest, |asked, _| Ok(drop_table(asked)))),
+    ("/trivet.v1.Table/Create", read!(v1::CreateTableRequest, |request, _| Ok(create_table(request)))),
+    ("/trivet.v1.Table/Drop", read!(v1::DropTableRequest, |request, _| Ok(drop_table(request)))),
     (
         "/trivet.v1.Table/Truncate",
-        read!(v1::TruncateTableRequest, |asked, _| Ok(remove("truncate", &asked.name, asked.dry_run))),
+        read!(v1::TruncateTableRequest, |request, _| Ok(remove("truncate", &request.name, request.dry_run))),
     ),
-    ("/trivet.v1.Table/Alter", read!(v1::AlterTableRequest, |asked, _| Ok(alter_table(asked)))),
-    ("/trivet.v1.View/Create", read!(v1::CreateViewRequest, |asked, _| create_view(asked))),
-    ("/trivet.v1.Rule/Apply", read!(v1::ApplyRulesRequest, |asked, now_ms| apply_rules(asked, now_ms))),
-    ("/trivet.v1.Link/CreateLink", read!(v1::CreateLinkRequest, |asked, _| create_link(asked))),
-    ("/trivet.v1.Link/ChangeLink", read!(v1::ChangeLinkRequest, |asked, _| Ok(change_link(asked)))),
-    (mirror::CHANGE_MIRROR, read!(v1::ChangeMirrorRequest, |asked, _| change_mirror(asked))),
-    ("/trivet.v1.Settings/ChangeSettings", read!(v1::ChangeSettingsRequest, |asked, _| Ok(change_settings(asked)))),
-    ("/trivet.v1.Auth/Change", read!(v1::AccessChange, |asked, _| Ok(change_access(asked)))),
-    ("/trivet.v1.Backup/Rename", read!(v1::RenameTablesRequest, |asked, _| Ok(rename_tables(asked)))),
-    ("/trivet.v1.Backup/ImportAccess", read!(v1::ImportAccessRequest, |asked, _| Ok(import_access(asked)))),
+    ("/trivet.v1.Table/Alter", read!(v1::AlterTableRequest, |request, _| Ok(alter_table(request)))),
+    ("/trivet.v1.View/Create", read!(v1::CreateViewRequest, |request, _| create_view(request))),
+    ("/trivet.v1.Rule/Apply", read!(v1::ApplyRulesRequest, |request, now_ms| apply_rules(request, now_ms))),
+    ("/trivet.v1.Link/CreateLink", read!(v1::CreateLinkRequest, |request, _| create_link(request))),
+    ("/trivet.v1.Link/ChangeLink", read!(v1::ChangeLinkRequest, |request, _| Ok(change_link(request)))),
+    (mirror::CHANGE_MIRROR, read!(v1::ChangeMirrorRequest, |request, _| change_mirror(request))),
+    ("/trivet.v1.Settings/ChangeSettings", read!(v1::ChangeSettingsRequest, |request, _| Ok(change_settings(request)))),
+    ("/trivet.v1.Auth/Change", read!(v1::AccessChange, |request, _| Ok(change_access(request)))),
+    ("/trivet.v1.Backup/Rename", read!(v1::RenameTablesRequest, |request, _| Ok(rename_tables(request)))),
+    ("/trivet.v1.Backup/ImportAccess", read!(v1::ImportAccessRequest, |request, _| Ok(import_access(request)))),
     (
         "/trivet.v1.Approval/SetApprovals",
-        read!(v1::SetApprovalsRequest, |asked, _| Ok((!asked.on).then(|| Summary::new("turn approvals off", [])))),
+        read!(v1::SetApprovalsRequest, |request, _| Ok(
+            (!request.on).then(|| StepSummary::new("turn approvals off", []))
+        )),
     ),
 ];
 
@@ -100,7 +102,7 @@ const EXEMPT: &[(&str, &str)] = &[
 ];
 
 /// The step that a request is. `None` if the request needs no approval.
-pub fn step_of(method: &str, request: &[u8], now_ms: u64) -> Result<Option<(PlanStep, Summary)>> {
+pub fn step_of(method: &str, request: &[u8], now_ms: u64) -> Result<Option<(PlanStep, StepSummary)>> {
     if method == RUN_STEP {
         let call = decode::<v1::RunStepRequest>(request)?.step.and_then(|step| step.call());
         return call.map_or(Ok(None), |(method, request)| step_of(method, &request, now_ms));
@@ -125,24 +127,24 @@ pub(super) fn decode<M: Message + Default>(bytes: &[u8]) -> Result<M> {
     M::decode(bytes).map_err(|error| Error::invalid(format!("the message cannot be read: {error}")))
 }
 
-impl Summary {
-    fn new(title: impl Into<String>, rows: impl IntoIterator<Item = RowKey>) -> Summary {
+impl StepSummary {
+    fn new(title: impl Into<String>, rows: impl IntoIterator<Item = RowKey>) -> StepSummary {
         let objects = rows.into_iter().map(|row| String::from_utf8_lossy(&row.encode()).into_owned()).collect();
-        Summary { title: title.into(), objects, reads: Vec::new(), table_must_exist: None }
+        StepSummary { title: title.into(), objects, reads: Vec::new(), table_must_exist: None }
     }
 
     /// A change of tables. The first one must exist, or be absent.
-    fn of_tables(title: String, tables: &[&str], must_exist: bool) -> Summary {
+    fn of_tables(title: String, tables: &[&str], must_exist: bool) -> StepSummary {
         // The replacement of a view belongs to the state of that view.
         let replaced = tables.iter().filter_map(|table| table.strip_suffix(name_of_next("").as_str()));
         let objects =
             tables.iter().copied().chain(replaced).flat_map(|table| [format!("table/{table}"), id_of(table)]).collect();
         let table_must_exist = tables.first().map(|&table| (table.to_owned(), must_exist));
-        Summary { title, objects, reads: Vec::new(), table_must_exist }
+        StepSummary { title, objects, reads: Vec::new(), table_must_exist }
     }
 
     /// Ties the approval to the tables that have these names. The request does not replace them.
-    fn tied_to(mut self, tables: impl IntoIterator<Item = impl AsRef<str>>) -> Summary {
+    fn tied_to(mut self, tables: impl IntoIterator<Item = impl AsRef<str>>) -> StepSummary {
         self.reads = tables.into_iter().map(|table| id_of(table.as_ref())).collect();
         self.objects.retain(|object| !self.reads.contains(object));
         self
@@ -167,105 +169,105 @@ fn id_of(table: &str) -> String {
 }
 
 /// Queues, leases and link runners create their tables on first use, when no second user is present.
-fn create_table(asked: &v1::CreateTableRequest) -> Option<Summary> {
-    let name = asked.name.as_str();
+fn create_table(request: &v1::CreateTableRequest) -> Option<StepSummary> {
+    let name = request.name.as_str();
     // The plan of a restore renames its staging tables, so it would go stale unless it also creates them.
     let is_queue = name.starts_with(&table_of_queue("")) && !is_staging(name);
     let is_automatic = [LEASES_TABLE, LINKS_TABLE].contains(&name) || is_queue;
-    (!asked.dry_run && !is_automatic).then(|| Summary::of_tables(format!("create table {name}"), &[name], false))
+    (!request.dry_run && !is_automatic).then(|| StepSummary::of_tables(format!("create table {name}"), &[name], false))
 }
 
-fn remove(verb: &str, name: &str, dry_run: bool) -> Option<Summary> {
-    (!dry_run).then(|| Summary::of_tables(format!("{verb} {name}, which deletes all its rows"), &[name], true))
+fn remove(verb: &str, name: &str, dry_run: bool) -> Option<StepSummary> {
+    (!dry_run).then(|| StepSummary::of_tables(format!("{verb} {name}, which deletes all its rows"), &[name], true))
 }
 
-fn drop_table(asked: &v1::DropTableRequest) -> Option<Summary> {
-    let verb = if asked.accept_loss { "accept the loss of transactions in other tables, and drop" } else { "drop" };
-    remove(verb, &asked.name, asked.dry_run)
+fn drop_table(request: &v1::DropTableRequest) -> Option<StepSummary> {
+    let verb = if request.accept_loss { "accept the loss of transactions in other tables, and drop" } else { "drop" };
+    remove(verb, &request.name, request.dry_run)
 }
 
-fn alter_table(asked: &v1::AlterTableRequest) -> Option<Summary> {
-    let name = asked.name.as_str();
-    (!asked.dry_run).then(|| match asked.new_name.as_deref() {
-        Some(new_name) => Summary::of_tables(format!("rename {name} to {new_name}"), &[name, new_name], true),
-        None => Summary::of_tables(format!("alter {name}"), &[name], true).tied_to([name]),
+fn alter_table(request: &v1::AlterTableRequest) -> Option<StepSummary> {
+    let name = request.name.as_str();
+    (!request.dry_run).then(|| match request.new_name.as_deref() {
+        Some(new_name) => StepSummary::of_tables(format!("rename {name} to {new_name}"), &[name, new_name], true),
+        None => StepSummary::of_tables(format!("alter {name}"), &[name], true).tied_to([name]),
     })
 }
 
 /// A restore proposes its plan before its staging tables have ids. The objects of the step tie it to these tables.
-fn rename_tables(asked: &mut v1::RenameTablesRequest) -> Option<Summary> {
-    for staged in asked.tables.iter_mut().filter(|table| is_staging(&table.name)) {
+fn rename_tables(request: &mut v1::RenameTablesRequest) -> Option<StepSummary> {
+    for staged in request.tables.iter_mut().filter(|table| is_staging(&table.name)) {
         staged.id = 0;
     }
 
-    let names: Vec<&str> = asked.tables.iter().flat_map(|one| [one.name.as_str(), one.new_name.as_str()]).collect();
-    (!names.is_empty()).then(|| Summary::of_tables("rename tables".into(), &names, true))
+    let names: Vec<&str> = request.tables.iter().flat_map(|one| [one.name.as_str(), one.new_name.as_str()]).collect();
+    (!names.is_empty()).then(|| StepSummary::of_tables("rename tables".into(), &names, true))
 }
 
-fn create_view(asked: &v1::CreateViewRequest) -> Result<Option<Summary>> {
-    let definition = Definition::parse_without_expressions(&asked.definition)?;
+fn create_view(request: &v1::CreateViewRequest) -> Result<Option<StepSummary>> {
+    let definition = Definition::parse_without_expressions(&request.definition)?;
     let name = &definition.name;
-    let title = format!("{} view {name}", if asked.replace { "replace" } else { "create" });
-    Ok((!asked.dry_run)
-        .then(|| Summary::of_tables(title, &[name.as_str()], asked.replace).tied_to(definition.source_tables())))
+    let title = format!("{} view {name}", if request.replace { "replace" } else { "create" });
+    Ok((!request.dry_run)
+        .then(|| StepSummary::of_tables(title, &[name.as_str()], request.replace).tied_to(definition.source_tables())))
 }
 
 /// A request that only turns rules on or off needs no approval.
-fn apply_rules(asked: &v1::ApplyRulesRequest, now_ms: u64) -> Result<Option<Summary>> {
-    let defined = trivet_node::rules::parse(&asked.definitions, now_ms)?.into_keys();
-    let names: Vec<String> = defined.chain(asked.drop.iter().cloned()).collect();
-    if asked.dry_run || names.is_empty() {
+fn apply_rules(request: &v1::ApplyRulesRequest, now_ms: u64) -> Result<Option<StepSummary>> {
+    let defined = trivet_node::rules::parse(&request.definitions, now_ms)?.into_keys();
+    let names: Vec<String> = defined.chain(request.drop.iter().cloned()).collect();
+    if request.dry_run || names.is_empty() {
         return Ok(None);
     }
 
     let title = format!("change rules: {}", names.join(", "));
-    let switched = asked.switches.iter().map(|switch| switch.name.clone());
-    Ok(Some(Summary::new(title, names.into_iter().chain(switched).map(RowKey::Rule))))
+    let switched = request.switches.iter().map(|switch| switch.name.clone());
+    Ok(Some(StepSummary::new(title, names.into_iter().chain(switched).map(RowKey::Rule))))
 }
 
 /// A plan stores only a valid definition, because another one may contain a secret.
-fn create_link(asked: &mut v1::CreateLinkRequest) -> Result<Option<Summary>> {
-    if asked.dry_run.is_some() {
+fn create_link(request: &mut v1::CreateLinkRequest) -> Result<Option<StepSummary>> {
+    if request.dry_run.is_some() {
         return Ok(None);
     }
-    let link = asked.link()?;
-    *asked = v1::CreateLinkRequest { alter: asked.alter, ..v1::CreateLinkRequest::of(&asked.name, &link) };
+    let link = request.link()?;
+    *request = v1::CreateLinkRequest { alter: request.alter, ..v1::CreateLinkRequest::of(&request.name, &link) };
 
-    let verb = if asked.alter { "alter" } else { "create" };
-    let summary = Summary::new(format!("{verb} link {}", asked.name), [RowKey::Link(asked.name.clone())]);
+    let verb = if request.alter { "alter" } else { "create" };
+    let summary = StepSummary::new(format!("{verb} link {}", request.name), [RowKey::Link(request.name.clone())]);
     Ok(Some(summary.tied_to(link.table_names())))
 }
 
-fn change_link(asked: &v1::ChangeLinkRequest) -> Option<Summary> {
+fn change_link(request: &v1::ChangeLinkRequest) -> Option<StepSummary> {
     use v1::LinkAction::{Dismiss, Drop, Pause, Resume, Retry, Sweep, Unspecified, Verify};
-    match asked.action() {
-        Drop => Some(Summary::new(format!("drop link {}", asked.name), [RowKey::Link(asked.name.clone())])),
+    match request.action() {
+        Drop => Some(StepSummary::new(format!("drop link {}", request.name), [RowKey::Link(request.name.clone())])),
         Unspecified | Pause | Resume | Sweep | Retry | Verify | Dismiss => None,
     }
 }
 
 /// The approval of a mirror covers its cluster, also if `mirror create` is repeated and draws another number.
-fn change_mirror(asked: &mut v1::ChangeMirrorRequest) -> Result<Option<Summary>> {
-    let mut change = asked.decoded()?;
+fn change_mirror(request: &mut v1::ChangeMirrorRequest) -> Result<Option<StepSummary>> {
+    let mut change = request.decoded()?;
     if let MirrorChange::Accept { pair, .. } = &mut change {
         *pair = 0;
     }
-    *asked = v1::ChangeMirrorRequest::new(LinkId(asked.link), &change);
-    Ok(mirror::title(&change).map(|title| Summary::new(title, [RowKey::Mirror])))
+    *request = v1::ChangeMirrorRequest::new(LinkId(request.link), &change);
+    Ok(mirror::title(&change).map(|title| StepSummary::new(title, [RowKey::Mirror])))
 }
 
-fn change_settings(asked: &v1::ChangeSettingsRequest) -> Option<Summary> {
-    let keys: Vec<String> = asked.set.iter().map(|setting| &setting.key).chain(&asked.reset).cloned().collect();
+fn change_settings(request: &v1::ChangeSettingsRequest) -> Option<StepSummary> {
+    let keys: Vec<String> = request.set.iter().map(|setting| &setting.key).chain(&request.reset).cloned().collect();
     let title = format!("change settings: {}", keys.join(", "));
-    (!asked.dry_run && !keys.is_empty()).then(|| Summary::new(title, keys.into_iter().map(RowKey::Setting)))
+    (!request.dry_run && !keys.is_empty()).then(|| StepSummary::new(title, keys.into_iter().map(RowKey::Setting)))
 }
 
-fn change_access(asked: &mut v1::AccessChange) -> Option<Summary> {
-    if let Some(AccessChange::CreateUser(user) | AccessChange::AlterUser(user)) = &mut asked.change {
+fn change_access(request: &mut v1::AccessChange) -> Option<StepSummary> {
+    if let Some(AccessChange::CreateUser(user) | AccessChange::AlterUser(user)) = &mut request.change {
         user.password = user.password.take().map(|_| SECRET.into());
     }
 
-    Some(match asked.change.as_ref()? {
+    Some(match request.change.as_ref()? {
         AccessChange::CreateRole(role) => of_access("create", "role", &role.name),
         AccessChange::Grant(role) => of_access("grant rights to", "role", &role.name),
         AccessChange::Revoke(role) => of_access("revoke rights from", "role", &role.name),
@@ -276,16 +278,16 @@ fn change_access(asked: &mut v1::AccessChange) -> Option<Summary> {
         AccessChange::CreateToken(token) => of_access("create", "token", &token.name),
         AccessChange::RevokeToken(name) => of_access("revoke", "token", name),
         AccessChange::Audit(_) => {
-            Summary { objects: vec!["audit".into()], ..Summary::new("set the audited tables", []) }
+            StepSummary { objects: vec!["audit".into()], ..StepSummary::new("set the audited tables", []) }
         }
         // While approvals are on, authentication is enforced, and the catalog refuses to relax it.
         AccessChange::Enforce(_) => return None,
     })
 }
 
-fn import_access(asked: &mut v1::ImportAccessRequest) -> Option<Summary> {
+fn import_access(request: &mut v1::ImportAccessRequest) -> Option<StepSummary> {
     use v1::import_access_request::Entry;
-    Some(match asked.entry.as_mut()? {
+    Some(match request.entry.as_mut()? {
         Entry::User(user) => {
             user.password_hash = user.password_hash.take().map(|_| SECRET.into());
             of_access("import", "user", &user.name)
@@ -297,8 +299,8 @@ fn import_access(asked: &mut v1::ImportAccessRequest) -> Option<Summary> {
     })
 }
 
-fn of_access(verb: &str, kind: &str, name: &str) -> Summary {
-    Summary::new(format!("{verb} {kind} {name}"), [RowKey::Access(format!("{kind}/{name}"))])
+fn of_access(verb: &str, kind: &str, name: &str) -> StepSummary {
+    StepSummary::new(format!("{verb} {kind} {name}"), [RowKey::Access(format!("{kind}/{name}"))])
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ use trivet_wire::{self as wire, to_status};
 
 use super::budget::{Reservation, request_bytes_max};
 use super::reader::{BodyReader, PREFIX_BYTES, incomplete};
-use super::shape::{Shape, unreadable};
+use super::shape::{MessageShape, unreadable};
 
 /// The path of the method.
 pub(super) const PIPELINE: &str = "/trivet.v1.Kv/Pipeline";
@@ -50,7 +50,8 @@ impl PipelineBody {
     /// The calls of the stream. Only a malformed, too long or stalled message ends it with an error.
     pub fn arrivals(self) -> BoxStream<'static, Result<Arrivals, Status>> {
         let body = self.0.lock().take().expect("only one handler reads a body");
-        let reader = Box::new(CallReader { body, shape: Shape::of_method(PIPELINE).of_field(CALLS_FIELD), left: 0 });
+        let reader =
+            Box::new(CallReader { body, shape: MessageShape::of_method(PIPELINE).of_field(CALLS_FIELD), left: 0 });
         let arrivals = stream::try_unfold(reader, |mut reader| async move {
             let arrivals = reader.read().await.map_err(|error| to_status(&error))?;
             Ok(arrivals.map(|arrivals| (arrivals, reader)))
@@ -62,7 +63,7 @@ impl PipelineBody {
 struct CallReader {
     body: BodyReader,
     /// The shape of a call.
-    shape: &'static Shape,
+    shape: &'static MessageShape,
     /// The unread bytes of the current message.
     left: usize,
 }

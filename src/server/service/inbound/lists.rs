@@ -31,7 +31,7 @@ pub enum ListLimit {
 
 impl ListLimit {
     /// The limit of the message with this full name.
-    pub fn of(message: &str) -> Option<ListLimit> {
+    pub fn for_message(message: &str) -> Option<ListLimit> {
         match message {
             "trivet.v1.WriteRequest" => Some(ListLimit::Batch),
             "trivet.v1.TransactRequest" => Some(ListLimit::Transaction),

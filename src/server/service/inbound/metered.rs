@@ -16,7 +16,7 @@ use trivet_wire::to_status;
 use super::budget::{Reservation, request_bytes_max};
 use super::calls::{PIPELINE, PipelineBody};
 use super::reader::{BodyReader, PREFIX_BYTES};
-use super::shape::Shape;
+use super::shape::MessageShape;
 use crate::service::edge::Edge;
 use crate::service::protections;
 
@@ -61,7 +61,7 @@ where
 
     // The reservation lasts until the service has answered.
     let reader = BodyReader::new(edge.clone(), body);
-    let (body, _memory) = match Shape::of_single_request(parts.uri.path()) {
+    let (body, _memory) = match MessageShape::of_single_request(parts.uri.path()) {
         Some(shape) => match single_request(reader, shape, parts.uri.path(), &edge).await {
             Ok((framed, memory, share)) => (Either::Left(Full::new(framed)), Some((memory, share))),
             Err(error) => return refuse(error),
@@ -78,7 +78,7 @@ where
 /// Reads the request of a unary call. Also returns its memory, and its part of the share of relayed requests.
 async fn single_request(
     reader: BodyReader,
-    shape: &Shape,
+    shape: &MessageShape,
     path: &str,
     edge: &Edge,
 ) -> Result<(Bytes, Reservation, Option<Reservation>), Error> {
@@ -146,7 +146,7 @@ mod tests {
         let mut admitted = Vec::new();
         for _ in 0..200 {
             let reader = BodyReader::new(edge.clone(), Body::new(axum::body::Body::from(framed.clone())));
-            admitted.extend(single_request(reader, Shape::of_method(PUT), PUT, &edge).await.ok());
+            admitted.extend(single_request(reader, MessageShape::of_method(PUT), PUT, &edge).await.ok());
         }
         assert_eq!(admitted.len(), 42);
         edge.budget().reservation().grow(admitted.len() * message.len()).expect("their calls fit");

@@ -22,4 +22,4 @@ pub use calls::{Arrivals, PipelineBody};
 pub use lists::{ElementCount, ListLimit};
 pub use metered::{SHORT_MESSAGE_BYTES_MAX, metered};
 pub use reader::{BodyReader, PREFIX_BYTES};
-pub use shape::Shape;
+pub use shape::MessageShape;

@@ -7,7 +7,7 @@ use trivet_base::runtime::{Instant, timeout_at};
 use trivet_base::types::{Error, Reason, Result};
 
 use super::budget::Reservation;
-use super::shape::{Shape, unreadable};
+use super::shape::{MessageShape, unreadable};
 use crate::service::deadline;
 use crate::service::edge::Edge;
 
@@ -33,7 +33,7 @@ impl BodyReader {
     /// Reads the message of a unary call, with its prefix. The reservation also covers the decoded lists.
     ///
     /// Errors: `BATCH_TOO_LARGE`, `INVALID_REQUEST`, `OVERLOADED`, `DEADLINE_EXCEEDED`.
-    pub async fn only_message(mut self, shape: &Shape, bytes_max: usize) -> Result<(Bytes, Reservation)> {
+    pub async fn only_message(mut self, shape: &MessageShape, bytes_max: usize) -> Result<(Bytes, Reservation)> {
         let not_one = || Error::invalid("the call must have exactly one message");
         let length = self.peek_length(bytes_max).await?.ok_or_else(not_one)?;
 

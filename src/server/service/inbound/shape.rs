@@ -14,7 +14,7 @@ use trivet_wire::proto::DESCRIPTORS;
 use super::lists::{ElementCount, ListLimit};
 
 /// The shapes of the requests of all public methods, by path.
-static REQUESTS: LazyLock<BTreeMap<String, Shape>> = LazyLock::new(|| {
+static REQUESTS: LazyLock<BTreeMap<String, MessageShape>> = LazyLock::new(|| {
     let files = FileDescriptorSet::decode(DESCRIPTORS).expect("the embedded descriptors are valid").file;
     let mut messages = BTreeMap::new();
     for file in &files {
@@ -26,8 +26,10 @@ static REQUESTS: LazyLock<BTreeMap<String, Shape>> = LazyLock::new(|| {
         for service in &file.service {
             for method in &service.method {
                 let path = format!("/{}.{}/{}", file.package(), service.name(), method.name());
-                let shape =
-                    Shape { is_streamed: method.client_streaming(), ..Shape::new(method.input_type(), &messages) };
+                let shape = MessageShape {
+                    is_streamed: method.client_streaming(),
+                    ..MessageShape::new(method.input_type(), &messages)
+                };
                 requests.insert(path, shape);
             }
         }
@@ -35,11 +37,11 @@ static REQUESTS: LazyLock<BTreeMap<String, Shape>> = LazyLock::new(|| {
     requests
 });
 
-static WITHOUT_LISTS: Shape = Shape { fields: Vec::new(), limit: None, is_streamed: false };
+static WITHOUT_LISTS: MessageShape = MessageShape { fields: Vec::new(), limit: None, is_streamed: false };
 
 /// Where a type of message has lists. No request contains its own type, so shapes are trees.
 #[derive(Default)]
-pub struct Shape {
+pub struct MessageShape {
     /// The fields that are lists or contain some.
     fields: Vec<FieldShape>,
     limit: Option<ListLimit>,
@@ -52,26 +54,26 @@ struct FieldShape {
     is_list: bool,
     /// Whether one occurrence of the field can hold many numbers.
     is_packable: bool,
-    inner: Shape,
+    inner: MessageShape,
 }
 
-impl Shape {
+impl MessageShape {
     /// The shape of the requests of the method with this path.
-    pub fn of_method(path: &str) -> &'static Shape {
+    pub fn of_method(path: &str) -> &'static MessageShape {
         REQUESTS.get(path).unwrap_or(&WITHOUT_LISTS)
     }
 
-    /// Like [`Shape::of_method`], but `None` unless the method exists and takes one message.
-    pub(super) fn of_single_request(path: &str) -> Option<&'static Shape> {
+    /// Like [`MessageShape::of_method`], but `None` unless the method exists and takes one message.
+    pub(super) fn of_single_request(path: &str) -> Option<&'static MessageShape> {
         REQUESTS.get(path).filter(|shape| !shape.is_streamed)
     }
 
     /// The shape of the message in a field.
-    pub(super) fn of_field(&self, number: u32) -> &Shape {
+    pub(super) fn of_field(&self, number: u32) -> &MessageShape {
         self.field(number).map_or(&WITHOUT_LISTS, |field| &field.inner)
     }
 
-    fn new(name: &str, messages: &BTreeMap<String, &DescriptorProto>) -> Shape {
+    fn new(name: &str, messages: &BTreeMap<String, &DescriptorProto>) -> MessageShape {
         let message =
             messages.get(name).unwrap_or_else(|| panic!("{name} is a map or a nested type, which no request may have"));
 
@@ -80,15 +82,15 @@ impl Shape {
             let is_list = field.label() == Label::Repeated;
             let is_packable = !matches!(field.r#type(), Type::Message | Type::String | Type::Bytes);
             let inner = if field.r#type() == Type::Message {
-                Shape::new(field.type_name(), messages)
+                MessageShape::new(field.type_name(), messages)
             } else {
-                Shape::default()
+                MessageShape::default()
             };
             if is_list || !inner.fields.is_empty() {
                 fields.push(FieldShape { number: field.number() as u32, is_list, is_packable, inner });
             }
         }
-        Shape { fields, limit: ListLimit::of(&name[1..]), is_streamed: false }
+        MessageShape { fields, limit: ListLimit::for_message(&name[1..]), is_streamed: false }
     }
 
     fn field(&self, number: u32) -> Option<&FieldShape> {

@@ -40,10 +40,10 @@ const IDLE_CHECKS_MAX: u32 = 20;
 /// The budget of a node. Clones refer to the same budget.
 #[derive(Clone, Default)]
 pub struct AnswerBudget {
-    shared: Arc<Shared>,
+    shared: Arc<BudgetState>,
 }
 
-struct Shared {
+struct BudgetState {
     /// The percentage of each limit that the memory budget allows.
     percent: usize,
     waiting: AtomicUsize,
@@ -51,9 +51,9 @@ struct Shared {
     recipients: Mutex<Vec<Weak<Recipient>>>,
 }
 
-impl Default for Shared {
-    fn default() -> Shared {
-        Shared { percent: calls_percent(), waiting: AtomicUsize::new(0), recipients: Mutex::default() }
+impl Default for BudgetState {
+    fn default() -> BudgetState {
+        BudgetState { percent: calls_percent(), waiting: AtomicUsize::new(0), recipients: Mutex::default() }
     }
 }
 
@@ -71,13 +71,13 @@ impl AnswerBudget {
     }
 
     /// Whether the node refuses large reads.
-    pub fn is_used(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.has_reached(READS_BYTES_MAX)
     }
 
     /// Returns when the budget is no longer exhausted. The caller must bound the wait.
     pub async fn freed(&self) {
-        while self.is_used() {
+        while self.is_exhausted() {
             sleep(RETRY_AFTER).await;
         }
     }
@@ -86,14 +86,14 @@ impl AnswerBudget {
     ///
     /// Errors: `OVERLOADED`.
     pub fn admit(&self, bytes: impl FnOnce() -> usize) -> Result<()> {
-        if self.is_used() && bytes() > SMALL_BYTES_MAX { Err(overloaded()) } else { Ok(()) }
+        if self.is_exhausted() && bytes() > SMALL_BYTES_MAX { Err(overloaded()) } else { Ok(()) }
     }
 
     /// Checks that a call may begin that has an effect and can have a large answer.
     ///
     /// Errors: `OVERLOADED`.
     pub fn admit_change(&self, recipient: Option<&Recipient>) -> Result<()> {
-        let has_its_share = self.is_used() && recipient.is_some_and(|one| one.bytes() >= RECIPIENT_BYTES_MAX);
+        let has_its_share = self.is_exhausted() && recipient.is_some_and(|one| one.bytes() >= RECIPIENT_BYTES_MAX);
         if has_its_share || self.has_reached(CHANGES_BYTES_MAX) { Err(overloaded()) } else { Ok(()) }
     }
 
@@ -104,7 +104,7 @@ impl AnswerBudget {
         match kind {
             _ if bytes <= UNCOUNTED_BYTES_MAX => Ok(()),
             _ if bytes <= SMALL_BYTES_MAX && !self.has_reached(WAITING_BYTES_MAX) => Ok(()),
-            CallKind::Read if self.is_used() => Err(overloaded()),
+            CallKind::Read if self.is_exhausted() => Err(overloaded()),
             CallKind::Topology if self.has_reached(CHANGES_BYTES_MAX) => Err(overloaded()),
             CallKind::Pages if self.has_reached(WAITING_BYTES_MAX) => Err(overloaded()),
             CallKind::Write | CallKind::Change if self.has_reached(WAITING_BYTES_MAX) => {
@@ -165,7 +165,7 @@ impl AnswerBudget {
             }
             true
         });
-        if stalled.is_empty() || !self.is_used() {
+        if stalled.is_empty() || !self.is_exhausted() {
             return;
         }
 
@@ -266,7 +266,7 @@ mod tests {
         let mut connection = Watched::new(sink(), recipient.clone());
         let answer = |_| budget.count(vec![0; SMALL_BYTES_MAX].into(), Some(&recipient));
         let mut unread: std::collections::VecDeque<Bytes> = (0..3_000).map(answer).collect();
-        assert!(budget.is_used());
+        assert!(budget.is_exhausted());
 
         for _ in 0..2 * IDLE_CHECKS_MAX {
             unread.pop_front();
@@ -305,8 +305,8 @@ mod tests {
 
     #[test]
     fn a_small_memory_budget_lets_fewer_answers_wait() {
-        let budget = AnswerBudget { shared: Arc::new(Shared { percent: 50, ..Shared::default() }) };
+        let budget = AnswerBudget { shared: Arc::new(BudgetState { percent: 50, ..BudgetState::default() }) };
         let _unread = budget.count(mebibytes(64), None);
-        assert!(budget.is_used() && budget.admit_change(None).is_ok());
+        assert!(budget.is_exhausted() && budget.admit_change(None).is_ok());
     }
 }

@@ -21,7 +21,7 @@ use crate::service::deadline;
 use crate::service::edge::Edge;
 use crate::service::measure::SentBy;
 use crate::service::metrics::Method;
-use crate::service::steering::Asker;
+use crate::service::steering::CallSender;
 use crate::service::subjects::RowCall;
 
 /// Longest wait of a batch for its confirmation, from the arrival of its gets.
@@ -30,11 +30,11 @@ const WAIT_MAX: Duration = Duration::from_millis(250);
 /// A get that can join a batch.
 pub struct PlainGet {
     cached: CachedGet,
-    decoded: Decoded,
+    decoded: DecodedGet,
     timeout: Duration,
 }
 
-struct Decoded {
+struct DecodedGet {
     table: String,
     request: Request,
     unless_version: Option<u64>,
@@ -43,14 +43,14 @@ struct Decoded {
 
 impl PlainGet {
     /// Checks a call from this sender. `None` if it must be served by itself.
-    pub fn of(call: &Call, edge: &Edge, address: Option<IpAddr>, permit: Option<&Permit>) -> Option<PlainGet> {
+    pub fn from_call(call: &Call, edge: &Edge, address: Option<IpAddr>, permit: Option<&Permit>) -> Option<PlainGet> {
         let Some(v1::call::Call::Get(get)) = &call.call else { return None };
         let (node, _) = edge.entry_point().node().filter(|_| !call.forwarded && call.caller_address.is_empty())?;
         let IncomingCall {
             question,
             unless_version,
             patience: timeout,
-            table: meant,
+            table: table_id,
             rank,
             older: None,
             max_source_age: None,
@@ -71,14 +71,14 @@ impl PlainGet {
             return None;
         }
 
-        let cached = node.router().find_cached(&table, meant, &get.key)?;
-        let decoded = Decoded { table, request, unless_version, trace };
+        let cached = node.router().find_cached(&table, table_id, &get.key)?;
+        let decoded = DecodedGet { table, request, unless_version, trace };
         Some(PlainGet { cached, decoded, timeout: deadline::granted(timeout) })
     }
 }
 
 /// Gets of one Raft group that have arrived in one message.
-pub struct Gets {
+pub struct GetBatch {
     /// When the message arrived.
     pub at: Instant,
     /// The size of the calls.
@@ -86,21 +86,21 @@ pub struct Gets {
     /// Half of the shortest timeout at most, so that a returned get still has time.
     wait: Duration,
     cached: Vec<CachedGet>,
-    calls: Vec<(Call, Decoded)>,
+    calls: Vec<(Call, DecodedGet)>,
 }
 
 /// The result of a batch.
-pub struct Answered {
+pub struct BatchAnswers {
     /// The answers to the gets that the batch has served.
     pub answers: Vec<Answer>,
     /// The gets that must be served by themselves.
     pub returned: Vec<Call>,
 }
 
-impl Gets {
+impl GetBatch {
     /// An empty batch for the message that arrived `at` this time.
-    pub fn new(at: Instant) -> Gets {
-        Gets { at, bytes: 0, wait: WAIT_MAX, cached: Vec::new(), calls: Vec::new() }
+    pub fn new(at: Instant) -> GetBatch {
+        GetBatch { at, bytes: 0, wait: WAIT_MAX, cached: Vec::new(), calls: Vec::new() }
     }
 
     /// Whether the batch has fewer than `calls_max` gets, of the same group as this one.
@@ -117,7 +117,7 @@ impl Gets {
     }
 
     /// Answers the gets, and measures each as a call.
-    pub async fn serve(self, edge: &Edge, address: Option<IpAddr>, permit: Option<Arc<Permit>>) -> Answered {
+    pub async fn serve(self, edge: &Edge, address: Option<IpAddr>, permit: Option<Arc<Permit>>) -> BatchAnswers {
         let slots: Result<Vec<_>> = self.calls.iter().map(|_| edge.admit()).collect();
         let begun = edge.clock().now();
         let values = match (edge.entry_point().node(), &slots) {
@@ -125,7 +125,7 @@ impl Gets {
             _ => vec![None; self.calls.len()],
         };
 
-        let mut answered = Answered { answers: Vec::with_capacity(values.len()), returned: Vec::new() };
+        let mut answered = BatchAnswers { answers: Vec::with_capacity(values.len()), returned: Vec::new() };
         for (((call, decoded), cached), value) in self.calls.into_iter().zip(&self.cached).zip(values) {
             let value = value.filter(|value| {
                 edge.answers().admit(|| value.body.as_ref().map_or(0, |found| found.value.len())).is_ok()
@@ -140,8 +140,8 @@ impl Gets {
             }
 
             // The work is done already. This future only lets the monitor record each get as a call.
-            let asker = Asker { user: Some(&call.user), address };
-            let subject = RowCall::of(&decoded.table, &decoded.request, asker, permit.as_deref());
+            let sender = CallSender { user: Some(&call.user), address };
+            let subject = RowCall::new(&decoded.table, &decoded.request, sender, permit.as_deref());
             let done = poll_fn(|_| {
                 cached.note_place();
                 Poll::Ready(Ok(()))

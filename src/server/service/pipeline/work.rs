@@ -14,30 +14,30 @@ use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call};
 use trivet_wire::{self as wire, IncomingCall};
 
-use super::gets::{Answered, Gets};
+use super::gets::{BatchAnswers, GetBatch};
 use crate::service::deadline;
 use crate::service::edge::Edge;
 use crate::service::measure::SentBy;
 use crate::service::metrics::Method;
 use crate::service::parts::{Recheck, SizeLimit};
-use crate::service::steering::{Asker, Steered};
+use crate::service::steering::{CallSender, Steered};
 use crate::service::subjects::RowCall;
 
 /// An entry of a stream.
-pub(super) struct Started {
+pub(super) struct StartedEntry {
     pub edge: Edge,
-    pub work: Work,
+    pub work: EntryWork,
     pub size: usize,
     /// When the call arrived, or when the probe ends its sleep.
     pub at: Instant,
 }
 
 /// What an entry does.
-pub(super) enum Work {
+pub(super) enum EntryWork {
     /// Executes a call from this address. It is boxed, because its future keeps this value until the end.
     Call(Box<Call>, Option<IpAddr>, Option<Arc<Permit>>),
     /// Executes a batch of gets.
-    Gets(Box<Gets>, Option<IpAddr>, Option<Arc<Permit>>),
+    Gets(Box<GetBatch>, Option<IpAddr>, Option<Arc<Permit>>),
     /// Measures how long calls wait for their turn.
     Probe,
     /// Waits until the rules change.
@@ -46,50 +46,55 @@ pub(super) enum Work {
 
 /// How an entry has ended.
 #[allow(clippy::large_enum_variant, reason = "nearly all entries are calls")]
-pub(super) enum Done {
+pub(super) enum EntryResult {
     Answer(Answer),
-    Gets(Answered),
+    Gets(BatchAnswers),
     Probe,
     Rules,
 }
 
 /// An entry that has ended.
-pub(super) struct Finished {
-    pub done: Done,
+pub(super) struct FinishedEntry {
+    pub done: EntryResult,
     pub size: usize,
     pub method: Option<Method>,
     pub at: Instant,
 }
 
 /// Runs an entry to its end.
-pub(super) async fn serve_call(started: Started) -> Finished {
-    let Started { edge, work, size, at } = started;
+pub(super) async fn serve_call(started: StartedEntry) -> FinishedEntry {
+    let StartedEntry { edge, work, size, at } = started;
     let (call, address, permit) = match work {
-        Work::Call(call, address, permit) => (call, address, permit),
+        EntryWork::Call(call, address, permit) => (call, address, permit),
         // These futures are boxed, because every call's future has space for them.
-        Work::Gets(gets, address, permit) => {
+        EntryWork::Gets(gets, address, permit) => {
             let answered = Box::pin(gets.serve(&edge, address, permit)).await;
-            return Finished { done: Done::Gets(answered), size, method: Some(Method::Get), at };
+            return FinishedEntry { done: EntryResult::Gets(answered), size, method: Some(Method::Get), at };
         }
-        Work::Probe => {
+        EntryWork::Probe => {
             Box::pin(runtime::sleep_until(at)).await;
-            return Finished { done: Done::Probe, size, method: None, at };
+            return FinishedEntry { done: EntryResult::Probe, size, method: None, at };
         }
-        Work::Rules(mut changes) => {
+        EntryWork::Rules(mut changes) => {
             Box::pin(async move {
                 if changes.changed().await.is_err() {
                     std::future::pending::<()>().await;
                 }
             })
             .await;
-            return Finished { done: Done::Rules, size, method: None, at };
+            return FinishedEntry { done: EntryResult::Rules, size, method: None, at };
         }
     };
     let address = match caller_address(&call, permit.as_deref()) {
         Ok(named) => named.or(address),
         Err(error) => {
             edge.meters().failed(&error);
-            return Finished { done: Done::Answer(wire::answer(call.id, false, Err(error))), size, method: None, at };
+            return FinishedEntry {
+                done: EntryResult::Answer(wire::answer(call.id, false, Err(error))),
+                size,
+                method: None,
+                at,
+            };
         }
     };
     // A call that a node relays for orders or queues may belong to a write that is half done.
@@ -126,24 +131,24 @@ pub(super) async fn serve_call(started: Started) -> Finished {
             let method = Method::of(&request);
             let deadline = at + deadline::granted(timeout);
             let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
-            let recheck = Recheck::of(permit.as_ref().filter(|_| !forwarded), &request);
+            let recheck = Recheck::for_request(permit.as_ref().filter(|_| !forwarded), &request);
             if let Some(permit) = permit.as_ref().filter(|_| !forwarded) {
                 permit.count();
             }
 
-            let asker = Asker { user: Some(&*user).filter(|user| !user.is_empty()), address };
+            let sender = CallSender { user: Some(&*user).filter(|user| !user.is_empty()), address };
             let mut context = router::Context { deadline, forwarded, table: table_id, rank, beyond_cut };
-            let steered = edge.clear(permit.as_deref(), asker, &table, &request, &context).await;
+            let steered = edge.clear(permit.as_deref(), sender, &table, &request, &context).await;
             let result = match steered {
                 Ok(Steered { rank, fallback, wait, attempt }) => {
                     context.rank = rank;
                     let size_limit = SizeLimit::on_stream(partial);
                     let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
                     let subject =
-                        RowCall::of(&table, &request, Asker { user: Some(&user), address }, permit.as_deref());
+                        RowCall::new(&table, &request, CallSender { user: Some(&user), address }, permit.as_deref());
                     let result = match ages {
                         None if matches!(wait, Duration::ZERO) => {
-                            let work = pin!(size_limit.ask(&edge, &table, request, context));
+                            let work = pin!(size_limit.execute(&edge, &table, request, context));
                             edge.measure(method, at, sent_by, trace, work).about(&subject).await
                         }
                         // Few calls get here, so they do not enlarge the future of every call.
@@ -157,9 +162,9 @@ pub(super) async fn serve_call(started: Started) -> Finished {
                                 }
                                 let response = match older {
                                     Some(age) => {
-                                        size_limit.ask_or_older(edge, table, request, context, age, fallback).await
+                                        size_limit.execute_or_older(edge, table, request, context, age, fallback).await
                                     }
-                                    None => size_limit.ask(edge, table, request, context).await,
+                                    None => size_limit.execute(edge, table, request, context).await,
                                 };
                                 response?
                                     .within_source_age(table, max_source_age)
@@ -195,19 +200,19 @@ pub(super) async fn serve_call(started: Started) -> Finished {
         edge.meters().failed(&error);
         answer = wire::answer(id, single, Err(error));
     }
-    Finished { done: Done::Answer(answer), size, method, at }
+    FinishedEntry { done: EntryResult::Answer(answer), size, method, at }
 }
 
 /// Executes a call of this node's own client, which has all rights. Limits, rules and metrics apply as on a stream.
 pub(in crate::service) async fn serve_own_call(edge: Edge, call: Box<Call>) -> Answer {
     let at = edge.clock().now();
-    let work = Work::Call(call, Some(Ipv4Addr::LOCALHOST.into()), None);
-    let finished = serve_call(Started { edge: edge.clone(), work, size: 0, at }).await;
+    let work = EntryWork::Call(call, Some(Ipv4Addr::LOCALHOST.into()), None);
+    let finished = serve_call(StartedEntry { edge: edge.clone(), work, size: 0, at }).await;
 
     if let Some(method) = finished.method {
         edge.answered(method, at);
     }
-    let Done::Answer(answer) = finished.done else { unreachable!("a call ends with its answer") };
+    let EntryResult::Answer(answer) = finished.done else { unreachable!("a call ends with its answer") };
     answer
 }
 
