@@ -72,8 +72,15 @@ pub(super) struct NodeHistory {
     events: Events,
 }
 
-/// The newest answer to one question, and until when it is shared.
-type SharedAnswer<T> = tokio::sync::Mutex<(Arc<T>, Option<Instant>)>;
+type SharedAnswer<T> = tokio::sync::Mutex<NewestAnswer<T>>;
+
+/// The newest answer to one question of the pages.
+#[derive(Default)]
+struct NewestAnswer<T> {
+    value: Arc<T>,
+    /// `None` if the next reader must ask the cluster.
+    shared_until: Option<Instant>,
+}
 
 /// The state of a node's console.
 pub(super) struct Observer {
@@ -125,15 +132,16 @@ impl Observer {
         let node = self.running()?;
         let control = self.control.upgrade()?;
 
-        if newest.1.is_none_or(|until| until <= self.clock.now()) {
+        if newest.shared_until.is_none_or(|until| until <= self.clock.now()) {
             tokio::select! {
                 () = node.member().life().stopping() => return None,
-                answer = ask(node.clone(), control, newest.0.clone()) => {
-                    *newest = (Arc::new(answer), Some(self.clock.now() + SHARED_FOR));
+                answer = ask(node.clone(), control, newest.value.clone()) => {
+                    newest.value = Arc::new(answer);
+                    newest.shared_until = Some(self.clock.now() + SHARED_FOR);
                 }
             }
         }
-        Some(newest.0.clone())
+        Some(newest.value.clone())
     }
 
     /// The cluster as its nodes report it.
@@ -190,7 +198,7 @@ impl Observer {
 
     /// What this node has recorded. It asks no other node.
     pub async fn history(&self) -> NodeHistory {
-        let events = self.survey.lock().await.0.events.clone();
+        let events = self.survey.lock().await.value.events.clone();
         let own = |node: Arc<Node>| node.monitor().samples().of(SamplesAsk { node: node.id(), after_ms: 0 });
         NodeHistory { points: self.running().into_iter().flat_map(own).map(HistoryPoint::from).collect(), events }
     }
@@ -229,9 +237,9 @@ impl Observer {
             sleep(CHECK_EVERY).await;
             let Some(signals) = self.running().map(|node| ChangeSignals::observe(&node)) else { return };
 
-            if surveyed.as_ref() != Some(&signals) || !self.survey.lock().await.0.picture.healthy {
+            if surveyed.as_ref() != Some(&signals) || !self.survey.lock().await.value.picture.healthy {
                 // A shared answer may be older than the change.
-                self.survey.lock().await.1 = None;
+                self.survey.lock().await.shared_until = None;
                 self.survey().await;
                 sleep(PAUSE_PER_NODE * signals.alive.len() as u32).await;
                 surveyed = Some(signals);

@@ -111,9 +111,12 @@ pub(super) struct ShardPicture {
     pub last_leader: Option<u64>,
     #[serde(skip)]
     led_since_ms: u64,
-    /// The responding replicas, and the sum of their request counters.
+    /// The nodes whose replicas respond.
     #[serde(skip)]
-    counted: (Vec<u64>, Option<u64>),
+    responding: Vec<u64>,
+    /// The sum of the request counters of these replicas.
+    #[serde(skip)]
+    requests: Option<u64>,
 }
 
 impl Picture {
@@ -226,7 +229,8 @@ impl ShardPicture {
             requests_per_second: None,
             last_leader: leader,
             led_since_ms: 0,
-            counted: (responding, details.load.map(|load| load.requests)),
+            responding,
+            requests: details.load.map(|load| load.requests),
         }
     }
 
@@ -245,8 +249,8 @@ impl ShardPicture {
 
         let span_ms = now_ms.saturating_sub(then_ms);
         // The sum jumps when a replica leaves or returns.
-        if self.counted.0 == was.counted.0 && (1..=RATE_SPAN_MS_MAX).contains(&span_ms) {
-            let requests = self.counted.1.zip(was.counted.1).and_then(|(now, then)| now.checked_sub(then));
+        if self.responding == was.responding && (1..=RATE_SPAN_MS_MAX).contains(&span_ms) {
+            let requests = self.requests.zip(was.requests).and_then(|(now, then)| now.checked_sub(then));
             self.requests_per_second = requests.map(|requests| 1_000.0 * requests as f32 / span_ms as f32);
         }
     }

@@ -41,7 +41,8 @@ pub fn processor_time() -> Option<ProcessorTime> {
 pub fn processor_reading(machine: u64, threads: u32) -> Option<ProcessorReading> {
     let ProcessorTime { cores, used_ms, idle_ms, .. } = real_time()?;
     let quota = ControlGroups::own().and_then(|groups| groups.quota());
-    let (quota, throttled_ms) = (quota.map(|quota| quota.cores), quota.map_or(0, |quota| quota.throttled_ms));
+    let throttled_ms = quota.map_or(0, |quota| quota.throttled_ms);
+    let quota = quota.map(|quota| quota.cores);
     Some(ProcessorReading { machine, cores: cores.min(threads).into(), quota, used_ms, idle_ms, throttled_ms })
 }
 

@@ -44,7 +44,8 @@ pub async fn report(library: &Library) {
             }
         }
 
-        (reported, pause) = (led, ((node.clock().now() - begun) * PAUSE_FACTOR).clamp(EVERY, PAUSE_MAX));
+        reported = led;
+        pause = ((node.clock().now() - begun) * PAUSE_FACTOR).clamp(EVERY, PAUSE_MAX);
     }
 }
 

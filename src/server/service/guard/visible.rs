@@ -59,9 +59,18 @@ impl Visible {
         let status = &mut report.status;
         status.verification.iter_mut().for_each(|found| found.examples.clear());
         if !self.table("*") {
-            (status.copying, status.dropped, status.error, status.verification) = Default::default();
-            (status.dropped_empty, status.cause, status.review) = Default::default();
-            (report.cut, report.standby, report.row.cut, report.row.switch_error) = Default::default();
+            status.copying.clear();
+            status.dropped.clear();
+            status.error = None;
+            status.verification = None;
+            status.dropped_empty.clear();
+            status.cause = None;
+            status.review = None;
+
+            report.cut = None;
+            report.standby = None;
+            report.row.cut = None;
+            report.row.switch_error = None;
         }
         report
     }
@@ -71,7 +80,10 @@ impl Visible {
         if !self.table("*") {
             schema.tables = None;
             schema.unmirrored.clear();
-            schema.row.iter_mut().for_each(|row| (row.cut, row.switch_error) = (None, None));
+            if let Some(row) = &mut schema.row {
+                row.cut = None;
+                row.switch_error = None;
+            }
         }
         if !self.rows("*") {
             schema.access.clear();
@@ -110,8 +122,8 @@ impl Visible {
         if !view.sources.iter().all(|source| self.meets(Need::Table(Right::Read, source, Keys::ALL))) {
             view.documents = None;
             for document in view.lags.iter_mut().flatten().flat_map(|lag| &mut lag.stopped_at) {
-                (document.key, document.why) =
-                    ("(hidden)".into(), "only callers that may read the source see why".into());
+                document.key = "(hidden)".into();
+                document.why = "only callers that may read the source see why".into();
             }
         }
         view.into()
