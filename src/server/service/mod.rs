@@ -5,7 +5,8 @@
 //!
 //! How a call is processed:
 //! - `listen` accepts connections that speak HTTP/2. `authority` corrects the invalid authority that some clients send.
-//! - On a node with TLS, `guard` identifies the caller and checks its rights.
+//! - On a node with TLS, `guard` identifies the caller and checks its rights. `guard::methods` has the record of
+//!   each method, which nodes without TLS use too.
 //! - `addressed` refuses calls for another cluster. `inbound` reserves memory for the messages, and tonic decodes them.
 //!   Before that, `protections` refuses an idempotency key or a condition that the method would ignore.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
@@ -88,6 +89,7 @@ pub use entry_point::EntryPoint;
 #[doc(hidden)]
 pub use former_names::*;
 pub use grpc::{Grpc, GrpcOptions, Health, services};
+pub(crate) use guard::methods::METHODS;
 pub(crate) use idempotency::IdempotencyKey;
 pub(crate) use in_process::{CallOrigin, FramedRequest, InProcess, ResponseMessages};
 pub(crate) use outbound::{AnswerBudget, Recipient, Watched, show_progress};

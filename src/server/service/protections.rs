@@ -10,21 +10,15 @@ use tonic::codegen::http::request::Parts;
 use tonic::codegen::http::{HeaderName, header};
 use trivet_base::types::{Error, Result};
 
+use super::guard::methods;
 use super::idempotency::IdSource;
 
 /// The headers that make a write conditional.
 pub const CONDITION_HEADERS: [HeaderName; 3] = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
-/// The methods whose `request_id` can be an idempotency key.
-const ORDER_CHANGES: [&str; 4] = [
-    "/trivet.orders.v1.Orders/CreateOrder",
-    "/trivet.orders.v1.Orders/Checkout",
-    "/trivet.orders.v1.Orders/Transition",
-    "/trivet.orders.v1.Orders/UpdateOrder",
-];
 
 /// Whether the method with this path accepts an `Idempotency-Key` over HTTP.
 pub fn takes_key(path: &str) -> bool {
-    path.starts_with("/trivet.v1.Kv/") || ORDER_CHANGES.contains(&path)
+    methods::find(path).is_some_and(|record| record.takes_idempotency_key)
 }
 
 /// Checks that the service will honour the key and the conditions of a call.

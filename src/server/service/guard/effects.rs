@@ -9,33 +9,36 @@ use trivet_base::types::{MirrorChange, Result, TableDescriptor, show_duration_ms
 use trivet_wire::proto::v1;
 
 use super::fields::escaped;
-use super::mirror::CHANGE_MIRROR;
-use super::steps::decode;
+use super::methods;
+use super::record::decode;
 
 /// The lines that follow the fields of an unused step. `is_next`: no earlier unused step changes its objects.
 pub fn effects_of(step: &PlanStep, directory: &Directory, is_next: bool) -> Result<Vec<String>> {
-    let lines = match step.method.as_str() {
-        "/trivet.v1.Table/Alter" => {
-            let request: v1::AlterTableRequest = decode(&step.request)?;
-            let old = directory.table_by_name(&request.name).filter(|_| is_next);
-            let old = old.and_then(|table| directory.descriptor(table.descriptor.id));
-            old.into_iter().flat_map(|old| old_values(&request, old)).chain(losses(&request, old)).collect()
-        }
-        "/trivet.v1.Rule/Apply" => {
-            let is_changed = |name: &str| step.objects.iter().any(|object| object.strip_prefix("rule/") == Some(name));
-            let old = directory.rules().filter(|(name, _)| is_changed(name));
-            old.map(|(name, rule)| format!("current rule {name}: {}", serde_json::json!(rule))).collect()
-        }
-        CHANGE_MIRROR => match decode::<v1::ChangeMirrorRequest>(&step.request)?.decoded()? {
-            MirrorChange::Resume { drops, .. } => {
-                let tables = drops.into_iter().filter_map(|table| directory.descriptor(table));
-                tables.map(|table| format!("loses data: the copy of {} is deleted", table.name)).collect()
-            }
-            _ => Vec::new(),
-        },
-        _ => Vec::new(),
+    let Some(describe) = methods::find(&step.method).and_then(|record| record.step_effects) else {
+        return Ok(Vec::new());
     };
-    Ok(lines.into_iter().map(|line: String| escaped(&line)).collect())
+    Ok(describe(step, directory, is_next)?.iter().map(|line| escaped(line)).collect())
+}
+
+pub(super) fn alter_table(step: &PlanStep, directory: &Directory, is_next: bool) -> Result<Vec<String>> {
+    let request: v1::AlterTableRequest = decode(&step.request)?;
+    let old = directory.table_by_name(&request.name).filter(|_| is_next);
+    let old = old.and_then(|table| directory.descriptor(table.descriptor.id));
+    Ok(old.into_iter().flat_map(|old| old_values(&request, old)).chain(losses(&request, old)).collect())
+}
+
+pub(super) fn apply_rules(step: &PlanStep, directory: &Directory, _is_next: bool) -> Result<Vec<String>> {
+    let is_changed = |name: &str| step.objects.iter().any(|object| object.strip_prefix("rule/") == Some(name));
+    let old = directory.rules().filter(|(name, _)| is_changed(name));
+    Ok(old.map(|(name, rule)| format!("current rule {name}: {}", serde_json::json!(rule))).collect())
+}
+
+pub(super) fn change_mirror(step: &PlanStep, directory: &Directory, _is_next: bool) -> Result<Vec<String>> {
+    let change = decode::<v1::ChangeMirrorRequest>(&step.request)?.decoded()?;
+    let MirrorChange::Resume { drops, .. } = change else { return Ok(Vec::new()) };
+
+    let tables = drops.into_iter().filter_map(|table| directory.descriptor(table));
+    Ok(tables.map(|table| format!("loses data: the copy of {} is deleted", table.name)).collect())
 }
 
 fn old_values(request: &v1::AlterTableRequest, old: &TableDescriptor) -> Vec<String> {

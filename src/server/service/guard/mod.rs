@@ -1,7 +1,7 @@
 //! Checks every call to the gRPC port of a node that runs with TLS, before the call reaches its service.
 //!
-//! `methods` has one decision for each method, and a method without one cannot be called. If the decision depends on
-//! the request, the guard reads the message itself. Only `kv` and `pipeline` check their own requests, which are too
+//! `methods` has one `record` for each method, and a method without one cannot be called. If the needed `rights` depend
+//! on the request, the guard reads the message itself. Only `kv` and `pipeline` check their own requests, which are too
 //! frequent to be decoded twice. `visible` removes from responses what the caller may not see.
 //!
 //! `plans` refuses the changes that lack an approval. `steps` says which requests need one, and `fields` prints them.
@@ -9,9 +9,11 @@
 
 pub mod effects;
 pub mod fields;
-mod methods;
+pub mod methods;
 mod mirror;
 pub mod plans;
+mod record;
+mod rights;
 pub mod steps;
 pub mod visible;
 
@@ -33,8 +35,9 @@ use trivet_node::Node;
 use trivet_node::security::{Gatekeeper, Permit};
 use trivet_wire::{error_of_status, to_status};
 
-use self::methods::{Access, RECORDED_MAX, RightsScope};
 use self::plans::{Clearance, StartedStep};
+use self::record::{Access, MethodRecord};
+use self::rights::{RECORDED_MAX, RightsScope};
 use super::edge::Edge;
 use super::explain::unknown_service;
 use super::inbound::{BodyReader, MessageShape, PREFIX_BYTES, Reservation};
@@ -69,7 +72,7 @@ async fn serve(State(guard): State<GrpcGuard>, request: Request, next: Next) -> 
 
 impl GrpcGuard {
     async fn serve(self, mut request: Request, next: Next) -> Result<Response> {
-        let Some((method, decision)) = methods::decision(request.uri().path()) else {
+        let Some(&MethodRecord { path: method, access, .. }) = methods::find(request.uri().path()) else {
             return Ok(unknown_service().await.map(Body::new));
         };
 
@@ -80,7 +83,7 @@ impl GrpcGuard {
         caller.permit = Some(permit.clone());
 
         let mut change = None;
-        match decision {
+        match access {
             Access::Open => drop(message(&self.edge, &mut request, OPEN_BYTES_MAX).await?),
             Access::Nodes => permit.admit_node()?,
             Access::Identity | Access::Rows => permit.admit().await?,

@@ -18,9 +18,10 @@ use trivet_node::Node;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1;
 
-use super::methods::{Access, RightsScope, decision};
-use super::mirror;
-use super::steps::{RUN_STEP, decode, step_of};
+use super::record::{Access, decode};
+use super::rights::RightsScope;
+use super::steps::{RUN_STEP, step_of};
+use super::{methods, mirror};
 
 /// How long a call waits for the newest catalog.
 const CATALOG_TIMEOUT: Duration = Duration::from_secs(10);
@@ -188,8 +189,8 @@ pub fn require_approved(node: &Node, permit: &Permit, steps: Vec<PlanStep>) -> R
 
 /// Checks that a caller could make all these calls if approvals were off.
 pub fn require_rights(caller: &Principal<'_>, directory: &Directory, steps: &[PlanStep]) -> Result<()> {
-    steps.iter().try_for_each(|step| match decision(&step.method) {
-        Some((_, Access::Message(check))) => {
+    steps.iter().try_for_each(|step| match methods::find(&step.method).map(|record| record.access) {
+        Some(Access::Message(check)) => {
             check(&RightsScope { caller, directory }, step.request.clone().into()).map(drop)
         }
         _ => Err(Error::invalid(format!("this node does not know {}: upgrade it", step.method))),

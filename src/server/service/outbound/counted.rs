@@ -19,6 +19,7 @@ use trivet_wire::to_status;
 use super::kinds::CallKind;
 use super::recipient::Recipient;
 use crate::service::edge::Edge;
+use crate::service::guard::methods;
 use crate::service::parts::Caller;
 
 type GrpcRequest = http::Request<tonic::body::Body>;
@@ -51,7 +52,8 @@ fn serve<S>(
 where
     S: Service<GrpcRequest, Response = GrpcResponse, Error = Infallible, Future: Send>,
 {
-    let kind = CallKind::of(request.uri().path());
+    // The limit of changes is safe for any method.
+    let kind = methods::find(request.uri().path()).map_or(CallKind::Change, |record| record.kind);
     let recipient = Caller::recipient(request.extensions());
     if kind == CallKind::Change
         && let Err(error) = edge.answers().admit_change(recipient.as_deref())

@@ -5,7 +5,7 @@
 //! before the effect.
 //!
 //! - `budget`: the bytes that wait, and their limits.
-//! - `kinds`: the limit that applies to each method.
+//! - `kinds`: the kinds of methods, each of which has its own limit.
 //! - `counted`: puts both in front of a service. A stream also pauses itself, because only it can repeat a page.
 //! - `recipient`: the large frames of one connection, and whether it sends them.
 //!
@@ -18,4 +18,5 @@ mod recipient;
 
 pub use budget::AnswerBudget;
 pub use counted::counted;
+pub use kinds::CallKind;
 pub use recipient::{Recipient, Watched, show_progress};

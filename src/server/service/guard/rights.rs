@@ -1,0 +1,247 @@
+//! The checks of rights that depend on the message of a call. `methods` assigns them to the methods.
+
+use std::fmt::Debug;
+
+use trivet_base::access::Right::{self, Cluster, Read, Schema, Users, Write};
+use trivet_base::access::{Keys, Need, Principal};
+use trivet_base::catalog::Directory;
+use trivet_base::types::{Edition, Error, Result, percent_encoded};
+use trivet_client::orders::schema::{ARCHIVE_BY_USER, CHECKOUT_TABLES, PRODUCT_STOCK, USER_BALANCES};
+use trivet_client::orders::schema::{ORDER_KEYS, ORDERS, ORDERS_ARCHIVE, ORDERS_BY_USER, USER_STATS};
+use trivet_client::queue::{LEASES_TABLE, table_of_queue};
+use trivet_projection::Definition;
+use trivet_wire::access::AccessChange;
+use trivet_wire::proto::orders::v1 as orders;
+use trivet_wire::proto::queue::v1 as queue;
+use trivet_wire::proto::v1;
+
+use super::record::Access;
+use super::{methods, mirror};
+
+/// Maximum number of characters of a request in the audit log.
+pub(super) const RECORDED_MAX: usize = 16 << 10;
+
+/// The result of a check. An allowed call has a description if the audit log must record it.
+pub(super) type Checked = Result<Option<String>>;
+
+/// The caller whose rights are checked, and the catalog that resolves the names in its request.
+pub(super) struct RightsScope<'a> {
+    pub(super) caller: &'a Principal<'a>,
+    pub(super) directory: &'a Directory,
+}
+
+impl RightsScope<'_> {
+    /// Requires a right for a call that the audit log does not record.
+    pub(super) fn requires(&self, need: Need<'_>) -> Checked {
+        self.caller.require(need).map(|()| None)
+    }
+
+    /// Requires that the caller may know of this table.
+    pub(super) fn sees(&self, table: &str) -> Checked {
+        self.requires(Need::See(self.directory.granted_name(table)))
+    }
+
+    /// Requires a right on the cluster, and has the audit log record the request.
+    pub(super) fn changes(&self, right: Right, request: &dyn Debug) -> Checked {
+        self.caller.require(Need::Cluster(right)).map(|()| Some(format!("{request:?}")))
+    }
+
+    /// Requires the right `schema` on a table, and has the audit log record the request.
+    pub(super) fn defines(&self, table: &str, request: &dyn Debug) -> Checked {
+        self.caller
+            .require(Need::Table(Schema, self.directory.granted_name(table), Keys::ALL))
+            .map(|()| Some(format!("{request:?}")))
+    }
+
+    pub(super) fn reads(&self, tables: &[&str]) -> Checked {
+        tables
+            .iter()
+            .try_fold(None, |_, table| self.requires(Need::Table(Read, self.directory.granted_name(table), Keys::ALL)))
+    }
+
+    /// Requires the right to read the rows that a view has for one value of its `partition_by`.
+    pub(super) fn reads_tag(&self, view: &str, value: &str) -> Checked {
+        let prefix = format!("{{{}}}", percent_encoded(value.as_bytes()));
+        self.requires(Need::Table(Read, self.directory.granted_name(view), Keys::Under(prefix.as_bytes())))
+    }
+
+    /// Requires the rights to read and write. If a table is audited, the record names `subject`, never a value.
+    pub(super) fn writes(&self, tables: &[&str], keys: Keys<'_>, subject: &str) -> Checked {
+        for table in tables {
+            self.caller.require(Need::Table(Write, table, keys))?;
+            self.caller.require(Need::Table(Read, table, keys))?;
+        }
+        Ok(tables.iter().find(|table| self.directory.policy().audits(table)).map(|table| format!("{table} {subject}")))
+    }
+
+    pub(super) fn queues(&self, queue: &str, job: &str) -> Checked {
+        self.writes(&[&table_of_queue(queue)], Keys::ALL, job)
+    }
+
+    pub(super) fn reads_queue(&self, queue: &str) -> Checked {
+        self.reads(&[&table_of_queue(queue)])
+    }
+
+    pub(super) fn leases(&self, name: &str) -> Checked {
+        self.writes(&[LEASES_TABLE], Keys::Under(name.as_bytes()), name)
+    }
+}
+
+/// The check of most administrative changes: it requires the right `cluster`.
+pub(super) fn operate(scope: &RightsScope<'_>, request: impl Debug) -> Checked {
+    scope.changes(Cluster, &request)
+}
+
+/// An operator decides that a job runs again, so the audit log records it even if the queue is not audited.
+pub(super) fn revive(scope: &RightsScope<'_>, job: queue::JobRequest) -> Checked {
+    scope.queues(&job.queue, &job.key).map(|_| Some(format!("{} {}", table_of_queue(&job.queue), job.key)))
+}
+
+/// A snapshot of all tables reveals only a version, so it needs no right.
+pub(super) fn snapshot(scope: &RightsScope<'_>, request: v1::SnapshotRequest) -> Checked {
+    request.tables.iter().try_fold(None, |_, table| scope.sees(table))
+}
+
+/// Grants follow names. So a caller may rename only a table that it can already read and write, and only to such a
+/// name.
+pub(super) fn alter_table(scope: &RightsScope<'_>, request: v1::AlterTableRequest) -> Checked {
+    if let Some(new_name) = &request.new_name {
+        scope.defines(new_name, &request)?;
+        scope.writes(&[&request.name, new_name], Keys::ALL, "")?;
+    }
+    scope.defines(&request.name, &request)
+}
+
+/// Each new name needs the same rights as in [`alter_table`].
+pub(super) fn rename_tables(scope: &RightsScope<'_>, request: v1::RenameTablesRequest) -> Checked {
+    for v1::TableRenaming { name, new_name, .. } in request.tables.iter().cloned() {
+        alter_table(scope, v1::AlterTableRequest { name, new_name: Some(new_name), ..Default::default() })?;
+    }
+    Ok(Some(format!("{request:?}")))
+}
+
+/// The record of an import has no hash.
+pub(super) fn import_access(scope: &RightsScope<'_>, mut request: v1::ImportAccessRequest) -> Checked {
+    use v1::import_access_request::Entry;
+    match &mut request.entry {
+        Some(Entry::User(user)) => user.password_hash = user.password_hash.take().map(|_| "(hidden)".into()),
+        Some(Entry::Token(token)) => token.hash = "(hidden)".into(),
+        None => {}
+    }
+    scope.changes(Users, &request)
+}
+
+/// A step needs the rights of its request. Its outcome also reveals the definitions of the objects that it expects.
+pub(super) fn run_step(scope: &RightsScope<'_>, request: v1::RunStepRequest) -> Checked {
+    let step = request.step.unwrap_or_default();
+    let call = step.call().and_then(|(method, message)| Some((methods::find(method)?.access, message)));
+    let Some((Access::Message(check), message)) = call else {
+        return Err(Error::invalid("the step has no request that this node knows"));
+    };
+
+    let record = check(scope, message)?;
+    if request.mirror.is_some() {
+        mirror::check_step(scope.caller, &step)?;
+    } else if request.view_edition.is_some_and(|edition| Edition::from(edition) < Edition::Fourth) {
+        // Older editions do not limit the cost of an expression.
+        scope.caller.require(Need::Table(Schema, "*", Keys::ALL))?;
+    }
+
+    for object in &step.expected {
+        match object.kind() {
+            v1::ObjectKind::Table | v1::ObjectKind::View => scope.sees(&object.name),
+            v1::ObjectKind::Role => scope.requires(Need::Cluster(Users)),
+            _ => scope.requires(Need::Cluster(Cluster)),
+        }?;
+    }
+    Ok(record)
+}
+
+pub(super) fn get_mirror(scope: &RightsScope<'_>, request: v1::GetMirrorRequest) -> Checked {
+    request.decoded()?.map_or(Ok(()), |change| mirror::require_rights(scope.caller, &change)).map(|()| None)
+}
+
+pub(super) fn change_mirror(scope: &RightsScope<'_>, request: v1::ChangeMirrorRequest) -> Checked {
+    let change = request.decoded()?;
+    mirror::require_rights(scope.caller, &change).map(|()| Some(format!("{change:?}")))
+}
+
+/// A view copies its sources.
+pub(super) fn create_view(scope: &RightsScope<'_>, request: v1::CreateViewRequest) -> Checked {
+    let definition = Definition::parse_without_expressions(&request.definition)?;
+    scope.reads(&definition.source_tables())?;
+    scope.defines(&definition.name, &request)
+}
+
+/// A link reads or writes its table. The audit log records only valid definitions, because others may contain a secret.
+pub(super) fn create_link(scope: &RightsScope<'_>, request: v1::CreateLinkRequest) -> Checked {
+    scope.requires(Need::Cluster(Cluster))?;
+    let link = request.link()?;
+    let right = if link.is_source() { Write } else { Read };
+    for table in link.table_names() {
+        scope.requires(Need::Table(right, scope.directory.granted_name(table), Keys::ALL))?;
+    }
+    Ok(request.dry_run.is_none().then(|| format!("{} {link:?}", request.name)))
+}
+
+/// The result shows rows of the view and keys of its sources.
+pub(super) fn verify_view(scope: &RightsScope<'_>, request: v1::VerifyViewRequest) -> Checked {
+    scope.reads(&[&request.name])?;
+    let view = trivet_base::catalog::change::view_named(scope.directory, &request.name)?.descriptor.view.iter();
+    for source in view.flat_map(|view| &view.sources).filter_map(|&source| scope.directory.descriptor(source)) {
+        scope.reads(&[&source.name])?;
+    }
+    if request.repair { scope.defines(&request.name, &request) } else { Ok(None) }
+}
+
+pub(super) fn change_access(scope: &RightsScope<'_>, request: v1::AccessChange) -> Checked {
+    let Some(mut change) = request.change else { return scope.requires(Need::Cluster(Users)) };
+    if let AccessChange::CreateUser(user) | AccessChange::AlterUser(user) = &mut change {
+        user.password = user.password.take().map(|_| "(hidden)".into());
+    }
+
+    match scope.changes(Users, &change)? {
+        // Otherwise harmless grants could push a harmful one out of the record.
+        Some(record) if record.len() > RECORDED_MAX => {
+            Err(Error::invalid("the change is too long for the audit log: make it in several steps"))
+        }
+        record => Ok(record),
+    }
+}
+
+pub(super) fn create_order(scope: &RightsScope<'_>, request: orders::CreateOrderRequest) -> Checked {
+    let recorded = scope.writes(&[ORDERS, ORDER_KEYS], Keys::ALL, &request.business_key)?;
+    scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
+}
+
+pub(super) fn checkout(scope: &RightsScope<'_>, request: orders::CheckoutRequest) -> Checked {
+    let queues: Vec<String> = request.jobs.iter().map(|job| table_of_queue(&job.queue)).collect();
+    let tables = [ORDERS, ORDER_KEYS].into_iter().chain(CHECKOUT_TABLES).chain(queues.iter().map(String::as_str));
+    let recorded =
+        scope.writes(&tables.collect::<Vec<_>>(), Keys::ALL, &request.order.unwrap_or_default().business_key)?;
+    scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
+}
+
+pub(super) fn user_stats(scope: &RightsScope<'_>, request: orders::UserStatsRequest) -> Checked {
+    let views: &[&str] = if request.with_archived { &[ORDERS_BY_USER, ARCHIVE_BY_USER] } else { &[USER_STATS] };
+    views.iter().try_fold(None, |_, view| scope.reads_tag(view, &request.user_id))
+}
+
+pub(super) fn transition(scope: &RightsScope<'_>, request: orders::TransitionRequest) -> Checked {
+    change_order(scope, &request.order_id, request.to() == orders::OrderStatus::Cancelled)
+}
+
+pub(super) fn update_order(scope: &RightsScope<'_>, request: orders::UpdateOrderRequest) -> Checked {
+    change_order(scope, &request.order_id, request.to() == trivet_client::orders::Status::Cancelled.as_str())
+}
+
+/// The request does not say whether a checkout has made the order. So every cancellation needs the rights to return stock
+/// and money, if the cluster has these tables.
+fn change_order(scope: &RightsScope<'_>, order_id: &str, cancels: bool) -> Checked {
+    let mut tables = vec![ORDERS];
+    if cancels {
+        tables.extend([PRODUCT_STOCK, USER_BALANCES].into_iter().filter(|name| scope.directory.name_is_taken(name)));
+    }
+    let recorded = scope.writes(&tables, Keys::ALL, order_id)?;
+    scope.reads(&[ORDERS_ARCHIVE]).map(|_| recorded)
+}
