@@ -5,7 +5,6 @@
 //! command line both build definitions with the functions here, in the field names of a file for `trivet apply`.
 
 use bytes::Bytes;
-use prost::Message;
 use serde_json::{Map, Value, json};
 use trivet_base::access::Grant;
 use trivet_base::catalog::change::REPLICATION_DEFAULT;
@@ -14,6 +13,7 @@ use trivet_base::types::{Partitioning, Rule, show_duration_ms};
 use super::table_requests::NewTable;
 use crate::proto::v1::step::Request;
 use crate::proto::v1::{ObjectKind, Step};
+use crate::unary::AdminRequest;
 
 impl ObjectKind {
     /// The word for this kind in messages to users.
@@ -33,20 +33,23 @@ impl ObjectKind {
 impl Step {
     /// The gRPC method that takes the step's request, and the encoded request. `None` if the step has none.
     pub fn call(&self) -> Option<(&'static str, Bytes)> {
-        let (method, message) = match self.request.as_ref()? {
-            Request::CreateTable(request) => ("/trivet.v1.Table/Create", request.encode_to_vec()),
-            Request::AlterTable(request) => ("/trivet.v1.Table/Alter", request.encode_to_vec()),
-            Request::DropTable(request) => ("/trivet.v1.Table/Drop", request.encode_to_vec()),
-            Request::RenameTables(request) => ("/trivet.v1.Backup/Rename", request.encode_to_vec()),
-            Request::CreateView(request) => ("/trivet.v1.View/Create", request.encode_to_vec()),
-            Request::ApplyRules(request) => ("/trivet.v1.Rule/Apply", request.encode_to_vec()),
-            Request::CreateLink(request) => ("/trivet.v1.Link/CreateLink", request.encode_to_vec()),
-            Request::ChangeLink(request) => ("/trivet.v1.Link/ChangeLink", request.encode_to_vec()),
-            Request::ChangeAccess(request) => ("/trivet.v1.Auth/Change", request.encode_to_vec()),
-            Request::ChangeSettings(request) => ("/trivet.v1.Settings/ChangeSettings", request.encode_to_vec()),
-        };
-        Some((method, message.into()))
+        Some(match self.request.as_ref()? {
+            Request::CreateTable(request) => encoded(request),
+            Request::AlterTable(request) => encoded(request),
+            Request::DropTable(request) => encoded(request),
+            Request::RenameTables(request) => encoded(request),
+            Request::CreateView(request) => encoded(request),
+            Request::ApplyRules(request) => encoded(request),
+            Request::CreateLink(request) => encoded(request),
+            Request::ChangeLink(request) => encoded(request),
+            Request::ChangeAccess(request) => encoded(request),
+            Request::ChangeSettings(request) => encoded(request),
+        })
     }
+}
+
+fn encoded<R: AdminRequest>(request: &R) -> (&'static str, Bytes) {
+    (R::PATH, request.encode_to_vec().into())
 }
 
 /// The canonical definition of a table, without the fields that only apply to its creation.
