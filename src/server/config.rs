@@ -334,6 +334,17 @@ impl Config {
         let mut found = Vec::new();
         let mut problem = |key, message: String| found.push(InvalidValue { key, message });
 
+        self.check_identity(&mut problem);
+        for (key, why) in self.bootstrap_problems() {
+            problem(key, why);
+        }
+        self.check_ranges(&mut problem);
+        self.check_texts(&mut problem);
+        found
+    }
+
+    /// Checks the keys that say which node this is and where it runs.
+    fn check_identity(&self, problem: &mut impl FnMut(&'static str, String)) {
         if self.id.0 == 0 {
             problem("id", "is required: the id of this node, at least 1 and unique in the cluster".into());
         }
@@ -368,11 +379,10 @@ impl Config {
             }
             NodeState::Serving | NodeState::Spare => {}
         }
+    }
 
-        for (key, why) in self.bootstrap_problems() {
-            problem(key, why);
-        }
-
+    /// Checks that each number lies within its bounds.
+    fn check_ranges(&self, problem: &mut impl FnMut(&'static str, String)) {
         let timers = &self.timers;
         // A follower campaigns after a silence of at least `election_max` plus `election_min`. With these bounds, that
         // is more than three heartbeat intervals. So two lost heartbeats and a late third one start no election.
@@ -425,7 +435,10 @@ impl Config {
         size("limits.page_rows_max", limits.page_rows_max, 1, COUNT_CEILING);
         size("limits.page_bytes_max", limits.page_bytes_max, 1_024, BATCH_BYTES_CEILING);
         size("limits.batch_get_keys_max", limits.batch_get_keys_max, 1, COUNT_CEILING);
+    }
 
+    /// Checks the values that have a syntax of their own, and the paths that need TLS.
+    fn check_texts(&self, problem: &mut impl FnMut(&'static str, String)) {
         if let Err(why) = Collector::parse(&self.trace.endpoint) {
             problem("trace.endpoint", why);
         }
@@ -450,8 +463,6 @@ impl Config {
         if let Err(why) = logs::check(&self.log.level) {
             problem("log.level", why);
         }
-
-        found
     }
 
     fn bootstrap_problems(&self) -> Vec<(&'static str, String)> {

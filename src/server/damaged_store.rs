@@ -19,7 +19,7 @@ use rustix::fs::{FlockOperation, flock, statvfs};
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use trivet_base::runtime::files::{Survives, replace_file};
-use trivet_base::runtime::{Clock, sleep, spawn_blocking, timeout};
+use trivet_base::runtime::{Attempts, Clock, sleep, spawn_blocking, timeout};
 use trivet_base::types::{self, ClusterId, Reason};
 use trivet_node::Node;
 use trivet_node::checks::{NewStoreAsk, metrics};
@@ -154,16 +154,14 @@ pub(super) async fn replace_if_permitted(config: &Config) -> Result<(), Error> {
 
     // If the store cannot be locked, the start reports that.
     let Ok(lock) = File::open(store.join("LOCK")) else { return Ok(()) };
-    let closed = timeout(CLOSE_TIMEOUT, async {
-        while flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
-            sleep(CHECK_EVERY).await;
+    let clock = Clock::steady();
+    let mut attempts = Attempts::within(&clock, CLOSE_TIMEOUT, CHECK_EVERY);
+    while flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
+        if !attempts.wait_for_next().await {
+            return Ok(());
         }
-    });
-    if closed.await.is_none() {
-        return Ok(());
     }
 
-    let clock = Clock::steady();
     let tls = config.security(&clock)?.map(|security| security.certificates.outgoing().clone());
     let credentials = tls.map(Into::into).unwrap_or_default();
     let peers = Peers::new(config.id, &config.advertise, credentials, clock, mpsc::channel(1).0);

@@ -8,10 +8,10 @@ use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use tokio::net::TcpListener;
-use trivet_base::runtime::{self, Clock, Task};
+use trivet_base::runtime::{self, Attempts, Clock, Task};
 use trivet_control::Control;
 use trivet_node::membership::{Bootstrap, Identity};
-use trivet_node::security::TrustedProxies;
+use trivet_node::security::{SecurityOptions, TrustedProxies};
 use trivet_node::{Node, NodeOptions, ProcessorTime, Processors};
 use trivet_raft as raft;
 use trivet_storage::{self as storage, Engine, LogWriter, Rocks};
@@ -107,15 +107,11 @@ pub async fn start(config: Config) -> Result<Running, Error> {
 
 /// Like [`start`], on ports that are already bound.
 pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, Error> {
-    let system = |what: &str| {
-        let what = what.to_owned();
-        move |source| Error::System { what, source }
-    };
     super::instructions::check_processor()?;
 
     let Listeners { grpc, http } = listeners;
-    let grpc_addr = grpc.local_addr().map_err(system("the gRPC port has no address"))?;
-    let http_addr = http.local_addr().map_err(system("the HTTP port has no address"))?;
+    let grpc_addr = grpc.local_addr().map_err(system_error("the gRPC port has no address"))?;
+    let http_addr = http.local_addr().map_err(system_error("the HTTP port has no address"))?;
     let address = reachable(&config.advertise, &config.advertise, grpc_addr.port());
     let http_address = reachable(&config.http, &config.advertise, http_addr.port());
 
@@ -146,31 +142,14 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     let balancing =
         Balancing { ready_for_any: ready.any.clone(), probes: ready.probes.clone(), proxies: proxies.clone() };
     let http = Http::serve_node(http, endpoints, balancing, ready.writes.clone())
-        .map_err(system("the HTTP port cannot be served"))?;
+        .map_err(system_error("the HTTP port cannot be served"))?;
 
     let engine = open_storage(&config).await?;
     ready.require("storage", || Ok(()));
     let started_node = Arc::new(OnceLock::new());
     let writer = LogWriter::start_with(engine.clone(), damaged_store::fatal_hook(&config, started_node.clone()))?;
 
-    let options = NodeOptions {
-        id: config.id,
-        address,
-        http_address,
-        zone: config.zone.clone(),
-        bootstrap: bootstrap(&config, &*engine)?,
-        timers: timers(&config),
-        log: raft::LogBounds::default(),
-        limits: config.limits,
-        replace_lost_after: Duration::from_millis(config.timers.replace_lost_ms),
-        sizes: sizes(&config),
-        scrub: scrub(&config),
-        processors: Some(processors(&config)),
-        security,
-        version: env!("CARGO_PKG_VERSION").to_owned(),
-        clock: clock.clone(),
-    };
-
+    let options = node_options(&config, address, http_address, security, &*engine, &clock)?;
     // If the node does not start, stop the writer. Otherwise the writer's thread would still hold the store, and close
     // it only while the process is exiting.
     let started = Node::start_as(config.join_as, options, engine.clone(), writer.clone()).await;
@@ -189,24 +168,58 @@ pub async fn start_on(config: Config, listeners: Listeners) -> Result<Running, E
     http.mount(crate::console::start(&node, &control, move || rendered.render()));
 
     let entry_point = EntryPoint::Node(node.clone(), control);
-    let checked = ready.clone();
-    let timer = clock.clone();
-    let on_health_check = Arc::new(move || {
-        if checked.all.pass() {
-            checked.probes.note(timer.now());
-        }
-    });
-
+    let on_health_check = probe_recorder(ready.clone(), clock.clone());
     let grpc =
         Grpc::serve_with(grpc, entry_point, config.limits, clock.clone(), GrpcOptions { proxies, on_health_check })
             .await
-            .map_err(system("the gRPC port cannot be served"))?;
+            .map_err(system_error("the gRPC port cannot be served"))?;
     http.serve_data(Gateway::new(grpc.in_process(), http_addr, config.http_data, config.http_public_tables.clone()));
 
     ready.require("started", || Ok(()));
     let watching = runtime::spawn(watch(recorder, ready.clone(), grpc.health(), Arc::downgrade(&engine)));
     tracing::info!(node = config.id.0, grpc = %grpc_addr, http = %http_addr, data = %config.data.display(), "serving");
     Ok(Running { config, settings, clock, ready, http, grpc, node, writer, storage: engine, watching })
+}
+
+/// Converts an error of the operating system. `what` says what has failed.
+fn system_error(what: &'static str) -> impl FnOnce(io::Error) -> Error {
+    move |source| Error::System { what: what.to_owned(), source }
+}
+
+fn node_options(
+    config: &Config,
+    address: String,
+    http_address: String,
+    security: Option<SecurityOptions>,
+    engine: &dyn Engine,
+    clock: &Clock,
+) -> Result<NodeOptions, Error> {
+    Ok(NodeOptions {
+        id: config.id,
+        address,
+        http_address,
+        zone: config.zone.clone(),
+        bootstrap: bootstrap(config, engine)?,
+        timers: timers(config),
+        log: raft::LogBounds::default(),
+        limits: config.limits,
+        replace_lost_after: Duration::from_millis(config.timers.replace_lost_ms),
+        sizes: sizes(config),
+        scrub: scrub(config),
+        processors: Some(processors(config)),
+        security,
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        clock: clock.clone(),
+    })
+}
+
+/// Records each call of grpc.health.v1 that finds the node ready, like a probe of /readyz.
+fn probe_recorder(ready: Readiness, clock: Clock) -> Arc<dyn Fn() + Send + Sync> {
+    Arc::new(move || {
+        if ready.all.pass() {
+            ready.probes.note(clock.now());
+        }
+    })
 }
 
 impl Running {
@@ -282,16 +295,15 @@ impl Running {
 
 /// Waits until no task uses the storage, then closes it.
 async fn release(storage: Arc<Rocks>, clock: &Clock) {
-    let deadline = clock.now() + RELEASE_TIMEOUT;
+    let mut attempts = Attempts::within(clock, RELEASE_TIMEOUT, RELEASE_INTERVAL);
     while Arc::strong_count(&storage) > 1 {
-        if clock.now() >= deadline {
+        if !attempts.wait_for_next().await {
             tracing::warn!(
                 "the storage was not closed in time, because {} tasks still use it; no acknowledged write is lost",
                 Arc::strong_count(&storage) - 1
             );
             return;
         }
-        runtime::sleep(RELEASE_INTERVAL).await;
     }
 
     // Closing writes to the disk, so it runs on a thread for blocking work.

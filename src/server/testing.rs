@@ -23,7 +23,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use tempfile::TempDir;
-use trivet_base::runtime::{Clock, sleep};
+use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{self, Limits, NodeId, Reason};
 use trivet_client::{Client, Options};
 
@@ -107,16 +107,14 @@ async fn start_in(data: PathBuf, limits: Limits) -> Result<Running, Error> {
     config.found = vec![format!("{}={address}", id.0)];
     let running = start_on(config, listeners).await?;
 
-    let clock = Clock::system();
-    let deadline = clock.now() + READY_MAX;
+    let mut attempts = Attempts::within(&Clock::system(), READY_MAX, READY_INTERVAL);
     while !running.ready().pass() {
         let fatal = running.node().fatal().borrow().clone();
-        let late = || types::Error::new(Reason::NotReady, "the node did not become ready in time: see its log");
-        if let Some(error) = fatal.or_else(|| (clock.now() >= deadline).then(late)) {
+        if fatal.is_some() || !attempts.wait_for_next().await {
             running.stop().await;
-            return Err(Error::Node(error));
+            let late = || types::Error::new(Reason::NotReady, "the node did not become ready in time: see its log");
+            return Err(Error::Node(fatal.unwrap_or_else(late)));
         }
-        sleep(READY_INTERVAL).await;
     }
     Ok(running)
 }

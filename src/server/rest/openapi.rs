@@ -149,8 +149,34 @@ fn method_operation(method: &UnaryMethod) -> Value {
 }
 
 fn route_operation(route: &Route) -> Value {
+    let (about, request, mut responses) = action_bodies(route);
+    responses["default"] = failure();
+
+    let groups: &[Headers] = match route.action {
+        RouteAction::Describe | RouteAction::Follow => &[],
+        RouteAction::Read => &[OF_ROWS, OF_READS],
+        RouteAction::Put | RouteAction::Delete | RouteAction::Increment => &[OF_ROWS],
+    };
+    for response in responses.as_object_mut().into_iter().flat_map(Map::values_mut) {
+        groups.iter().for_each(|headers| declare(response, headers));
+    }
+
+    let mut operation = json!({
+        "operationId": route.name,
+        "tags": ["rows"],
+        "description": about,
+        "parameters": route_parameters(route),
+        "responses": responses,
+    });
+    if let Some(request) = request {
+        operation["requestBody"] = request;
+    }
+    operation
+}
+
+/// The parameters of a route in its path, its query and its headers.
+fn route_parameters(route: &Route) -> Vec<Value> {
     let text = json!({ "type": "string" });
-    let raw = json!({ "type": "string", "format": "binary" });
     let in_path = ["table", "key"].into_iter().filter(|name| route.path.contains(&format!("{{{name}}}")));
     let mut parameters: Vec<Value> =
         in_path.map(|name| json!({ "name": name, "in": "path", "required": true, "schema": text })).collect();
@@ -180,9 +206,19 @@ fn route_operation(route: &Route) -> Value {
             parameters.extend([if_match, header("If-None-Match", "`*` if the row must not exist."), key_header()]);
         }
     }
+    if route.action != RouteAction::Describe {
+        parameters.extend(call_headers());
+    }
+    parameters
+}
 
+/// The description of a route, the body of its request, and its successful responses.
+fn action_bodies(route: &Route) -> (&'static str, Option<Value>, Value) {
+    let text = json!({ "type": "string" });
+    let raw = json!({ "type": "string", "format": "binary" });
     let written = json!({ "204": { "description": "Written. The header `ETag` has the new version." } });
-    let (about, request, mut responses) = match route.action {
+
+    match route.action {
         RouteAction::Describe => {
             ("Returns this document.", None, json!({ "200": content("OpenAPI.", JSON, json!({ "type": "object" })) }))
         }
@@ -206,32 +242,7 @@ fn route_operation(route: &Route) -> Value {
             None,
             json!({ "200": content("Server-sent events. Each has a `Row` as its data.", "text/event-stream", text) }),
         ),
-    };
-    responses["default"] = failure();
-
-    let groups: &[Headers] = match route.action {
-        RouteAction::Describe | RouteAction::Follow => &[],
-        RouteAction::Read => &[OF_ROWS, OF_READS],
-        RouteAction::Put | RouteAction::Delete | RouteAction::Increment => &[OF_ROWS],
-    };
-    for response in responses.as_object_mut().into_iter().flat_map(Map::values_mut) {
-        groups.iter().for_each(|headers| declare(response, headers));
     }
-    if route.action != RouteAction::Describe {
-        parameters.extend(call_headers());
-    }
-
-    let mut operation = json!({
-        "operationId": route.name,
-        "tags": ["rows"],
-        "description": about,
-        "parameters": parameters,
-        "responses": responses,
-    });
-    if let Some(request) = request {
-        operation["requestBody"] = request;
-    }
-    operation
 }
 
 /// The schemas of the JSON that is not ProtoJSON.

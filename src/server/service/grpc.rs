@@ -15,7 +15,7 @@ use tonic_health::ServingStatus;
 use tonic_health::pb::health_server::HealthServer;
 use tonic_health::server::{HealthReporter, HealthService};
 use tower::util::MapRequestLayer;
-use trivet_base::runtime::{self, Clock, Instant, Task};
+use trivet_base::runtime::{self, Attempts, Clock, Instant, Task};
 use trivet_base::types::Limits;
 use trivet_node::PeerService;
 use trivet_node::security::TrustedProxies;
@@ -156,28 +156,8 @@ impl Grpc {
         let closing = CancellationToken::new();
         let incoming = listen::accept(listener, connections.clone(), closing.clone(), clock);
 
-        // These background tasks end when the service begins to stop.
-        runtime::spawn({
-            let edge = edge.clone();
-            async move {
-                edge.stopping()
-                    .run_until_cancelled(edge.processor().watch(|wait| edge.entry_point().note_wait(wait)))
-                    .await
-            }
-        });
-        runtime::spawn({
-            let edge = edge.clone();
-            async move { edge.stopping().run_until_cancelled(edge.answers().watch()).await }
-        });
         let library = Library::new(address, edge.clone());
-        runtime::spawn({
-            let library = library.clone();
-            async move { library.edge().stopping().run_until_cancelled(queue_gauges::report(&library)).await }
-        });
-        runtime::spawn({
-            let library = library.clone();
-            async move { library.edge().stopping().run_until_cancelled(orders_expiry::run(&library)).await }
-        });
+        spawn_background_tasks(&edge, &library);
 
         let open = connections.clone();
         let arrival = MapRequestLayer::new(move |request: http::Request<Body>| arrive(request, &open, &options));
@@ -229,12 +209,8 @@ impl Grpc {
     /// streams of other nodes and of Rust clients continue.
     pub async fn stop_accepting(&self) {
         self.closing.cancel();
-        runtime::timeout(LEAVE_TIMEOUT, async {
-            while !self.connections.have_left() {
-                runtime::sleep(LEAVE_INTERVAL).await;
-            }
-        })
-        .await;
+        let attempts = Attempts::within(self.edge.clock(), LEAVE_TIMEOUT, LEAVE_INTERVAL);
+        attempts.poll(|| std::future::ready(self.connections.have_left()), |&have_left| have_left).await;
     }
 
     /// Refuses new calls and waits for those in flight, at most until `deadline`. Returns whether all calls were
@@ -281,6 +257,29 @@ impl Health {
     pub(crate) async fn set_serving_writes(&self, serving: bool) {
         self.reporter.set_service_status(HEALTH_OF_WRITES, status(serving)).await;
     }
+}
+
+/// Starts the tasks that run until the service begins to stop.
+fn spawn_background_tasks(edge: &Edge, library: &Library) {
+    runtime::spawn({
+        let edge = edge.clone();
+        async move {
+            edge.stopping().run_until_cancelled(edge.processor().watch(|wait| edge.entry_point().note_wait(wait))).await
+        }
+    });
+    runtime::spawn({
+        let edge = edge.clone();
+        async move { edge.stopping().run_until_cancelled(edge.answers().watch()).await }
+    });
+
+    runtime::spawn({
+        let library = library.clone();
+        async move { library.edge().stopping().run_until_cancelled(queue_gauges::report(&library)).await }
+    });
+    runtime::spawn({
+        let library = library.clone();
+        async move { library.edge().stopping().run_until_cancelled(orders_expiry::run(&library)).await }
+    });
 }
 
 fn status(serving: bool) -> ServingStatus {

@@ -217,7 +217,7 @@ struct NewConnection {
 }
 
 impl NewConnection {
-    async fn run(mut self, connections: GrpcConnections, sender: mpsc::Sender<io::Result<Connection>>) {
+    async fn run(self, connections: GrpcConnections, sender: mpsc::Sender<io::Result<Connection>>) {
         // Disables Nagle's algorithm, which delays small frames until the previous ones are acknowledged.
         let _ = self.stream.set_nodelay(true);
         show_progress(&self.stream);
@@ -251,18 +251,23 @@ impl NewConnection {
         let why = if spoken == "tls" { "this node runs without TLS" } else { "this port speaks gRPC over HTTP/2" };
         self.refusals.note(self.peer, spoken, why);
         if spoken == "http1" {
-            let answer = format!(
-                "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{NOT_HTTP1}",
-                NOT_HTTP1.len()
-            );
-            let _ = runtime::timeout(PREFACE_TIMEOUT, async {
-                self.stream.write_all(answer.as_bytes()).await?;
-                self.stream.shutdown().await?;
-                tokio::io::copy(&mut self.stream.take(REFUSED_BYTES_MAX), &mut tokio::io::sink()).await
-            })
-            .await;
+            refuse_http1(self.stream).await;
         }
     }
+}
+
+/// Answers an HTTP/1 request with one line that says what this port is for.
+async fn refuse_http1(mut stream: TcpStream) {
+    let answer = format!(
+        "HTTP/1.1 400 Bad Request\r\ncontent-type: text/plain\r\ncontent-length: {}\r\nconnection: close\r\n\r\n{NOT_HTTP1}",
+        NOT_HTTP1.len()
+    );
+    let _ = runtime::timeout(PREFACE_TIMEOUT, async {
+        stream.write_all(answer.as_bytes()).await?;
+        stream.shutdown().await?;
+        tokio::io::copy(&mut stream.take(REFUSED_BYTES_MAX), &mut tokio::io::sink()).await
+    })
+    .await;
 }
 
 /// The protocol that the first bytes of a connection suggest.
