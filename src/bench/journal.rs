@@ -22,7 +22,7 @@ use std::path::Path;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-/// Outcome of a call.
+/// What the caller knows about the effect of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum CallOutcome {
@@ -152,7 +152,7 @@ pub enum KeyFinding {
 }
 
 impl Oracle {
-    /// Reads a journal.
+    /// Derives the expected content from a journal, whose last line may be incomplete.
     pub fn read(journal: impl BufRead) -> Result<Oracle, String> {
         let mut oracle = Oracle::default();
         let mut lines = journal.lines().enumerate().peekable();

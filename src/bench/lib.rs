@@ -20,12 +20,14 @@ mod job;
 mod journal;
 mod orders;
 mod pace;
+mod percentiles;
 mod processes;
 mod queue;
 mod record;
 #[cfg(feature = "peers")]
 mod redis;
 mod report;
+mod retry;
 mod sale;
 mod shop;
 mod stampede;

@@ -9,10 +9,11 @@ use futures::{StreamExt, TryStreamExt};
 use hdrhistogram::Histogram;
 use serde_json::json;
 use trivet_base::runtime::{Clock, sleep};
-use trivet_base::types::{Error, Kind, Result};
+use trivet_base::types::{Error, Result};
 use trivet_client::queue::{Job, NewJob, Queue, Take, Work};
 
-use super::view::Percentiles;
+use super::percentiles::Percentiles;
+use super::retry::retry_during_outage;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 use trivet_cli::common::time;
@@ -21,9 +22,6 @@ use trivet_cli::common::time;
 const BODY: &[u8] = &[b'x'; 100];
 /// A job waits this long before and after its effect, so that a killed worker leaves jobs in both states.
 const HALF_JOB: Duration = Duration::from_millis(5);
-/// How often a call is made at most, and the pause after a failure.
-const CALLS_MAX: usize = 30;
-const PAUSE: Duration = Duration::from_millis(200);
 
 /// Measures a queue, with jobs of 100 bytes.
 #[derive(Clone, Debug, clap::Args)]
@@ -125,15 +123,4 @@ async fn time_takes(queue: &Queue, jobs: u32, lease: Duration) -> Result<Percent
         queue.ack(&job.receipt()).await?;
     }
     Ok(Percentiles::from_histogram(&times))
-}
-
-/// Repeats a call during an outage. A repeat of the call must have no second effect.
-pub(super) async fn retry_during_outage<T, F: Future<Output = Result<T>>>(call: impl Fn() -> F) -> Result<T> {
-    for _ in 1..CALLS_MAX {
-        match call().await {
-            Err(error) if !matches!(error.kind(), Kind::Invalid | Kind::NotFound) => sleep(PAUSE).await,
-            result => return result,
-        }
-    }
-    call().await
 }

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use super::percentiles::Percentiles;
 use super::processes::ProcessUsage;
 use super::record::OperationFigures;
-use super::view::{Percentiles, ViewFigures};
+use super::view::ViewFigures;
 
 /// Result of a run.
 #[derive(Clone, Debug, serde::Serialize)]
@@ -33,7 +34,7 @@ pub struct BenchReport {
     pub client_cpu_s: f64,
 }
 
-/// Settings of a run.
+/// The options that a reader needs to repeat a run.
 #[derive(Clone, Debug, serde::Serialize)]
 pub struct RunSettings {
     /// Operations and their weights.

@@ -14,7 +14,7 @@ use trivet_base::types::{Action, Lookup, ReadLevel, Result, Row, Token, Transact
 use trivet_client::{Client, Table};
 
 use super::pace::{Length, LoadSchedule};
-use super::view::{Percentiles, histogram, micros};
+use super::percentiles::{Percentiles, histogram, micros};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 use trivet_cli::common::levels::parse_level;

@@ -8,7 +8,7 @@ use trivet_base::runtime::{Clock, sleep, timeout};
 use trivet_client::Client;
 use trivet_wire::admin::{RuleSwitch, RulesChange};
 
-use super::view::Percentiles;
+use super::percentiles::Percentiles;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 

@@ -24,7 +24,7 @@ pub enum BenchTarget {
     Trivet(Box<Trivet>),
     /// Trivet through unary calls.
     Unary(Box<Unary>),
-    /// etcd.
+    /// etcd through its gRPC API.
     #[cfg(feature = "peers")]
     Etcd(Etcd),
     /// Redis Cluster.

@@ -13,11 +13,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::try_join;
-use hdrhistogram::Histogram;
 use trivet_base::runtime::sleep;
 use trivet_base::types::{Error, ReadLevel, Reason, ScanBounds, Token};
 use trivet_client::{Client, Table};
 
+use super::percentiles::{Percentiles, histogram, micros};
 use super::workers::MeasuredRun;
 use super::workload::order;
 
@@ -38,31 +38,6 @@ pub struct ViewFigures {
     pub age: Percentiles,
     /// Time from the acknowledgement of an order to a list that contains it.
     pub own: Percentiles,
-}
-
-/// A distribution of durations.
-#[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize)]
-pub struct Percentiles {
-    /// Number of samples.
-    pub samples: u64,
-    /// Median in microseconds.
-    pub p50_us: u64,
-    /// 99th percentile in microseconds.
-    pub p99_us: u64,
-    /// Maximum in microseconds.
-    pub max_us: u64,
-}
-
-impl Percentiles {
-    /// The distribution of these times in microseconds.
-    pub(super) fn from_histogram(times: &Histogram<u64>) -> Percentiles {
-        Percentiles {
-            samples: times.len(),
-            p50_us: times.value_at_quantile(0.5),
-            p99_us: times.value_at_quantile(0.99),
-            max_us: times.max(),
-        }
-    }
 }
 
 /// Repeats both measurements until the run ends.
@@ -121,14 +96,4 @@ async fn own_orders(shared: &MeasuredRun, source: &Table, view: &Table) -> Resul
         sleep(OWN_EVERY).await;
     }
     Ok(Percentiles::from_histogram(&times))
-}
-
-/// An empty histogram of times in microseconds.
-pub(super) fn histogram() -> Histogram<u64> {
-    Histogram::new_with_bounds(1, super::record::LATENCY_US_MAX, 3).expect("the bounds are valid")
-}
-
-/// A time as a value of such a histogram.
-pub(super) fn micros(time: Duration) -> u64 {
-    u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
 }

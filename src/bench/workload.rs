@@ -188,7 +188,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// All kinds.
+    /// The kinds that `--mix` accepts.
     pub const ALL: [Kind; 10] = [
         Kind::Read,
         Kind::Write,

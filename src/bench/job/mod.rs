@@ -17,8 +17,8 @@ use trivet_client::orders::schema::PRODUCT_STOCK;
 
 use self::buyer::{Buyer, HOT_PRODUCT};
 use self::service::OrderConnection;
+use super::percentiles::{Percentiles, histogram, micros};
 use super::processes::{cpu_between, usage};
-use super::view::{Percentiles, histogram, micros};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 use trivet_cli::common::{files, time};

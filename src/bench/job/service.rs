@@ -21,7 +21,7 @@ use trivet_wire::proto::orders::v1::{
 };
 use trivet_wire::{CLASS_HEADER, Channel, USER_HEADER, error_of_status};
 
-use crate::queue::retry_during_outage;
+use crate::retry::retry_during_outage;
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
 
@@ -34,7 +34,7 @@ const STATS: &str = "/trivet.orders.v1.Orders/UserStats";
 /// A part of the message `Order`.
 #[derive(Clone, PartialEq, Message)]
 pub struct OrderSummary {
-    /// The id of the order.
+    /// As bytes, so that decoding allocates nothing.
     #[prost(bytes = "bytes", tag = "1")]
     pub order_id: Bytes,
     /// An `OrderStatus`.
@@ -105,7 +105,7 @@ impl OrderConnection {
         Ok(OrderConnection { channel, metadata, deadline: global.deadline, failures: RefCell::default() })
     }
 
-    /// Creates an order.
+    /// Creates an order without touching the stock.
     pub async fn create(&self, order: CreateOrderRequest) -> Result<SubmittedOrder> {
         self.call(CREATE, order).await
     }

@@ -24,7 +24,7 @@ const COLUMNS: [(&str, &str); 10] = [
     ("degraded", "degraded"),
 ];
 
-/// The figures of a sale.
+/// Counts what buyers and workers report, and remembers the winners for the proof.
 pub struct Board(Mutex<SaleFigures>);
 
 #[derive(Default)]

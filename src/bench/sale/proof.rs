@@ -6,7 +6,7 @@ use trivet_client::Table;
 use trivet_client::orders::schema::ORDERS;
 
 use super::shop::Shop;
-use crate::queue::retry_during_outage;
+use crate::retry::retry_during_outage;
 
 /// The state after a sale. Each list names buyers, sorted.
 #[derive(Clone)]

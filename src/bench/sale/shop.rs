@@ -25,7 +25,7 @@ use trivet_client::queue::{Job, NewJob, Queue, Work};
 use trivet_client::{Client, Table};
 
 use super::board::Board;
-use crate::queue::retry_during_outage;
+use crate::retry::retry_during_outage;
 use trivet_cli::common::exit::Ended;
 
 /// The name of the table and of the queue.
