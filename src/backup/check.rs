@@ -9,7 +9,8 @@ use futures::{StreamExt, stream};
 use indicatif::HumanBytes;
 
 use crate::error::{Cause, Result};
-use crate::manifest::{Backup, Backups, FileEntry, MANIFEST};
+use crate::listing::Backups;
+use crate::manifest::{Backup, FileEntry, MANIFEST};
 use crate::meter::Meter;
 use crate::place::{ListedFile, Place};
 use crate::rows;

@@ -3,7 +3,8 @@
 use std::collections::{BTreeSet, HashMap};
 
 use crate::error::{Cause, Result};
-use crate::manifest::{Backup, Backups, FileEntry};
+use crate::listing::Backups;
+use crate::manifest::{Backup, FileEntry};
 use crate::meter::Meter;
 use crate::rows::BackupReader;
 

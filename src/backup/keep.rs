@@ -14,7 +14,8 @@ use trivet_base::text;
 use trivet_base::types::show_duration_ms;
 
 use crate::error::Result;
-use crate::manifest::{Backup, Backups, MANIFEST, folder_time_ms};
+use crate::listing::Backups;
+use crate::manifest::{Backup, MANIFEST, folder_time_ms};
 use crate::meter::Meter;
 use crate::place::Place;
 

@@ -24,6 +24,7 @@
 //! | `seal` | JSON files with a checksum |
 //! | `manifest` | the contents of a backup, and which earlier backups it continues |
 //! | `order` | the order in which backups were taken |
+//! | `listing` | all backups of a place, and their chains |
 //! | `rows` | files of rows |
 //! | `cipher` | encrypts them |
 //! | `meter` | reports progress to the caller |
@@ -52,6 +53,7 @@ mod error;
 mod extras;
 mod hold;
 mod keep;
+mod listing;
 mod manifest;
 mod meter;
 mod order;
@@ -70,7 +72,8 @@ mod verify;
 
 pub use cipher::{PrivateKeys, PublicKey, parse_public_keys};
 pub use error::{BackupError, Cause};
-pub use manifest::{Backup, Backups, Manifest};
+pub use listing::Backups;
+pub use manifest::{Backup, Manifest};
 pub use meter::{Event, Meter};
 pub use place::{Credentials, Place};
 pub use restore::{Names, Restore, RestorePlan, RestoreRequest, Restored};

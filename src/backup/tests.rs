@@ -18,7 +18,8 @@ use trivet_wire::admin::{NewTable, NewView};
 
 use crate::cipher::{PrivateKeys, parse_public_keys};
 use crate::error::{Cause, Result};
-use crate::manifest::{Backup, Backups};
+use crate::listing::Backups;
+use crate::manifest::Backup;
 use crate::meter::Meter;
 use crate::place::{Credentials, Place};
 use crate::restore::{Restore, RestoreRequest};

@@ -5,7 +5,7 @@ use trivet_base::types::{Limits, Row};
 use crate::damage::DamageSurvey;
 use crate::error::{Cause, Result};
 use crate::extras::{self, Access, USERS};
-use crate::manifest::{Backups, none_in};
+use crate::listing::{Backups, none_in};
 use crate::meter::Meter;
 use crate::rows::BackupReader;
 

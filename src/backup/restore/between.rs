@@ -11,7 +11,8 @@ use super::state::{RowCoverage, StateAtMoment, TableAtMoment, time_of};
 use super::{Restore, RestoreRequest};
 use crate::error::{BackupError, Cause, Result};
 use crate::extras::{self, RULES, Rules};
-use crate::manifest::{Backup, Backups, TableSettings};
+use crate::listing::Backups;
+use crate::manifest::{Backup, TableSettings};
 use crate::time;
 
 /// The only release that has mirrors, but does not name them in its manifests.

@@ -17,7 +17,8 @@ use super::extras::PlannedExtras;
 use super::state::{StateAtMoment, is_replacement, time_of, with_sources};
 use super::{Restore, RestoreRequest, between};
 use crate::error::{BackupError, Cause, Result};
-use crate::manifest::{Backup, Backups, TableEntry, TableSettings, ViewEntry};
+use crate::listing::Backups;
+use crate::manifest::{Backup, TableEntry, TableSettings, ViewEntry};
 use crate::time;
 
 /// The tables that a restore of all tables leaves alone if the cluster has them, each with the reason.

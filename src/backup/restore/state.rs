@@ -12,7 +12,8 @@ use trivet_base::types::Timestamp;
 
 use super::RestoreRequest;
 use crate::error::{BackupError, Cause, Result};
-use crate::manifest::{Backup, Backups, TableEntry, TableSettings, ViewEntry, none_in};
+use crate::listing::{Backups, none_in};
+use crate::manifest::{Backup, TableEntry, TableSettings, ViewEntry};
 use crate::place::Place;
 use crate::time;
 

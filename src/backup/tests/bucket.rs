@@ -10,7 +10,7 @@ use tokio::net::{TcpListener, TcpStream};
 use trivet_base::runtime::{Clock, Task, spawn};
 use trivet_wire::admin::NewTable;
 
-use super::super::manifest::Backups;
+use super::super::listing::Backups;
 use super::super::place::{Credentials, Place};
 use super::super::take::BackupOptions;
 use super::chains::{assert_restorable, interrupt};

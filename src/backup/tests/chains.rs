@@ -10,7 +10,8 @@ use trivet_client::Client;
 use trivet_wire::admin::{NewTable, NewView};
 
 use super::super::cipher::parse_public_keys;
-use super::super::manifest::{self, Backup, Backups, MANIFEST_BYTES_MAX, Manifest, ManifestFault};
+use super::super::listing::Backups;
+use super::super::manifest::{self, Backup, MANIFEST_BYTES_MAX, Manifest, ManifestFault};
 use super::super::place::{Credentials, Place};
 use super::super::progress::{BackupProgress, BackupScope};
 use super::super::take::{BackupOptions, take_until};

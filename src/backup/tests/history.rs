@@ -6,9 +6,8 @@ use std::time::Duration;
 use trivet_base::types::{Partitioning, Timestamp};
 
 use super::super::keep::{is_chain_too_old, obsolete};
-use super::super::manifest::{
-    Backup, Backups, DamagedBackup, Manifest, TableEntry, TableSettings, folder_name, folder_time_ms,
-};
+use super::super::listing::{Backups, DamagedBackup};
+use super::super::manifest::{Backup, Manifest, TableEntry, TableSettings, folder_name, folder_time_ms};
 use super::super::rows::encode_file;
 use crate::time::show_time_ms;
 
