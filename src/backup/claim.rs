@@ -26,7 +26,7 @@ const PREFIX: &str = ".writer-";
 const CLAIM_BYTES_MAX: u64 = 4_096;
 /// How often a process tries if it meets another one that starts at the same time.
 const ATTEMPTS_MAX: u32 = 5;
-/// Longest random pause between these attempts, in milliseconds.
+/// Longest random pause between two attempts to claim a place, in milliseconds.
 const PAUSE_MS_MAX: u64 = 1_000;
 
 /// A process on a machine.

@@ -55,7 +55,7 @@ pub struct BackupRun<'a> {
     pub client: &'a Client,
     /// Where the backup is written.
     pub place: &'a Place,
-    /// The claim to the place.
+    /// Keeps other processes from writing to the place. The run confirms it before it writes the manifest.
     pub claim: &'a PlaceClaim<'a>,
     /// Receives the notes and the current activity.
     pub meter: &'a Meter,

@@ -50,7 +50,7 @@ pub struct BackupError {
 }
 
 impl BackupError {
-    /// An error with this cause and its description.
+    /// An error whose text is only `description`. Callers further up can add a subject and advice.
     pub fn new(cause: Cause, description: impl Into<String>) -> BackupError {
         BackupError { cause, context: String::new(), description: description.into(), advice: String::new() }
     }

@@ -80,7 +80,7 @@ pub struct TableEntry {
     pub name: String,
     /// The table's id. A table that was dropped and created again has another one.
     pub id: u32,
-    /// The settings of the table.
+    /// A restore creates the table with these settings.
     pub settings: TableSettings,
     /// The backup whose state of this table the files change. `None`: the files contain all rows.
     pub continues: Option<String>,
@@ -101,7 +101,7 @@ pub struct TableSettings {
     pub replication: u32,
     /// Read replicas per shard.
     pub read_replicas: u32,
-    /// The zone of the read replicas.
+    /// The zone in which the read replicas must lie. A restore ignores it if the table has none.
     pub read_replica_zone: Option<String>,
     /// How long replaced versions stay readable, in milliseconds.
     pub history_ms: u64,
@@ -240,7 +240,7 @@ impl Backup {
         self.manifest.files()
     }
 
-    /// The table with this name.
+    /// Finds a table by the name that it had in this backup. `None` for a view.
     pub fn table(&self, name: &str) -> Option<&TableEntry> {
         self.manifest.tables.iter().find(|table| table.name == name)
     }

@@ -45,7 +45,7 @@ pub struct FileContent {
     pub written_ms: u64,
 }
 
-/// A file in a listing.
+/// The metadata of a file, which a listing returns without a download.
 #[derive(Clone, Copy, Debug)]
 pub struct ListedFile {
     /// The length of the file.

@@ -314,6 +314,7 @@ impl BackupCommand<'_> {
             return Ok(Some("it had other tables".to_owned()));
         }
 
+        // Files may have been lost since the interruption, both in the earlier backups and in this one.
         let mut checker = ChainChecker::new(self.place, self.meter);
         for table in &manifest.tables {
             let Some(base) = &table.continues else { continue };

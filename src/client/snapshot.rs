@@ -187,7 +187,7 @@ fn probes(tables: Vec<SnapshotTable>, names: &[String]) -> Result<Vec<ShardProbe
     Ok(found)
 }
 
-/// The reads of a client.
+/// Lets the client choose a snapshot itself, for nodes of version 0.1.0.
 struct ClientReads {
     core: Arc<Core>,
     origin: CallOrigin,

@@ -190,7 +190,7 @@ pub fn fewer_replicas(name: &str) -> String {
     format!("this cluster has too few nodes for the replicas that {name} had, so it gets the default number")
 }
 
-/// The limit that a row exceeds.
+/// Names the first setting that is too low for a row, and the value that it needs. `None` if the row fits.
 fn excess(row: &Row, limits: &Limits) -> Option<String> {
     let key = row.key.len();
     let value = row.value.as_ref().map_or(0, |value| value.len());

@@ -75,7 +75,7 @@ pub struct Names {
     aside: String,
 }
 
-/// A table of a plan.
+/// A table that the restore creates, and the backups that contain its rows.
 pub struct PlannedTable<'a> {
     /// The table's names before, during and after the restore.
     pub names: Names,
@@ -93,7 +93,7 @@ pub struct PlannedTable<'a> {
     pub rows: u64,
 }
 
-/// A view of a plan.
+/// A view that the restore creates. The cluster builds its rows, because a backup contains none.
 pub struct PlannedView {
     /// The view's names before, during and after the restore.
     pub names: Names,
@@ -320,6 +320,8 @@ impl<'a> RestorePlan<'a> {
                 self.notes.push(format!("{name} may lack rows, because its link had not finished copying"));
             }
 
+            // The staging name depends on the files, the moment and the settings. So only the same restore resumes a
+            // half-filled table.
             let chain = backups.chain(source.backup, &source.entry.name)?;
             let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());
             let files = files.collect::<String>();
@@ -455,7 +457,7 @@ impl<'a> RestorePlan<'a> {
     }
 }
 
-/// The note about these tables of the cluster, which the backup lacks. It omits [`INTERNAL_TABLES`] and the tables of restores.
+/// The note about tables of the cluster that the backup lacks. It omits [`INTERNAL_TABLES`] and the tables of restores.
 fn kept_note<'n>(tables: impl Iterator<Item = &'n str>) -> Option<String> {
     let queue_prefix = table_of_queue("");
     let mut kept: Vec<String> = tables

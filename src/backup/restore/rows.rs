@@ -41,7 +41,7 @@ pub struct ChainReader<'a> {
 }
 
 impl<'a> ChainReader<'a> {
-    /// Reads the changes of a table.
+    /// Makes the first pass. It keeps every changed key in memory, with its newest version.
     pub async fn read_changes(job: &'a Restore<'a>, table: &'a PlannedTable<'a>) -> Result<ChainReader<'a>> {
         let is_whole = table.chain.first().is_some_and(|(_, first)| first.continues.is_none());
         assert!(is_whole, "a chain begins with all rows");

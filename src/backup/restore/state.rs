@@ -35,7 +35,7 @@ pub struct StateAtMoment<'a> {
     pub absent: Vec<(String, String)>,
 }
 
-/// A table at a moment.
+/// A table that existed at the restored moment, and where its rows of that moment are.
 pub struct TableAtMoment<'a> {
     /// The table's name in its last backup up to the moment.
     pub name: String,
@@ -126,7 +126,7 @@ impl<'a> StateAtMoment<'a> {
         }
     }
 
-    /// The state in one backup.
+    /// The state at exactly the version of a backup. `earlier` only serves to report the tables that have gone.
     fn in_backup(backup: &'a Backup, earlier: &[&'a Backup]) -> StateAtMoment<'a> {
         let source = |entry: &'a TableEntry| TableAtMoment::exactly(&entry.name, backup, entry, backup.version);
         let mut absent = Vec::new();

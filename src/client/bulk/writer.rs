@@ -28,7 +28,7 @@ pub struct RowWriter {
 }
 
 impl RowWriter {
-    /// A writer to a table of this client.
+    /// A writer that computes times to live by `clock`. It uses `client` to compare that clock with the cluster's.
     pub fn new(client: &Client, table: Table, clock: Clock) -> RowWriter {
         RowWriter { client: client.clone(), table, clock, skips_default_ttl: false, ahead_ms: OnceCell::new() }
     }

@@ -21,7 +21,7 @@ type FlightKey = (Arc<str>, Bytes);
 #[derive(Clone, Default)]
 pub(crate) struct Flights(Arc<Mutex<BTreeMap<FlightKey, FlightWaiter>>>);
 
-/// The result of a flight.
+/// The value or error that all callers of a flight receive.
 #[derive(Clone)]
 pub(super) struct FlightResult {
     pub(super) result: Result<Loaded, LoadError>,
@@ -44,7 +44,7 @@ pub(super) struct Flight {
     ended: watch::Sender<Option<FlightResult>>,
 }
 
-/// Receives the result of a flight.
+/// A caller's handle to a flight. Dropping it does not stop the load.
 #[derive(Clone)]
 pub(super) struct FlightWaiter(watch::Receiver<Option<FlightResult>>);
 

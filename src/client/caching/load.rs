@@ -25,7 +25,7 @@ const CLAIMS_MAX: usize = 8;
 type LoaderFailure = Box<dyn std::error::Error + Send + Sync>;
 pub(super) type Loader = BoxFuture<'static, Result<Option<Bytes>, LoaderFailure>>;
 
-/// The load of one key.
+/// The state of a flight's task. It owns its data, because the task outlives cancelled callers.
 pub(super) struct KeyLoad {
     /// A handle with linearizable reads.
     pub(super) table: Table,

@@ -41,7 +41,7 @@ const OVERHEAD_BYTES: usize = 256;
 /// Expected size of an entry, in bytes. Determines how much memory the cache reserves for its index.
 const ENTRY_BYTES: usize = 1_024;
 
-/// A key of a table.
+/// Identifies an entry. It has the table's id, because a name can pass to another table.
 pub(crate) type Key = (TableId, Bytes);
 /// The answer to a read of one key.
 pub(crate) type Found = Answer<Option<Versioned>>;

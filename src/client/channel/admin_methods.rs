@@ -76,7 +76,7 @@ impl Connection {
         Ok(self.send(request, CallKind::Read, deadline).await?.into())
     }
 
-    /// Splits a shard.
+    /// Like [`Admin::split_shard`](crate::Admin::split_shard), in one attempt at this node.
     pub async fn split_shard(
         &self,
         shard: ShardId,
@@ -171,7 +171,7 @@ impl Connection {
         self.send(request, CallKind::Write, deadline).await.map(drop)
     }
 
-    /// Creates a table.
+    /// Like [`Admin::create_table`](crate::Admin::create_table), in one attempt at this node.
     pub async fn create_table(&self, table: NewTable, deadline: Instant) -> Result<TableDetails> {
         self.send_create_table(table.encode(), deadline).await
     }
@@ -184,7 +184,7 @@ impl Connection {
         self.send(request, CallKind::Write, deadline).await?.try_into()
     }
 
-    /// Drops a table.
+    /// Like [`Admin::drop_table`](crate::Admin::drop_table), in one attempt at this node.
     pub async fn drop_table(&self, name: &str, dry_run: bool, deadline: Instant) -> Result<()> {
         self.send_drop_table(v1::DropTableRequest { name: name.to_owned(), dry_run, accept_loss: false }, deadline)
             .await
@@ -194,7 +194,7 @@ impl Connection {
         self.send_change_of_name(request, deadline).await.map(drop)
     }
 
-    /// Changes a table.
+    /// Like [`Admin::alter_table`](crate::Admin::alter_table), in one attempt at this node.
     pub async fn alter_table(&self, change: TableChange, deadline: Instant) -> Result<TableDetails> {
         self.send_alter_table(change.into(), deadline).await
     }
@@ -225,7 +225,7 @@ impl Connection {
         answer.tables.into_iter().map(TryInto::try_into).collect()
     }
 
-    /// Creates a view.
+    /// Like [`Admin::create_view`](crate::Admin::create_view), in one attempt at this node.
     pub async fn create_view(&self, view: NewView, deadline: Instant) -> Result<ViewDetails> {
         self.send(view.encode(), CallKind::Write, deadline).await?.try_into()
     }

@@ -269,8 +269,7 @@ impl CallsInFlight {
         }
     }
 
-    /// Fails all queued calls, because the node cannot be reached. New calls fail as well until [`CallsInFlight::accept`] is
-    /// called.
+    /// Fails all queued calls, because the node cannot be reached. New calls fail as well until [`Self::accept`].
     pub(super) fn refuse(&self, error: Error) {
         let mut state = self.state.lock();
         state.refusal = Some(error.clone());

@@ -16,8 +16,8 @@
 //! fails, calls fail at once until an attempt succeeds. If calls time out and the node sends no other responses either,
 //! the node counts as unhealthy for a short time, and the client prefers other nodes.
 //!
-//! Other calls are unary: `unary` sends the data calls of clients without pipelining, and `admin_calls` sends administrative
-//! requests. `admin_methods` offers some of these requests as methods of [`Connection`].
+//! Other calls are unary: `unary` sends the data calls of clients without pipelining, and `admin_calls` sends
+//! administrative requests. `admin_methods` offers some of these requests as methods of [`Connection`].
 //!
 //! This module does not select the node and does not retry. The [`Client`](crate::Client) does both.
 

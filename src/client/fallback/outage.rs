@@ -12,7 +12,7 @@ const TRY_EVERY: Duration = Duration::from_secs(1);
 /// A read that waited for less time than this says nothing about the shard if it fails.
 const WAITED_MIN: Duration = Duration::from_millis(100);
 
-/// The outages of a shard. Reads that need the leader can fail while other reads succeed, so each [`Freshness`] has its own.
+/// The outages of a shard, one for each [`Freshness`]: reads that need the leader can fail while others succeed.
 #[derive(Debug, Default)]
 pub(crate) struct Outages {
     /// When a read may try the shard again.

@@ -71,7 +71,7 @@ pub enum CheckedOut {
     Ordered(Box<Created>),
     /// Too few pieces of a product are left. If several products are short, this is the first by id.
     Short {
-        /// The id of the product.
+        /// The product's key in the table `product_stock`.
         product_id: String,
         /// The number of pieces in all items with this product.
         wanted: u64,

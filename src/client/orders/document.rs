@@ -37,7 +37,7 @@ const CREATED_AHEAD_MAX_MS: u64 = 86_400_000;
 /// One item of an order. Its own fields are in those of the order: see [`OwnFields::of_item`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Item {
-    /// The id of the product.
+    /// Names the product. A checkout takes the stock under this key.
     pub product_id: String,
     /// The number of pieces.
     pub quantity: u32,
@@ -72,7 +72,7 @@ pub struct Order {
     pub order_id: String,
     /// The submitter's own unique name for the order, such as the number of a cart.
     pub business_key: String,
-    /// The id of the user.
+    /// The buyer. The views of lists and totals group the orders by this field.
     pub user_id: String,
     /// The status that the last step has led to.
     pub status: Status,
@@ -161,7 +161,7 @@ impl Order {
 pub struct Submission {
     /// The submitter's own unique name for the order, such as the number of a cart.
     pub business_key: String,
-    /// The id of the user.
+    /// The buyer, in 1 to [`ID_BYTES_MAX`] bytes.
     pub user_id: String,
     /// The total amount. It need not be the sum of the prices of the items.
     pub amount: Amount,

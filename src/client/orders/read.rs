@@ -61,7 +61,7 @@ pub struct ReadParams {
 /// A request for a page of a user's orders.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct ListParams {
-    /// The id of the user.
+    /// The buyer whose orders are listed. An unknown one has an empty list.
     pub user_id: String,
     /// Return only orders in one of these statuses; if empty, all orders.
     pub statuses: Vec<Status>,
@@ -100,7 +100,7 @@ pub struct Listed {
 /// The number and the total amount of a user's orders.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UserStats {
-    /// The id of the user.
+    /// The buyer, as the request has named them.
     pub user_id: String,
     /// Number of orders that are neither cancelled nor refunded.
     pub orders: u64,

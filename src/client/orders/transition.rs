@@ -35,7 +35,7 @@ const UNCONFIRMED: ReadLevel = ReadLevel::AtLeast(Token { timestamp: Timestamp::
 /// A request to change the status of an order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TransitionParams {
-    /// The id of the order.
+    /// The order to change. It must not be archived.
     pub order_id: String,
     /// The new status, with the request id and the texts for the trace.
     pub step: Move,

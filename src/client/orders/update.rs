@@ -14,7 +14,7 @@ use super::steps::{self, Steps};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Update {
-    /// The id of the order.
+    /// The order to change. It must not be archived.
     pub order_id: String,
     /// Identifies the request when it is repeated. It must be unique within the order.
     pub request_id: String,
@@ -52,7 +52,7 @@ impl Update {
         Update { to: Some(place.to_owned()), ..self }
     }
 
-    /// Refunds this part of the amount.
+    /// Adds a partial refund, which lowers [`Order::amount`]. The order must be paid.
     pub fn refunding(self, part: Amount) -> Update {
         Update { refund: Some(part), ..self }
     }

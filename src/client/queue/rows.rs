@@ -33,7 +33,7 @@ pub(super) const NEVER_MS: u64 = 10u64.pow(TIME_DIGITS as u32) - 1;
 pub(super) struct Lane(pub(super) usize);
 
 impl Lane {
-    /// The lane of a job.
+    /// Hashes the tag of a job's key, so jobs with the same tag share a lane.
     pub(super) fn for_job(key: &str) -> Lane {
         Lane(crc32fast::hash(tag(key.as_bytes())) as usize % LANES)
     }
@@ -62,7 +62,7 @@ pub(super) struct Schedule {
 }
 
 impl Schedule {
-    /// The key of a position.
+    /// The key of the index row at a position. The time has a fixed width, so the keys sort by due time.
     pub(super) fn key(self, position: &SchedulePosition) -> Bytes {
         let SchedulePosition { due_ms, key } = position;
         match self.priority {
@@ -161,7 +161,7 @@ fn priority_key(job: &Job) -> Option<Bytes> {
     })
 }
 
-/// Decodes a job's row.
+/// Splits a job's row into summary and body. The job keeps the row, whose version its next step tests.
 pub(super) fn decode(key: &str, row: Versioned) -> Result<Job> {
     let end = row.value.iter().position(|byte| *byte == b'\n').ok_or_else(|| foreign(&job_key(key)))?;
     let JobSummary { state, due_ms, attempts, attempts_max, token, error, priority, .. } =

@@ -47,7 +47,7 @@ struct AssumedFloor<'a> {
     floor: Floor,
 }
 
-/// The jobs of a transaction.
+/// The jobs that each attempt adds to the caller's transaction, and the floors that it assumes for them.
 struct TransactionJobs<'a> {
     /// Each job with the index of its lane in `lanes`.
     jobs: Vec<(Job, usize)>,

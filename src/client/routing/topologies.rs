@@ -84,6 +84,7 @@ impl Topologies {
             closed: CancellationToken::new(),
         });
 
+        // The nodes may still be starting. But a retry cannot correct a wrong cluster or a refused identity.
         let mut pauses = Backoff::new(PAUSE_FIRST, PAUSE_LONGEST);
         while let Err(error) = topologies.fetch(deadline).await {
             let pause = pauses.next();

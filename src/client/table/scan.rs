@@ -68,6 +68,7 @@ impl Scan {
             return Err(Error::internal("the scan does not advance: its cursor came back unchanged"));
         }
 
+        // The cursor moves only after a page has arrived, so the caller can repeat a failed request.
         self.request.cursor = page.body.cursor.clone();
         self.done = page.body.cursor.is_none();
 

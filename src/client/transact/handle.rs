@@ -92,7 +92,7 @@ impl Tx {
         self.push(table, key.into(), Action::Put { value: value.into(), ttl_ms: Some(millis(ttl)) });
     }
 
-    /// Deletes a key.
+    /// Deletes a key at the commit. The key need not exist.
     pub fn delete(&self, table: &str, key: impl Into<Bytes>) {
         self.push(table, key.into(), Action::Delete);
     }
