@@ -1,6 +1,6 @@
 //! Sends messages to the other nodes, and knows their addresses.
 //!
-//! - `connections`: sends the messages of all Raft groups to each peer as frames on one multiplexed stream.
+//! - `connections`: the other nodes, with one connection to each. `frames` sends the messages of all Raft groups on it.
 //! - `snapshots`: transfers of snapshots, on connections of their own, so that they delay no heartbeat.
 //! - [`ask`]: infrequent requests, as unary calls; `calls` sends them.
 //! - `addresses`: the addresses at which a node can be reached.
@@ -25,6 +25,7 @@ mod connections;
 #[cfg(test)]
 pub(crate) mod fake;
 mod former_names;
+mod frames;
 pub mod metrics;
 mod snapshots;
 
