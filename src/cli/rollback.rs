@@ -47,7 +47,7 @@ pub struct Args {
     #[arg(long, group = "keys")]
     all: bool,
     /// The version or time to restore
-    #[arg(long, value_name = "VERSION|TIME", value_parser = parse_moment)]
+    #[arg(long, value_name = "VERSION|TIME", value_parser = parse_target)]
     to: Timestamp,
     /// Show the current and the restored state; change nothing
     #[arg(long)]
@@ -58,7 +58,7 @@ pub struct Args {
 }
 
 /// Refuses a year. As a version it lies before all writes, so the rollback would delete the keys.
-fn parse_moment(text: &str) -> Result<Timestamp, String> {
+fn parse_target(text: &str) -> Result<Timestamp, String> {
     match time::parse_version_or_time(text)? {
         Timestamp(year @ 1970..=2200) => Err(format!(
             "{year} looks like a year, but a number is a version: write a time like {year}-01-31T12:00:00Z"

@@ -23,6 +23,8 @@ Examples:
 pub const NOTES: &str = "\
 Commands that read or write data take a TABLE, then a KEY. You can connect to any node of the cluster.
 
+A TIME is written like 2026-01-31T12:00:00Z. A day such as 2026-01-31 means its start in UTC.
+
 Exit codes:
   0 done   1 failed   2 wrong usage   3 not found, or a condition did not hold
   4 unavailable, timed out or outcome unknown   5 cluster not healthy

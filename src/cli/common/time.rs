@@ -1,9 +1,15 @@
 //! Parses and prints times.
+//!
+//! All options read a time with [`parse_moment_ms`]. Files use the stricter [`parse_time_ms`].
 
 use chrono::{DateTime, SecondsFormat, Utc};
 use trivet_base::types::Timestamp;
-#[allow(unused_imports, reason = "the fuzz targets compile this file on its own")]
 pub use trivet_base::types::{parse_duration, show_duration_ms};
+
+/// The forms of a moment, for errors.
+const MOMENT_EXAMPLES: &str = "2026-01-31T12:00:00Z, 2026-01-31T12:00:00.250+02:00 or 2026-01-31";
+/// The time of the greatest version, in milliseconds since 1970.
+const VERSION_MS_MAX: u64 = u64::MAX >> u16::BITS;
 
 /// The value of `restore --as-of`. For the backups of a mirror, a time and a version differ even if they give one number.
 #[derive(Clone, Copy, Debug)]
@@ -16,18 +22,26 @@ pub struct AsOf {
 
 /// Like [`parse_version_or_time`], and keeps which of them the text is.
 pub fn parse_as_of(text: &str) -> Result<AsOf, String> {
-    Ok(AsOf { version: parse_version_or_time(text)?, is_time: parse_rfc3339(text).is_some() })
+    if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Ok(AsOf { version: parse_version(text)?, is_time: false });
+    }
+
+    let Some(ms) = parse_moment_ms(text).ok().filter(|ms| *ms < VERSION_MS_MAX) else {
+        return Err(format!("'{text}' is neither a version (a number) nor a time such as {MOMENT_EXAMPLES}"));
+    };
+    Ok(AsOf { version: Timestamp::from_millis(ms + 1).previous(), is_time: true })
 }
 
-/// Parses a version, or a time in RFC 3339 form. A time means the newest possible version of that millisecond.
+/// Parses a version or a moment. A moment means the newest possible version of its millisecond.
 pub fn parse_version_or_time(text: &str) -> Result<Timestamp, String> {
-    if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) {
-        return parse_version(text);
-    }
-    let ms = parse_rfc3339(text).ok_or_else(|| {
-        format!("'{text}' is neither a version (a number) nor a time such as 2026-01-31T12:00:00Z or 2026-01-31T12:00:00.250+02:00")
-    })?;
-    Ok(Timestamp::from_millis(ms + 1).previous())
+    Ok(parse_as_of(text)?.version)
+}
+
+/// Parses a moment into milliseconds since 1970: a time in RFC 3339 form, or a day, which means its start in UTC.
+pub fn parse_moment_ms(text: &str) -> Result<u64, String> {
+    parse_time_ms(text)
+        .or_else(|_| parse_time_ms(&format!("{text}T00:00:00Z")))
+        .map_err(|_| format!("'{text}' is not a time: write it like {MOMENT_EXAMPLES}"))
 }
 
 /// Parses a time in RFC 3339 form into milliseconds since 1970. Also accepts the years after 9999, which
@@ -101,11 +115,19 @@ mod tests {
     }
 
     #[test]
+    fn a_day_is_a_time_and_a_number_is_a_version() {
+        assert_eq!(parse_moment_ms("1970-01-02"), Ok(86_400_000));
+        assert!(parse_as_of("2026-01-31").expect("a day").is_time);
+        assert!(!parse_as_of("20260131").expect("a version").is_time);
+    }
+
+    #[test]
     fn a_point_in_time_includes_all_versions_written_in_its_millisecond() {
         let at = parse_version_or_time("2000-02-29T23:59:59.500Z").expect("a time");
         assert_eq!((at.millis(), at.counter()), (951_868_799_500, u16::MAX));
         assert_eq!(parse_version_or_time("77"), Ok(Timestamp(77)));
         assert!(parse_version_or_time("yesterday").is_err());
+        assert!(parse_version_or_time("+20000-01-01T00:00:00Z").is_err(), "no version has this time");
         assert!(parse_version_or_time("99999999999999999999999").is_err());
     }
 }

@@ -228,7 +228,7 @@ fn parse_fields(text: &str) -> Result<OwnFields, String> {
 /// Parses the time of an order into milliseconds since 1970. A number is read as seconds, as milliseconds or as a
 /// version, whichever gives a time in [`PLAUSIBLE_TIMES_MS`]. At most one of them does.
 fn parse_created(text: &str) -> Result<u64, String> {
-    let Ok(number) = text.parse::<u64>() else { return time::parse_time_ms(text) };
+    let Ok(number) = text.parse::<u64>() else { return time::parse_moment_ms(text) };
     let readings = [number.saturating_mul(1_000), number, Timestamp(number).millis()];
     readings.into_iter().find(|ms| PLAUSIBLE_TIMES_MS.contains(ms)).ok_or_else(|| {
         format!("'{text}' is not a time in seconds or milliseconds since 1970: write it like 2026-01-31T12:00:00Z")

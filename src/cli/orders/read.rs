@@ -65,10 +65,10 @@ pub struct List {
     #[arg(long, value_name = "STATUS", value_parser = super::parse_status)]
     status: Vec<Status>,
     /// Only orders created at or after this time: 2026-01-31T12:00:00Z, or a day in UTC such as 2026-01-31
-    #[arg(long, value_name = "TIME", value_parser = parse_time_or_day)]
+    #[arg(long, value_name = "TIME", value_parser = time::parse_moment_ms)]
     since: Option<u64>,
     /// Only orders created before this time, or before this day begins
-    #[arg(long, value_name = "TIME", value_parser = parse_time_or_day)]
+    #[arg(long, value_name = "TIME", value_parser = time::parse_moment_ms)]
     until: Option<u64>,
     /// Maximum number of orders to show
     #[arg(long, value_name = "N", default_value_t = LIMIT_DEFAULT, value_parser = clap::value_parser!(u64).range(1..))]
@@ -107,11 +107,6 @@ pub struct Product {
     product: String,
     #[command(flatten)]
     freshness: Freshness,
-}
-
-/// Parses a time, or a day, which means its start in UTC.
-fn parse_time_or_day(text: &str) -> Result<u64, String> {
-    time::parse_time_ms(&format!("{text}T00:00:00Z")).or_else(|_| time::parse_time_ms(text))
 }
 
 /// Connects to the cluster to read a view. Refuses a view that would give wrong answers.

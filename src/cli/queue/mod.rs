@@ -162,7 +162,7 @@ pub struct Reschedule {
     #[arg(long, value_name = "DURATION", group = "change", value_parser = time::parse_duration)]
     after: Option<Duration>,
     /// The job is due at this time, such as 2027-01-31T08:00:00Z; a time in the past means at once
-    #[arg(long, value_name = "TIME", group = "change", conflicts_with = "after", value_parser = time::parse_time_ms)]
+    #[arg(long, value_name = "TIME", group = "change", conflicts_with = "after", value_parser = time::parse_moment_ms)]
     at: Option<u64>,
     /// The new priority, from 0 to 9
     #[arg(long, value_name = "N", group = "change")]
