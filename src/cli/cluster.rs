@@ -12,7 +12,7 @@ use super::capacity::{self, Capacity};
 use super::render::{self, PauseAction};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// Poll interval of `cluster status --wait` and `cluster balance --wait`.
 const POLL_EVERY: Duration = Duration::from_millis(200);
@@ -34,10 +34,10 @@ pub enum Verb {
 /// With --wait the command returns when nothing is left to move; it exits with 5 if that takes longer.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet cluster balance\n  trivet cluster balance --wait 5m")]
+#[command(mut_arg("wait", describe_wait("Wait up to this long until nothing is left to move", None)))]
 pub struct Balance {
-    /// Wait up to this long until nothing is left to move
-    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Pauses automatic balancing until `cluster resume`.
@@ -75,10 +75,13 @@ pub struct Upgrade {
 /// Shows nodes, tables and problems. Exits with 5 if the cluster is not healthy.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet cluster status\n  trivet cluster status --wait 60s")]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Wait up to this long until the cluster is healthy and all new replicas are complete", None)
+))]
 pub struct Status {
-    /// Wait up to this long until the cluster is healthy and all new replicas are complete
-    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Runs a `cluster` subcommand.
@@ -136,7 +139,7 @@ fn outdated_nodes(nodes: &[NodeDetails]) -> Option<String> {
 
 async fn balance(args: &Balance, global: &Global) -> Ended {
     let admin = global.connect().await?.admin();
-    let attempts = Attempts::within(&Clock::system(), args.wait.unwrap_or_default(), POLL_EVERY);
+    let attempts = Attempts::within(&Clock::system(), args.wait.limit_or_zero(), POLL_EVERY);
     let seen = attempts.poll(|| admin.balance(), |seen| seen.as_ref().is_ok_and(|report| report.settled)).await?;
 
     if global.json() {
@@ -144,7 +147,7 @@ async fn balance(args: &Balance, global: &Global) -> Ended {
     } else {
         say_text!("{}", render::balance(&seen));
     }
-    Ok(if args.wait.is_some() && !seen.settled { Exit::Unhealthy } else { Exit::Ok })
+    Ok(if args.wait.limit().is_some() && !seen.settled { Exit::Unhealthy } else { Exit::Ok })
 }
 
 async fn set_balancing(action: PauseAction, dry_run: bool, global: &Global) -> Ended {
@@ -169,7 +172,7 @@ async fn status(args: &Status, global: &Global) -> Ended {
         Ok(status) => status.is_complete(),
         Err(stop) => stop.exit != Exit::Unavailable,
     };
-    let attempts = Attempts::within(&Clock::system(), args.wait.unwrap_or_default(), POLL_EVERY);
+    let attempts = Attempts::within(&Clock::system(), args.wait.limit_or_zero(), POLL_EVERY);
     let seen = attempts.poll(|| read_status(global), is_final).await?;
 
     if global.json() {
@@ -181,7 +184,7 @@ async fn status(args: &Status, global: &Global) -> Ended {
     // Moves alone are no fault. But a caller that has waited must not rely on copies that do not exist yet.
     let risks = [ProblemCode::ZoneCritical, ProblemCode::ReplicasMissing].map(ProblemCode::as_str);
     let is_critical = seen.findings.iter().any(|problem| risks.contains(&problem.code.as_str()));
-    let has_waited_in_vain = args.wait.is_some() && is_critical && !seen.is_complete();
+    let has_waited_in_vain = args.wait.limit().is_some() && is_critical && !seen.is_complete();
     Ok(if seen.healthy && !has_waited_in_vain { Exit::Ok } else { Exit::Unhealthy })
 }
 

@@ -13,6 +13,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::signals::Signals;
 use crate::common::supervisor::CommandEnd;
+use crate::common::wait::{WaitArgs, describe_wait};
 use crate::common::{text, time};
 
 /// Pause before `--wait` tries again during an outage.
@@ -34,15 +35,18 @@ pub enum Verb {
 /// `trivet` passes signals on to the command, and holds the lease until all processes of the command have ended.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet lease run nightly-report --wait 1m -- ./report.sh")]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Wait this long if the lease is busy or the cluster is unavailable", Some("0s"))
+))]
 pub struct Run {
     /// Name of the lease
     name: String,
     /// If this process ends without releasing the lease, the lease is free after at most this time
     #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = time::parse_duration)]
     lease: Duration,
-    /// Wait this long if the lease is busy or the cluster is unavailable
-    #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = time::parse_duration)]
-    wait: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Name of the holder that others see [default: HOST:PID]
     #[arg(long, value_name = "NAME")]
     holder: Option<String>,
@@ -83,7 +87,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
 async fn hold(args: Run, global: &Global) -> Ended {
     let clock = Clock::system();
-    let until = clock.now() + args.wait.min(LEASE_MAX);
+    let until = clock.now() + args.wait.limit_or_zero().min(LEASE_MAX);
     let attempts = Attempts::until(&clock, until, RETRY_AFTER);
     let end = attempts.retry(|| try_to_hold(&args, until, global), |stop| stop.exit == Exit::Unavailable).await?;
 

@@ -1,7 +1,5 @@
 //! The command `shard merge`, which merges two adjacent shards.
 
-use std::time::Duration;
-
 use trivet_base::runtime::{Attempts, Clock};
 use trivet_base::types::{Reason, ShardId};
 use trivet_client::Client;
@@ -10,7 +8,8 @@ use super::render;
 use super::shard::{POLL_EVERY, table_of};
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
-use crate::common::{rights, time};
+use crate::common::rights;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// Merges a shard with the adjacent shard on its right while both serve. Data is copied only if replicas of the right
 /// shard must first move to the nodes of the left one.
@@ -23,22 +22,25 @@ use crate::common::{rights, time};
 #[command(
     after_help = "Examples:\n  trivet shard merge 3 7 --wait 1m\n  trivet shard merge 3 7 --dry-run\n\n`trivet shard list` shows which shards own adjacent ranges."
 )]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Wait up to this long until the merge is done; exits with 4 if it takes longer", None)
+))]
 pub struct Merge {
     /// Id of the left shard, as shown by `shard list`
     left: u64,
     /// Id of the adjacent shard on its right
     right: u64,
-    /// Wait up to this long until the merge is done; exits with 4 if it takes longer
-    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration, conflicts_with = "dry_run")]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Show what would be done; change nothing
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["wait", "timeout"])]
     dry_run: bool,
 }
 
 /// Runs `shard merge`.
 pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
-    if args.wait.is_some() {
+    if args.wait.limit().is_some() {
         rights::require_monitor(client).await?;
     }
 
@@ -47,7 +49,7 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
     let mut shard = client.admin().merge_shards(left, right, args.dry_run).await?;
 
     let mut done = false;
-    if let Some(timeout) = args.wait {
+    if let Some(timeout) = args.wait.limit() {
         let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
         loop {
             // Request the merge again in every round, because the cluster aborts a merge if a replica fails during it.
@@ -83,5 +85,5 @@ pub async fn run(args: &Merge, client: &Client, global: &Global) -> Ended {
             say!("shard {left} is absorbing shard {right}; `trivet shard list` shows the result");
         }
     }
-    Ok(if args.wait.is_some() && !done { Exit::Unavailable } else { Exit::Ok })
+    Ok(if args.wait.limit().is_some() && !done { Exit::Unavailable } else { Exit::Ok })
 }

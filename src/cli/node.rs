@@ -10,7 +10,8 @@ use trivet_client::Client;
 use super::render;
 use crate::common::exit::{Ended, Exit};
 use crate::common::global::Global;
-use crate::common::{rights, time};
+use crate::common::rights;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// Poll interval of the subcommands that wait.
 const POLL_EVERY: Duration = Duration::from_millis(200);
@@ -36,14 +37,17 @@ pub struct List {}
 /// returns when the node holds nothing but its replica of the catalog.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet node drain 4 --dry-run\n  trivet node drain 4 --wait 10m")]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Wait up to this long until the node is empty; exits with 4 if it takes longer", None)
+))]
 pub struct Drain {
     /// Id of the node, as shown by `node list`
     id: u64,
-    /// Wait up to this long until the node is empty; exits with 4 if it takes longer
-    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration, conflicts_with = "dry_run")]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Show what would be moved first; change nothing
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["wait", "timeout"])]
     dry_run: bool,
 }
 
@@ -78,14 +82,17 @@ pub struct Spare {
 /// replicas have been replaced on other nodes.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet node decommission 4 --wait 10m\n  trivet node decommission 4 --dry-run")]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Drain the node first and wait up to this long; exits with 4 if it takes longer", None)
+))]
 pub struct Decommission {
     /// Id of the node, as shown by `node list`
     id: u64,
-    /// Drain the node first and wait up to this long; exits with 4 if it takes longer
-    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration, conflicts_with = "dry_run")]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Check whether the node could leave now; change nothing
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["wait", "timeout"])]
     dry_run: bool,
 }
 
@@ -103,7 +110,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             Ok(Exit::Ok)
         }
         Verb::Drain(args) => {
-            let Some(timeout) = args.wait else {
+            let Some(timeout) = args.wait.limit() else {
                 return request_state(&client, args.id, "draining", args.dry_run, global).await;
             };
 
@@ -194,7 +201,7 @@ fn not_empty(id: u64, obstacles: &[String]) -> String {
 
 async fn decommission(client: &Client, args: &Decommission, global: &Global) -> Ended {
     let node = NodeId(args.id);
-    if let Some(timeout) = args.wait {
+    if let Some(timeout) = args.wait.limit() {
         rights::require_monitor(client).await?;
         // The operator can remove an obstacle while the command waits.
         for obstacle in client.admin().set_node_state(node, "draining", false).await?.stuck {

@@ -12,7 +12,8 @@ use trivet_wire::admin::{SplitPoint, SplitReport, TableDetails};
 use super::{merge, render};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{rights, text, time};
+use crate::common::wait::{WaitArgs, describe_wait};
+use crate::common::{rights, text};
 
 /// Poll interval of the subcommands that wait.
 pub const POLL_EVERY: Duration = Duration::from_millis(100);
@@ -111,6 +112,10 @@ pub struct Split {
     name = "move",
     after_help = "Examples:\n  trivet shard move 3 --from 1 --to 4 --wait 5m\n  trivet shard move 3 --from 1 --to 4 --dry-run"
 )]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Wait up to this long until the move is done; exits with 4 if it takes longer", None)
+))]
 pub struct Relocate {
     /// Id of the shard, as shown by `shard list`
     id: u64,
@@ -120,11 +125,10 @@ pub struct Relocate {
     /// Id of the node that gets the new replica
     #[arg(long, value_name = "NODE")]
     to: u64,
-    /// Wait up to this long until the move is done; exits with 4 if it takes longer
-    #[arg(long, value_name = "DURATION", value_parser = time::parse_duration, conflicts_with = "dry_run")]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Show what would be done; change nothing
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["wait", "timeout"])]
     dry_run: bool,
 }
 
@@ -212,7 +216,7 @@ async fn split(args: &Split, client: &Client, global: &Global) -> Ended {
 }
 
 async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
-    if args.wait.is_some() {
+    if args.wait.limit().is_some() {
         rights::require_monitor(client).await?;
     }
 
@@ -222,7 +226,7 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
     let mut shard = client.admin().move_shard(id, from, to, args.dry_run).await?;
 
     let mut settled = false;
-    if let Some(timeout) = args.wait {
+    if let Some(timeout) = args.wait.limit() {
         let mut attempts = Attempts::within(&Clock::system(), timeout, POLL_EVERY);
         loop {
             // Ignore errors: the leadership may be in transfer, and the next leader will answer.
@@ -253,7 +257,7 @@ async fn relocate(args: &Relocate, client: &Client, global: &Global) -> Ended {
             args.id
         );
     }
-    Ok(if args.wait.is_some() && !settled { Exit::Unavailable } else { Exit::Ok })
+    Ok(if args.wait.limit().is_some() && !settled { Exit::Unavailable } else { Exit::Ok })
 }
 
 /// The table with this id; `None` if it does not exist or is not ready.

@@ -15,6 +15,7 @@ use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::text::count;
 use crate::common::time;
+use crate::common::wait::{WaitArgs, describe_wait};
 use crate::render::Table;
 
 /// Poll interval while leaderships move.
@@ -95,10 +96,16 @@ impl From<SiteArgs> for Site {
 }
 
 #[derive(Clone, Copy, Debug, clap::Args)]
+#[command(mut_arg(
+    "wait",
+    describe_wait(
+        "Wait up to this long until the leaderships have moved; exits with 4 if it takes longer",
+        Some("60s")
+    )
+))]
 struct ChangeArgs {
-    /// Wait up to this long until the leaderships have moved; exits with 4 if it takes longer
-    #[arg(long, value_name = "DURATION", default_value = "60s", value_parser = time::parse_duration)]
-    wait: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Check the change and show its effect; change nothing
     #[arg(long)]
     dry_run: bool,
@@ -126,7 +133,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
     }
 
     if !dry_run {
-        report = until_moved(&admin.within(global.deadline), &change, report, options.wait).await;
+        report = until_moved(&admin.within(global.deadline), &change, report, options.wait.limit_or_zero()).await;
     }
 
     let moving = report.moving();

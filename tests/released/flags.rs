@@ -55,6 +55,10 @@ fn read(help: &str) -> (Vec<String>, Vec<String>) {
                 Some(_) => " VALUE",
             };
             offered.push(format!("{about}{value}"));
+            if long.contains(" [<") {
+                // `--wait [<DURATION>]` also works alone, and with an equals sign.
+                offered.push(format!("{about}[=VALUE]"));
+            }
             if names.len() > 1 {
                 offered.push(format!("{}{value}", names[0]));
             }

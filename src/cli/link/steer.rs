@@ -9,7 +9,7 @@ use super::watch::{LinkWatch, delivered, refuse_dead_letters, refuse_stop};
 use super::{find, show};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// How long `link create` waits for the start of a link.
 const START_MAX: Duration = Duration::from_secs(5);
@@ -17,12 +17,12 @@ const START_MAX: Duration = Duration::from_secs(5);
 const DISMISS_MAX: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Debug, clap::Args)]
+#[command(mut_arg("wait", describe_wait("How long to wait for the link's runner", Some("5m"))))]
 pub struct Args {
     /// Name of the link
     name: String,
-    /// How long to wait for the link's runner
-    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = time::parse_duration)]
-    timeout: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Drops a link with its position and its dead letters. The table and the other system keep their rows.
@@ -120,7 +120,7 @@ pub async fn check_start(name: &str, global: &Global) -> Ended<()> {
 
 /// Runs `link wait`.
 pub async fn wait(args: Args, global: &Global) -> Ended {
-    let watch = LinkWatch::new(args.name, args.timeout, global).await?;
+    let watch = LinkWatch::new(args.name, args.wait.limit_or_zero(), global).await?;
     let link = watch.until_retried(watch.until_delivered().await?).await;
     refuse_stop(&link)?;
     refuse_dead_letters(&link)?;
@@ -129,7 +129,7 @@ pub async fn wait(args: Args, global: &Global) -> Ended {
 
 /// Runs `link pause`, `resume`, `sweep` and `retry`.
 pub async fn request(args: Args, action: LinkAction, global: &Global) -> Ended {
-    let watch = LinkWatch::new(args.name.clone(), args.timeout, global).await?;
+    let watch = LinkWatch::new(args.name.clone(), args.wait.limit_or_zero(), global).await?;
 
     // A link that has lost its position may stop again right after it has resumed. Wait briefly to report that.
     let may_stop = action == LinkAction::Resume && watch.read().await?.status.cause() == Some(LinkCause::PositionLost);

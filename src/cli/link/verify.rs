@@ -1,7 +1,5 @@
 //! `trivet link verify`. The runner compares, because only it has the connections; the command waits for its result.
 
-use std::time::Duration;
-
 use serde_json::json;
 use trivet_base::types::{LinkAction, LinkReport, Verification};
 
@@ -9,7 +7,8 @@ use super::show;
 use super::watch::{LinkWatch, is_halted, refuse_dead_letters, refuse_stop, unavailable};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::text;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// The command gives up before its long timeout if no runner has reported for this many milliseconds.
 const ABANDONED_MS: u64 = 60_000;
@@ -21,20 +20,20 @@ const ABANDONED_MS: u64 = 60_000;
 /// timeout, or after a minute without a runner.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet link verify orders-in\n  trivet link verify orders-in --repair")]
+#[command(mut_arg("wait", describe_wait("How long to wait for the result", Some("24h"))))]
 pub struct Args {
     /// Name of the link
     name: String,
     /// Correct the link's target, and compare again; the exit code is that of the second comparison
     #[arg(long)]
     repair: bool,
-    /// How long to wait for the result
-    #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = time::parse_duration)]
-    timeout: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Runs `link verify`.
-pub async fn run(Args { name, repair, timeout }: Args, global: &Global) -> Ended {
-    let watch = LinkWatch::new(name.clone(), timeout, global).await?;
+pub async fn run(Args { name, repair, wait }: Args, global: &Global) -> Ended {
+    let watch = LinkWatch::new(name.clone(), wait.limit_or_zero(), global).await?;
     let (mut link, mut found) = compare(&watch).await?;
 
     let mut before_repair = None;

@@ -10,6 +10,7 @@ use super::watch::{MirrorWatch, has_stopped, later_cut, peer_has_left, refusal};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// How long `drop --discard` looks for signs of the primary.
 const PROBE_MAX: Duration = Duration::from_secs(5);
@@ -21,15 +22,15 @@ const PROBE_MAX: Duration = Duration::from_secs(5);
 /// mirror starts once it has one.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet mirror create east")]
+#[command(mut_arg("wait", describe_wait("How long to wait for the primary", Some("1m"))))]
 pub struct Create {
     /// Name of the connection to the primary, in the connections file of this cluster's runners
     connection: String,
     /// How long the primary keeps changes for a mirror that does not follow; after that, the mirror compares all rows
     #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = time::parse_duration)]
     hold: Duration,
-    /// How long to wait for the primary
-    #[arg(long, value_name = "DURATION", default_value = "1m", value_parser = time::parse_duration)]
-    timeout: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Ends the pair on this cluster. Run it on both.
@@ -51,7 +52,8 @@ pub struct Drop {
 }
 
 /// Runs `mirror create`.
-pub async fn create(Create { connection, hold, timeout }: Create, global: &Global) -> Ended {
+pub async fn create(Create { connection, hold, wait }: Create, global: &Global) -> Ended {
+    let timeout = wait.limit_or_zero();
     let client = global.connect().await?;
     let was_paired = client.admin().mirror().await?.is_some_and(|report| report.row.peer.is_some());
     client.admin().create_mirror(&connection, show::millis(hold)).await.map_err(refusal)?;

@@ -9,7 +9,7 @@ use super::show;
 use super::watch::{MirrorWatch, has_stopped, later_cut, wrong_cluster};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::time;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// How long `resume --drop` waits until the runner has noticed a drop.
 const NOTICE_MAX: Duration = Duration::from_secs(15);
@@ -20,10 +20,10 @@ const NOTICE_MAX: Duration = Duration::from_secs(15);
 /// without a runner.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Example:\n  trivet mirror wait --timeout 1h")]
+#[command(mut_arg("wait", describe_wait("How long to wait for the mirror", Some("5m"))))]
 pub struct Wait {
-    /// How long to wait for the mirror
-    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = time::parse_duration)]
-    timeout: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Continues a mirror that has stopped, and waits for its next cut.
@@ -40,10 +40,10 @@ pub struct Resume {
 }
 
 /// Runs `mirror wait`.
-pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
+pub async fn wait(Wait { wait }: Wait, global: &Global) -> Ended {
     let watch = MirrorWatch::connect(global).await?;
     let row = &watch.first.row;
-    let deadline = watch.deadline(timeout);
+    let deadline = watch.deadline(wait.limit_or_zero());
 
     // Only the primary can name its newest version. On the mirror, a cut that begins later covers that version.
     let report = if row.role == MirrorRole::Mirror {
@@ -58,14 +58,14 @@ pub async fn wait(Wait { timeout }: Wait, global: &Global) -> Ended {
 }
 
 /// Runs `mirror resume`.
-pub async fn resume(Resume { drop, wait }: Resume, global: &Global) -> Ended {
+pub async fn resume(Resume { drop, wait: Wait { wait } }: Resume, global: &Global) -> Ended {
     let watch = MirrorWatch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
     // The rights depend only on whether any table is dropped.
     let drops = drop.iter().map(|_| TableId::SYSTEM).collect();
     watch.require_rights(MirrorChange::Resume { number: 0, drops }).await?;
 
-    let deadline = watch.deadline(wait.timeout);
+    let deadline = watch.deadline(wait.limit_or_zero());
     let drops = dropped_tables(&watch, &drop).await?;
     watch.change(MirrorChange::Resume { number: watch.read().await?.row.resumes + 1, drops }).await?;
     let report = watch.while_running("continued", deadline, later_cut(&watch.read().await?)).await?;

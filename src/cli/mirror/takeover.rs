@@ -12,7 +12,8 @@ use super::show::{self, TWO_PRIMARIES};
 use super::watch::{MirrorWatch, later_cut, refusal};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::text;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// How long the preview of a promotion looks for signs of the primary.
 const PROBE_MAX: Duration = Duration::from_secs(3);
@@ -34,6 +35,7 @@ const AFTERWARDS: &str = "send the clients here, and resume the links that `triv
 /// was refused. After 4, it may still happen: see `trivet mirror status`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet mirror switch --dry-run\n  trivet mirror switch")]
+#[command(mut_arg("wait", describe_wait("How long to wait for the runner", Some("1m"))))]
 pub struct Switch {
     /// Check the mirror and show what would happen; change nothing
     #[arg(long)]
@@ -41,9 +43,8 @@ pub struct Switch {
     /// On a primary that is handing over: accept writes again. On the mirror: withdraw the request
     #[arg(long, conflicts_with = "dry_run")]
     cancel: bool,
-    /// How long to wait for the runner
-    #[arg(long, value_name = "DURATION", default_value = "1m", value_parser = time::parse_duration)]
-    timeout: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Makes the mirror the primary without the other cluster. The writes after its last cut are lost.
@@ -62,7 +63,7 @@ pub struct Promote {
 }
 
 /// Runs `mirror switch`.
-pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global) -> Ended {
+pub async fn switch(Switch { dry_run, cancel, wait }: Switch, global: &Global) -> Ended {
     let watch = MirrorWatch::connect(global).await?;
     if cancel {
         return cancel_switch(&watch, global).await;
@@ -70,7 +71,7 @@ pub async fn switch(Switch { dry_run, cancel, timeout }: Switch, global: &Global
 
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
     watch.require_rights(MirrorChange::RequestSwitch(0)).await?;
-    let deadline = watch.deadline(timeout);
+    let deadline = watch.deadline(wait.limit_or_zero());
     let reviewed =
         if dry_run { rehearse_switch(&watch, deadline).await? } else { await_review(&watch, deadline).await };
 

@@ -1,7 +1,5 @@
 //! `trivet mirror verify`. The runner compares, because only it has the connection; the command waits for its result.
 
-use std::time::Duration;
-
 use trivet_base::runtime::Instant;
 use trivet_base::types::{MirrorChange, MirrorReport, MirrorRole, MirrorVerification};
 
@@ -9,7 +7,8 @@ use super::show;
 use super::watch::MirrorWatch;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
-use crate::common::{text, time};
+use crate::common::text;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// Compares the rows, expiry times and definitions of both clusters at one cut, while writes continue.
 ///
@@ -17,23 +16,23 @@ use crate::common::{text, time};
 /// is 6 if the clusters differ, 1 if the mirror has stopped, and 4 if the comparison did not finish.
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = "Examples:\n  trivet mirror verify\n  trivet mirror verify --repair")]
+#[command(mut_arg("wait", describe_wait("How long to wait for the result", Some("24h"))))]
 pub struct Args {
     /// Make the mirror equal to the primary, which deletes its extra rows, and compare again; the exit code is that of
     /// the second comparison
     #[arg(long)]
     repair: bool,
-    /// How long to wait for the result
-    #[arg(long, value_name = "DURATION", default_value = "24h", value_parser = time::parse_duration)]
-    timeout: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
 }
 
 /// Runs `mirror verify`.
-pub async fn run(Args { repair, timeout }: Args, global: &Global) -> Ended {
+pub async fn run(Args { repair, wait }: Args, global: &Global) -> Ended {
     let watch = MirrorWatch::connect(global).await?;
     watch.require(&[MirrorRole::Mirror], "the mirror")?;
     watch.require_rights(MirrorChange::Verify(0)).await?;
 
-    let deadline = watch.deadline(timeout);
+    let deadline = watch.deadline(wait.limit_or_zero());
     let (mut report, mut found) = compare(&watch, &watch.first, deadline).await?;
 
     let mut before_repair = None;

@@ -12,6 +12,7 @@ use super::{render, say_jobs};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
 use crate::common::time;
+use crate::common::wait::{WaitArgs, describe_wait};
 
 /// How often `--follow` checks its unused credit while it waits for jobs to use it.
 const POLL_EVERY: Duration = Duration::from_millis(50);
@@ -28,6 +29,7 @@ const POLL_EVERY: Duration = Duration::from_millis(50);
 Examples:
   trivet queue take mails --limit 10 --wait 20s -o jsonl
   trivet queue take mails --follow --limit 8 -o jsonl")]
+#[command(mut_arg("wait", describe_wait("Wait this long for a job", Some("0s"))))]
 pub struct Args {
     /// Name of the queue
     queue: String,
@@ -37,11 +39,10 @@ pub struct Args {
     /// No other worker gets the jobs for this long
     #[arg(long, value_name = "DURATION", default_value = "30s", value_parser = time::parse_duration)]
     lease: Duration,
-    /// Wait this long for a job
-    #[arg(long, value_name = "DURATION", default_value = "0s", value_parser = time::parse_duration)]
-    wait: Duration,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Print jobs as they become due; each line of the standard input asks for one more
-    #[arg(long, conflicts_with = "wait")]
+    #[arg(long, conflicts_with_all = ["wait", "timeout"])]
     follow: bool,
 }
 
@@ -52,7 +53,7 @@ pub async fn run(client: &Client, args: Args, global: &Global) -> Ended {
         return follow(&queue, &args, global).await;
     }
 
-    let jobs = queue.take(&Take { limit: args.limit, lease: args.lease, wait: args.wait }).await?;
+    let jobs = queue.take(&Take { limit: args.limit, lease: args.lease, wait: args.wait.limit_or_zero() }).await?;
     if jobs.is_empty() {
         let message = match queue.exists().await {
             Ok(false) => format!("there is no queue {}: check the name, or put the first job", args.queue),

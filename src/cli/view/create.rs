@@ -16,6 +16,7 @@ use super::serving::ServingView;
 use super::warnings::PrintedWarnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::wait::{WaitArgs, describe_wait};
 use crate::common::{files, output, time};
 use crate::render;
 
@@ -36,6 +37,10 @@ const POLL_EVERY: Duration = Duration::from_millis(500);
 #[command(
     after_help = "Examples:\n  trivet view create orders_by_user.toml --wait\n  trivet view create orders_by_user.toml --dry-run\n  trivet view create orders_by_user.toml --replace --wait\n  trivet view create - --history 7d < user_stats.toml\n\nA definition:\n  name = \"orders_by_user\"\n  kind = \"rekeyed\"\n  [[sources]]\n  table = \"orders\"\n  partition_by = \"user_id\"\n  order_by = [\"-created_ms\"]"
 )]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Wait up to this long until the view is READY; exits with 4 if it takes longer", None)
+))]
 pub struct Create {
     /// File with the definition; '-' reads the standard input
     file: String,
@@ -45,10 +50,8 @@ pub struct Create {
     /// How long replaced versions of rows stay readable [default: as in the replaced view, otherwise 1h]
     #[arg(long, value_name = "DURATION", value_parser = time::parse_duration)]
     history: Option<Duration>,
-    /// Wait until the view is READY, for up to a day or the given time; exits with 4 if it takes longer
-    #[arg(long, value_name = "DURATION", num_args = 0..=1, require_equals = true, default_missing_value = "1d",
-          value_parser = time::parse_duration, conflicts_with = "dry_run")]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Replace the existing view of this name: the new one is built as NAME.next and takes over when it is READY
     #[arg(long)]
     replace: bool,
@@ -56,7 +59,7 @@ pub struct Create {
     #[arg(long)]
     yes: bool,
     /// Check the definition, and show the view's first rows and bad documents in a sample; create nothing
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["wait", "timeout"])]
     dry_run: bool,
     /// With --dry-run: how many rows of each source to read
     #[arg(long, value_name = "N", default_value_t = 1_000, requires = "dry_run",
@@ -74,18 +77,20 @@ pub struct Create {
 #[command(
     after_help = "Examples:\n  trivet view rebuild orders_by_user --wait\n  trivet view rebuild orders_by_user --dry-run"
 )]
+#[command(mut_arg(
+    "wait",
+    describe_wait("Wait up to this long until the view is READY; exits with 4 if it takes longer", None)
+))]
 pub struct Rebuild {
     /// Name of the view
     name: String,
-    /// Wait until the view is READY, for up to a day or the given time; exits with 4 if it takes longer
-    #[arg(long, value_name = "DURATION", num_args = 0..=1, require_equals = true, default_missing_value = "1d",
-          value_parser = time::parse_duration, conflicts_with = "dry_run")]
-    wait: Option<Duration>,
+    #[command(flatten)]
+    wait: WaitArgs,
     /// Confirm a replacement that loses the view's rows
     #[arg(long)]
     yes: bool,
     /// Show what would be created and where; create nothing
-    #[arg(long)]
+    #[arg(long, conflicts_with_all = ["wait", "timeout"])]
     dry_run: bool,
 }
 
@@ -109,7 +114,7 @@ pub async fn create(args: &Create, global: &Global) -> Ended {
     if args.dry_run {
         return dry_run(&client, request, args.sample, printed, global).await;
     }
-    build(&client, request, args.wait, printed, global).await
+    build(&client, request, args.wait.limit(), printed, global).await
 }
 
 /// Shows what would be created and where, and what the view would make of a sample of documents. A caller who may read
@@ -168,7 +173,7 @@ pub async fn rebuild(args: &Rebuild, global: &Global) -> Ended {
     let request = NewView { dry_run: args.dry_run, replace: true, ..NewView::of(&definition) };
     let mut printed = PrintedWarnings::default();
     check_replacement(&client, &request, args.yes, &mut printed).await?;
-    build(&client, request, args.wait, printed, global).await
+    build(&client, request, args.wait.limit(), printed, global).await
 }
 
 /// Refuses a replacement that loses the rows of the view, unless it is confirmed or a dry run.

@@ -9,6 +9,7 @@ use futures::future::LocalBoxFuture;
 use tokio::runtime::{Builder, Runtime};
 use trivet_cli::common::exit::{Ended, Exit, Stop};
 use trivet_cli::common::global::Global;
+use trivet_cli::common::wait::BARE_WAIT;
 
 use crate::{completions, debug, dev, overview, serve};
 
@@ -46,6 +47,9 @@ struct Version {}
 impl Cli {
     /// Parses a command line. As usual with clap, the help is returned as an error.
     pub fn from_arguments(arguments: &[OsString]) -> Result<Cli, clap::Error> {
+        let completed = complete_bare_wait(arguments);
+        let arguments = completed.as_deref().unwrap_or(arguments);
+
         Cli::try_parse_from(arguments).map_err(|error| match error.kind() {
             ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
                 overview::lay_out(Cli::command(), None).try_get_matches_from(arguments).err().unwrap_or(error)
@@ -80,6 +84,26 @@ impl Cli {
             stop.exit
         })
     }
+}
+
+/// Gives `--wait` its value in a line such as `view create --wait FILE`, where clap would take the file for a duration.
+/// `None` if the line stays as it is.
+fn complete_bare_wait(arguments: &[OsString]) -> Option<Vec<OsString>> {
+    let position = arguments.iter().position(|argument| argument == "--wait")?;
+    let next = arguments.get(position + 1)?;
+    // In a valid line, the word may belong to another program, as in `dev -- COMMAND --wait`.
+    if Cli::try_parse_from(arguments).is_ok() {
+        return None;
+    }
+
+    let mut completed = arguments.to_vec();
+    completed[position] = format!("--wait={BARE_WAIT}").into();
+
+    // A word that begins with a digit counts as the duration, so `node drain --wait 5` is refused and drains no node.
+    // But released `view` commands accept any file or name there.
+    let is_duration = next.as_encoded_bytes().first().is_some_and(u8::is_ascii_digit);
+    let is_view = |cli: Cli| matches!(cli.verb, Verb::Client(trivet_cli::Verb::View(_)));
+    (!is_duration || Cli::try_parse_from(&completed).is_ok_and(is_view)).then_some(completed)
 }
 
 /// Runs a command to its end on a new runtime. `block_on` polls in several places; the box keeps the compiler from

@@ -1,5 +1,10 @@
 //! Tests of the whole command line.
 
+use std::time::Duration;
+
+use clap::FromArgMatches;
+use trivet_cli::common::wait::WaitArgs;
+
 use super::*;
 
 /// Appends the help texts of a command and all its subcommands, each under its full name. The flags of `serve` are
@@ -69,7 +74,8 @@ fn every_way_to_ask_for_help_shows_the_examples_and_then_the_groups() {
 }
 
 fn parse(line: &str) -> Result<Cli, clap::error::ErrorKind> {
-    Cli::try_parse_from(line.split(' ')).map_err(|error| error.kind())
+    let arguments: Vec<OsString> = line.split(' ').map(OsString::from).collect();
+    Cli::from_arguments(&arguments).map_err(|error| error.kind())
 }
 
 #[test]
@@ -96,6 +102,9 @@ fn valid_command_lines_are_parsed_and_invalid_ones_refused() {
         "trivet view create - --wait --replication 1 --history 7d",
         "trivet view create --wait=5m v.toml",
         "trivet view create v.toml --dry-run -o json",
+        "trivet queue take q --follow",
+        "trivet zone evacuate z --wait 5s --dry-run",
+        "trivet mirror switch --timeout 5s --dry-run",
         "trivet view verify v --repair",
         "trivet view drop v --dry-run",
         "trivet order setup --shards 3 --dry-run",
@@ -142,7 +151,16 @@ fn valid_command_lines_are_parsed_and_invalid_ones_refused() {
         "trivet table create t --range --shards 3",
         "trivet view create",
         "trivet view create v.toml --wait --dry-run",
-        "trivet view create v.toml --wait 5m",
+        "trivet view create --wait v.toml --dry-run",
+        "trivet view create v.toml --timeout 5m --dry-run",
+        "trivet view create v.toml --wait 5",
+        "trivet node drain 4 --timeout 5m --dry-run",
+        "trivet node decommission --wait 5",
+        "trivet lease run --wait 1m -- true",
+        "trivet queue take q --follow --wait 1s",
+        "trivet queue take q --follow --timeout 1s",
+        "trivet cluster status --wait soon",
+        "trivet link wait l --timeout",
         "trivet view create v.toml --replication 0",
         "trivet view verify",
         "trivet order create --user 42 --key k",
@@ -167,5 +185,117 @@ fn valid_command_lines_are_parsed_and_invalid_ones_refused() {
         "trivet debug recover apply p --data d",
     ] {
         assert!(parse(bad).is_err(), "{bad}");
+    }
+}
+
+const DAY_SECONDS: u64 = 86_400;
+
+/// The commands that wait, each with its limit in seconds without an option.
+const WAITING_COMMANDS: &[(&str, Option<u64>)] = &[
+    ("cluster status", None),
+    ("cluster balance", None),
+    ("node drain 4", None),
+    ("node decommission 4", None),
+    ("shard merge 3 7", None),
+    ("shard move 3 --from 1 --to 4", None),
+    ("view create v.toml", None),
+    ("view rebuild v", None),
+    ("queue take q", Some(0)),
+    ("lease run l -- true", Some(0)),
+    ("zone evacuate z", Some(60)),
+    ("zone serve z", Some(60)),
+    ("zone prefer z", Some(60)),
+    ("mirror create c", Some(60)),
+    ("mirror switch", Some(60)),
+    ("link wait l", Some(300)),
+    ("link pause l", Some(300)),
+    ("link resume l", Some(300)),
+    ("link sweep l", Some(300)),
+    ("link retry l", Some(300)),
+    ("mirror wait", Some(300)),
+    ("mirror resume", Some(300)),
+    ("link verify l", Some(DAY_SECONDS)),
+    ("mirror verify", Some(DAY_SECONDS)),
+];
+
+/// The time limit of a command with these options.
+fn wait_limit(command: &str, options: &str) -> Option<Duration> {
+    let (own, child) = command.split_at(command.find(" -- ").unwrap_or(command.len()));
+    let line = format!("trivet {own} {options} {child}");
+    let root = Cli::command().try_get_matches_from(line.split_whitespace()).expect(&line);
+
+    let (_, group) = root.subcommand().expect("a command");
+    let (_, matches) = group.subcommand().expect("a subcommand");
+    WaitArgs::from_arg_matches(matches).expect(&line).limit()
+}
+
+/// All values of a valid command line, for comparisons.
+fn meaning(command: &str) -> String {
+    format!("{:?}", parse(&format!("trivet {command}")).expect(command).verb)
+}
+
+#[test]
+fn all_commands_that_wait_accept_the_same_forms_and_keep_their_defaults() {
+    for &(command, default) in WAITING_COMMANDS {
+        for (options, seconds) in [
+            ("", default),
+            ("--wait", Some(DAY_SECONDS)),
+            ("--wait -o json", Some(DAY_SECONDS)),
+            ("--wait 30s", Some(30)),
+            ("--wait=30s", Some(30)),
+            ("--timeout 30s", Some(30)),
+            ("--wait --timeout=30s", Some(30)),
+        ] {
+            assert_eq!(wait_limit(command, options), seconds.map(Duration::from_secs), "{command} {options}");
+        }
+    }
+}
+
+#[test]
+fn wait_may_stand_before_an_argument() {
+    for (line, same) in [
+        ("view create --wait v.toml", "view create v.toml --wait=1d"),
+        ("view create --wait -", "view create - --wait=1d"),
+        ("view create --wait 01.toml", "view create 01.toml --wait=1d"),
+        ("view create --wait 5m", "view create 5m --wait=1d"),
+        ("view create --wait 5m v.toml", "view create v.toml --wait=5m"),
+        ("-o json view rebuild --wait v", "view rebuild v --wait=1d"),
+        ("node drain --wait 5m 4", "node drain 4 --wait=5m"),
+        ("lease run --wait l -- job --wait x", "lease run l --wait=1d -- job --wait x"),
+    ] {
+        assert_eq!(meaning(line), meaning(same));
+    }
+}
+
+#[test]
+fn the_arguments_of_another_program_stay_as_they_are() {
+    for line in ["dev job --wait x", "lease run l -- job --wait x"] {
+        assert!(meaning(line).contains(r#"["job", "--wait", "x"]"#), "{line}");
+    }
+}
+
+#[test]
+fn all_options_for_moments_accept_the_same_forms() {
+    for option in [
+        "get t k --as-of",
+        "scan t --as-of",
+        "lookup v --as-of",
+        "export t --as-of",
+        "restore place --as-of",
+        "rollback t k --to",
+        "watch t --after",
+        "order list 42 --since",
+        "order list 42 --until",
+        "order create --user 42 --key k --amount 5 --created",
+        "queue reschedule q k --at",
+    ] {
+        let midnight = meaning(&format!("{option} 2026-01-31T00:00:00Z"));
+        for same in ["2026-01-31", "2026-01-31T02:00:00.000+02:00"] {
+            assert_eq!(meaning(&format!("{option} {same}")), midnight);
+        }
+
+        for wrong in ["2026-02-30", "2026-01-31T12:00:00", "1969-12-31", "today"] {
+            assert!(parse(&format!("trivet {option} {wrong}")).is_err(), "{option} {wrong}");
+        }
     }
 }
