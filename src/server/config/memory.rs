@@ -5,7 +5,8 @@
 
 use trivet_storage::budget::{self, Share};
 
-use super::{Config, MEMORY_MB_MAX};
+use super::Config;
+use super::validation::MEMORY_MB_MAX;
 
 /// The smallest budget, in MiB. It holds the process and the smallest size of each cache.
 pub(super) const BUDGET_MB_MIN: u64 = 160;
