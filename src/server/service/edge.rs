@@ -225,22 +225,6 @@ impl Edge {
         }
     }
 
-    /// Executes one request and counts it as one call.
-    pub async fn call(
-        &self,
-        method: Method,
-        table: &str,
-        request: Request,
-        timeout: Duration,
-        rank: Rank,
-    ) -> Result<Response> {
-        let started = self.shared.clock.now();
-        let context = Context::new(started + timeout, rank);
-        let result = self.answer(table, request, context).await;
-        self.answered(method, started);
-        result
-    }
-
     /// Counts a call that is answered now, and records its duration since `started`.
     pub fn answered(&self, method: Method, started: Instant) {
         self.shared.meters.answered(method, self.shared.clock.now() - started);
@@ -295,6 +279,11 @@ mod tests {
     use super::*;
     use crate::service::testing::{self, read};
 
+    /// Executes a read of one key.
+    async fn call(edge: &Edge, request: Request, timeout: Duration) -> Result<Response> {
+        edge.answer("t", request, Context::new(edge.clock().now() + timeout, Rank::TOP)).await
+    }
+
     #[tokio::test(start_paused = true)]
     async fn draining_refuses_new_calls_and_waits_for_those_in_flight() {
         let (entry_point, gate) = testing::gated_node();
@@ -302,12 +291,12 @@ mod tests {
         let edge = Edge::new(entry_point, Limits::default(), clock.clone());
         let old = runtime::spawn({
             let edge = edge.clone();
-            async move { edge.call(Method::Get, "t", read("k"), Duration::from_secs(5), Rank::TOP).await }
+            async move { call(&edge, read("k"), Duration::from_secs(5)).await }
         });
         gate.entered().await;
 
         assert!(!edge.drain(clock.now() + Duration::from_millis(20)).await, "one call is in flight");
-        let refused = edge.call(Method::Get, "t", read("k"), Duration::from_secs(5), Rank::TOP).await;
+        let refused = call(&edge, read("k"), Duration::from_secs(5)).await;
         let refused = refused.expect_err("stopping");
         assert_eq!(refused.reason, Reason::NotReady);
 

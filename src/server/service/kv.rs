@@ -1,20 +1,16 @@
 //! `trivet.v1.Kv`: each unary call is one request to the node, and a scan stream requests its pages one by one.
 //! `follow` implements the streams of changes, and `pipeline` the pipelined streams.
 
-use std::future::ready;
-use std::net::IpAddr;
-use std::pin::{Pin, pin};
-use std::sync::Arc;
+use std::pin::Pin;
 use std::time::Duration;
 
 use futures::stream::{self, Stream};
 use prost::Message;
 use tonic::metadata::MetadataMap;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Extensions, Request, Response, Status, Streaming};
 use trivet_base::runtime::{self, Instant};
 use trivet_base::types::{self, Answer, BoundedIncrement, Class, Error, Rank, Read, ReadLevel, Reason, ScanRequest};
 use trivet_node::router::Context;
-use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, kv_server};
 use trivet_wire::{Question, error_of_status, max_source_age, name_failed_operation, to_status};
 
@@ -23,12 +19,12 @@ use super::follow::ChangeStream;
 use super::idempotency::IdSource;
 use super::importance::Importance;
 use super::inbound::PipelineBody;
-use super::measure::{SentBy, TraceContext, trace_of};
+use super::measure::{TraceContext, trace_of};
 use super::metrics::Method;
 use super::parts::{ASK_FOR_LESS, Caller, Recheck, SizeLimit, distinct};
 use super::pipeline::pipeline;
+use super::row_call::{ReadOptions, RowCall};
 use super::steering::{CallSender, Steered};
-use super::subjects::RowCall;
 use super::{deadline, snapshot};
 
 /// Shortest pause of a scan whose next page a rule does not allow yet.
@@ -68,78 +64,92 @@ impl Kv {
         Q: Question,
         A: TryFrom<types::Response, Error = Error> + Message,
     {
-        let started = self.edge.clock().now();
         let (metadata, extensions, question) = request.into_parts();
-        let deadline = started + deadline::granted(deadline::requested(&metadata));
-        let older = question.older();
-        let max_source_age = max_source_age(question.freshness());
+        let decoded = self.decode(size_limit, method, &metadata, &extensions, question);
+        let (call, request) = decoded.map_err(|error| self.refused(&error))?;
+        let response = self.serve(&call, request, &metadata, &extensions).await.map_err(|error| to_status(&error))?;
 
-        let decoded = question.decode(self.edge.limits()).and_then(|(table, question)| {
-            let importance = Importance::from_metadata(&metadata)?;
-            let rank = importance.rank(&self.edge, Class::of(&question));
-            Ok((table, question, importance.user, rank))
-        });
-        let (table, mut question, user, rank) = decoded.map_err(|error| self.refused(&error))?;
-
-        let permit = Caller::permit(&extensions);
-        let recheck = Recheck::for_request(permit.as_ref(), &question);
-        let sender = CallSender { user: user.as_deref(), address: Caller::address(&extensions) };
-        let steered =
-            self.edge.clear(permit.as_deref(), sender, &table, &question, &Context::new(deadline, rank)).await;
-        let Steered { rank, fallback, attempt, .. } = steered.map_err(|error| to_status(&error))?.delayed().await;
-
-        let context = Context::new(deadline, rank);
-        let mut admitted = self.edge.processor().admit(rank);
-        if admitted.is_ok()
-            && let Some(source) = extensions.get::<IdSource>()
-            && let Err(error) = source.assign(&self.edge, permit.as_deref(), &mut question, context).await
-        {
-            admitted = Err(error);
-        }
-
-        let subject = RowCall::new(&table, &question, sender, permit.as_deref());
-        let answered = match admitted {
-            Ok(_admitted) => match older {
-                // Boxed, because the future of every call would otherwise have space for this rare one.
-                Some(age) => {
-                    let work =
-                        Box::pin(size_limit.execute_or_older(&self.edge, &table, question, context, age, fallback));
-                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&subject).await
-                }
-                None => {
-                    let work = pin!(size_limit.execute(&self.edge, &table, question, context));
-                    self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), work).about(&subject).await
-                }
-            },
-            Err(error) => {
-                self.edge.meters().failed(&error);
-                let refusal = ready(Err(error));
-                self.edge.measure(method, started, SentBy::Client, trace_of(&metadata), refusal).about(&subject).await
-            }
-        };
-
-        if let Some(attempt) = attempt {
-            self.edge.attempts().finish(*attempt, &answered);
-        }
-        if let Err(error) = &answered {
-            self.edge.hold_back(error, rank, deadline).await;
-        }
-        self.edge.answered(method, started);
-
-        let answered = match recheck {
-            Some(recheck) => recheck.allow(&table, answered).await,
-            None => answered,
-        };
-        let answered = answered.map_err(|error| to_status(&error))?.within_source_age(&table, max_source_age);
-
-        let is_unapplied = matches!(&answered, Ok(types::Response::Written(outcome)) if !outcome.body.applied);
-        let answer = answered.and_then(A::try_from).map_err(|error| self.refused(&error))?;
+        let is_unapplied = matches!(&response, types::Response::Written(outcome) if !outcome.body.applied);
+        let answer = A::try_from(response).map_err(|error| self.refused(&error))?;
         size_limit.check(answer.encoded_len(), ASK_FOR_LESS).map_err(|error| self.refused(&error))?;
         // A write that is not applied has only read a value.
         if is_unapplied {
             self.edge.answers().admit(|| answer.encoded_len()).map_err(|error| self.refused(&error))?;
         }
         Ok(Response::new(answer))
+    }
+
+    /// Checks the message and the metadata of a unary call that arrives now.
+    fn decode(
+        &self,
+        size_limit: SizeLimit,
+        method: Method,
+        metadata: &MetadataMap,
+        extensions: &Extensions,
+        question: impl Question,
+    ) -> types::Result<(RowCall, types::Request)> {
+        let arrived = self.edge.clock().now();
+        let deadline = arrived + deadline::granted(deadline::requested(metadata));
+        let options =
+            ReadOptions { size_limit, older: question.older(), max_source_age: max_source_age(question.freshness()) };
+
+        let (table, request) = question.decode(self.edge.limits())?;
+        let importance = Importance::from_metadata(metadata)?;
+        let rank = importance.rank(&self.edge, Class::of(&request));
+
+        let call = RowCall {
+            method,
+            arrived,
+            table,
+            user: importance.user,
+            address: Caller::address(extensions),
+            permit: Caller::permit(extensions),
+            context: Context::new(deadline, rank),
+            options,
+            is_pipelined: false,
+        };
+        Ok((call, request))
+    }
+
+    /// Clears, admits, executes and counts a unary call.
+    async fn serve(
+        &self,
+        call: &RowCall,
+        mut request: types::Request,
+        metadata: &MetadataMap,
+        extensions: &Extensions,
+    ) -> types::Result<types::Response> {
+        let edge = &self.edge;
+        let recheck = Recheck::for_request(call.permit.as_ref(), &request);
+        let steered = call.clear(edge, &request).await?;
+        let steered = steered.delayed().await;
+
+        // A request id can cost a write to the table of idempotency keys, so only an admitted call gets one.
+        let context = Context::new(call.context.deadline, steered.rank);
+        let mut admitted = edge.processor().admit(context.rank);
+        if admitted.is_ok()
+            && let Some(source) = extensions.get::<IdSource>()
+            && let Err(error) = source.assign(edge, call.permit.as_deref(), &mut request, context).await
+        {
+            admitted = Err(error);
+        }
+
+        let result = match admitted {
+            Ok(_admitted) => call.execute(edge, request, steered, trace_of(metadata)).await,
+            Err(error) => {
+                edge.meters().failed(&error);
+                call.refuse(edge, &request, steered, trace_of(metadata), error).await
+            }
+        };
+        if let Err(error) = &result {
+            edge.hold_back(error, context.rank, context.deadline).await;
+        }
+        edge.answered(call.method, call.arrived);
+
+        match recheck {
+            Some(recheck) => recheck.allow(&call.table, result).await,
+            None => result,
+        }
     }
 
     fn refused(&self, error: &Error) -> Status {
@@ -282,7 +292,7 @@ impl kv_server::Kv for Kv {
         let first = match pages.next().await {
             Ok(first) => first,
             Err(error) => {
-                self.edge.hold_back(&error, pages.rank, self.edge.clock().now() + pages.timeout()).await;
+                self.edge.hold_back(&error, pages.call.context.rank, self.edge.clock().now() + pages.timeout()).await;
                 return Err(to_status(&error));
             }
         };
@@ -361,21 +371,13 @@ fn impose(importance: &Importance, edge: &Edge, call: &mut v1::Call) {
 /// reader, at most one page is held in memory.
 struct ScanPages {
     edge: Edge,
-    table: String,
+    /// Each page counts as a call, and sets the time of arrival and the deadline again.
+    call: RowCall,
     scan: ScanRequest,
-    max_source_age: Option<Duration>,
     /// Number of rows still to return. `None` if there is no limit.
     rows_left: Option<u64>,
     /// The caller's deadline for the whole scan, if it set one.
     deadline: Option<Instant>,
-    /// The end user, if the caller names one.
-    user: Option<String>,
-    /// The address of the caller.
-    address: Option<IpAddr>,
-    /// The identity of the caller, on a node with TLS.
-    permit: Option<Arc<Permit>>,
-    /// How important the scan is.
-    rank: Rank,
     /// The trace context that the caller sent.
     trace: TraceContext,
     /// Whether the first page has been requested.
@@ -399,26 +401,20 @@ impl ScanPages {
         let class = if rows_left.is_some() { Class::of(&types::Request::Scan(scan.clone())) } else { Class::Bulk };
         let importance = Importance::from_metadata(&metadata)?;
         let rank = importance.rank(&edge, class);
-        let user = importance.user;
 
-        let address = Caller::address(&extensions);
-        let trace = trace_of(&metadata);
-        let permit = Caller::permit(&extensions);
-        Ok(ScanPages {
-            edge,
+        let arrived = edge.clock().now();
+        let call = RowCall {
+            method: Method::Scan,
+            arrived,
             table,
-            scan,
-            max_source_age,
-            rows_left,
-            deadline,
-            user,
-            address,
-            permit,
-            rank,
-            trace,
-            begun: false,
-            over: false,
-        })
+            user: importance.user,
+            address: Caller::address(&extensions),
+            permit: Caller::permit(&extensions),
+            context: Context::new(arrived, rank),
+            options: ReadOptions { size_limit: SizeLimit::on_stream(false), older: None, max_source_age },
+            is_pipelined: false,
+        };
+        Ok(ScanPages { edge, call, scan, rows_left, deadline, trace: trace_of(&metadata), begun: false, over: false })
     }
 
     fn is_over(&self) -> bool {
@@ -427,7 +423,7 @@ impl ScanPages {
 
     async fn next(&mut self) -> types::Result<v1::ScanResponse> {
         // Without a cursor, the scan would start again from its first row.
-        assert!(!self.over, "a scan of {} continues after its last page", self.table);
+        assert!(!self.over, "a scan of {} continues after its last page", self.call.table);
         if self.edge.stopping().is_cancelled() {
             return Err(stopping_error());
         }
@@ -465,41 +461,41 @@ impl ScanPages {
         Ok(freed.is_some() && self.edge.clock().now() < until)
     }
 
-    async fn read(&self, request: types::Request, rank: Rank, is_first: bool) -> types::Result<v1::ScanResponse> {
-        let sender = CallSender { user: self.user.as_deref(), address: self.address };
-        let subject = RowCall::new(&self.table, &request, sender, self.permit.as_deref());
-        let edge = &self.edge;
-        let table = &self.table;
-        let timeout = self.timeout();
+    async fn read(&mut self, request: types::Request, rank: Rank, is_first: bool) -> types::Result<v1::ScanResponse> {
+        self.restart_call();
+        let ScanPages { edge, call, trace, .. } = &*self;
+        let steered = Steered::unchanged(rank);
 
-        let work = Box::pin(async move {
-            let _admitted = if is_first { Some(edge.processor().admit(rank)?) } else { None };
-            edge.call(Method::Scan, table, request, timeout, rank).await
-        });
+        let result = match is_first.then(|| edge.processor().admit(rank)).transpose() {
+            Ok(_admitted) => {
+                let result = Box::pin(call.execute(edge, request, steered, trace.clone())).await;
+                edge.answered(call.method, call.arrived);
+                result
+            }
+            Err(error) => call.refuse(edge, &request, steered, trace.clone(), error).await,
+        };
+        v1::ScanResponse::try_from(result?)
+    }
 
-        let now = self.edge.clock().now();
-        let trace = self.trace.clone();
-        let response = self.edge.measure(Method::Scan, now, SentBy::Client, trace, work).about(&subject).await?;
-        let response = response.within_source_age(&self.table, self.max_source_age);
-        v1::ScanResponse::try_from(response.inspect_err(|error| self.edge.meters().failed(error))?)
+    /// Lets the call begin now, with the timeout of one page.
+    fn restart_call(&mut self) {
+        self.call.arrived = self.edge.clock().now();
+        self.call.context.deadline = self.call.arrived + self.timeout();
     }
 
     /// Clears the next page, and returns its rank. A limit only delays the pages after the first.
-    async fn clear(&self, request: &types::Request) -> types::Result<Rank> {
+    async fn clear(&mut self, request: &types::Request) -> types::Result<Rank> {
         loop {
-            let sender = CallSender { user: self.user.as_deref(), address: self.address };
-            let now = self.edge.clock().now();
-            let timeout = self.timeout();
+            self.restart_call();
             let rules_change = self.edge.rules_change();
-            let context = Context::new(now + timeout, self.rank);
-            let wait = match self.edge.clear(self.permit.as_deref(), sender, &self.table, request, &context).await {
+            let wait = match self.call.clear(&self.edge, request).await {
                 Ok(steered) => return Ok(steered.delayed().await.rank),
                 Err(Error { reason: Reason::RateLimited, retry_after: Some(wait), .. }) if self.begun => wait,
                 Err(error) => return Err(error),
             };
 
             let wait = wait.max(LIMITED_WAIT_MIN);
-            if self.deadline.is_some_and(|deadline| now + wait >= deadline) {
+            if self.deadline.is_some_and(|deadline| self.call.arrived + wait >= deadline) {
                 let text = "a rule limits these calls, and the next page would come after the deadline";
                 return Err(Error::new(Reason::RateLimited, text).with_retry_after(wait));
             }

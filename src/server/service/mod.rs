@@ -10,7 +10,7 @@
 //! - `addressed` refuses calls for another cluster. `inbound` reserves memory for the messages, and tonic decodes them.
 //!   Before that, `protections` refuses an idempotency key or a condition that the method would ignore.
 //! - `kv` and `pipeline` convert each message to a plain request, which `wire` checks. `deadline` determines its
-//!   deadline.
+//!   deadline, and `row_call` takes it through the next three steps.
 //! - `clearance` checks the rights for its keys, and has `steering` apply the rules of operators. `attempts` lets a
 //!   transaction with jobs count once for them.
 //! - `edge` admits the request, up to a limit, and passes it through `entry_point` to the node. The node answers it
@@ -18,7 +18,7 @@
 //! - `measure` has the call measured, for the slow log, traces and metrics by table. `subjects` names its key.
 //! - `snapshot` chooses a version at which several tables can be read together.
 //! - `parts` shortens or refuses responses that are longer than the client accepts. `explain` adds a reason to the
-//!   errors that tonic itself returns. `older` serves reads that accept an older state during an outage.
+//!   errors that tonic itself returns.
 //! - `outbound` bounds the large answers that wait for their readers.
 //! - `coalescing` sends the responses to many unary calls in one system call.
 //!
@@ -63,7 +63,6 @@ mod listen;
 mod measure;
 pub mod metrics;
 mod mirror;
-mod older;
 mod orders;
 mod orders_expiry;
 mod outbound;
@@ -75,6 +74,7 @@ mod queue;
 mod queue_gauges;
 mod queue_list;
 mod queue_stream;
+mod row_call;
 mod rule;
 mod settings;
 mod snapshot;

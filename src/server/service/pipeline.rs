@@ -47,7 +47,7 @@ use trivet_wire::{self as wire, to_failure, to_status};
 
 use self::gets::{GetBatch, PlainGet};
 pub(super) use self::work::serve_own_call;
-use self::work::{EntryResult, EntryWork, FinishedEntry, StartedEntry, serve_call};
+use self::work::{EntryResult, EntryWork, FinishedEntry, StartedEntry, serve_entry};
 use super::edge::{Edge, stopping_error};
 use super::inbound::{Arrivals, Reservation};
 use super::metrics::Method;
@@ -86,7 +86,7 @@ where
     edge.meters().pipelines.increment(1);
     let mut pipeline = Pipeline {
         // Without the box, `FuturesUnordered::push` would copy the large future several times.
-        serve: |started| Box::pin(serve_call(started)),
+        serve: |started| Box::pin(serve_entry(started)),
         incoming: Some(incoming),
         waiting: VecDeque::new(),
         waiting_bytes: 0,
@@ -481,7 +481,7 @@ mod tests {
     fn the_async_future_of_a_pipelined_call_takes_at_most_4_kib_of_memory() {
         let edge = Edge::new(testing::echo_node(), Limits::default(), Clock::system());
         let at = edge.clock().now();
-        let size = size_of_val(&serve_call(StartedEntry {
+        let size = size_of_val(&serve_entry(StartedEntry {
             edge,
             work: EntryWork::Call(Box::new(get(1, "k")), None, None),
             size: 0,

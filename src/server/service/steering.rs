@@ -46,10 +46,10 @@ impl Steered {
         Self { rank, fallback: false, wait: Duration::ZERO, attempt: None }
     }
 
-    /// Delays the call if a rule requires that.
-    pub async fn delayed(self) -> Self {
+    /// Delays the call if a rule requires that. The result requires no further delay.
+    pub async fn delayed(mut self) -> Self {
         if !self.wait.is_zero() {
-            Box::pin(runtime::sleep(self.wait)).await;
+            Box::pin(runtime::sleep(std::mem::take(&mut self.wait))).await;
         }
         self
     }

@@ -12,8 +12,8 @@ use trivet_node::security::Permit;
 use super::parts::Caller;
 use super::steering::CallSender;
 
-/// A call of the service `Kv`.
-pub struct RowCall<'a> {
+/// What the slow log shows about a call of the service `Kv`.
+pub struct RowSubject<'a> {
     table: &'a str,
     first: FirstKey,
     keys: usize,
@@ -28,9 +28,14 @@ enum FirstKey {
     Partition(Arc<Lookup>),
 }
 
-impl<'a> RowCall<'a> {
+impl<'a> RowSubject<'a> {
     /// Notes the key, because the request is gone when the call ends.
-    pub fn new(table: &'a str, request: &Request, sender: CallSender<'a>, permit: Option<&'a Permit>) -> RowCall<'a> {
+    pub fn new(
+        table: &'a str,
+        request: &Request,
+        sender: CallSender<'a>,
+        permit: Option<&'a Permit>,
+    ) -> RowSubject<'a> {
         let key = |key: Option<&Bytes>| key.cloned().map_or(FirstKey::None, FirstKey::Key);
         let (first, keys) = match request {
             Request::Read(read) => (key(read.keys.first()), read.keys.len()),
@@ -50,11 +55,11 @@ impl<'a> RowCall<'a> {
             Request::Feed(feed) => (key(feed.rows.first().map(|(key, _)| key)), feed.rows.len()),
             Request::Changes(_) | Request::Claim(_) => (FirstKey::None, 0),
         };
-        RowCall { table, first, keys, sender, permit }
+        RowSubject { table, first, keys, sender, permit }
     }
 }
 
-impl HasSubject for RowCall<'_> {
+impl HasSubject for RowSubject<'_> {
     fn subject(&self) -> Subject<'_> {
         let key = match &self.first {
             FirstKey::None => None,

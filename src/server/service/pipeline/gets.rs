@@ -22,7 +22,7 @@ use crate::service::edge::Edge;
 use crate::service::measure::SentBy;
 use crate::service::metrics::Method;
 use crate::service::steering::CallSender;
-use crate::service::subjects::RowCall;
+use crate::service::subjects::RowSubject;
 
 /// Longest wait of a batch for its confirmation, from the arrival of its gets.
 const WAIT_MAX: Duration = Duration::from_millis(250);
@@ -141,7 +141,7 @@ impl GetBatch {
 
             // The work is done already. This future only lets the monitor record each get as a call.
             let sender = CallSender { user: Some(&call.user), address };
-            let subject = RowCall::new(&decoded.table, &decoded.request, sender, permit.as_deref());
+            let subject = RowSubject::new(&decoded.table, &decoded.request, sender, permit.as_deref());
             let done = poll_fn(|_| {
                 cached.note_place();
                 Poll::Ready(Ok(()))

@@ -1,14 +1,12 @@
 //! The entries that run on a stream: calls, batches of gets, the probe, and the wait for new rules.
 
 use std::net::{IpAddr, Ipv4Addr};
-use std::pin::pin;
 use std::sync::Arc;
-use std::time::Duration;
 
 use prost::Message;
 use tokio::sync::watch;
-use trivet_base::runtime::{self, Instant, Wait, waiting};
-use trivet_base::types::{Class, Error, Result};
+use trivet_base::runtime::{self, Instant};
+use trivet_base::types::{Class, Error, Request, Response, Result, TraceParent};
 use trivet_node::router;
 use trivet_node::security::Permit;
 use trivet_wire::proto::v1::{self, Answer, Call};
@@ -17,11 +15,9 @@ use trivet_wire::{self as wire, IncomingCall};
 use super::gets::{BatchAnswers, GetBatch};
 use crate::service::deadline;
 use crate::service::edge::Edge;
-use crate::service::measure::SentBy;
 use crate::service::metrics::Method;
 use crate::service::parts::{Recheck, SizeLimit};
-use crate::service::steering::{CallSender, Steered};
-use crate::service::subjects::RowCall;
+use crate::service::row_call::{ReadOptions, RowCall};
 
 /// An entry of a stream.
 pub(super) struct StartedEntry {
@@ -61,153 +57,159 @@ pub(super) struct FinishedEntry {
     pub at: Instant,
 }
 
-/// Runs an entry to its end.
-pub(super) async fn serve_call(started: StartedEntry) -> FinishedEntry {
-    let StartedEntry { edge, work, size, at } = started;
-    let (call, address, permit) = match work {
-        EntryWork::Call(call, address, permit) => (call, address, permit),
-        // These futures are boxed, because every call's future has space for them.
-        EntryWork::Gets(gets, address, permit) => {
-            let answered = Box::pin(gets.serve(&edge, address, permit)).await;
-            return FinishedEntry { done: EntryResult::Gets(answered), size, method: Some(Method::Get), at };
-        }
-        EntryWork::Probe => {
-            Box::pin(runtime::sleep_until(at)).await;
-            return FinishedEntry { done: EntryResult::Probe, size, method: None, at };
-        }
-        EntryWork::Rules(mut changes) => {
-            Box::pin(async move {
-                if changes.changed().await.is_err() {
-                    std::future::pending::<()>().await;
-                }
-            })
-            .await;
-            return FinishedEntry { done: EntryResult::Rules, size, method: None, at };
-        }
-    };
-    let address = match caller_address(&call, permit.as_deref()) {
-        Ok(named) => named.or(address),
-        Err(error) => {
-            edge.meters().failed(&error);
-            return FinishedEntry {
-                done: EntryResult::Answer(wire::answer(call.id, false, Err(error))),
-                size,
-                method: None,
-                at,
-            };
-        }
-    };
-    // A call that a node relays for orders or queues may belong to a write that is half done.
+/// How to encode the answer to a call.
+struct AnswerForm {
+    id: u64,
+    /// Whether the call is a get of one key, whose answer has a type of its own.
+    single: bool,
+    /// The version whose value the caller has already.
+    unless_version: Option<u64>,
+    /// The number of conditions of a write.
+    conditions: u32,
+    /// Whether a node has forwarded the call, or relays it for orders or queues.
+    is_from_node: bool,
+}
+
+/// A valid call.
+struct DecodedCall {
+    call: RowCall,
+    /// `None` once the call executes. The future of a call would keep a copy of a request that it had moved.
+    request: Option<Request>,
+    trace: Option<TraceParent>,
+}
+
+/// Runs an entry to its end. The future of an `async fn` would keep further copies of the entry.
+pub(super) fn serve_entry(entry: StartedEntry) -> impl Future<Output = FinishedEntry> {
+    let StartedEntry { edge, work, size, at } = entry;
+    async move {
+        let (done, method) = match work {
+            EntryWork::Call(call, address, permit) => {
+                let (form, mut decoded) = decode_call(&edge, *call, address, permit, at);
+                let method = decoded.as_ref().ok().map(|decoded| decoded.call.method);
+                let result = match decoded {
+                    Ok(ref mut decoded) => serve_call(&edge, decoded).await,
+                    Err(error) => {
+                        edge.meters().failed(&error);
+                        Err(error)
+                    }
+                };
+                (EntryResult::Answer(encode_answer(&edge, form, result)), method)
+            }
+            // The other futures are boxed, because every call's future has space for them.
+            EntryWork::Gets(gets, address, permit) => {
+                (EntryResult::Gets(Box::pin(gets.serve(&edge, address, permit)).await), Some(Method::Get))
+            }
+            EntryWork::Probe => {
+                Box::pin(runtime::sleep_until(at)).await;
+                (EntryResult::Probe, None)
+            }
+            EntryWork::Rules(changes) => {
+                Box::pin(await_new_rules(changes)).await;
+                (EntryResult::Rules, None)
+            }
+        };
+        FinishedEntry { done, size, method, at }
+    }
+}
+
+/// Never returns once the node has dropped its rules. The stream would otherwise start this entry again and again.
+async fn await_new_rules(mut changes: watch::Receiver<u64>) {
+    if changes.changed().await.is_err() {
+        std::future::pending::<()>().await;
+    }
+}
+
+/// Checks a call. An invalid one has an [`AnswerForm`] too, so that its error reaches the caller.
+fn decode_call(
+    edge: &Edge,
+    call: Call,
+    address: Option<IpAddr>,
+    permit: Option<Arc<Permit>>,
+    arrived: Instant,
+) -> (AnswerForm, Result<DecodedCall>) {
+    let named_address = caller_address(&call, permit.as_deref());
     let is_from_node = call.forwarded || !call.caller_address.is_empty();
     let conditions = match &call.call {
         Some(v1::call::Call::Write(write)) => write.conditions.len() as u32,
         Some(v1::call::Call::Transact(transaction)) => transaction.conditions.len() as u32,
         _ => 0,
     };
-    // Taken apart, because the future would otherwise keep the whole call.
-    let IncomingCall {
-        id,
-        question,
-        single,
-        unless_version,
-        partial,
-        patience: timeout,
-        forwarded,
-        beyond_cut,
-        table: table_id,
-        rank,
-        user,
-        older,
-        max_source_age,
-        trace,
-    } = wire::call(*call, edge.limits());
-    // Few calls have these, so the future keeps only a pointer.
-    let ages = match (older, max_source_age) {
-        (None, None) => None,
-        ages => Some(Box::new(ages)),
-    };
-    let (method, result) = match question {
-        Ok((table, request)) => {
-            let method = Method::of(&request);
-            let deadline = at + deadline::granted(timeout);
-            let rank = rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
-            let recheck = Recheck::for_request(permit.as_ref().filter(|_| !forwarded), &request);
-            if let Some(permit) = permit.as_ref().filter(|_| !forwarded) {
-                permit.count();
-            }
 
-            let sender = CallSender { user: Some(&*user).filter(|user| !user.is_empty()), address };
-            let mut context = router::Context { deadline, forwarded, table: table_id, rank, beyond_cut };
-            let steered = edge.clear(permit.as_deref(), sender, &table, &request, &context).await;
-            let result = match steered {
-                Ok(Steered { rank, fallback, wait, attempt }) => {
-                    context.rank = rank;
-                    let size_limit = SizeLimit::on_stream(partial);
-                    let sent_by = if forwarded { SentBy::Node } else { SentBy::Client };
-                    let subject =
-                        RowCall::new(&table, &request, CallSender { user: Some(&user), address }, permit.as_deref());
-                    let result = match ages {
-                        None if matches!(wait, Duration::ZERO) => {
-                            let work = pin!(size_limit.execute(&edge, &table, request, context));
-                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
-                        }
-                        // Few calls get here, so they do not enlarge the future of every call.
-                        _ => {
-                            let edge = &edge;
-                            let table = &table;
-                            let (older, max_source_age) = ages.map(|ages| *ages).unwrap_or_default();
-                            let work = Box::pin(async move {
-                                if !wait.is_zero() {
-                                    waiting(Wait::Queue, pin!(runtime::sleep(wait))).await;
-                                }
-                                let response = match older {
-                                    Some(age) => {
-                                        size_limit.execute_or_older(edge, table, request, context, age, fallback).await
-                                    }
-                                    None => size_limit.execute(edge, table, request, context).await,
-                                };
-                                response?
-                                    .within_source_age(table, max_source_age)
-                                    .inspect_err(|error| edge.meters().failed(error))
-                            });
-                            edge.measure(method, at, sent_by, trace, work).about(&subject).await
-                        }
-                    };
-                    if let Some(attempt) = attempt {
-                        edge.attempts().finish(*attempt, &result);
-                    }
-                    result
-                }
-                Err(error) => Err(error),
-            };
-            match recheck {
-                Some(recheck) => (Some(method), recheck.allow(&table, result).await),
-                None => (Some(method), result),
-            }
-        }
-        Err(error) => {
-            edge.meters().failed(&error);
-            (None, Err(error))
-        }
+    let incoming = wire::call(call, edge.limits());
+    let IncomingCall { id, single, unless_version, forwarded, beyond_cut, older, max_source_age, .. } = incoming;
+    let form = AnswerForm { id, single, unless_version, conditions, is_from_node };
+    let (address, table, request) = match (named_address, incoming.question) {
+        (Ok(named), Ok((table, request))) => (named.or(address), table, request),
+        (Err(error), _) | (_, Err(error)) => return (form, Err(error)),
     };
-    let mut answer = wire::answer(id, single, result);
+
+    let deadline = arrived + deadline::granted(incoming.patience);
+    let rank = incoming.rank.unwrap_or_else(|| edge.processor().any_rank(Class::of(&request)));
+    let call = RowCall {
+        method: Method::of(&request),
+        arrived,
+        table,
+        user: Some(incoming.user).filter(|user| !user.is_empty()),
+        address,
+        permit,
+        context: router::Context { deadline, forwarded, table: incoming.table, rank, beyond_cut },
+        options: ReadOptions { size_limit: SizeLimit::on_stream(incoming.partial), older, max_source_age },
+        is_pipelined: true,
+    };
+    (form, Ok(DecodedCall { call, request: Some(request), trace: incoming.trace }))
+}
+
+/// Clears and executes a call.
+async fn serve_call(edge: &Edge, decoded: &mut DecodedCall) -> Result<Response> {
+    let call = &decoded.call;
+    let request = decoded.request.as_ref().expect("a call is served once");
+
+    // The permit of a forwarded call is that of the other node, not of the client.
+    let client = call.permit.as_ref().filter(|_| !call.context.forwarded);
+    let recheck = Recheck::for_request(client, request);
+    if let Some(client) = client {
+        client.count();
+    }
+
+    let cleared = call.clear(edge, request).await;
+    let result = match cleared {
+        Ok(steered) => {
+            let request = decoded.request.take().expect("a call is served once");
+            call.execute(edge, request, steered, decoded.trace).await
+        }
+        Err(error) => Err(error),
+    };
+
+    match recheck {
+        Some(recheck) => recheck.allow(&call.table, result).await,
+        None => result,
+    }
+}
+
+/// Encodes a result, or the refusal of an answer that does not fit into the budget of answers.
+fn encode_answer(edge: &Edge, form: AnswerForm, result: Result<Response>) -> Answer {
+    let mut answer = wire::answer(form.id, form.single, result);
     match &mut answer.answer {
-        Some(v1::answer::Answer::Write(response)) => wire::name_failed_operation(response, conditions),
-        Some(v1::answer::Answer::Get(response)) => response.omit_known_value(unless_version),
+        Some(v1::answer::Answer::Write(response)) => wire::name_failed_operation(response, form.conditions),
+        Some(v1::answer::Answer::Get(response)) => response.omit_known_value(form.unless_version),
         _ => {}
     }
-    if !is_from_node && let Err(error) = edge.answers().admit(|| bytes_read(&answer)) {
+
+    // A call that a node relays for orders or queues may belong to a write that is half done.
+    if !form.is_from_node
+        && let Err(error) = edge.answers().admit(|| bytes_read(&answer))
+    {
         edge.meters().failed(&error);
-        answer = wire::answer(id, single, Err(error));
+        return wire::answer(form.id, form.single, Err(error));
     }
-    FinishedEntry { done: EntryResult::Answer(answer), size, method, at }
+    answer
 }
 
 /// Executes a call of this node's own client, which has all rights. Limits, rules and metrics apply as on a stream.
 pub(in crate::service) async fn serve_own_call(edge: Edge, call: Box<Call>) -> Answer {
     let at = edge.clock().now();
     let work = EntryWork::Call(call, Some(Ipv4Addr::LOCALHOST.into()), None);
-    let finished = serve_call(StartedEntry { edge: edge.clone(), work, size: 0, at }).await;
+    let finished = serve_entry(StartedEntry { edge: edge.clone(), work, size: 0, at }).await;
 
     if let Some(method) = finished.method {
         edge.answered(method, at);
