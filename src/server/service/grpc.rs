@@ -26,11 +26,12 @@ use trivet_wire::proto::queue::v1::queue_server::QueueServer;
 use trivet_wire::proto::{DESCRIPTORS, v1};
 
 use super::addressed::Addressed;
-use super::admin::{Cluster, Table, View};
+use super::admin::{Table, View};
 use super::apply::Apply;
 use super::approval::Approval;
 use super::auth::Auth;
 use super::backup::Backup;
+use super::cluster::Cluster;
 use super::edge::Edge;
 use super::entry_point::EntryPoint;
 use super::explain::{self, Explained};

@@ -22,7 +22,7 @@
 //! - `outbound` bounds the large answers that wait for their readers.
 //! - `coalescing` sends the responses to many unary calls in one system call.
 //!
-//! Administrative calls (`admin`, `auth`, `link`, `rule`) are admitted in the same way and go to `control`. `orders`
+//! Administrative calls (`admin`, `cluster` and others) are admitted in the same way and go to `control`. `orders`
 //! and `queue` have the same port, but reach the tables through a client, as applications do (`library`). The port also
 //! serves grpc.health.v1, reflection, and the traffic between nodes, which the module `node` handles.
 //!
@@ -43,6 +43,7 @@ mod auth;
 mod authority;
 mod backup;
 mod clearance;
+mod cluster;
 mod coalescing;
 mod deadline;
 mod edge;
