@@ -57,7 +57,7 @@ impl ConfigError {
     }
 }
 
-/// The source of a value.
+/// Where a value was set, for its error message. A default has no source.
 #[derive(Clone, Debug)]
 enum ValueSource {
     Line(usize),
@@ -76,6 +76,7 @@ fn merge_layers(flags: &Flags, environment: &dyn Fn(&str) -> Option<OsString>) -
     let defaults = table_of(&Config::default());
     let mut merged = MergedLayers { table: defaults.clone(), origins: BTreeMap::new(), file: file.clone() };
 
+    // Each layer overwrites those before it, so this order is their precedence.
     if let Some(path) = &file {
         let text =
             read(path).map_err(|error| ConfigError::one(format!("{}: cannot be read: {error}", path.display())))?;

@@ -22,7 +22,7 @@ const MEASURE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum number of views that are measured at the same time.
 const CONCURRENT_MAX: usize = 16;
 
-/// The age of a view.
+/// How far a view lags behind its sources, for `/api/v1/tables`.
 #[derive(Serialize)]
 pub(super) struct ViewAge {
     id: TableId,

@@ -9,7 +9,7 @@ use super::caller::single;
 /// Maximum number of entity tags in the condition of a write.
 const TAGS_MAX: usize = 64;
 
-/// The entity tag of a version.
+/// A strong entity tag: the version in double quotes.
 pub(super) fn entity_tag(version: u64) -> HeaderValue {
     HeaderValue::try_from(format!("\"{version}\"")).expect("digits and quotes are valid in a header")
 }

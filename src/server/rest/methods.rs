@@ -49,7 +49,7 @@ pub(super) fn all() -> impl Iterator<Item = &'static UnaryMethod> {
     METHODS.values()
 }
 
-/// The unary method with this path.
+/// Looks a path up. A stream is refused like an unknown path.
 pub(super) fn find(path: &str) -> Result<&'static UnaryMethod> {
     METHODS.get(path).ok_or_else(|| Error::invalid(format!("{path} is no unary method: see /openapi.json")))
 }

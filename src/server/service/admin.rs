@@ -31,12 +31,12 @@ const DEADLINE_DEFAULT: Duration = Duration::from_secs(30);
 /// Default and maximum timeout for comparing a view with its sources, which reads whole tables.
 const VERIFY_DEADLINE_MAX: Duration = Duration::from_secs(600);
 
-/// The implementation behind `TableServer`.
+/// Creates, changes, drops and describes tables.
 pub struct Table {
     edge: Edge,
 }
 
-/// The implementation behind `ViewServer`.
+/// Creates, pauses, verifies and describes views.
 pub struct View {
     edge: Edge,
 }

@@ -30,7 +30,7 @@ use super::settings::Settings;
 
 type Answered<A> = Result<Response<A>, Status>;
 
-/// The implementation behind `ApplyServer`.
+/// Runs a step by calling the service of its request directly, so the guard sees only `RunStep`.
 pub struct Apply(pub Edge);
 
 #[tonic::async_trait]

@@ -29,7 +29,7 @@ const TITLE_MAX: usize = 200;
 
 type Answered<A> = Result<Response<A>, Status>;
 
-/// The implementation behind `ApprovalServer`.
+/// Answers each call from the newest catalog. Without TLS, it refuses all calls.
 pub struct Approval(pub Edge);
 
 /// One call, on a node that has the newest plans.

@@ -29,7 +29,7 @@ pub struct TransactionAttempts {
     records: Mutex<[HashMap<(RequestId, u64), TransactionAttempt>; 2]>,
 }
 
-/// One attempt of a transaction.
+/// What one attempt of a transaction passes on to the next.
 #[derive(Debug)]
 pub struct TransactionAttempt {
     /// The limits that have counted this attempt or an earlier one.

@@ -15,7 +15,7 @@ use super::parts::Caller;
 
 type Answered<A> = Result<Response<A>, Status>;
 
-/// The implementation behind `AuthServer`.
+/// Serves logins and changes of access, both of which need TLS.
 pub struct Auth(pub Edge);
 
 fn permit(extensions: &Extensions) -> Result<Arc<Permit>> {

@@ -11,7 +11,7 @@ use super::parts::Caller;
 
 type Answered<A> = Result<Response<A>, Status>;
 
-/// The implementation behind `BackupServer`.
+/// Renames restored tables, and exports and imports access. Rows travel through the service `Kv`.
 pub struct Backup(pub Edge);
 
 /// A node without TLS has no guard, so it must neither reveal nor accept hashes.

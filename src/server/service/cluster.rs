@@ -19,7 +19,7 @@ use super::parts::{SizeLimit, distinct};
 /// Advice for callers if a topology or status is longer than they accept. Most of its length comes from the tables.
 const LIST_TABLES: &str = "trivet.v1.Table/List returns the same tables in parts";
 
-/// The implementation behind `ClusterServer`.
+/// Passes the calls about nodes and shards to `control`.
 pub struct Cluster {
     edge: Edge,
 }

@@ -29,7 +29,7 @@ pub struct InProcess {
     ids: Arc<RequestIds>,
 }
 
-/// The caller of a call.
+/// The HTTP client on whose behalf the node calls its own services.
 #[derive(Clone)]
 pub struct CallOrigin {
     /// The other end of the caller's connection.
@@ -38,7 +38,7 @@ pub struct CallOrigin {
     pub metadata: HeaderMap,
 }
 
-/// The messages of a response.
+/// Splits the body of a gRPC response into its messages.
 pub struct ResponseMessages {
     body: Body,
     /// Received bytes that were not returned yet.

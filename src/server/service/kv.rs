@@ -32,7 +32,7 @@ const LIMITED_WAIT_MIN: Duration = Duration::from_millis(5);
 /// Longest pause of a scan whose next page does not fit into the budget of answers.
 const MEMORY_WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// The implementation behind `KvServer`.
+/// Serves rows. It checks the rights for each request itself, because the guard only admits the caller.
 pub struct Kv {
     edge: Edge,
 }

@@ -10,7 +10,7 @@ use super::guard::visible::Visible;
 
 type Answered<A> = Result<Response<A>, Status>;
 
-/// The implementation behind `LinkServer`.
+/// Changes the links in the catalog. The runners copy their rows.
 pub struct Links(pub Edge);
 
 #[tonic::async_trait]

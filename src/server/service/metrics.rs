@@ -81,7 +81,7 @@ macro_rules! methods {
         }
 
         impl Method {
-            /// All methods.
+            /// All methods, in the order of their discriminants.
             pub const ALL: &'static [Method] = &[$(Method::$name,)*];
 
             /// The value of the label `method`.

@@ -11,7 +11,7 @@ use super::guard::visible::Visible;
 
 type Answered<A> = Result<Response<A>, Status>;
 
-/// The implementation behind `MirrorServer`.
+/// Shows each caller only the parts of the pair that it may see.
 pub struct Mirror(pub Edge);
 
 #[tonic::async_trait]

@@ -16,7 +16,7 @@ use super::idempotency::{IdSource, key_beside_id, owner_of_key};
 use super::library::{AdmittedCall, Library};
 use super::metrics::Method;
 
-/// The implementation behind `OrdersServer`.
+/// Runs the library of orders for callers in other languages.
 pub struct Orders(pub Library);
 
 impl Orders {

@@ -326,6 +326,7 @@ where
                 EntryResult::Answer(answer) => answers.push(answer),
                 EntryResult::Gets(batch) => {
                     answers.extend(batch.answers);
+                    // `start` counts the returned gets as running again.
                     self.calls -= batch.returned.len();
                     for call in batch.returned {
                         let size = call.encoded_len();

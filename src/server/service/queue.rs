@@ -36,7 +36,7 @@ type Answered<A> = Result<Response<A>, Status>;
 /// The work of a call, without its type. So the compiler generates `Library::call` once for each type of response.
 type BoxedWork<'a, A> = Box<dyn FnOnce(AdmittedCall) -> BoxFuture<'a, Result<A>> + Send + 'a>;
 
-/// The implementation behind `QueueServer` and `LeasesServer`.
+/// Runs the libraries of queues and leases for callers in other languages.
 pub struct Queues(pub Library);
 
 impl Queues {

@@ -184,6 +184,7 @@ impl Deliveries {
                 Ok(None) => Some(Ok(())),
                 Err(status) => Some(Err(Error::invalid(format!("a request cannot be read: {}", status.message())))),
             };
+            // Returning here would lose the jobs that are being leased. So the loop still waits for them.
             if self.ended.is_some() {
                 credit.close();
             }

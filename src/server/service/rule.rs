@@ -18,7 +18,7 @@ use super::parts::Caller;
 /// Longest wait for a change of the switches.
 const WAIT_MAX: Duration = Duration::from_secs(30);
 
-/// The implementation behind `RuleServer`.
+/// Passes changes of rules to `control`. Switches and checks use the rules that this node knows.
 pub struct Rule {
     edge: Edge,
 }

@@ -9,7 +9,7 @@ use super::edge::Edge;
 
 type Answered<A> = Result<Response<A>, Status>;
 
-/// The implementation behind `SettingsServer`.
+/// Passes the calls to `control`. Each node follows the stored settings by itself.
 pub struct Settings(pub Edge);
 
 #[tonic::async_trait]

@@ -7,7 +7,7 @@ use trivet_wire::proto::v1::{self, zone_server};
 use super::deadline::Effect;
 use super::edge::Edge;
 
-/// The implementation behind `ZoneServer`.
+/// Passes the calls about zones to `control`.
 pub struct Zones(pub Edge);
 
 #[tonic::async_trait]

@@ -405,7 +405,7 @@ pub const METHODS: &[MethodRecord] = &[
     method!("/grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo", Change, Identity, Exempt),
 ];
 
-/// The record of the method with this path.
+/// Looks a path up. `None` for a method that this node does not know.
 pub fn find(path: &str) -> Option<&'static MethodRecord> {
     METHODS.iter().find(|record| record.path == path)
 }

@@ -69,7 +69,7 @@ pub(super) fn title(change: &MirrorChange) -> Option<String> {
     })
 }
 
-/// Whether such a change only repeats the pairing, or drops a mirror that no primary has accepted.
+/// Whether a change only repeats the pairing, or drops a mirror that no primary has accepted.
 pub(super) fn is_harmless(directory: &Directory, request: &v1::ChangeMirrorRequest) -> bool {
     directory.mirror().is_some_and(|row| match request.decoded() {
         Ok(MirrorChange::Create { connection, .. }) => !row.is_primary() && row.connection == Some(connection),
@@ -88,7 +88,7 @@ pub(super) fn check_step(caller: &Principal<'_>, step: &v1::Step) -> Result<()> 
     if caller.runs_mirror() { Ok(()) } else { caller.require(Need::Cluster(Right::Cluster)) }
 }
 
-/// Checks the caller of such a step while approvals are on.
+/// Checks the caller of a step that names the mirror row, while approvals are on.
 pub(super) fn require_runner(permit: &Permit) -> Result<()> {
     let is_program = matches!(permit.proposer(), Some(Proposer::Program(_)));
     if is_program && permit.inspect(|caller| caller.runs_mirror()) == Some(true) {

@@ -157,6 +157,7 @@ impl AnswerBudget {
     /// Closes the stalled connections with the most bytes, until half of the budget is free. With less, the next few
     /// answers would use it up again.
     fn close_stalled(&self) {
+        // Every check counts, even while memory is free. So the stalled connections are known when it runs out.
         let mut stalled = Vec::new();
         self.shared.recipients.lock().retain(|recipient| {
             let Some(recipient) = recipient.upgrade() else { return false };
