@@ -279,6 +279,7 @@ async fn drop(args: Drop, global: &Global) -> Ended<()> {
     let client = global.connect().await?;
     let details = client.admin().table(&args.name).await?;
     let shards = text::count(details.shards.len(), "shard");
+    // The note comes before the refusal, so that the operator reads it before confirming.
     if details.table.view.is_none() {
         note_mirror(&client, &args.name).await;
     }

@@ -127,6 +127,7 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
     let dry_run = options.dry_run;
     let mut report = admin.change_zones(&change, dry_run).await?;
+    // Only this first report says whether the request has changed anything.
     let changed = report.changed;
     if !global.json() {
         say!("{}", headline(&change, &report, dry_run));

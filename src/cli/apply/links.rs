@@ -116,6 +116,7 @@ pub fn creations(plan: &mut ApplyPlan<'_>) -> Ended<()> {
             plan.refuse(place, error.message);
         }
 
+        // An altered link stays paused, so the expected definition must say so.
         let mut after = json!(link);
         if stored.get(name).is_some_and(|(_, paused)| *paused) {
             after["paused"] = true.into();

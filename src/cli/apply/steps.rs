@@ -21,7 +21,7 @@ use crate::link::check_start;
 
 /// How often a run repeats refused rows, while the nodes learn its rules and roles.
 const RETRIES_MAX: usize = 10;
-/// The time before each of these attempts.
+/// The pause before a refused row is repeated.
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// Runs the steps, until one fails. Counts the finished ones in `done`.

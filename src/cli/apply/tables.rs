@@ -203,6 +203,7 @@ fn create_view(plan: &mut ApplyPlan<'_>, place: &Name, view: &DeclaredView, desi
     }
     definition.remarks(&[], edition).into_iter().for_each(|warning| plan.warn(place, warning));
 
+    // The step also expects the sources, so it fails if one of them changes after the planning.
     let sources = definition.source_tables();
     let mut expected = vec![plan.change(ObjectKind::View, name, Some(desired))];
     expected.extend(sources.iter().map(|source| plan.need_table(place, source)));

@@ -146,6 +146,7 @@ impl Line {
             (self.table.take(), LineContent::Operation(operation))
         };
 
+        // The parsers above have taken the fields that they use. Any other field would be silently ignored.
         if self.has_unused_field() {
             return Err("the line has a field that does not belong to its operation or condition".to_owned());
         }

@@ -38,7 +38,7 @@ pub struct Identity {
 }
 
 impl Identity {
-    /// The variables that these options read.
+    /// The environment variables that hold the credentials for a cluster.
     pub const VARIABLES: [&str; 3] = ["TRIVET_CA", "TRIVET_CERT", "TRIVET_TOKEN"];
 
     /// The DNS name of node certificates. The variable is that of the nodes' setting `tls.name`.

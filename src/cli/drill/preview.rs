@@ -33,6 +33,7 @@ pub async fn check(admin: &Admin, plan: &DrillPlan, timeout: Duration) -> Ended<
         return Err(unhealthy(format!("{} is already out of service: {advice}", other.site)));
     }
 
+    // Evacuated nodes still vote. This dry run shows what their real loss would do.
     let at_risk = admin.change_zones(&plan.evacuation(), true).await?.at_risk;
     if let Some(first) = at_risk.first() {
         let advice = advice(admin, &plan.site, &zones.nodes, *first).await?;

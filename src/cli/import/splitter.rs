@@ -87,6 +87,7 @@ impl JsonSplitter {
             }
             self.text.consume(taken);
 
+            // The fields after the array of a wrapper are no documents, so skip them.
             if self.is_wrapped && self.array.is_none() {
                 self.is_wrapped = false;
                 self.take(1)?;

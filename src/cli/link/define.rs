@@ -201,6 +201,7 @@ async fn define(file: &Path, change: LinkChange, global: &Global) -> Ended {
         }
     }
 
+    // Check the starts last, so that a link that stops does not keep the others from being defined.
     for name in links.keys() {
         super::steer::check_start(name, global).await?;
     }

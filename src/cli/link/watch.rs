@@ -81,6 +81,7 @@ impl LinkWatch {
                 return Err(stop);
             }
 
+            // A brief obstacle is not worth a message, and a lasting one is printed once.
             match obstacle {
                 None => quiet_since = now,
                 Some(why) if why != explained && now >= quiet_since + EXPLAIN_EVERY => {

@@ -80,12 +80,12 @@ fn cut_source(report: &MirrorReport) -> Option<Timestamp> {
     report.cut.as_ref().map(|cut| cut.source).or(reported)
 }
 
-/// The time of a version.
+/// Formats the time of a version in UTC, without its counter.
 pub fn moment(version: Timestamp) -> String {
     time::show_time_ms(version.millis())
 }
 
-/// A duration in milliseconds.
+/// Converts to whole milliseconds, and saturates.
 pub fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }

@@ -35,6 +35,7 @@ pub async fn run(Args { repair, wait }: Args, global: &Global) -> Ended {
     let deadline = watch.deadline(wait.limit_or_zero());
     let (mut report, mut found) = compare(&watch, &watch.first, deadline).await?;
 
+    // A sweep reports no differences, so only a second comparison shows that the repair has worked.
     let mut before_repair = None;
     if repair && found.differences > 0 {
         if !global.json() {

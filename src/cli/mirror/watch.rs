@@ -130,6 +130,7 @@ impl MirrorWatch {
                 return Err(Stop { exit: Exit::Unavailable, message: format!("the mirror has not {goal}: {why}") });
             }
 
+            // A brief obstacle is not worth a message, and a lasting one is printed once.
             match obstacle {
                 None => quiet_since = now,
                 Some(why) if why != explained && now >= quiet_since + EXPLAIN_EVERY => {

@@ -235,7 +235,7 @@ fn parse_created(text: &str) -> Result<u64, String> {
     })
 }
 
-/// Parses a status.
+/// Parses one of the fixed statuses; a shop's named step is an error.
 pub fn parse_status(text: &str) -> Result<Status, String> {
     Status::parse(text).map_err(|error| error.message)
 }

@@ -109,7 +109,7 @@ pub fn age(header: &Header) -> String {
     }
 }
 
-/// An order in one line.
+/// The id, status, amount, user and version of an order, as printed after each change.
 pub fn order_line(found: &Found) -> String {
     let Found { order, version, archived } = found;
     let archived = if *archived { ", archived" } else { "" };

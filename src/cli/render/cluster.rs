@@ -135,7 +135,7 @@ pub fn loads(list: &[(TableDetails, TableLoad)]) -> String {
     table.render()
 }
 
-/// The list of tables.
+/// The output of `table list`, which `cluster status` also contains.
 pub fn tables(list: &[TableDetails]) -> String {
     let mut table = Table::new(&["name", "id", "keys", "shards", "replication", "history"]);
     for details in list {
@@ -290,7 +290,7 @@ pub fn node_json(node: &NodeDetails) -> Value {
     })
 }
 
-/// The list of nodes.
+/// The output of `node list`, which `cluster status` also contains.
 pub fn nodes(list: &[NodeDetails]) -> String {
     let mut table = Table::new(&["node", "state", "replicas", "leads", "address", "http", "zone", "version"]);
     for node in list {
@@ -408,7 +408,7 @@ pub fn balance_json(report: &BalanceReport) -> Value {
     })
 }
 
-/// The state of the cluster.
+/// The output of `cluster status`: the verdict and the problems first, then nodes and tables.
 pub fn status(status: &ClusterStatus) -> String {
     let shards: usize = status.tables.iter().map(|table| table.shards.len()).sum();
     let alive = status.nodes.iter().filter(|node| node.alive).count();

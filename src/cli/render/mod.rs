@@ -46,7 +46,7 @@ pub struct Table {
 }
 
 impl Table {
-    /// A table with this header.
+    /// The header is printed in capitals. An empty one is left out.
     pub fn new(header: &[&str]) -> Table {
         let mut grid = Grid::new();
         grid.load_style(NOTHING).set_content_arrangement(ContentArrangement::Disabled).force_no_tty();

@@ -43,7 +43,7 @@ fn kind(view: &ViewDetails) -> String {
     kind.unwrap_or_else(|| "-".to_owned())
 }
 
-/// The list of views.
+/// The output of `view list`: a table, then a line for each view with bad documents or warnings.
 pub fn views(list: &[ViewDetails]) -> String {
     let mut table = Table::new(&["name", "id", "state", "kind", "sources", "shards", "replication", "history"]);
     for view in list {

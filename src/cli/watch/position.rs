@@ -40,7 +40,7 @@ impl WatchPosition {
         WatchPosition { start, delivered: BTreeSet::new() }
     }
 
-    /// Parses the text of a position.
+    /// Parses a position as `--cursors` prints it and a checkpoint stores it.
     pub fn parse(text: &str) -> Result<WatchPosition, String> {
         let mut parts = text.split('.');
         let first = parts.next().unwrap_or_default();

@@ -184,6 +184,7 @@ impl Converter {
     fn amount(&self, part: MappedRecords<'_>, items: &[SignedItem<'_>]) -> Result<(ExactDecimal, String), String> {
         let (exact, place) = if part.expects("amount") || items.is_empty() {
             let (exact, value) = self.required(part, "amount", |value| self.number(value, numbers::exact))?;
+            // A column `amount` that is equal on all lines could also be the total of each line.
             let is_guessed = !part.origins["amount"].is_mapped && self.values(part, "amount").len() > 1;
             if is_guessed && sum(items) != Ok(exact) {
                 let remedy = "give --map amount=amount or --map items.total=amount";

@@ -213,6 +213,7 @@ pub async fn run(args: Import, global: &Global) -> Ended {
 async fn dry_run(args: &Import, global: &Global) -> Ended {
     let mut reader = GroupReader::start(args.open()?);
     let mut report = ImportReport::new(args.all_errors);
+    // A real import finds repeats in the cluster. A dry run writes nothing, so it must find them itself.
     let mut ids = SeenKeys::default();
     let mut business_keys = SeenKeys::default();
     let mut samples = Vec::new();

@@ -152,6 +152,7 @@ impl OrderSource {
             while let Some(entry) = next.take_if(|entry| entry.key == id) {
                 count += 1;
                 bytes += entry.value.len();
+                // Count all lines for the error, but keep only those that a valid order can have.
                 if count <= ITEMS_MAX && bytes <= ORDER_BYTES_MAX {
                     kept.push(entry);
                 }
