@@ -3,7 +3,8 @@
 //! A damaged replica keeps its vote until its group removes it, so the damage costs no quorum. It may even have to win
 //! an election, if it has the longest log. It then serves nothing, and transfers the leadership again.
 //!
-//! A node learns about new replicas from its replica of the catalog. If that one is damaged, the node needs a new store.
+//! A node learns about new replicas from its replica of the catalog. If that one is damaged, the node needs a new
+//! store.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -25,7 +26,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
 /// Asks the leader of shard 0 to replace a damaged replica by a new one on the same node.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct NewReplicaAsk {
-    /// The shard.
+    /// The shard whose rows are damaged on the sender's node.
     pub shard: ShardId,
     /// The damaged replica. For a guest, it is the replica of the carrier.
     pub replica: ReplicaId,

@@ -1,8 +1,8 @@
 //! Builds this node's catalog cache from the local replica of shard 0, which contains the catalog.
 //!
 //! The cache reads all rows once for each replica, and then follows the changes of that replica. A large cluster has
-//! both more rows and more changes, so reading all rows for each change would cost the square of its size on every node.
-//! If the replica cannot return the changes promptly and in one page, the cache reads all rows again.
+//! both more rows and more changes, so reading all rows for each change would cost the square of its size on every
+//! node. If the replica cannot return the changes promptly and in one page, the cache reads all rows again.
 //!
 //! Invariant: each state of the cache holds exactly the rows of one revision. Rows of the catalog never expire, so only
 //! writes change them.
@@ -27,8 +27,8 @@ const PAGE_ROWS: usize = 1_024;
 const PAGE_BYTES: usize = 4 << 20;
 /// Maximum number of changed rows in one update: those of several of the largest writes.
 const CHANGES_MAX: usize = 4 * change::CHANGE_MAX;
-/// Longest wait for the changes. Recent changes are in memory. Others need a search, which may queue behind the searches
-/// of views and clients.
+/// Longest wait for the changes. Recent changes are in memory. Others need a search, which may queue behind the
+/// searches of views and clients.
 const CHANGES_WAIT_MAX: Duration = Duration::from_millis(20);
 /// Wait after a failure to read the rows.
 const RETRY_WAIT: Duration = Duration::from_millis(200);

@@ -15,7 +15,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Asks the leader of a shard for one step of a fence.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub struct FenceAsk {
-    /// The shard.
+    /// A shard that the receiver leads.
     pub shard: ShardId,
     /// What its leader does.
     pub step: FenceStep,

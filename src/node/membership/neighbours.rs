@@ -236,6 +236,8 @@ pub async fn run(member: Arc<Member>, reach: Arc<Reach>) {
                 reach.set_missing(None);
                 continue;
             };
+
+            // An ordinary election needs no search.
             if member.clock().now().saturating_duration_since(since) < LEADERLESS_MAX {
                 continue;
             }

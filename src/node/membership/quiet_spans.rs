@@ -164,6 +164,7 @@ impl Member {
             boards.extend(self.view_boards.get(question.view, shard).map(|board| (board, version)));
         }
 
+        // Hurry all workers before the wait for the first one, so that they work at the same time.
         if question.awaited {
             boards.iter().for_each(|(board, version)| board.note_reader(*version));
         }

@@ -6,8 +6,8 @@
 //! among themselves. If no node can take a leadership, this node keeps it until it stops.
 //!
 //! After a restart, the replicas of a node lag for a moment. If the next node stopped in that moment, its shards would
-//! have no majority that is up to date, and writes would wait. So a stopping node first waits until its shards have such a
-//! majority without it, if running nodes can provide one soon.
+//! have no majority that is up to date, and writes would wait. So a stopping node first waits until its shards have
+//! such a majority without it, if running nodes can provide one soon.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -36,7 +36,7 @@ const HANDOVER_WAIT: Duration = Duration::from_millis(50);
 const HANDOVERS_PER_SHARD_MAX: u32 = 3;
 /// How long an orderly stop waits for lagging replicas on other nodes.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(10);
-/// Interval between checks of these replicas.
+/// Interval at which a stopping node checks the lagging replicas on other nodes.
 const CATCH_UP_STEP: Duration = Duration::from_millis(100);
 /// A replica that lacks at most this many log entries counts as up to date. It receives them in a few milliseconds.
 const CAUGHT_UP_ENTRIES: u64 = 256;
@@ -172,6 +172,7 @@ impl Handover {
             return Ok(());
         }
 
+        // Refuse a target that would give the leadership away again: each transfer costs an election.
         self.check_priority(self.member.id(), to)?;
         if self.clocks.is_wrong_on(to) {
             return Err(Error::new(

@@ -1,7 +1,7 @@
 //! Decides how much history a shard keeps beyond the window of its table.
 //!
-//! Backups, links and the mirror of a primary can do without their history, so it yields to a nearly full disk. A cluster
-//! that is no primary keeps its history in any case: reads, a promotion and a rejoin need the state at the cut.
+//! Backups, links and the mirror of a primary can do without their history, so it yields to a nearly full disk. A
+//! cluster that is no primary keeps its history in any case: reads, a promotion and a rejoin need the state at the cut.
 //!
 //! The leaders of a mirror also keep their recent changes in memory. A promotion then finds the changes after the cut
 //! without reading all keys, and so does the first round after a switch.

@@ -37,7 +37,8 @@ pub struct Host {
     /// Held while a replica is started. Recovery, the reconciler and the task that handles splits may all try to start
     /// the same replica, and it must be started only once.
     starting: tokio::sync::Mutex<()>,
-    /// Held while the traces of a replica that has ended are removed, and while the next replica of its shard is created.
+    /// Held while the traces of a replica that has ended are removed, and while the next replica of its shard is
+    /// created.
     pub(super) succession: tokio::sync::Mutex<()>,
     /// Whether the next round of the reconciler has to look at guests and departures (`guests`).
     pub(super) guests_changed: AtomicBool,
@@ -131,8 +132,8 @@ impl Host {
         self.member.directory().table(table).map_or(u64::MAX, |table| table.descriptor.history_ms)
     }
 
-    /// The local member of the group that a shard has in this generation. Requests about a group must not reach a guest,
-    /// or a member of another group of the same shard.
+    /// The local member of the group that a shard has in this generation. Requests about a group must not reach a
+    /// guest, or a member of another group of the same shard.
     pub(super) fn member_of(&self, shard: ShardId, generation: u32) -> Result<Arc<Shard>> {
         let hosted = self.replicas().get(shard).filter(|hosted| hosted.generation() == Some(generation));
         let absent = || format!("{} hosts no member of the present group of {shard}", self.member.id());

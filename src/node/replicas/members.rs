@@ -9,8 +9,8 @@
 //! 4. The old replica receives no notification. It finds that the catalog no longer lists it, asks the leader whether
 //!    it is still a member, and destroys itself if not.
 //!
-//! A voter of the catalog that is to become a learner leaves the group in step 3, and is added again in step 2. It keeps
-//! its id, vote and log, because the catalog still lists it.
+//! A voter of the catalog that is to become a learner leaves the group in step 3, and is added again in step 2. It
+//! keeps its id, vote and log, because the catalog still lists it.
 //!
 //! Invariants
 //! - A group never has fewer voters during a change: a replica that is to be removed keeps its vote until all desired

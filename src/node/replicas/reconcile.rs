@@ -114,6 +114,8 @@ async fn round(host: &Arc<Host>, reconciler: &mut ReconcilerState) {
 
     let now = host.member.clock().now();
     let maintains = reconciler.maintained.is_none_or(|last| now.saturating_duration_since(last) >= MAINTENANCE_EVERY);
+
+    // The guests need a check only after a change of the catalog, until the dropped ones are gone.
     if reconciler.guests_checked.replace(directory.revision()) != Some(directory.revision()) || maintains {
         let are_gone = check_guests(host, &directory).await;
         reconciler.guests_checked.take_if(|_| !are_gone);

@@ -58,7 +58,8 @@ fn removable_record(host: &Host, shard: &Arc<Shard>) -> Result<Option<Record>> {
     // is a tombstone, and the data belongs to the left shard of the merge.
     let record = Record::load(&**host.member.engine(), shard.id())?;
 
-    // While the caller waited, the shard may have joined and left a carrier. Record and data then belong to its next replica.
+    // While the caller waited, the shard may have joined and left a carrier. Record and data then belong to its next
+    // replica.
     let is_hosted = host.replicas().get(shard.id()).is_some_and(|hosted| Arc::ptr_eq(&hosted, shard));
     Ok(record.filter(|record| is_hosted && !record.tombstone && record.replica == shard.replica()))
 }

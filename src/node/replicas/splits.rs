@@ -73,6 +73,7 @@ pub async fn handle_replica_events(host: Arc<Host>, mut events: mpsc::Receiver<R
         tracing::info!(parent = %created.parent, shard = %created.record.shard, replica = %created.record.replica, "a shard was split");
         match host.start(&created.record).await {
             Ok(child) => {
+                // Only the replica beside the parent's leader campaigns, so that the votes are not split.
                 if host.replicas().get(created.parent).is_some_and(|parent| parent.is_leader())
                     && let Err(error) = child.group().campaign().await
                 {

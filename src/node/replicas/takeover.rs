@@ -13,8 +13,8 @@
 //! again: it cannot win, and would only depose the winner.
 //!
 //! If the node is in fact still running, this costs one election and nothing else. The votes of a majority still decide
-//! what is committed and which replica leads, and linearizable reads ask a majority each time. [`TakeoverLimit`] limits how
-//! often a node can be considered gone, and only a few elections run at the same time.
+//! what is committed and which replica leads, and linearizable reads ask a majority each time. [`TakeoverLimit`] limits
+//! how often a node can be considered gone, and only a few elections run at the same time.
 //!
 //! Out of scope: a machine that has lost power, a network partition and a paused process. They neither refuse
 //! connections nor announce a new start, so the voters wait for the election timeout.
@@ -56,8 +56,8 @@ const ELECTIONS_AT_ONCE_MAX: usize = 16;
 const ELECTION_WAIT_MS: u64 = 100;
 /// Maximum number of campaigns of one candidate per shard. After that, the shard waits for the election timeout.
 const CAMPAIGNS_MAX: u32 = 4;
-/// Limit on how often one node may be considered gone: this many times in a burst, then once per [`TAKEOVER_INTERVAL`]. A
-/// restart of the node counts once. Only a running node that repeatedly seems gone reaches the limit.
+/// Limit on how often one node may be considered gone: this many times in a burst, then once per [`TAKEOVER_INTERVAL`].
+/// A restart of the node counts once. Only a running node that repeatedly seems gone reaches the limit.
 const TAKEOVER_BURST_MAX: u32 = 4;
 const TAKEOVER_INTERVAL: Duration = Duration::from_secs(5);
 

@@ -1,8 +1,9 @@
 //! Answers the reads of a mirror at its cut.
 //!
 //! The shards of a mirror are fed independently, so only a cut is a consistent state. The level of a read selects a cut
-//! (`cuts`), and the read becomes one of that version. Its `age` is the time since the cut was known to be the newest, and
-//! its source age is the time since the runner requested the cut, plus the source age that the table had on the primary.
+//! (`cuts`), and the read becomes one of that version. Its `age` is the time since the cut was known to be the newest,
+//! and its source age is the time since the runner requested the cut, plus the source age that the table had on the
+//! primary.
 //!
 //! A view follows the stored rows of its sources, so it is read as usual and may be ahead of the cut. Its source age is
 //! that of the newest cut that it provably contains. A view with cuts advances only to the cut (`source_cuts`).

@@ -47,9 +47,9 @@ impl Router {
         Err(Error::new(Reason::HistoryTrimmed, text))
     }
 
-    /// Checks the id of a transaction whose first key lies in this table. The outcome of an earlier request may have gone
-    /// with the former table, while its effects on other tables remain. This check relies on the client's clock, and covers
-    /// only changes without a fence; `names` covers the others.
+    /// Checks the id of a transaction whose first key lies in this table. The outcome of an earlier request may have
+    /// gone with the former table, while its effects on other tables remain. This check relies on the client's clock,
+    /// and covers only changes without a fence; `names` covers the others.
     ///
     /// Errors: `REQUEST_EXPIRED`.
     pub(super) fn check_request(&self, entry: &TableEntry, request: RequestId) -> Result<()> {

@@ -11,7 +11,8 @@
 //! change.
 //!
 //! A request with `until` has an end. Its page waits for all pieces, and requests each again until it has reached that
-//! version or the page is full. Only leaders answer it, so that successive requests find their changes in the same tail.
+//! version or the page is full. Only leaders answer it, so that successive requests find their changes in the same
+//! tail.
 //!
 //! If a piece no longer lies in one shard when it is requested (`WRONG_EPOCH`), it is split again. A position is valid
 //! for whichever shard owns the range, so splits, merges, moves and failovers need no other handling.
@@ -101,7 +102,8 @@ impl Router {
             None => {
                 let after = request.after.map(|after| match after {
                     Timestamp::ZERO if request.until.is_none() => ALL_STORED_VERSIONS,
-                    // A shard without versions has not reached the version of its creation, and could prove no age there.
+                    // A shard without versions has not reached the version of its creation, and could prove no age
+                    // there.
                     _ if after == self.created(entry.descriptor.id) => Timestamp::ZERO,
                     _ => after,
                 });

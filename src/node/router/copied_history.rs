@@ -1,8 +1,8 @@
 //! Refuses reads and rollbacks of a moment between two cuts of a mirror ([`CopiedPeriod`]). At such a moment, the rows
 //! matched no state of the primary.
 //!
-//! Two kinds of moments are exact, and pass: every cut, and a version of the key itself, as its history shows it. A view
-//! lags in every cluster, so its moments mean the same on a mirror.
+//! Two kinds of moments are exact, and pass: every cut, and a version of the key itself, as its history shows it. A
+//! view lags in every cluster, so its moments mean the same on a mirror.
 
 use std::sync::Arc;
 

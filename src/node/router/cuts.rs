@@ -1,7 +1,7 @@
 //! What a node of a mirror knows about the cut.
 //!
-//! The node keeps the newest cut that it has read (`confirming`). It also keeps the times of the earlier ones, which give
-//! a source age to answers that do not contain the newest cut. A change of the role discards all of that.
+//! The node keeps the newest cut that it has read (`confirming`). It also keeps the times of the earlier ones, which
+//! give a source age to answers that do not contain the newest cut. A change of the role discards all of that.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -32,7 +32,7 @@ impl KnownCut {
     }
 }
 
-/// The times of one cut.
+/// What a node must remember of a cut to compute the source age of an answer that contains it.
 pub(super) struct CutTimes {
     /// When this node learned of the cut. All feeds of the cut were acknowledged before.
     pub learned: Instant,

@@ -4,8 +4,8 @@
 //! The node that proposes a command checks its catalog cache, and names the revision in the command. The shard orders
 //! claims and writes by these revisions, so an outdated cache cannot let them mix.
 //!
-//! `link drop` waits only for the nodes that respond. So a node relies on a link in its cache only if the catalog's leader
-//! has confirmed the cache within [`CONFIRMATION_LASTS`]. Writes to other tables never wait for the catalog.
+//! `link drop` waits only for the nodes that respond. So a node relies on a link in its cache only if the catalog's
+//! leader has confirmed the cache within [`CONFIRMATION_LASTS`]. Writes to other tables never wait for the catalog.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -145,11 +145,11 @@ impl Router {
         })
     }
 
-    /// Returns a revision of the catalog at which these tables have their names, and no link feeds them. The first table
-    /// stores the outcome of the request.
+    /// Returns a revision of the catalog at which these tables have their names, and no link feeds them. The first
+    /// table stores the outcome of the request.
     ///
-    /// Errors: `READ_ONLY_TABLE`; `REQUEST_EXPIRED` if the former primary or a former table may have applied the request;
-    /// those of [`named_at`].
+    /// Errors: `READ_ONLY_TABLE`; `REQUEST_EXPIRED` if the former primary or a former table may have applied the
+    /// request; those of [`named_at`].
     pub(super) async fn require_unfed(
         &self,
         tables: &[Arc<TableEntry>],

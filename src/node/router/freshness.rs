@@ -55,7 +55,7 @@ const HEADROOM: Duration = Duration::from_millis(50);
 /// Maximum number of source ranges named in an error.
 const NAMED_MAX: usize = 5;
 
-/// The proofs of one view.
+/// The proofs and requests that all reads of one view share on this node.
 #[derive(Default)]
 struct ViewProofs {
     proofs: KeptProofs,
@@ -271,6 +271,7 @@ impl Freshness {
                 return false;
             }
 
+            // Many readers share a proof, and one request to the driver serves them all.
             if entry.descriptor.has_cuts() && !proof.has_woken_driver.swap(true, Ordering::Relaxed) {
                 self.request_round(entry, proof);
             }

@@ -1,9 +1,9 @@
 //! Serves one page of a scan: selects the next shard, requests its part of the range, and computes the cursor.
 //!
-//! A scan is a list of ranges of encoded keys ([`UnreadRanges`]), read from the front. Each page comes from a single shard, so
-//! that it shows a single point in time. The cursor names the first key that has not been read yet, and stays valid
-//! when shards split, merge or move. A read that leaves no rows to show is skipped. When the [`PageSelection`] has used up its
-//! budget, the client receives an empty page with a cursor.
+//! A scan is a list of ranges of encoded keys ([`UnreadRanges`]), read from the front. Each page comes from a single
+//! shard, so that it shows a single point in time. The cursor names the first key that has not been read yet, and stays
+//! valid when shards split, merge or move. A read that leaves no rows to show is skipped. When the [`PageSelection`]
+//! has used up its budget, the client receives an empty page with a cursor.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -9,9 +9,9 @@
 //!
 //! The node that the client has contacted applies the role, and forwards its requests with [`Context::beyond_cut`].
 //!
-//! A catalog cache may be outdated, and a primary does not confirm it. But a cluster that stops being the primary claims
-//! all its shards. So each read of a replica ends with a look at the claim. If the claim, the cache or another node
-//! contradicts the role, the attempt fails with `CONFLICT`, and the contacted node begins again.
+//! A catalog cache may be outdated, and a primary does not confirm it. But a cluster that stops being the primary
+//! claims all its shards. So each read of a replica ends with a look at the claim. If the claim, the cache or another
+//! node contradicts the role, the attempt fails with `CONFLICT`, and the contacted node begins again.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -487,8 +487,8 @@ impl Routing {
         }
     }
 
-    /// The node to which the next attempt at a write would go. `hint` is the leader that the last attempt has named, and
-    /// `failed` its target.
+    /// The node to which the next attempt at a write would go. `hint` is the leader that the last attempt has named,
+    /// and `failed` its target.
     pub(crate) fn leader_of(
         &self,
         descriptor: &ShardDescriptor,

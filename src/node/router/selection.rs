@@ -1,7 +1,7 @@
 //! Selects the rows that a page of a scan shows, and bounds the work for those that it does not show.
 //!
-//! A page leaves out the keys beyond its bounds, the hidden rows of a view, and the rows that fail its filter. Each read
-//! that leaves nothing makes the next one longer, so a small limit does not slow down a search.
+//! A page leaves out the keys beyond its bounds, the hidden rows of a view, and the rows that fail its filter. Each
+//! read that leaves nothing makes the next one longer, so a small limit does not slow down a search.
 
 use bytes::Bytes;
 use trivet_base::document;
@@ -75,8 +75,8 @@ impl<'a> PageSelection<'a> {
         self.read_rows.min(self.read_rows_max).min(self.rows_left)
     }
 
-    /// Adds the selected rows of a read to an empty page. Returns the encoded key at which the scan continues, or `None`
-    /// at the end of the range.
+    /// Adds the selected rows of a read to an empty page. Returns the encoded key at which the scan continues, or
+    /// `None` at the end of the range.
     pub(super) fn select(&mut self, read: ShardPage, page: &mut Page) -> Result<Option<Bytes>> {
         self.charge(&read);
         if self.shard_counts() {

@@ -1,8 +1,8 @@
 //! The source age: how far an answer can be behind the databases and topics that links read.
 //!
 //! An answer from a fed table has the mark of its state, which `membership::feed_times` turns into a time. For a view,
-//! each fed shard reports its source age together with its newest version. A replica that has applied all these versions
-//! is at most as far behind as the oldest of these shards was then (`freshness`).
+//! each fed shard reports its source age together with its newest version. A replica that has applied all these
+//! versions is at most as far behind as the oldest of these shards was then (`freshness`).
 
 use std::time::Duration;
 

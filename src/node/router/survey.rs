@@ -1,4 +1,5 @@
-//! Reports what a mirror must know about a shard besides its rows: its source age, and the request ids that it has seen.
+//! Reports what a mirror must know about a shard besides its rows: its source age, and the request ids that it has
+//! seen.
 
 use trivet_base::runtime::Instant;
 use trivet_base::types::{Epoch, Result, SeenRequests, ShardId};

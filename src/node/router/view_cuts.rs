@@ -126,6 +126,8 @@ impl Router {
         let PageRequest { level, reverse, .. } = request;
         let cut = self.shown_cut(view, shard, level, deadline).await?;
         let mut served = shard.scan_settled(request, cut.local, deadline).await?;
+
+        // The client can read its cursor, so the next page begins beyond the hidden keys.
         if let Some((start, end)) = served.body.next.as_deref().and_then(hidden_range_around) {
             served.body.next = Some(if reverse { start } else { end });
         }
@@ -147,6 +149,7 @@ impl Router {
         let fetched = self.fetch(view, &fetcher, &cut, &rows, deadline).await;
         let values = fetched.map_err(|error| explain_old_cut(error, view, shard, level))?;
 
+        // The remaining rows did not fit. The position of a reverse scan is an exclusive end.
         if values.len() < rows.len() {
             page.next = Some(page.rows[values.len() - usize::from(reverse)].0.clone());
             page.rows.truncate(values.len());

@@ -152,8 +152,8 @@ impl Rules {
         self.active.load().counts_exactly(facts)
     }
 
-    /// Like [`Rules::judge`], but asks other nodes if a limit needs them. A call has one part, and a transaction one for
-    /// each of its tables. `request` has their keys.
+    /// Like [`Rules::judge`], but asks other nodes if a limit needs them. A call has one part, and a transaction one
+    /// for each of its tables. `request` has their keys.
     ///
     /// Errors: also `NO_QUORUM` and `OVERLOADED` if a limit per day cannot count the call.
     pub async fn judge_exactly(

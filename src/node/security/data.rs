@@ -1,8 +1,8 @@
 //! The rights that a request for rows needs.
 //!
 //! A write also needs the right to read each key whose value its outcome can reveal: those of conditions,
-//! increments, patches, replacements and changes of a time to live. A transaction needs these rights in each of its tables.
-//! A scan beyond the granted keys is refused, not filtered.
+//! increments, patches, replacements and changes of a time to live. A transaction needs these rights in each of its
+//! tables. A scan beyond the granted keys is refused, not filtered.
 
 use trivet_base::access::{Keys, Need, Principal, Right};
 use trivet_base::catalog::change::SYSTEM_TABLE;

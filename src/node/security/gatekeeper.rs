@@ -21,7 +21,7 @@ use crate::membership::{Member, records};
 const RENEW_EVERY: Duration = Duration::from_secs(10);
 /// Shortest time between two questions to the catalog's leader about unknown tokens and users.
 const CATCH_UP_EVERY: Duration = Duration::from_millis(50);
-/// How long a caller waits for such a question. A client waits one second for a connection.
+/// How long a caller waits while the node catches up with the catalog. A client waits one second for a connection.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(800);
 /// The record with a revision of the catalog that enforces authentication, or null. With it, a node enforces from its
 /// start, before it has read the catalog.

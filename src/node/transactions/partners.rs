@@ -21,8 +21,8 @@ const PAIRS_MAX: usize = 1_024;
 /// Two tables; the first one has the lower or the same id.
 pub type TablePair = (TableId, TableId);
 
-/// Tells a node the partners that others have found, and requests all that it knows. So the partners outlast the restart
-/// of any node. Each pair has the time for which it remains one.
+/// Tells a node the partners that others have found, and requests all that it knows. So the partners outlast the
+/// restart of any node. Each pair has the time for which it remains one.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct PartnersAsk(pub Vec<(TablePair, Duration)>);
 

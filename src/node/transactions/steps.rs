@@ -11,7 +11,7 @@ use trivet_shard::{Command, Shard};
 
 use super::{Transactions, parts};
 
-/// Timeout of one step.
+/// How long a node waits for a shard to commit one step of a transaction.
 const STEP_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How long a node tries to end an attempt, before it leaves that to the next round of a sweeper.
 const ENDING_TIMEOUT: Duration = Duration::from_secs(3);

@@ -2,10 +2,10 @@
 //!
 //! The leader of a shard resolves the locks, and delivers the commit records, that it has seen for a while.
 //!
-//! A dropped table can no longer answer for its attempts. Its shards have delivered their commit records behind their fence.
-//! After a drop without a fence, each replica delivers them itself, and is removed only afterwards. So a remaining lock is
-//! released if no node that responds has a commit record for it. Below feature level 4, where no drop has a fence, the lock
-//! stays until no node stores the coordinator's key.
+//! A dropped table can no longer answer for its attempts. Its shards have delivered their commit records behind their
+//! fence. After a drop without a fence, each replica delivers them itself, and is removed only afterwards. So a
+//! remaining lock is released if no node that responds has a commit record for it. Below feature level 4, where no drop
+//! has a fence, the lock stays until no node stores the coordinator's key.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -134,6 +134,8 @@ impl Transactions {
             let delivered = shard.delivered();
             for decision in state.pending.decisions().filter(|decision| !delivered.contains(&decision.attempt)) {
                 let subject = (shard.id(), Some(decision.attempt.nonce));
+
+                // A dropped table may have no leader any more, so each of its replicas delivers at once.
                 let is_due = (age(sweeper, subject) >= LEFT_AFTER && leads) || is_dropped;
                 if is_due && !shard.coordinates(&decision.attempt) {
                     let shard = shard.clone();

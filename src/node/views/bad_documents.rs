@@ -32,7 +32,7 @@ const REPORT_VALID_FOR: Duration = Duration::from_secs(5);
 /// Maximum number of documents returned for one source.
 const REPORTED_MAX: usize = 20;
 
-/// A bad document.
+/// A document of a source that the definition of a view cannot use.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct BadDocument {
     /// The source that contains it.

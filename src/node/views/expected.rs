@@ -115,7 +115,8 @@ impl Comparison {
         Ok(expected)
     }
 
-    /// The readings of the projector's sources. In a view with cuts, each has its input, and several can read one table.
+    /// The readings of the projector's sources. In a view with cuts, each has its input, and several can read one
+    /// table.
     fn readings_of_sources(
         &self,
         (entry, compiled): (&TableEntry, &CompiledView),

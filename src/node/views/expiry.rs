@@ -9,8 +9,8 @@
 //! that fit into its memory. The task also runs while views are paused or after they were dropped, because nothing else
 //! frees the space of these rows.
 //!
-//! A mirror receives the deletions of its primary. It deletes only the rows that remain although they expired before its
-//! cut. The other roles without writes delete nothing, because their changes would count as lost writes.
+//! A mirror receives the deletions of its primary. It deletes only the rows that remain although they expired before
+//! its cut. The other roles without writes delete nothing, because their changes would count as lost writes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -129,6 +129,8 @@ impl Deleter<'_> {
 
         let clock = self.member.clock();
         let now_ms = clock.wall_ms().max(self.shard.state().last_timestamp.millis());
+
+        // A mirror deletes only rows that expired before its cut. The other roles without writes delete nothing.
         let now_ms = match self.member.directory().feeding_mirror(self.shard.state().table) {
             None => now_ms,
             Some(row) if row.role == MirrorRole::Mirror => now_ms.min(row.keep_from.millis()),

@@ -4,7 +4,8 @@
 //! these rows exceed [`PASS_BYTES`]; the next pass then begins with the first row that did not fit. Each pass compares
 //! the shards at the version that they have when it begins.
 //!
-//! A row is repaired only if it has not changed since that version ([`Repair`]). Otherwise the next comparison checks it.
+//! A row is repaired only if it has not changed since that version ([`Repair`]). Otherwise the next comparison checks
+//! it.
 
 use bytes::Bytes;
 use trivet_base::catalog::TableEntry;

@@ -162,6 +162,8 @@ impl Comparison {
             if part.position.as_ref()?.covers(newest) {
                 continue;
             }
+
+            // A page of changes comes from one shard, so a longer part is split first.
             let shard_end = Bytes::copy_from_slice(&source.shards.locate(&part.start).end);
             if shard_end < part.end {
                 parts.extend(<[Part; 2]>::from(part.cut(&shard_end)));

@@ -79,7 +79,7 @@ struct ThrottleState {
     smaller: usize,
 }
 
-/// The settings for one page.
+/// What the throttle has decided for the next page, and the load on which the pause after it depends.
 #[derive(Clone, Copy)]
 pub(super) struct PageSettings {
     /// Size limits of the page.

@@ -7,8 +7,8 @@
 //! (`expected`). Writes continue during the comparison.
 //!
 //! One pass compares a checksum of all rows, hidden ones included (`projection::ViewSum`). It scans the sources once
-//! for all shards (`readings`). If the checksum differs, `search` finds the rows and repairs them. A comparison may take
-//! any time while it makes `progress`.
+//! for all shards (`readings`). If the checksum differs, `search` finds the rows and repairs them. A comparison may
+//! take any time while it makes `progress`.
 //!
 //! The caller of [`VerifyAsk`] waits for the result, so the comparison runs at full speed; with `gently`, it is slower
 //! while clients send many requests. `scrub` compares automatically and slowly.

@@ -1,9 +1,9 @@
 //! Updates one view from one shard of a source, on the node that leads that shard.
 //!
 //! The ranges of a view may be at different positions in the source, because some have applied more changes than
-//! others. Ranges at the same position need the same changes next, and form a *feed* ([`ViewFeed`]). A worker first asks
-//! all shards of the view for their positions, which usually gives a single feed. In each step of a feed, the worker
-//! reads one page of changes, computes their effects once, and sends each range the effects on its rows
+//! others. Ranges at the same position need the same changes next, and form a *feed* ([`ViewFeed`]). A worker first
+//! asks all shards of the view for their positions, which usually gives a single feed. In each step of a feed, the
+//! worker reads one page of changes, computes their effects once, and sends each range the effects on its rows
 //! (`delivery`).
 //!
 //! - The ranges that have applied these effects stay together in the feed, at the new position.

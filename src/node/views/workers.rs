@@ -55,7 +55,7 @@ pub async fn run(
     deleters.stop();
 }
 
-/// A running worker.
+/// The task of a worker, with the inputs that it was started for.
 struct RunningWorker {
     /// If the definition, the edition or the replica changes, the worker is replaced.
     definition: String,
@@ -96,6 +96,8 @@ fn arrange(maintenance: &Arc<Maintenance>, workers: &mut HashMap<(TableId, Shard
         if !same {
             worker.task.abort();
             member.view_boards.close(key.0, key.1);
+
+            // The quiet spans end with the board, so the skipped ranges must store their positions.
             spawn(store_watermarks(maintenance.clone(), key.0, worker.board.published()));
         }
         same

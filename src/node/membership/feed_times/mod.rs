@@ -1,14 +1,15 @@
 //! Turns the mark of a fed shard into a time on this node's monotonic clock.
 //!
-//! A state with the [mark](trivet_base::types::Feed::mark) M has every change that the link's sources had committed when
-//! the feed M was acknowledged. The leader notes the time before it proposes each feed. Versions grow in log order, so the
-//! time of any feed up to M lies before that acknowledgement. The source age is the time since then.
+//! A state with the [mark](trivet_base::types::Feed::mark) M has every change that the link's sources had committed
+//! when the feed M was acknowledged. The leader notes the time before it proposes each feed. Versions grow in log
+//! order, so the time of any feed up to M lies before that acknowledgement. The source age is the time since then.
 //!
 //! A follower that is read asks the leader how long ago the feeds were proposed, when it has a new mark. It subtracts
 //! these durations from the time at which it asked. No wall clock is involved.
 //!
-//! The times are in memory only. They hold for the range of the shard and for each part of it, so they last through a split
-//! and a change of the carrier, but not through a merge. Without them, the source age is unknown until the next mark.
+//! The times are in memory only. They hold for the range of the shard and for each part of it, so they last through a
+//! split and a change of the carrier, but not through a merge. Without them, the source age is unknown until the next
+//! mark.
 
 mod timeline;
 
@@ -178,7 +179,8 @@ impl Member {
     }
 }
 
-/// The newest times of a shard that has had all these keys. All their feeds have one order with the feeds of that shard.
+/// The newest times of a shard that has had all these keys. All their feeds have one order with the feeds of that
+/// shard.
 fn inherited_timeline(all: &FeedTimesByShard, keys: &Range<Bytes>) -> Timeline {
     let covering = all.values().filter_map(|known| {
         let known = known.lock();

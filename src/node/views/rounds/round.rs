@@ -43,7 +43,8 @@ impl RoundProgress {
     }
 }
 
-/// One attempt to finish a round. After a failure, the driver asks the shards what they have applied, and makes another.
+/// One attempt to finish a round. After a failure, the driver asks the shards what they have applied, and makes
+/// another.
 pub struct ViewRound<'a> {
     pub member: &'a Member,
     pub view: Arc<TableEntry>,
