@@ -91,7 +91,11 @@ impl Directory {
                 let state = (id, voters, history_ms, default_ttl_ms, read_replicas, read_replica_zone);
                 Some(if kind == "table" { serde_json::json!(state).to_string() } else { id.to_string() })
             }
-            ("link", name) => self.link(name).map(|row| row.id.to_string()),
+            ("link", name) => self.link(name).map(|row| match row.requests.alterations {
+                // The stored plans of 0.4.0 have only the id.
+                0 => row.id.to_string(),
+                alterations => format!("{} {alterations}", row.id),
+            }),
             ("mirror", _) => self.mirror().map(|row| format!("{} {}", row.link, row.resumes)),
             ("audit", _) => Some(self.policy().settings.audited.join(",")),
             _ => self.version(&RowKey::parse(object.as_bytes()).ok()??).map(|version| version.0.to_string()),

@@ -30,12 +30,12 @@ pub(super) fn catalog() -> Model {
     model
 }
 
-fn link(table: &str, path: &str) -> Link {
+pub(super) fn link(table: &str, path: &str) -> Link {
     let to = LinkTarget { connection: "lake".into(), path: Some(path.into()), ..LinkTarget::default() };
     Link { from: LinkSource { table: table.into(), ..LinkSource::default() }, to, ..Link::default() }
 }
 
-fn new_link(directory: &Directory, name: &str, link: &Link) -> Result<Option<Write>> {
+pub(super) fn new_link(directory: &Directory, name: &str, link: &Link) -> Result<Option<Write>> {
     create_link(directory, name, link, ConnectionKind::Files, LinkId(directory.revision().0), NOW_MS)
 }
 

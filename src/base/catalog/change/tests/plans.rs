@@ -246,3 +246,29 @@ fn the_replacement_of_a_table_does_not_count_as_the_effect_of_a_started_alter() 
     model.plans(PlanChange::Finish { id: "1".into(), at: 0, succeeded: true }, 0).expect("finished late");
     assert_eq!(model.plans(PlanChange::Start(caller(0), drop), 0), stale);
 }
+
+#[test]
+fn altering_a_link_makes_its_plans_stale_but_pausing_it_does_not() {
+    use super::links::{apply, link, new_link, new_table};
+    use crate::types::{LINKS_TABLE, LinkAction};
+
+    let mut model = with_approvals();
+    for name in ["orders", LINKS_TABLE] {
+        apply(&mut model, |directory| new_table(directory, table(name, 1, 1))).expect("a table");
+    }
+    model.put_row(&RowKey::Level, &LevelRow { level: Level::LINK_CHANGES, ..LevelRow::default() });
+    let mut definition = link("orders", "x");
+    assert_eq!(apply(&mut model, |directory| new_link(directory, "out", &definition)), Ok(true));
+
+    let steps = vec![PlanStep { objects: vec!["link/out".into()], ..step(0) }];
+    let propose = PlanChange::Propose { id: "p".into(), proposer: caller(0), hash: String::new(), steps };
+    model.plans(propose, 0).expect("proposed");
+    let state = |model: &Model| model.directory().plan("p", 0).expect("stored").state().as_str();
+
+    assert_eq!(apply(&mut model, |directory| change_link(directory, "out", LinkAction::Pause)), Ok(true));
+    assert_eq!(state(&model), "waiting");
+
+    definition.to.interval = Some("5m".into());
+    assert_eq!(apply(&mut model, |directory| alter_link(directory, "out", &definition)), Ok(true));
+    assert_eq!(state(&model), "stale");
+}
