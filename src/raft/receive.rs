@@ -73,9 +73,7 @@ fn handler(inner: &GroupInner, kind: Kind, payload: Bytes) -> Result<Handler, Co
     let raft = inner.raft.clone();
     Ok(match kind {
         Kind::Append => {
-            // Cached entries are slices of the payload in which they arrived. The connection's buffer also contains
-            // frames of other groups, so a few cached entries would keep all of it in memory. Hence the copy.
-            let (request, held) = codec::decode_append(Bytes::copy_from_slice(&payload))?;
+            let (request, held) = codec::decode_append(payload)?;
             inner.log.note_held(held);
             let last = codec::last_of(&request);
             let leader_activity = inner.leader_activity.clone();
