@@ -62,6 +62,6 @@ pub fn led_by(shard: ShardId, reports: &BTreeMap<NodeId, NodeReport>) -> Option<
     let of_shard = |report: &&NodeReport| report.shards.binary_search_by_key(&shard, |known| known.shard).ok();
     (reports.values())
         .filter_map(|report| Some((report.node, &report.shards[of_shard(&report)?])))
-        .filter(|(_, reported)| reported.part == "leader")
+        .filter(|(_, reported)| reported.is_leader())
         .max_by_key(|(_, reported)| reported.term)
 }

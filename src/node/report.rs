@@ -59,6 +59,11 @@ pub struct ShardReport {
 }
 
 impl ShardReport {
+    /// Whether the replica considers itself the leader. A replica with a higher term may have replaced it.
+    pub fn is_leader(&self) -> bool {
+        self.part == "leader"
+    }
+
     /// Whether this leader's group has exactly the members that the catalog asks for, and no split or merge is pending.
     pub fn is_settled(&self, wanted: &ShardDescriptor) -> bool {
         let of = |role: ReplicaRole| -> BTreeSet<ReplicaId> {

@@ -151,7 +151,7 @@ async fn wait_for_removal(node: &Node, other: NodeId, revision: Timestamp) {
         if let Some(report) = report_of(node, other).await
             && report.revision >= revision
             && let Some(group) = report.shards.iter().find(|shard| shard.shard == ShardId::SYSTEM)
-            && group.part == "leader"
+            && group.is_leader()
             && group.members_applied
             && group.voters.iter().chain(&group.learners).all(is_listed)
         {

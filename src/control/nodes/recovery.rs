@@ -86,7 +86,7 @@ async fn adopt_survivors(writer: &CatalogWriter, row: &RecoveryRow) -> Result<()
         let mut mine = report.filter(|report| report.shard == recovered.shard && report.replica == survivor.id);
 
         // The replica's epoch is final only after the replica has applied its log, because the log may contain a split.
-        let leads = |report: &&ShardReport| report.part == "leader" && report.members_applied;
+        let leads = |report: &&ShardReport| report.is_leader() && report.members_applied;
         let Some(led) = mine.find(leads) else { continue };
         if writer.write_if_due(|directory| change::adopt_survivor(directory, recovered.shard, led.epoch)).await? {
             tracing::info!(

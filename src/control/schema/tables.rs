@@ -340,7 +340,7 @@ async fn wait_until_served(node: &Node, shards: &[ShardDescriptor], revision: Ti
         let nodes: Vec<NodeId> = node.directory().nodes().map(|row| row.id).collect();
         let reports = join_all(nodes.into_iter().map(|id| report_within(node, id))).await;
         for report in reports.iter().flatten() {
-            for shard in report.shards.iter().filter(|shard| shard.part == "leader") {
+            for shard in report.shards.iter().filter(|shard| shard.is_leader()) {
                 missing.remove(&shard.shard);
                 if let Some(known) = details.shards.iter_mut().find(|known| known.id == shard.shard) {
                     known.leader = Some(report.node);

@@ -84,7 +84,7 @@ pub async fn describe_shard(node: &Node, shard: ShardId) -> Result<ShardDetails>
         details.term = Some(reported.term);
         details.last_log = Some(reported.last_log);
         details.applied = Some(reported.applied);
-        details.settled = Some(reported.part == "leader" && reported.is_settled(&descriptor));
+        details.settled = Some(reported.is_leader() && reported.is_settled(&descriptor));
     }
     Ok(details)
 }

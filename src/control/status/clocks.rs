@@ -22,7 +22,7 @@ pub fn notes(reports: &BTreeMap<NodeId, NodeReport>) -> Vec<String> {
         })
         .collect();
 
-    let led = reports.values().flat_map(|report| &report.shards).filter(|shard| shard.part == "leader");
+    let led = reports.values().flat_map(|report| &report.shards).filter(|shard| shard.is_leader());
     let ahead: Vec<&ShardReport> = led.filter(|shard| shard.ahead_ms > SHARD_AHEAD_NOTED_MS).collect();
     if let Some(furthest) = ahead.iter().max_by_key(|shard| shard.ahead_ms) {
         let ahead_ms = i64::try_from(furthest.ahead_ms).unwrap_or(i64::MAX);

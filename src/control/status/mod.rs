@@ -195,7 +195,7 @@ fn nodes_with_counts(node: &Node, directory: &Directory, reports: &Reports) -> V
         let count = |led: bool| {
             // A carrier is counted by its guests. One without guests is about to be removed, and keeps its nodes
             // from being empty until then.
-            let counts = |shard: &&ShardReport| !used.contains(&shard.shard) && (!led || shard.part == "leader");
+            let counts = |shard: &&ShardReport| !used.contains(&shard.shard) && (!led || shard.is_leader());
             report.map(|report| report.shards.iter().filter(counts).count() as u32)
         };
         details.replicas = count(false);

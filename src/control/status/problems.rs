@@ -74,7 +74,7 @@ pub fn problems_seen_here(node: &Node) -> Vec<Problem> {
         problems.extend(failure);
         if unled {
             problems.push(no_leader(shard.id));
-        } else if let Some(leader) = reported.filter(|reported| reported.part == "leader") {
+        } else if let Some(leader) = reported.filter(|reported| reported.is_leader()) {
             problems.extend(joining(shard, leader));
             let lags = |voter: &NodeId| leader.needing_snapshots.contains(voter) && report.hears.contains(voter);
             let lagging =

@@ -59,7 +59,7 @@ fn is_in_transition(shard: &ShardDescriptor, reports: &Reports) -> bool {
 /// miss another leader.
 fn keep_leaders(older: &Reports, newer: &mut Reports) {
     for (node, report) in older {
-        for led in report.shards.iter().filter(|replica| replica.part == "leader") {
+        for led in report.shards.iter().filter(|replica| replica.is_leader()) {
             if led_by(led.shard, newer).is_some() {
                 continue;
             }

@@ -41,7 +41,7 @@ impl ShardProblems {
         self.failed.extend(replicas.iter().filter_map(|(node, replica)| problems::failed(*node, replica)));
 
         // If several replicas claim to lead, the newest term wins: an older leader may not know yet that it was replaced.
-        let leader = replicas.iter().filter(|(_, one)| one.part == "leader").max_by_key(|(_, one)| one.term);
+        let leader = replicas.iter().filter(|(_, one)| one.is_leader()).max_by_key(|(_, one)| one.term);
         let responds = |node: NodeId| reports.contains_key(&node);
         let runs = |voter: &&ReplicaId| replicas.iter().any(|(_, one)| one.replica == **voter && one.failure.is_none());
         let running = leader.map_or(0, |(_, led)| led.voters.iter().filter(runs).count());
