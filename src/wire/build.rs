@@ -69,7 +69,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 
 /// Implements `AdminRequest` for the request of each administrative method. Two methods cannot share a request.
 fn admin_requests(set: &FileDescriptorSet) -> String {
-    let rust_path = |message: &str| message.replace(".trivet.v1.", "v1::");
+    let rust_path = |type_name: &str| type_name.replace(".trivet.v1.", "v1::");
     let services = set.file.iter().filter(|file| file.package() == "trivet.v1").flat_map(|file| &file.service);
 
     let mut code = String::new();

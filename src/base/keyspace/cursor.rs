@@ -75,7 +75,7 @@ pub struct CursorCut {
 
 impl CursorCut {
     /// The cut in an encoded cursor. [`ScanCursor::decode`] checks the cursor.
-    pub fn of(cursor: &[u8]) -> Option<CursorCut> {
+    pub fn in_cursor(cursor: &[u8]) -> Option<CursorCut> {
         let (body, _checksum) = cursor.split_last_chunk::<4>()?;
         CursorCut::split_off(body).map(|(_, cut)| cut)
     }

@@ -26,7 +26,7 @@ impl Router {
         if let Request::Scan(scan) = &mut request
             && !matches!(scan.level, ReadLevel::AsOf(_))
         {
-            carried = scan.cursor.as_deref().and_then(CursorCut::of);
+            carried = scan.cursor.as_deref().and_then(CursorCut::in_cursor);
             scan.level = carried.map_or(scan.level, |cut| ReadLevel::AsOf(cut.version));
         }
 

@@ -252,7 +252,7 @@ fn all_commands_that_wait_accept_the_same_forms_and_keep_their_defaults() {
 }
 
 #[test]
-fn wait_may_stand_before_an_argument() {
+fn wait_may_precede_an_argument() {
     for (line, same) in [
         ("view create --wait v.toml", "view create v.toml --wait=1d"),
         ("view create --wait -", "view create - --wait=1d"),
