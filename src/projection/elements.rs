@@ -20,7 +20,7 @@ pub const PRODUCED_BYTES_MAX: usize = 4 << 20;
 /// An element of the list.
 #[derive(Default)]
 pub struct Element<'a> {
-    /// Its position in the list.
+    /// The element's position in its list, from 0.
     pub index: usize,
     /// Its text, as written.
     pub raw: &'a str,

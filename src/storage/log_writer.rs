@@ -336,6 +336,7 @@ impl WriterThread {
             let is_idle = self.shared.wake.wait_for(&mut queue, IDLE_CHECK_EVERY).timed_out();
             queue.asleep = false;
 
+            // A store can also break in a flush or a compaction, while no write would notice it.
             if is_idle && let Err(error) = self.shared.engine.ensure_unbroken() {
                 drop(queue);
                 (self.fatal)(&error);

@@ -35,6 +35,8 @@ pub fn page(reader: &dyn Reader, start: &[u8], end: &[u8], query: &PairQuery<'_>
     cursor.seek_first();
     while let Some((data_key, stored)) = cursor.entry() {
         split(data_key)?.0.clone_into(&mut key);
+
+        // Skipped keys count too, so a range without wanted rows still ends its page.
         let is_full = page.rows.len() >= query.limits.changes_max || bytes >= query.limits.bytes_max;
         if is_full || visited_keys >= SCAN_STEPS_MAX || visited_bytes >= VISITED_BYTES_MAX {
             page.next = Some(key.into());
@@ -43,6 +45,7 @@ pub fn page(reader: &dyn Reader, start: &[u8], end: &[u8], query: &PairQuery<'_>
         visited_keys += 1;
         visited_bytes += stored.len();
 
+        // The versions of a key lie newest first, so the cursor meets the new snapshot before the old one.
         let newest = move_to(&mut *cursor, &key, Some(upto))?;
         if newest.is_some_and(|written| (query.is_wanted)(&key, written > after)) {
             let new = live_value(&*cursor, newest, query.expired_ms)?;

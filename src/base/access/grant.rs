@@ -12,7 +12,7 @@ const PREFIX_BYTES_MAX: usize = 256;
 
 /// The tables in which the cluster keeps its own state. Leases are data of applications, so their table is not among them.
 pub(super) const OWN_TABLES: [&str; 3] = [IDEMPOTENCY_TABLE, LINKS_TABLE, QUOTAS_TABLE];
-/// The beginning of the names of these tables.
+/// The name of each table in [`OWN_TABLES`] begins with this text.
 pub(super) const OWN_PREFIX: &str = "trivet.";
 
 /// The built-in role for the runner of a mirror. A cluster that does not use it can define its own role of this name.

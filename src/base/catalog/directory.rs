@@ -201,7 +201,7 @@ impl Directory {
         self.links.iter().map(|(name, stored)| (name.as_str(), &stored.row))
     }
 
-    /// The row of a link.
+    /// `None` if no link has this name.
     pub fn link(&self, name: &str) -> Option<&LinkRow> {
         self.links.get(name).map(|stored| &stored.row)
     }

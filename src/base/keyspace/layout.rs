@@ -21,7 +21,7 @@ pub struct Layout {
 }
 
 impl Layout {
-    /// The layout of a table.
+    /// Derives the layout from the table's id and partitioning.
     pub fn of(table: &TableDescriptor) -> Layout {
         Layout { table: table.id, partitioning: table.partitioning.clone() }
     }

@@ -38,7 +38,7 @@ pub struct Secrets {
     pub secret: Option<Vec<u8>>,
     /// The key of a second signature, during a rotation.
     pub second_secret: Option<Vec<u8>>,
-    /// The bearer token.
+    /// Sent as `Authorization: Bearer`, if the connection has one.
     pub token: Option<Vec<u8>>,
     /// The password of a login.
     pub password: Option<Vec<u8>>,

@@ -11,7 +11,7 @@ use crate::{Cursor, Error, Family, Reader, Result};
 const CACHED_ROWS_MAX: usize = 128;
 const CACHED_STEPS_MAX: u64 = 512;
 const CACHED_BYTES_MAX: usize = 128 << 10;
-/// The rows of such a page share one allocation of this size, as far as they fit.
+/// The rows of a page from the caches share one allocation of this size, as far as they fit.
 const CACHED_BUFFER_BYTES: usize = 16 << 10;
 
 /// Limits of one page.

@@ -7,7 +7,7 @@ use trivet_base::types::{Error, LinkId, MirrorChange, MirrorReport, MirrorRow, M
 use crate::proto::v1;
 
 impl v1::GetMirrorRequest {
-    /// The request of a caller that may intend a change.
+    /// With `intended`, the node also checks that the caller may make this change.
     pub fn new(intended: Option<&MirrorChange>) -> v1::GetMirrorRequest {
         v1::GetMirrorRequest { intended: intended.map(encode) }
     }

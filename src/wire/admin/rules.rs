@@ -6,7 +6,7 @@ use trivet_base::types::{Allowance, Check, Error, Result, Rule, RuleSet};
 
 use crate::proto::v1;
 
-/// A change of the rules.
+/// Changes of several rules, which take effect together or not at all.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RulesChange {
     /// The rules to create or to replace, in TOML or JSON.

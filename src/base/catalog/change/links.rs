@@ -178,6 +178,8 @@ pub fn change_link(directory: &Directory, name: &str, action: LinkAction) -> Res
 
     let key = RowKey::Link(name.to_owned());
     let mut draft = Draft::new(directory);
+
+    // A request only raises a counter. The runner compares it with the number that it has handled.
     match action {
         LinkAction::Pause if row.paused => return Ok(None),
         LinkAction::Verify if row.link.sql_tables().is_none() => {

@@ -160,6 +160,8 @@ fn check_two_can_approve(directory: &Directory, now_ms: u64) -> Result<()> {
 fn store_plan(draft: &mut Draft<'_>, plans: &mut Vec<CurrentPlan<'_>>, id: &str, plan: &Plan) -> Result<String> {
     let is_own = |current: &&CurrentPlan<'_>| current.plan.proposer == plan.proposer && current.state().is_open();
     let own: Vec<_> = plans.iter().filter(is_own).collect();
+
+    // A repeated proposal returns the stored plan, which keeps its approvals.
     if let Some(equal) = own.iter().find(|own| own.plan.steps == plan.steps && own.progress.used.is_empty()) {
         return Ok(equal.id.to_owned());
     }

@@ -131,6 +131,7 @@ pub fn create_table(
         return Err(Error::internal("placement did not choose nodes for every shard"));
     }
 
+    // One write drops the emptied table and passes its name on, so the name is never free.
     if let Some(former) = former {
         draft.put(&RowKey::Table(former.id), &TableDescriptor { state: TableState::Dropping, ..former.clone() });
     }
@@ -341,6 +342,7 @@ fn initial_replicas(draft: &mut Draft<'_>, nodes: &[NodeId], request: &NewTable)
             return Err(Error::internal(format!("placement chose {node} twice for one shard")));
         }
 
+        // The write fails if the node gets another data directory meanwhile.
         let incarnation = row.incarnation;
         draft.rely_on(&RowKey::Node(node));
         let id = ReplicaId(draft.take(Counter::Replica));

@@ -57,7 +57,7 @@ impl LinkedTable {
     }
 }
 
-/// The source of a link.
+/// Where a link reads: the section `[from]` of its file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table such as { table = \"orders\" }")]
 pub struct LinkSource {
@@ -109,7 +109,7 @@ pub enum Cascades {
     Sweep,
 }
 
-/// The target of a link.
+/// Where a link writes: the section `[to]` of its file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table such as { connection = \"search\" }")]
 pub struct LinkTarget {

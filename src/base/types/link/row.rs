@@ -70,7 +70,7 @@ pub enum LinkAction {
 /// A link in the catalog.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LinkRow {
-    /// The id of the link.
+    /// Tells this link from an earlier one of the same name.
     pub id: LinkId,
     /// The definition as the operator last wrote it.
     pub link: Link,
