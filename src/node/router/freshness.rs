@@ -112,7 +112,7 @@ impl Freshness {
         level: ReadLevel,
         deadline: Instant,
     ) -> Result<ReachedLevel> {
-        let predates_recovery = self.predates_recovery(view, shard);
+        let predates_recovery = self.predates_recovery(entry, shard);
         let ready = (view.ready && !predates_recovery) || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
         if !ready && view.paused {
             return Err(paused(&entry.descriptor.name).with_retry_after(BUILT_RETRY));
@@ -138,14 +138,21 @@ impl Freshness {
     }
 
     /// Whether a replica may show writes that its sources lost with their quorum.
-    fn predates_recovery(&self, view: &ViewDescriptor, shard: &Shard) -> bool {
-        if view.has_cuts() {
+    fn predates_recovery(&self, entry: &TableEntry, shard: &Shard) -> bool {
+        if entry.descriptor.has_cuts() {
             return shard.state().rounds.cut.recovery_ms < self.member.last_recovery_ms();
         }
 
         // The catalog records a recovery only after it has marked these views as not ready.
         let Some(own) = self.member.recovery() else { return false };
-        self.member.directory().recovery().is_none_or(|recorded| recorded.made_ms < own.made_ms)
+        let directory = self.member.directory();
+        if directory.recovery().is_none_or(|recorded| recorded.made_ms < own.made_ms) {
+            return true;
+        }
+
+        // `entry` is from the start of the read, which may have waited for a leader while the view was marked.
+        let current = directory.table(entry.descriptor.id).and_then(|current| current.descriptor.view.as_ref());
+        current.is_some_and(|view| view.rebuilding && !view.ready)
     }
 
     /// Keeps the proofs recent, also if the reads allow a great age. An old proof would overstate the source age.
