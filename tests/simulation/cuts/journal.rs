@@ -14,8 +14,8 @@ use super::ShopView;
 /// The record of one run.
 #[derive(Default)]
 pub struct Journal {
-    /// When each transaction was acknowledged, and its version.
-    pub commits: Vec<(u64, Timestamp)>,
+    /// The acknowledged transactions.
+    pub commits: Vec<Commit>,
     /// The last document that was drawn for each row.
     pub last_documents: BTreeMap<(&'static str, u64), Value>,
     /// All answers of views.
@@ -54,4 +54,15 @@ pub struct ViewAnswer {
     pub rows: Vec<(Bytes, Bytes)>,
     /// The cursor of the next page.
     pub cursor: Option<Bytes>,
+}
+
+/// An acknowledged transaction.
+#[derive(Clone, Debug)]
+pub struct Commit {
+    /// When it was acknowledged, in microseconds since the start.
+    pub acknowledged: u64,
+    /// Transactions in different shards can have the same version.
+    pub version: Timestamp,
+    /// The table and the key of each row that it has written.
+    pub rows: Vec<(&'static str, String)>,
 }

@@ -10,7 +10,7 @@ use trivet::keyspace::{Layout, ScanCursor};
 use trivet::types::{ReadLevel, Role, ScanBounds, ScanRequest, TableId, Timestamp};
 use trivet_base::types::ViewCut;
 
-use super::journal::{Journal, Selection, ViewAnswer};
+use super::journal::{Commit, Journal, Selection, ViewAnswer};
 use super::naive::{Documents, Tables};
 use super::stores::{TableHistories, document};
 use super::{CutPlan, ShopView, ViewChore};
@@ -90,7 +90,8 @@ impl CutJudge<'_> {
 
     /// The newest transaction that the level of a read, or the age in its answer, demands.
     fn newest_due(&self, answer: &ViewAnswer) -> Option<Timestamp> {
-        let is_due = |&&(acknowledged, version): &&(u64, Timestamp)| {
+        let is_due = |commit: &&Commit| {
+            let Commit { acknowledged, version, .. } = **commit;
             let is_older = |age| Duration::from_micros(acknowledged) + age < Duration::from_micros(answer.sent);
             let is_demanded = match answer.level {
                 ReadLevel::Linearizable => is_older(Duration::ZERO),
@@ -98,13 +99,14 @@ impl CutJudge<'_> {
                 ReadLevel::AtLeast(token) => version <= token.timestamp && acknowledged <= answer.sent,
                 ReadLevel::Any | ReadLevel::AsOf(_) => false,
             };
-            (is_demanded || answer.header.age.is_some_and(is_older)) && self.concerns(answer.view, version)
+            (is_demanded || answer.header.age.is_some_and(is_older)) && self.concerns(answer.view, commit)
         };
-        self.journal.commits.iter().filter(is_due).map(|&(_, version)| version).max()
+        self.journal.commits.iter().filter(is_due).map(|commit| commit.version).max()
     }
 
-    fn concerns(&self, view: ShopView, version: Timestamp) -> bool {
-        view.tables().iter().flat_map(|table| self.histories[table].values()).any(|row| row.contains_key(&version))
+    fn concerns(&self, view: ShopView, commit: &Commit) -> bool {
+        let rows = commit.rows.iter().filter(|(table, _)| view.tables().contains(table));
+        rows.filter_map(|(table, key)| self.histories[table].get(key)).any(|row| row.contains_key(&commit.version))
     }
 
     fn count(&self, answer: &ViewAnswer) {

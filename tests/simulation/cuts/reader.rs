@@ -98,14 +98,14 @@ impl Actor {
 
     fn draw_level(&mut self) -> ReadLevel {
         let journal = self.journal.lock();
-        let (_, last_commit) = *journal.commits.last().expect("the tables were filled");
+        let last_commit = journal.commits.last().expect("the tables were filled").version;
         let last_cut = journal.answers.last().map(|answer| answer.header.as_of).filter(|&cut| cut > Timestamp::ZERO);
         match (self.random.below(15), last_cut) {
             (0..3, _) => ReadLevel::Linearizable,
             (3..6, _) => ReadLevel::AtLeast(Token { timestamp: last_commit }),
             (6, Some(timestamp)) => ReadLevel::AtLeast(Token { timestamp }),
             (7..10, _) => ReadLevel::MaxAge(self.random.span(Duration::ZERO, Duration::from_secs(1))),
-            (10..12, _) => ReadLevel::AsOf(self.random.pick(&journal.commits).1),
+            (10..12, _) => ReadLevel::AsOf(self.random.pick(&journal.commits).version),
             (12, Some(cut)) => ReadLevel::AsOf(cut),
             (13, Some(cut)) => ReadLevel::AsOf(cut.previous()),
             _ => ReadLevel::Any,

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use trivet::runtime::sleep;
 use trivet::types::{Action, Result, Transaction};
 
+use super::journal::Commit;
 use super::stage::Actor;
 use super::{LINES, ORDERS, PRODUCTS, USERS, key_of, size_of_table};
 
@@ -63,6 +64,7 @@ impl Actor {
     }
 
     async fn commit(&self, changes: BTreeMap<RowNumber, Action>) -> Result<()> {
+        let rows = changes.keys().map(|&(table, number)| (table, key_of(table, number))).collect();
         let mut transaction = Transaction::default();
         for ((table, number), action) in changes {
             transaction = transaction.then(table, key_of(table, number), action);
@@ -70,7 +72,7 @@ impl Actor {
 
         let committed = self.client.commit(transaction).await.map(|answer| answer.body.timestamp);
         self.report.event(format_args!("a transaction has ended: {:?}", committed.as_ref().map_err(|it| it.reason)));
-        self.journal.lock().commits.push((self.report.micros(), committed?));
+        self.journal.lock().commits.push(Commit { acknowledged: self.report.micros(), version: committed?, rows });
         self.report.count("transactions under views with cuts");
         Ok(())
     }
