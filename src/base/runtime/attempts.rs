@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::{Backoff, Clock, Instant, sleep};
 
-/// A longer timeout counts as this one, so that its deadline can be computed.
+/// The longest timeout. A longer one is shortened, because its deadline could overflow.
 const TIMEOUT_MAX: Duration = Duration::from_secs(100 * 365 * 24 * 3_600);
 
 /// The pauses between attempts.
