@@ -42,7 +42,7 @@ pub enum JournalEntry {
     Run {
         /// Name of the table.
         table: String,
-        /// Size of a value in bytes.
+        /// The run's `--value-size`, raised if necessary to fit the number of a put.
         value_bytes: usize,
     },
     /// A put of a numbered value.
@@ -120,7 +120,7 @@ pub struct ExpectedCount {
 pub struct Oracle {
     /// Name of the table.
     pub table: String,
-    /// Size of a value in bytes.
+    /// The size of the values that the run wrote, as recorded in the journal.
     pub value_bytes: usize,
     /// Keys that were put.
     pub puts: BTreeMap<String, ExpectedPuts>,

@@ -319,6 +319,7 @@ async fn run_benchmark(args: Args, global: &Global) -> Ended {
     } else {
         say_text!("{}", report.render());
     }
+    // Failed calls are part of the measurement. They change the exit code only if no call succeeded.
     Ok(if report.all.ops == 0 && report.failed() > 0 { Exit::Unavailable } else { Exit::Ok })
 }
 
@@ -344,6 +345,7 @@ async fn targets(args: &Args, mix: &Mix, global: &Global) -> Ended<(String, Vec<
     };
     let client = global.connect_with(options.clone()).await?;
 
+    // Only transactions use the second and the third table.
     let tables = ["", "_2", "_3"].map(|suffix| format!("{}{suffix}", args.table));
     for name in if mix.has(Kind::Transact) { &tables[..] } else { &tables[..1] } {
         table(&client, name, args.shards.unwrap_or(0)).await?;

@@ -45,7 +45,7 @@ pub struct RunSettings {
     pub rate: Option<f64>,
     /// Number of different keys.
     pub keys: u64,
-    /// Size of a value in bytes.
+    /// The run's `--value-size`.
     pub value_bytes: usize,
     /// Distribution of the chosen keys.
     pub distribution: String,

@@ -118,6 +118,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
 
     let reader = PageReader::new(client.table(&*args.table).at(level)).within(bounds).rows_max(PAGE_ROWS);
     let mut sink = ExportSink::open(&args, &layout)?;
+    // Only the rows reveal whether the file needs the column `expires`, so the export may have to start again.
     let omitted_ttls = loop {
         match write_rows(&reader, &layout, &mut sink, &bar).await? {
             Some(omitted_ttls) => break omitted_ttls,

@@ -232,7 +232,7 @@ fn risk(report: &ZoneReport) -> String {
     format!("warning: without the evacuated nodes, there is no quorum for {shards}: {}{more}\n", named.join(", "))
 }
 
-/// The nodes of each zone, and the zone's state.
+/// The name, state and nodes of each zone, sorted by name.
 fn zones(report: &ZoneReport) -> impl Iterator<Item = (&str, &'static str, Vec<&ZoneNode>)> {
     let mut zones: BTreeMap<&str, Vec<&ZoneNode>> = BTreeMap::new();
     for node in &report.nodes {

@@ -187,6 +187,7 @@ fn write_magnitude(bytes: impl Iterator<Item = u8>, flip: u8, out: &mut Vec<u8>)
         out.extend_from_slice(b"0.");
         out.resize(out.len() + places, b'0');
     }
+    // Each digit is stored increased by one, because the byte 0 ends the number.
     for byte in bytes.take_while(|&byte| byte != 0) {
         out.push((byte <= 10).then(|| b'0' + byte - 1)?);
     }

@@ -238,7 +238,7 @@ impl Running {
         &self.node
     }
 
-    /// The checks of /readyz.
+    /// The checks that must all pass for /readyz to return 200.
     pub fn ready(&self) -> &Checks {
         &self.ready.all
     }

@@ -293,6 +293,7 @@ impl WriterThread {
                 } else {
                     queue.asleep = false;
                 }
+                // Commit hints alone start no batch, except at shutdown, when no later batch could carry them.
                 match idle {
                     false => Some(queue.take_batch()),
                     true if !queue.stopping => None,

@@ -147,7 +147,6 @@ impl Memory {
     }
 }
 
-/// A snapshot of a [`Memory`].
 struct MemorySnapshot(Families);
 
 fn get(families: &Families, family: Family, key: &[u8]) -> Lookup<Bytes> {

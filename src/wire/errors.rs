@@ -59,7 +59,7 @@ const MESSAGE_BYTES_MAX: usize = 800;
 const MESSAGE_END_BYTES: usize = 250;
 /// Marks the place where a part of a message is left out.
 const GAP: &str = " [...] ";
-/// The message for an unknown method begins with these words in all releases.
+/// The prefix of the message for an unknown method. It is the same in all releases.
 const NO_SUCH_METHOD: &str = "the server has no such method";
 
 /// The gRPC code of a reason, as listed in the table above.

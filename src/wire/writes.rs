@@ -12,7 +12,7 @@ use trivet_base::types::{
 use super::proto::v1::{self, condition, field_change, field_test, operation};
 use super::questions::{Question, false_is_invalid, request_id};
 
-/// In all releases, these words end the error for a call, a test or an action that the node does not know.
+/// The suffix of the error for a call, a test or an action that the node does not know. It is the same in all releases.
 const NOT_KNOWN: &str = "or one this server does not know";
 
 impl Question for v1::WriteRequest {
@@ -144,7 +144,7 @@ fn encode_condition(condition: &Condition) -> v1::Condition {
     v1::Condition { key: condition.key.clone(), test: Some(test) }
 }
 
-/// Encodes a test of a field.
+/// Encodes the operand as JSON text. The tests for presence and absence send no operand.
 pub fn encode_field_test(test: &FieldTest) -> v1::FieldTest {
     let operand = json_text(&test.operand);
     let case = match test.comparison {

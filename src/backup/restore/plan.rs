@@ -448,6 +448,7 @@ impl<'a> RestorePlan<'a> {
             }
         }
 
+        // A staging table that this plan does not use belongs to another restore.
         let is_other = |name: &&String| is_staging(name) && self.names().all(|names| names.staging != **name);
         let others: Vec<&str> = existing.keys().filter(is_other).map(String::as_str).collect();
         if !others.is_empty() {

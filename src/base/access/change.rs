@@ -29,7 +29,7 @@ pub enum PolicyChange {
     Revoke(String, Vec<Grant>),
     /// Drops a role that no user or token has.
     DropRole(String),
-    /// Creates a user.
+    /// Creates a user. Its roles must exist.
     CreateUser(String, User),
     /// Replaces the roles of a user unless the list is empty, and the password if there is one. A new password ends the
     /// user's logins.
@@ -48,7 +48,7 @@ pub enum PolicyChange {
         token: Token,
         /// The hash that the password was compared with. The login fails if the user has another one by now.
         checked: String,
-        /// The hash of a new password.
+        /// Set if the login also changes the user's password.
         new_password_hash: Option<String>,
     },
     /// Refuses callers without an identity, or admits them.

@@ -39,7 +39,7 @@ pub enum Right {
 }
 
 impl Right {
-    /// All rights.
+    /// Each right once, in the order of declaration.
     pub const ALL: [Right; 7] =
         [Right::Read, Right::Write, Right::Schema, Right::Monitor, Right::Cluster, Right::Backup, Right::Users];
 

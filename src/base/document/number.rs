@@ -19,7 +19,7 @@ pub struct Number<'a> {
 }
 
 impl<'a> Number<'a> {
-    /// The number 0.
+    /// The JSON number `0`, without a sign, a fraction or an exponent.
     pub const ZERO: Number<'static> = Number { negative: false, whole: b"0", fraction: b"", exponent: 0 };
 
     /// `None` unless the text is exactly one JSON number.

@@ -276,6 +276,7 @@ impl Watermarks {
             for _ in 0..count {
                 let (start, end) = take_range(&mut rest, parts.last().map(|last| &last.end))?;
                 let position = take_position(&mut rest)?;
+                // A valid step ends inside its part's key range, and its version is not older than the part's position.
                 let inside = |step: &Step| position.after <= step.upto && start < step.before && step.before <= end;
                 if !position.step.as_ref().is_none_or(inside) {
                     return None;

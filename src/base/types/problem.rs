@@ -33,7 +33,7 @@ macro_rules! codes {
         }
 
         impl ProblemCode {
-            /// All codes.
+            /// Each code once, in the order of declaration.
             pub const ALL: &'static [ProblemCode] = &[$(ProblemCode::$name,)*];
 
             /// The name, such as `DISK_SLOW`.

@@ -330,7 +330,7 @@ pub struct ChangesRequest {
     pub until: Option<Timestamp>,
 }
 
-/// Kinds of changes.
+/// The effect of a change on its key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ChangeKind {
     /// The key got a value.

@@ -24,6 +24,7 @@ impl Template {
         let mut chars = text.chars().peekable();
         while let Some(c) = chars.next() {
             match c {
+                // A doubled brace is the escape for a literal one.
                 '{' | '}' if chars.peek() == Some(&c) => {
                     chars.next();
                     literal.push(c);

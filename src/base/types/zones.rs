@@ -15,7 +15,7 @@ use super::ids::{NodeId, ShardId};
 pub enum Site {
     /// All nodes of a zone, including those that join later.
     Zone(String),
-    /// One node.
+    /// One node, regardless of its zone.
     Node(NodeId),
 }
 
@@ -127,7 +127,7 @@ pub struct ZoneReport {
 }
 
 impl ZoneReport {
-    /// The nodes of a site.
+    /// The reported nodes that belong to `site`, including those that are down.
     pub fn nodes_of<'a>(&'a self, site: &'a Site) -> impl Iterator<Item = &'a ZoneNode> {
         self.nodes.iter().filter(|node| site.contains(node.id, &node.zone))
     }

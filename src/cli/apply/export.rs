@@ -47,6 +47,7 @@ pub fn file(objects: &[CatalogObject]) -> String {
             ObjectKind::Table | ObjectKind::View if is_internal(name) || is_leftover(name) => continue,
             ObjectKind::Table if name.starts_with(QUEUE_TABLE_PREFIX) => continue,
             ObjectKind::Table | ObjectKind::View if fields.get("partitioning") != Some(&json!("range")) => {
+                // Splits can give a table more shards than a new table may start with.
                 fields.insert("shards".into(), object.shards.min(SHARDS_MAX).into());
             }
             _ => {}

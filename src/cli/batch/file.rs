@@ -141,6 +141,7 @@ impl BatchFile {
             }
             say!("{json}");
         } else if outcome.applied && self.lines.len() == conditions {
+            // A file that has only conditions writes nothing, so "applied" would mislead.
             say!("all conditions hold at version {}", outcome.timestamp);
         } else if outcome.applied {
             say!("applied {}, version {}", text::count(self.lines.len() - conditions, "operation"), outcome.timestamp);

@@ -45,7 +45,7 @@ pub fn show_us(us: u64) -> String {
     format!("{:.1} ms", us as f64 / 1_000.0)
 }
 
-/// A drill stops beyond these limits.
+/// The error rate and the latency above which a drill stops.
 pub struct DrillLimits {
     pub errors_percent: f64,
     pub latency: Duration,

@@ -15,7 +15,7 @@ use super::documents::Documents;
 use super::records::{LineCounter, skip_line};
 use super::table::CsvRows;
 
-/// In a key template, this name means the line number, unless the row has such a field.
+/// In a key template, `#line` means the line number, unless the row has a field of that name.
 pub const LINE_FIELD: &str = "#line";
 
 /// Input formats.

@@ -84,6 +84,7 @@ pub async fn fence(Fence { undo, yes }: Fence, global: &Global) -> Ended {
 pub async fn rejoin(Rejoin { save, connections }: Rejoin, global: &Global) -> Ended {
     let watch = MirrorWatch::connect(global).await?;
     let row = &watch.first.row;
+    // Either condition identifies the promoted cluster, whose writes a rejoin must not roll back.
     if row.peer_may_write || row.role == MirrorRole::Promoting {
         return Err(wrong_cluster(row, "the old primary"));
     }

@@ -113,6 +113,7 @@ pub async fn expire(args: Expire, global: &Global) -> Ended {
     let mut exit = Exit::Ok;
     loop {
         let handled = match orders.expire(if args.once { Duration::ZERO } else { WAIT }).await {
+            // A continuous run must survive outages. Repeating an invalid request would not help.
             Err(error) if !args.once && error.kind() != Kind::Invalid => {
                 eprintln!("trivet: cannot take timeouts, and will retry: {error}");
                 sleep(PAUSE).await;

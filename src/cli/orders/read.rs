@@ -12,7 +12,6 @@ use crate::common::global::Global;
 use crate::common::levels::parse_level;
 use crate::common::{text, time};
 
-/// Default of --limit.
 const LIMIT_DEFAULT: u64 = 50;
 /// Longest wait for the definition of a view.
 const DEFINITION_TIMEOUT: Duration = Duration::from_secs(2);

@@ -192,6 +192,7 @@ fn effect(rule: &Rule) -> String {
         effects.push("older answers".to_owned());
     }
 
+    // A rule without an effect on calls only holds its on or off state.
     if effects.is_empty() {
         return "switch".to_owned();
     }

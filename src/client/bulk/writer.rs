@@ -38,7 +38,7 @@ impl RowWriter {
         RowWriter { skips_default_ttl, ..self }
     }
 
-    /// The name of the table.
+    /// The table that receives the rows.
     pub fn table_name(&self) -> &str {
         self.table.name()
     }

@@ -10,7 +10,7 @@ use super::own_fields::OwnFields;
 use super::state::Status;
 use super::steps::{self, Steps};
 
-/// A request to move an order, to refund a part of it, and to set own fields: any of these, together or not at all.
+/// A request to move an order, refund a part of it or set own fields. All requested changes apply atomically.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Update {

@@ -12,7 +12,7 @@ use trivet_base::types::{TableDescriptor, TableId};
 const INCOMING: &str = "mirror.incoming-";
 /// The name of a table that is dropped after the next cut begins with this.
 pub const OUTGOING: &str = "mirror.outgoing-";
-/// A restore puts these words and a number after the names of its new tables, and of those that it has replaced.
+/// A restore appends `RESTORING` to the names of new tables and `REPLACED` to those of replaced ones, then a number.
 const RESTORING: &str = ".restoring-";
 const REPLACED: &str = ".replaced-";
 

@@ -108,6 +108,7 @@ impl StatusReporter {
             loop {
                 timeout(REPORT_EVERY, self.changed.notified()).await;
                 let store = self.store.lock().clone();
+                // The local write fails once the claim is lost, so a replaced runner stops reporting to the primary.
                 if store.report(&self.current()).await.is_ok() {
                     accepted.send_replace(());
                 }

@@ -60,6 +60,7 @@ fn settings(flavor: Flavor, variables: &BTreeMap<String, String>) -> Vec<String>
     }
 
     let may_replicate = flavor == Flavor::Mysql || !value("gtid_slave_pos").is_empty() || value("wsrep_on") == "ON";
+    // The name of the variable depends on the server's flavor and version.
     let updates = if value("log_replica_updates").is_empty() { "log_slave_updates" } else { "log_replica_updates" };
     if may_replicate && value(updates) != "ON" {
         problems.push(format!("the server does not log the changes that it replicates: {CONFIGURE}\n{updates} = ON"));

@@ -40,6 +40,7 @@ pub fn tokens(mut rest: &str, mode: u64) -> impl Iterator<Item = SqlToken> {
         loop {
             rest = rest.trim_start_matches(|c| c <= ' ');
             let first = rest.chars().next()?;
+            // The server executes the text in `/*!` and `/*M!` comments. Leading digits are a version number.
             if let Some(code) = rest.strip_prefix("/*!").or(rest.strip_prefix("/*M!")) {
                 rest = code.trim_start_matches(|c: char| c.is_ascii_digit());
                 is_in_code_comment = true;

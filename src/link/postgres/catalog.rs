@@ -140,7 +140,7 @@ pub struct PostgresColumn {
     pub name: String,
     /// Its number, which no later column of the table gets.
     pub number: u16,
-    /// The id of its type.
+    /// From `pg_attribute.atttypid`.
     pub type_oid: u32,
     /// Whether the log has it. That is false for generated columns, unless the publication asks for them.
     pub is_logged: bool,

@@ -129,6 +129,7 @@ async fn read_again(
                     commits.last = Some(found);
                     found.end()
                 }
+                // Keepalives count as progress, because the log may have no commit at or after `until`.
                 PgoutputMessage::Begin { commit: position, .. }
                 | PgoutputMessage::Commit(position)
                 | PgoutputMessage::Keepalive(position) => position,

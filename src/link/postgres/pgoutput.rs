@@ -25,12 +25,12 @@ pub struct Relation {
     pub columns: Vec<RelationColumn>,
 }
 
-/// A column of a [`Relation`].
+/// A column as the replication stream describes it in a [`Relation`] message.
 #[derive(Debug)]
 pub struct RelationColumn {
     /// The name, without quotes.
     pub name: String,
-    /// The id of its type.
+    /// Identifies the column's type in `pg_type`.
     pub type_oid: u32,
     /// Whether the replica identity includes it.
     pub is_identity: bool,

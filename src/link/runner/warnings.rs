@@ -8,7 +8,7 @@ pub struct Warnings {
 }
 
 impl Warnings {
-    /// Warnings that name this link.
+    /// Each warning is logged with `name` in the field `link`.
     pub fn for_link(name: &str) -> Warnings {
         Warnings { link: Some(name.to_owned()), last: None }
     }

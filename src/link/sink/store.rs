@@ -56,7 +56,7 @@ impl Folder {
         Folder { medium: Medium::Directory(directory.to_owned()), path: path.into(), is_expected: false }
     }
 
-    /// A folder in a bucket.
+    /// The folder at `path` below the configured prefix of the bucket.
     pub fn in_bucket(s3: &S3, path: &str) -> Folder {
         let settings = s3.clone();
         let medium = Medium::Bucket(ReloadingClient::new(s3.files.clone(), move |secrets| bucket(&settings, secrets)));

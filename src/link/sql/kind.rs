@@ -223,6 +223,7 @@ fn split_array(literal: &str) -> (String, Vec<String>) {
             let is_punctuation = "{,}".contains(first);
             text.push(first);
             text.extend(std::iter::from_fn(|| chars.next_if(|next| !is_punctuation && !",}".contains(*next))));
+            // Only an unquoted NULL is the null value. A quoted one is ordinary text.
             if is_punctuation || text == "NULL" {
                 outline += &text;
                 continue;

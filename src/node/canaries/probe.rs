@@ -39,7 +39,7 @@ impl Question for CanaryAsk {
     type Answer = ();
 }
 
-/// Asks a node to probe these groups now, and for its counts of client calls.
+/// Asks a node to probe the listed shards now, and to return its counts of client calls.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct ProbeAsk(pub Vec<ShardId>);
 

@@ -111,7 +111,7 @@ impl Checks {
         Ok(())
     }
 
-    /// Answers an [`AgreedAsk`].
+    /// Whether the replicas have recently agreed. If not, a comparison follows soon. Fails unless this node leads.
     pub(crate) fn answer_agreed(&self, AgreedAsk(id): AgreedAsk) -> Result<bool> {
         let shard = self.member.hosted(id)?;
         let now = self.member.clock().now();

@@ -2,7 +2,6 @@
 
 use trivet_base::types::ReplicaId;
 
-/// The checksum of one replica.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ReplicaChecksum {
     pub replica: ReplicaId,

@@ -27,7 +27,7 @@ pub struct LevelAnswer {
     pub incarnation: Incarnation,
 }
 
-/// Answers a [`LevelAsk`].
+/// Reports the newest level that this build knows. If `mark` is set, first raises the store to that level.
 pub fn answer(member: &Member, LevelAsk { mark }: LevelAsk) -> Result<LevelAnswer> {
     if let Some(level) = mark {
         if level > Level::NEWEST {

@@ -40,6 +40,7 @@ impl BusiestTables {
         for (name, counts) in tables {
             let mut totals = &mut self.other;
             if let Some(name) = name.filter(|name| *name != OTHER) {
+                // Tables without their own label are counted too, so that they can be chosen next time.
                 *self.recent.entry(name.to_owned()).or_default() += counts[0].calls + counts[1].calls;
                 if self.named.len() < NAMED_MAX || self.named.contains_key(name) {
                     totals = self.named.entry(name.to_owned()).or_default();

@@ -34,7 +34,7 @@ impl Question for LoadAsk {
     type Answer = NodeLoad;
 }
 
-/// Requests the calls of the last five seconds to these tables.
+/// Requests the calls of the last five seconds to the listed tables.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct HealthAsk(pub BTreeSet<TableId>);
 

@@ -19,7 +19,6 @@ use trivet_wire::{Channel, Credentials};
 use super::connections::{endpoint, peer_client};
 use super::metrics;
 
-/// Size of one chunk in bytes.
 const CHUNK_BYTES: usize = 256 << 10;
 /// Maximum number of chunks that are read from disk before the network has taken them.
 const CHUNKS_AHEAD_MAX: usize = 4;

@@ -20,7 +20,7 @@ use crate::peers::ask::Question;
 /// How long one round waits for its entries, and for each answer.
 const ROUND_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Asks the leader of a carrier which of these guests of dropped tables a lagging replica may remove.
+/// Asks the leader of a carrier which of `guests` a lagging replica may remove. The guests belong to dropped tables.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct RemovableAsk {
     carrier: ShardId,

@@ -23,7 +23,7 @@ pub(crate) struct WantedCut {
     pub local: Timestamp,
 }
 
-/// Asks the driver of a view to begin a round at once, unless the cut has these versions.
+/// Asks the driver of a view to begin a round at once, unless the cut has the `wanted` versions.
 #[derive(Clone, Copy, Debug, serde::Serialize, serde::Deserialize)]
 pub(crate) struct WakeDriverAsk {
     pub view: TableId,

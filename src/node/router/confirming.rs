@@ -26,7 +26,7 @@ pub(crate) const CUT_RENEWAL_INTERVAL: Duration = Duration::from_millis(100);
 const RENEWAL_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Router {
-    /// Answers a [`MirrorCutAsk`].
+    /// The local version of the confirmed cut. `None` if there is no cut, or if it lacks a requested table.
     pub(crate) async fn answer_mirror_cut(
         &self,
         question: MirrorCutAsk,

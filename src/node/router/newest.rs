@@ -98,7 +98,7 @@ impl NewestAnswer {
     }
 }
 
-/// Answers a [`NewestAsk`].
+/// Queries the shards concurrently. The answers keep the order of the request, with `None` for a shard that fails.
 pub async fn answer_several(member: &Member, question: NewestAsk, deadline: Instant) -> Vec<Option<NewestAnswer>> {
     let asked = question.shards.iter().map(|&shard| newest_here(member, shard, question.awaited, deadline));
     join_all(asked).await.into_iter().map(Result::ok).collect()

@@ -33,7 +33,7 @@ impl Question for SurveyAsk {
 }
 
 impl Member {
-    /// Answers a [`SurveyAsk`].
+    /// Reports the epoch, the source age and the seen requests of a shard on this node.
     pub(crate) async fn survey(&self, question: SurveyAsk, deadline: Instant) -> Result<SurveyAnswer> {
         let shard = self.hosted(question.shard)?;
         let requests = shard.seen_requests(deadline).await?;

@@ -99,7 +99,7 @@ impl Stops {
         self.here.stopped_at(view, shard, self.member.clock().now()).is_some()
     }
 
-    /// Answers a [`StopsAsk`].
+    /// The document at which the view has stopped in the shard, if any. Fails unless this node leads the shard.
     pub fn answer(&self, question: StopsAsk) -> Result<Option<BadDocument>> {
         let replica = self.member.hosted(question.shard)?;
         if !replica.is_leader() {

@@ -35,7 +35,7 @@ const KEPT_FOR: u32 = 10;
 /// Rows read at once.
 const PAGE_ROWS: usize = 1_000;
 
-/// Asks a node to examine the source documents of these views, in the source shards that the node leads.
+/// Asks a node to examine the source documents of `views`, in the source shards that the node leads.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct CensusAsk {
     views: Vec<TableId>,
@@ -125,7 +125,7 @@ impl Censuses {
         all
     }
 
-    /// Answers a [`CensusAsk`].
+    /// Examines the source shards that this node leads. Skips views that its catalog does not have.
     pub async fn answer(&self, question: CensusAsk) -> Result<Vec<ShardCensus>> {
         // The time limit includes the wait for other examinations.
         let until = self.member.clock().now() + Duration::from_millis(question.time_ms);

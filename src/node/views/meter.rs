@@ -18,7 +18,7 @@ pub struct LoadCounts {
 }
 
 impl LoadCounts {
-    /// The load of one replica.
+    /// The totals since the replica was started.
     pub fn of_replica(shard: &Shard) -> LoadCounts {
         LoadCounts { requests: shard.load().requests(), written: shard.load().written() }
     }

@@ -11,7 +11,7 @@ use crate::peers::ask::Question;
 /// Interval at which pins are renewed. They last several times as long.
 pub(super) const PIN_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Asks a node to keep the history of shards from these versions on, for a short time.
+/// Asks a node to keep the history of each listed shard from the paired version on, for a short time.
 #[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
 pub(crate) struct PinAsk(pub(super) Vec<(ShardId, Timestamp)>);
 

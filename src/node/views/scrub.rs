@@ -110,7 +110,7 @@ fn next_share(percent: u32, configured: u32, compared: &Result<ViewCheck>) -> u3
     }
 }
 
-/// Time until the next comparison.
+/// Returns `every`, capped at `AGAIN_AFTER` if the comparison failed or differences may remain.
 fn time_until_next(entry: &TableEntry, compared: &Result<ViewCheck>, every: Duration) -> Duration {
     let view = &entry.descriptor.name;
     match compared {

@@ -28,7 +28,7 @@ use trivet_storage::changes::PageLimits;
 
 use super::meter::{LoadCounts, LoadMeter, LoadRates};
 
-/// Limits of the largest page.
+/// The page limits before any reduction for client load or the memory budget.
 const LARGE: PageLimits = PageLimits { changes_max: 2_000, bytes_max: 512 << 10 };
 /// Page-size divisor for a worker that lags behind a busy source, as long as the worker can catch up with such small
 /// pages.

@@ -65,7 +65,7 @@ pub(super) const SAMPLES_MAX: usize = 20;
 /// Asks a node to compare shards of a view with the sources. The node must lead these shards.
 #[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub struct VerifyAsk {
-    /// The id of the view.
+    /// The view that `shards` belong to.
     pub view: TableId,
     /// Shards of the view that the node leads.
     pub shards: Vec<ShardId>,

@@ -59,6 +59,7 @@ pub fn is_zone(text: &str) -> bool {
 /// Parses a duration such as `-1h30.5m`. `None` if any of the text is invalid, or the duration exceeds 292 years.
 pub fn nanoseconds(text: &str) -> Option<i64> {
     let mut rest = text.strip_prefix(['-', '+']).unwrap_or(text);
+    // Zero is the only duration that needs no unit.
     if rest == "0" {
         return Some(0);
     }

@@ -41,9 +41,9 @@ pub struct Endpoints {
     pub title: String,
     /// The source of /metrics.
     pub recorder: Recorder,
-    /// The checks of /livez.
+    /// Whether the process works. /livez returns 503 if a check fails.
     pub live: Checks,
-    /// The checks of /readyz.
+    /// Whether the node can serve requests. /readyz returns 503 if a check fails.
     pub ready: Checks,
     /// The node's certificate; `None` without TLS.
     pub certificates: Option<Arc<Certificates>>,

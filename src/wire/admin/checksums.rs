@@ -5,7 +5,7 @@ use trivet_base::types::{NodeId, ReplicaId, Result, ShardId};
 use crate::errors::{error_of_failure, to_failure};
 use crate::proto::v1;
 
-/// The checksum of one replica.
+/// One replica's entry in a [`ChecksumReport`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaChecksum {
     /// The replica's id in the group.
@@ -34,7 +34,7 @@ pub struct ChecksumReport {
     pub shard: ShardId,
     /// Whether every replica responded and all checksums are equal.
     pub equal: bool,
-    /// The checksum of each replica.
+    /// Includes the replicas that could not compute a checksum, each with its error.
     pub replicas: Vec<ReplicaChecksum>,
 }
 

@@ -15,7 +15,7 @@ fn json(link: &Link) -> String {
 }
 
 impl v1::CreateLinkRequest {
-    /// The request for this link.
+    /// The request that creates a link. It carries the definition as JSON.
     pub fn of(name: &str, link: &Link) -> v1::CreateLinkRequest {
         v1::CreateLinkRequest { name: name.to_owned(), definition: json(link), ..Default::default() }
     }

@@ -74,6 +74,7 @@ impl NewTable {
             Partitioning::Hash => given,
             Partitioning::Range { .. } => {
                 let pieces = u32::try_from(request.split_points.len() + 1).unwrap_or(u32::MAX);
+                // A shard count of 0 means that the request leaves it unset.
                 if given != 0 && given != pieces {
                     let text = format!(
                         "{given} shards requested, but the split points make {pieces}: leave the number of shards out, or change the split points"
@@ -116,7 +117,7 @@ impl NewTable {
         })
     }
 
-    /// Encodes the request to create this table.
+    /// Encodes the request without a default time to live. A caller that needs one sets `default_ttl_ms` afterwards.
     pub fn encode(self) -> v1::CreateTableRequest {
         let (partitioning, group_delimiter) = encode_partitioning(self.partitioning);
         v1::CreateTableRequest {

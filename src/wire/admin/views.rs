@@ -56,7 +56,7 @@ impl NewView {
         })
     }
 
-    /// Encodes the request to create this view.
+    /// Encodes the request. An unset `replication` is sent as 0.
     pub fn encode(self) -> v1::CreateViewRequest {
         v1::CreateViewRequest {
             definition: self.definition,

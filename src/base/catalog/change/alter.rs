@@ -35,7 +35,7 @@ pub struct Renaming {
     pub name: String,
     /// The id of the table that the sender expects under this name.
     pub id: TableId,
-    /// The new name.
+    /// Must be unique among the tables that are renamed together. If it equals `name`, the renaming is skipped.
     pub new_name: String,
     /// Whether reads as of earlier moments are refused from now on, because the table did not have its new name then.
     pub restart_history: bool,

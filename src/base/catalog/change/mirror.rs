@@ -13,7 +13,7 @@ use crate::types::{
 const KEEP_STEP_MS: u64 = 60_000;
 /// Maximum number of tables that one write discards.
 const DISCARDS_MAX: usize = 200;
-/// The id of the cluster selects one of these ids for the first table of a mirror.
+/// The range in which the table ids of a mirror start. The cluster id selects the position in the range.
 const FIRST_TABLE_IDS: std::ops::Range<u64> = 100_000_000..900_000_000;
 
 /// Changes the mirror row, which the caller has `seen` with this link. Returns the next row, and the write unless

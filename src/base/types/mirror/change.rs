@@ -34,7 +34,7 @@ pub enum MirrorChange {
     },
     /// Makes a cluster the primary of a new mirror.
     Accept {
-        /// The cluster of the mirror.
+        /// The cluster that will copy this cluster's tables.
         mirror: ClusterId,
         /// The [`MirrorRow::pair`] of the mirror.
         pair: u64,

@@ -84,7 +84,7 @@ impl From<Matches> for Stored {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Source {
-    /// One address.
+    /// An exact IPv4 or IPv6 address, such as `10.0.0.7`.
     Single(IpAddr),
     /// A range, such as `10.0.0.0/24`.
     Range(IpNet),

@@ -26,7 +26,7 @@ const FIELDS: [&str; 15] = [
 ];
 /// The fields that the cluster writes. Only JSON has them, as the form of lists and backups.
 const STATE_FIELDS: [&str; 5] = ["planned", "tripped", "overruled", "afterwards", "used_bytes"];
-/// The fields of `auto_off`.
+/// `auto_off` rejects any field that is not listed here.
 const AUTO_OFF_FIELDS: [&str; 6] = ["table", "errors_per_mille", "latency_ms", "min_calls", "after_ms", "pause_ms"];
 /// The fields of `match` and `except`.
 const LISTS: [&str; 6] = ["table", "verb", "user", "class", "address", "action"];

@@ -108,6 +108,7 @@ impl Converter {
 
         let (signed, amount) = self.amount(part, &items)?;
         let is_credit = is_credit(signed, &items)?;
+        // A credit note stores its amount in `CREDIT_FIELD` instead.
         order.add("amount", if is_credit { "0.00" } else { &amount });
         let price_sign = if is_credit && has_negative_prices(&items) { -1 } else { 1 };
         let items = items.iter().map(|item| self.stored_item(item, price_sign, are_items));

@@ -193,6 +193,7 @@ pub async fn run(args: Import, global: &Global) -> Ended {
         }
         report.show_progress();
     }
+    // The stream borrows `reader`, which the next line needs.
     drop(imported);
     report.finish(&reader.notes(&args.file).await?);
 

@@ -9,7 +9,8 @@ use super::numbers::ExactDecimal;
 /// Forms that have only one meaning.
 const STANDARD_FORMATS: [&str; 9] =
     ["%F %T%.f", "%+", "%F", "%FT%T%.f", "%F %T%.f %#z", "%FT%T%.f%#z", "%F %R", "%FT%R", "%FT%R%#z"];
-/// An error suggests the combinations of these dates and times that fit the value. `_` is the separator.
+/// Date formats that an error suggests if they fit the value, each combined with `SUGGESTED_TIMES`.
+/// `_` stands for the separator.
 const SUGGESTED_DATES: [&str; 11] = [
     "%d_%m_%Y",
     "%m_%d_%Y",

@@ -36,6 +36,7 @@ pub fn remove_surplus(model: &mut BalanceModel<'_>) {
         });
         let Some((replica, _)) = surplus else { continue };
 
+        // The move limit is checked last, so that `held_back` is set only if a removal has to wait.
         if model.is_full() {
             model.held_back = true;
             return;

@@ -77,6 +77,7 @@ impl Measure {
             let voters = shard.replicas.iter().filter(|replica| replica.voter && model.nodes[replica.node].stays());
             for one in voters.clone() {
                 let mates = voters.clone().filter(|two| model.nodes[two.node].zone == model.nodes[one.node].zone);
+                // `mates` includes `one` itself. Each pair counts twice, which does not affect comparisons.
                 measure.zone_pairs += mates.count() as u64 - 1;
             }
         }

@@ -74,6 +74,7 @@ pub fn convert(json: &str, encoding: &Encoding, out: &mut Vec<u8>) -> Option<()>
     }
 
     match encoding {
+        // Array elements pass through here too, so an oversized array fails before it is fully converted.
         _ if out.len() > DOCUMENT_BYTES_MAX => return None,
         _ if json == "null" => out.extend(json.as_bytes()),
         Encoding::Plain | Encoding::TimeText => out.extend(json.as_bytes()),

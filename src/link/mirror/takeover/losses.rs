@@ -44,6 +44,7 @@ impl Losses<'_> {
         for table in schema.tables() {
             let side = TableSnapshot::new(self.local, table, now);
             let source = self.cut.tables.get(&table.id).copied();
+            // A table that the cut lacks has no copied rows, so all its versions are saved.
             let after = if source.is_some() { unchanged_until } else { Timestamp::ZERO };
             match self.save_versions(&side, after).await {
                 Err(error) if is_history_gone(&error) => {

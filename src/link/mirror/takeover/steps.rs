@@ -23,7 +23,7 @@ const PAUSE_LONGEST: Duration = Duration::from_millis(500);
 pub struct ClaimedCluster {
     /// The tables and views.
     pub schema: ClusterSchema,
-    /// Each table with its writer.
+    /// The tables, each with the writer that has claimed its shards.
     pub tables: Vec<(TableDescriptor, MirrorWriter)>,
 }
 

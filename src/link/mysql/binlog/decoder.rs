@@ -112,7 +112,7 @@ pub struct BinlogDecoder {
     /// The tables of the open transaction, by their ids.
     ids: HashMap<u64, MappedTable>,
     layouts: HashMap<usize, CachedLayout>,
-    /// The parent tables, each with its table map.
+    /// A cache of parent tables. An entry is reused only while the bytes of its table map stay the same.
     parents: HashMap<TableName, (Vec<u8>, Arc<Parent>)>,
 }
 

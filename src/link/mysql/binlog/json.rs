@@ -67,6 +67,7 @@ impl Printer {
             }
 
             let kind = entries.byte()?;
+            // A value that fits replaces its offset: literals (4), 16-bit integers (5, 6) and 32-bit integers (7, 8).
             let is_inline = matches!((kind, width), (4..=6, _) | (7 | 8, 4));
             let value = if is_inline { entries.take(width)? } else { at(entries.little(width)?)? };
             self.value(kind, value, depth + 1)?;

@@ -68,7 +68,7 @@ impl MessageShape {
         REQUESTS.get(path).filter(|shape| !shape.is_streamed)
     }
 
-    /// The shape of the message in a field.
+    /// The shape nested in the field `number`. A field that is not recorded has a shape without lists.
     pub(super) fn of_field(&self, number: u32) -> &MessageShape {
         self.field(number).map_or(&WITHOUT_LISTS, |field| &field.inner)
     }

@@ -74,7 +74,6 @@ impl Scenario {
         })
     }
 
-    /// The command of a message.
     fn command(&self, message: Message, fault: Option<DriverFault>, shards: &Shards) -> Command {
         let Message::Step(number, step) = message else { return Command::of(Epoch(1), PLAIN_PART.write(PLAIN_SHARD)) };
         let request = self.attempts[number];
@@ -201,6 +200,7 @@ impl World {
         let mut moves = Vec::new();
         for (number, progress) in self.attempts.iter().enumerate().take(scenario.attempts.len()) {
             let AttemptProgress { prepares, vote, has_ended, is_aborted, version, is_delivered } = *progress;
+            // A planted fault allows a step before its precondition holds.
             let steps = [
                 (prepares < scenario.prepares, AttemptStep::Prepare),
                 (
