@@ -79,9 +79,13 @@ impl ViewRound<'_> {
             self.apply_wave(wave.into_iter().map(PageInput::Changes).collect()).await?;
         }
 
+        // Answers without a cut name the view's creation. So each cut is later, also if the anchor's clock is behind.
+        let created = self.member.directory().created(self.view.descriptor.id);
+        let after = self.newest.max(self.goal.newest_version()).max(created.next());
+
         // Only the anchor chooses the version, so that two drivers publish the same cut.
         let anchor = anchor_of(&self.view);
-        let action = RoundAction::Decide { after: self.newest.max(self.goal.newest_version()) };
+        let action = RoundAction::Decide { after };
         let local =
             send(self.member, &self.view, RoundCommand { round: self.goal.clone(), view: range_of(anchor), action })
                 .await?;
