@@ -41,8 +41,8 @@ pub async fn record(writer: &CatalogWriter) -> Result<()> {
 }
 
 /// Takes the views out of service until they are compared and repaired, because they can show writes that their sources
-/// have lost. A view with cuts notices the recovery by itself.
-async fn suspend_views(writer: &CatalogWriter) -> Result<()> {
+/// have lost. So can a view that is still being built. A view with cuts notices the recovery by itself.
+pub(crate) async fn suspend_views(writer: &CatalogWriter) -> Result<()> {
     let suspend = |view: &mut ViewDescriptor| {
         view.ready = false;
         view.rebuilding = true;
@@ -51,7 +51,7 @@ async fn suspend_views(writer: &CatalogWriter) -> Result<()> {
     let directory = writer.node().directory();
     for entry in directory.tables() {
         let table = &entry.descriptor;
-        if table.state == TableState::Ready && table.view.as_ref().is_some_and(|view| view.ready && !view.has_cuts()) {
+        if table.state == TableState::Ready && table.view.as_ref().is_some_and(|view| !view.has_cuts()) {
             writer.write_if_due(|directory| Ok(change::change_view(directory, &table.name, suspend)?.1)).await?;
         }
     }

@@ -34,6 +34,7 @@ use super::anchor::{WantedCut, wake_driver};
 use super::source_age::is_fed;
 use super::source_versions::SourceVersions;
 use super::view_proofs::{KeptProofs, Proof, ProofPurpose, has_reached, sections};
+use super::view_recovery::{RepairTime, predates_recovery};
 use super::view_spans::{SpanCollector, has_quiet_spans};
 use crate::membership::Member;
 use crate::membership::feed_times::ReadSeries;
@@ -66,6 +67,7 @@ struct ViewProofs {
     /// the spans of other ranges.
     measured: Mutex<Option<Instant>>,
     reads: Mutex<ReadSeries>,
+    repaired: RepairTime,
 }
 
 /// The proofs of all views that this node has read.
@@ -112,7 +114,7 @@ impl Freshness {
         level: ReadLevel,
         deadline: Instant,
     ) -> Result<ReachedLevel> {
-        let predates_recovery = self.predates_recovery(entry, shard);
+        let predates_recovery = predates_recovery(&self.member, entry, shard);
         let ready = (view.ready && !predates_recovery) || matches!(level, ReadLevel::Any | ReadLevel::AsOf(_));
         if !ready && view.paused {
             return Err(paused(&entry.descriptor.name).with_retry_after(BUILT_RETRY));
@@ -127,6 +129,13 @@ impl Freshness {
         }
 
         let known = self.proofs_of(entry.descriptor.id);
+        if known.repaired.may_be_ahead_of(&self.member, entry, shard) {
+            if level == ReadLevel::Any {
+                return Ok(ReachedLevel { level, proven: None, source_time: None });
+            }
+            Box::pin(shard.catch_up(deadline, false)).await?;
+        }
+
         let is_fed = is_fed(&self.member.directory(), entry);
         if is_fed && level != ReadLevel::Linearizable && view.ready && !view.paused {
             Box::pin(self.renew_source_age(entry, &known, shard, deadline)).await;
@@ -135,24 +144,6 @@ impl Freshness {
         let proven = self.reach_level(entry, &known, shard, level, deadline).await?;
         let source_time = proven.filter(|_| is_fed).and_then(|proven| known.proofs.source_time(proven));
         Ok(ReachedLevel { level: ReadLevel::Any, proven, source_time })
-    }
-
-    /// Whether a replica may show writes that its sources lost with their quorum.
-    fn predates_recovery(&self, entry: &TableEntry, shard: &Shard) -> bool {
-        if entry.descriptor.has_cuts() {
-            return shard.state().rounds.cut.recovery_ms < self.member.last_recovery_ms();
-        }
-
-        // The catalog records a recovery only after it has marked these views as not ready.
-        let Some(own) = self.member.recovery() else { return false };
-        let directory = self.member.directory();
-        if directory.recovery().is_none_or(|recorded| recorded.made_ms < own.made_ms) {
-            return true;
-        }
-
-        // `entry` is from the start of the read, which may have waited for a leader while the view was marked.
-        let current = directory.table(entry.descriptor.id).and_then(|current| current.descriptor.view.as_ref());
-        current.is_some_and(|view| view.rebuilding && !view.ready)
     }
 
     /// Keeps the proofs recent, also if the reads allow a great age. An old proof would overstate the source age.

@@ -15,7 +15,7 @@
 //! - `lookup`: scans of a view that select rows by their values; `selection`: which rows a page shows.
 //! - `freshness`: the age of a replica of a view, and the wait until it is fresh enough for a read; `newest`: the
 //!   newest versions of the view's sources; `view_proofs`: whether a replica has reached them; `view_spans`: which of
-//!   them need no update of the replica.
+//!   them need no update of the replica; `view_recovery`: whether it may show writes that the sources have lost.
 //! - `view_cuts`: reads of a view with cuts; `fetch`: their fetched fields; `cut_scans`: one cut for all pages of a
 //!   scan.
 //! - `source_versions`: the versions that a view's next cut needs; `source_cuts`: how far links and mirrors let that
@@ -55,6 +55,7 @@ mod source_versions;
 mod survey;
 mod view_cuts;
 mod view_proofs;
+mod view_recovery;
 mod view_spans;
 mod writing;
 

@@ -118,6 +118,12 @@ impl Shard {
         self.prove(1, deadline, awaited).await.map(|_| ())
     }
 
+    /// Whether this replica has proven that it contains every write acknowledged before a time.
+    #[doc(hidden)]
+    pub fn has_caught_up_since(&self, time: Instant) -> bool {
+        self.proof(self.epoch()).is_some_and(|proof| proof.requested_at >= time)
+    }
+
     /// Like [`Shard::catch_up`]. Returns the state at the call, if that already had a version of each of these writes.
     #[doc(hidden)]
     pub async fn confirm_state(&self, deadline: Instant, awaited: bool) -> Result<Option<Arc<State>>> {
