@@ -18,6 +18,7 @@ mod reads;
 mod recovery;
 mod status;
 mod turns;
+mod view_reads;
 mod views;
 mod world;
 mod zones;

@@ -48,7 +48,7 @@ fn rows(house: &House, leader: u64, shard: &Shard) -> Result<usize> {
     Ok(process.block_on(shard.scan(state.epoch, page, deadline))?.body.rows.len())
 }
 
-fn eventually<T>(what: &str, mut attempt: impl FnMut() -> Option<T>) -> T {
+pub(super) fn eventually<T>(what: &str, mut attempt: impl FnMut() -> Option<T>) -> T {
     let deadline = now() + TIMEOUT;
     loop {
         if let Some(value) = attempt() {
