@@ -5,6 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 use trivet::types::Timestamp;
+use trivet::wire::admin::{NewTable, NewView};
 use trivet_backup::{Backups, Credentials, Place};
 
 use super::pair::{Pair, Region};
@@ -180,4 +181,29 @@ async fn a_chain_across_takeovers_restores_its_backups_and_only_the_moments_of_a
         west.run(&format!("restore place --table t={value} --shards 1 --as-of {moment}")).ok();
         assert_eq!(west.rows(value).await, BTreeMap::from([("k".to_owned(), value.to_owned())]));
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice mirror"]
+async fn a_backup_of_a_mirror_omits_the_views_of_tables_that_its_cut_lacks() {
+    let Pair { east: _east, mut west } = Pair::mirrored(1).await;
+    west.catch_up();
+    west.stop_runner();
+
+    // A runner creates new tables and views before it stores the cut that has them.
+    let link = west.client.admin().mirror().await.expect("a report").expect("a row").row.link;
+    let runner = west.client.admin().mirrored(link);
+    runner.create_table(NewTable::hash("new", 1), None).await.expect("created");
+    for table in ["t", "new"] {
+        let source = format!("[[sources]]\ntable = '{table}'\npartition_by = 'user'\n");
+        let definition = format!("name = 'of_{table}'\nkind = 'rekeyed'\nshards = 1\n{source}");
+        runner.copy_view(NewView::of(&definition), None).await.expect("created");
+    }
+
+    west.run("backup place").ok();
+    let place = Place::open(&west.cluster.root().join("place").to_string_lossy(), Credentials::Env).expect("a place");
+    let backups = Backups::load(&place).await.expect("loaded");
+    let views: Vec<_> =
+        backups.iter().flat_map(|backup| &backup.manifest.views).map(|view| view.name.as_str()).collect();
+    assert_eq!(views, ["of_t"]);
 }
