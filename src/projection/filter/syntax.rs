@@ -86,7 +86,7 @@ fn syntax_error(expression: &str, errors: &ParseErrors) -> Error {
         (Some('|'), _) if is_unreadable => "join conditions with ||".to_owned(),
         (_, "and") => "join conditions with &&".to_owned(),
         (_, "or") => "join conditions with ||".to_owned(),
-        (Some('\'' | '"'), _) if is_unreadable && rest.contains('\\') => {
+        (Some(quote @ ('\'' | '"')), _) if is_unreadable && rest.contains('\\') && rest[1..].contains(quote) => {
             r"the text has an unknown escape sequence; write a pattern as a raw text, as in r'\d+'".to_owned()
         }
         (Some('\'' | '"'), _) if is_unreadable => "the text has no closing quote".to_owned(),

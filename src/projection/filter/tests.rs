@@ -316,6 +316,7 @@ fn a_syntax_error_names_the_column_and_the_correction() {
         ("doc.a == 1 and doc.b == 2", "column 12: join conditions with &&"),
         ("doc.a == 1 | doc.b == 2", "column 12: join conditions with ||"),
         ("doc.a == 'paid", "column 10: the text has no closing quote"),
+        (r"doc.a == 'paid\n", "column 10: the text has no closing quote"),
         (r"doc.a.matches('\d')", "column 15: the text has an unknown escape sequence"),
         ("true &&\n doc.a ==", "line 2, column 10: the expression is incomplete"),
         ("doc.a \u{1b}[2J", r"column 7: unexpected `\u{1b}[2J`"),
