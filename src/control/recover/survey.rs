@@ -223,7 +223,7 @@ impl<'a> SurvivorSurvey<'a> {
                 continue;
             }
 
-            // An unknown shard is removed, so it must hold no rows of a table that the catalog knows.
+            // The recovery removes shards that the catalog lacks. Refuse if that could delete rows of a known table.
             if replica.table == TableId::CARRIERS && replica.epoch > Epoch(1) {
                 return Err(refused(format!(
                     "shards have joined the carrier {} after the last change in the surviving catalog: this cannot be \
