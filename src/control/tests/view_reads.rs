@@ -6,7 +6,6 @@ use trivet_shard::{Repair, ViewCommand};
 use trivet_wire::admin::NewView;
 
 use super::views::eventually;
-use super::world::DEAF_REPLICA;
 use super::*;
 use crate::nodes::recovery::suspend_views;
 use crate::schema::views::pause_view;
@@ -97,7 +96,7 @@ fn record_recovery(house: &House) {
 
 #[test]
 fn a_follower_shows_no_lost_write_while_it_lacks_the_repair_after_a_recovery() {
-    let house = house_with_a_document();
+    let mut house = house_with_a_document();
     house.ask(3, async |control| control.create_view(counting_view(false)).await).expect("created");
     let view = ready_view(&house, 3);
     let group = view.shards.iter().next().expect("a shard").id;
@@ -112,16 +111,20 @@ fn a_follower_shows_no_lost_write_while_it_lacks_the_repair_after_a_recovery() {
     house.ask(leader, async |_| shard.apply_to_view(shard.epoch(), damage, now() + TIMEOUT).await).expect("written");
     eventually("the follower has the row", || read(&house, follower, "{lost}", ReadLevel::Any).ok()?.body);
 
-    DEAF_REPLICA.set(Some((NodeId(follower), group)));
+    // Only this replica lags. Its node still follows the catalog and the table.
+    let lagging = house.node(follower).replicas().get(group).expect("hosted");
+    house.ask(follower, async move |_| lagging.group().stop().await);
     record_recovery(&house);
     ready_view(&house, follower);
     for level in [ReadLevel::Linearizable, ReadLevel::MaxAge(TIMEOUT)] {
         let answer = read(&house, follower, "{lost}", level);
-        assert_eq!(answer.map(|answer| answer.body).map_err(|error| error.reason), Err(Reason::TooStale));
+        assert_eq!(answer.map(|answer| answer.body).map_err(|error| error.reason), Err(Reason::NotReady));
     }
     assert_eq!(read(&house, follower, "{lost}", ReadLevel::Any).expect("read").header.age, None);
 
-    DEAF_REPLICA.set(None);
+    house.crash(follower);
+    house.start(follower, NO_END);
+    ready_view(&house, follower);
     let answer = eventually("the follower answers", || read(&house, follower, "{lost}", ReadLevel::Linearizable).ok());
     assert_eq!(answer.body, None);
 }

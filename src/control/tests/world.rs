@@ -11,19 +11,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::{Buf, BufMut, Bytes};
-use http_body_util::BodyExt;
-use prost::Message;
 use tokio::runtime::{Builder, Runtime};
-use tonic::body::Body;
-use tonic::codegen::http;
 use tower::{BoxError, ServiceExt};
 use trivet_base::runtime::simulation::{self, DiskPace, Scope, Settings};
 use trivet_base::runtime::{Clock, Instant, sleep};
-use trivet_base::types::{NodeId, ShardId};
 use trivet_node::{Node, PeerService};
 use trivet_wire::channel::{Simulated, dial_with};
-use trivet_wire::proto::internal::FrameBatch;
 
 const SETTINGS: Settings = Settings { seed: 1, wall_ms: 1_800_000_000_000, put_off_per_mille: 50 };
 /// Minimum duration of a call. Without it, a loop that repeats a call would stop the time.
@@ -37,8 +30,6 @@ thread_local! {
         Box::leak(Box::new(runtime.expect("a runtime")))
     };
     static SERVERS: RefCell<BTreeMap<String, Simulated>> = RefCell::default();
-    /// The node and the group of a replica that receives no request of its peers.
-    pub(super) static DEAF_REPLICA: Cell<Option<(NodeId, ShardId)>> = const { Cell::new(None) };
     static LAST_PORT: Cell<u16> = const { Cell::new(7_400) };
 }
 
@@ -76,22 +67,6 @@ async fn dial(address: String) -> Result<Simulated, BoxError> {
     server.ok_or_else(|| io::Error::from(io::ErrorKind::ConnectionRefused).into())
 }
 
-/// Removes the frames for [`DEAF_REPLICA`] from whole gRPC messages.
-fn without_lost_frames(mut messages: Bytes) -> Bytes {
-    let Some((node, group)) = DEAF_REPLICA.get() else { return messages };
-
-    let mut kept = Vec::new();
-    while !messages.is_empty() {
-        kept.put_u8(messages.get_u8());
-        let length = messages.get_u32() as usize;
-        let mut batch = FrameBatch::decode(messages.split_to(length)).expect("a batch");
-        batch.frames.retain(|frame| batch.to_node != node.0 || frame.group != group.0);
-        kept.put_u32(batch.encoded_len() as u32);
-        kept.extend(batch.encode_to_vec());
-    }
-    kept.into()
-}
-
 /// The process of a node.
 pub(super) struct Process {
     scope: Scope,
@@ -118,10 +93,7 @@ impl Process {
     pub(super) fn serve(&self, node: Arc<Node>) {
         let scope = self.scope;
         let service = PeerService::server(node);
-        let connection = Simulated::new(tower::service_fn(move |request: http::Request<Body>| {
-            let filter: fn(Bytes) -> Bytes =
-                if request.uri().path().ends_with("/Frames") { without_lost_frames } else { std::convert::identity };
-            let request = request.map(|body| Body::new(body.map_frame(move |frame| frame.map_data(filter))));
+        let connection = Simulated::new(tower::service_fn(move |request| {
             let call = service.clone().oneshot(request);
             async move {
                 sleep(LATENCY).await;
