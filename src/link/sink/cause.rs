@@ -9,7 +9,7 @@ use std::io;
 use object_store::client::HttpError;
 use reqwest::StatusCode;
 
-/// The text before the HTTP status in an error of object_store, which exposes the status nowhere else.
+/// object_store reports the HTTP status only in its error message, after this prefix.
 const STATUS: &str = "Server returned non-2xx status code: ";
 
 /// Words in the error of a connection, and what they mean. The first match counts.

@@ -12,7 +12,7 @@ use trivet_shard::Shard;
 
 use crate::membership::Member;
 
-/// Whether the view still awaits its repair after a recovery, or the replica its new cut.
+/// Whether the view has not been repaired or rebuilt since the last recovery.
 pub(super) fn predates_recovery(member: &Member, entry: &TableEntry, shard: &Shard) -> bool {
     let recovery_ms = member.last_recovery_ms();
     if recovery_ms == 0 {

@@ -99,7 +99,7 @@ impl Stops {
         self.here.stopped_at(view, shard, self.member.clock().now()).is_some()
     }
 
-    /// The document at which the view has stopped in the shard, if any. Fails unless this node leads the shard.
+    /// Returns the bad document that blocks the view in this source shard. Only the leader answers.
     pub fn answer(&self, question: StopsAsk) -> Result<Option<BadDocument>> {
         let replica = self.member.hosted(question.shard)?;
         if !replica.is_leader() {

@@ -190,7 +190,7 @@ async fn a_backup_of_a_mirror_omits_the_views_of_tables_that_its_cut_lacks() {
     west.catch_up();
     west.stop_runner();
 
-    // A runner creates new tables and views before it stores the cut that has them.
+    // Simulate a runner that has created a table and its view, but has not stored the next cut yet.
     let link = west.client.admin().mirror().await.expect("a report").expect("a row").row.link;
     let runner = west.client.admin().mirrored(link);
     runner.create_table(NewTable::hash("new", 1), None).await.expect("created");

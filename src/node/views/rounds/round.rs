@@ -79,7 +79,7 @@ impl ViewRound<'_> {
             self.apply_wave(wave.into_iter().map(PageInput::Changes).collect()).await?;
         }
 
-        // Answers without a cut name the view's creation. So each cut is later, also if the anchor's clock is behind.
+        // A view is empty as of its creation. So each cut must be later, even if the anchor's clock is behind.
         let created = self.member.directory().created(self.view.descriptor.id);
         let after = self.newest.max(self.goal.newest_version()).max(created.next());
 
