@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
+use trivet_base::catalog::{HistoryRow, RowKey, encode_row};
 use trivet_base::types::{
     Action, Answer, Epoch, Operation, Outcome, Read, ReadLevel, Reason, Request, RequestId, Response, Result, Role,
-    ScanBounds, ScanRequest, ShardId, Slot, Timestamp, Token, Versioned, Write,
+    ScanBounds, ScanRequest, ShardId, Slot, TableId, Timestamp, Token, Versioned, Write,
 };
 use trivet_shard::Seal;
 use trivet_wire::admin::SplitPoint;
 
 use super::world::{now, pass};
-use super::{House, LOOK_EVERY, TIMEOUT};
+use super::{FOUNDERS, House, LOOK_EVERY, TIMEOUT};
 
 const ROUNDS: u64 = 10;
 
@@ -25,6 +26,20 @@ impl House {
             Response::Written(answer) => answer,
             other => panic!("a write is answered with {other:?}"),
         }
+    }
+
+    /// Moves the creation of a table into the future, as a leader with a slow clock sees it. Returns that version.
+    pub(super) fn date_ahead(&self, table: TableId, ahead: Duration) -> Timestamp {
+        let created = Timestamp::from_millis(self.node(3).clock().wall_ms() + ahead.as_millis() as u64);
+        let action = Action::Put { value: encode_row(&HistoryRow { created, replaces: false }), ttl_ms: None };
+        let operations = vec![Operation { key: RowKey::History(table).encode(), action }];
+        let write = Write { operations, ..Write::default() };
+
+        let leader = self.leader_of(ShardId::SYSTEM);
+        self.ask(leader, async |control| control.writer.write(write, now() + TIMEOUT).await).expect("dated");
+        super::views::eventually("all nodes know the date", || {
+            FOUNDERS.into_iter().all(|id| self.node(id).directory().created(table) == created).then_some(created)
+        })
     }
 
     /// Reads from one node.
@@ -191,4 +206,20 @@ fn a_sealed_replica_answers_only_reads_that_accept_any_age() {
             assert_eq!(house.read(id, "k", level).expect_err("sealed").reason, Reason::WrongEpoch);
         }
     }
+}
+
+#[test]
+fn a_table_is_empty_as_of_its_creation_although_its_leader_has_a_slow_clock() {
+    const AHEAD: Duration = Duration::from_secs(5);
+    let (house, leader, _) = House::with_one_shard();
+    let created = house.date_ahead(house.shard_of("k").table, AHEAD);
+    house.put("k", "v".to_owned(), None);
+    pass(AHEAD);
+
+    let level = ReadLevel::AsOf(created);
+    assert_eq!(house.read(leader, "k", level).expect("read").body, None);
+
+    let scan = house.execute(leader, Request::Scan(ScanRequest { level, rows_max: 10, ..ScanRequest::default() }));
+    assert!(matches!(&scan, Ok(Response::Page(page)) if page.body.rows.is_empty()), "{scan:?}");
+    assert!(house.read(leader, "k", ReadLevel::Linearizable).expect("read").body.is_some());
 }

@@ -1,7 +1,7 @@
 //! Reads of a view before its first cut, and after a recovery.
 
-use trivet_base::catalog::{HistoryRow, NextIds, RecoveryRow, RowKey, TableEntry, encode_row};
-use trivet_base::types::{Answer, Timestamp, Versioned};
+use trivet_base::catalog::{NextIds, RecoveryRow, TableEntry};
+use trivet_base::types::{Answer, Versioned};
 use trivet_shard::{Repair, ViewCommand};
 use trivet_wire::admin::NewView;
 
@@ -63,12 +63,8 @@ fn a_view_with_cuts_is_empty_as_of_its_creation_although_its_clock_is_behind() {
     let house = house_with_a_document();
     let view = create_paused(&house, counting_view(true));
 
-    let created = Timestamp::from_millis(house.node(3).clock().wall_ms() + 30_000);
-    let action = Action::Put { value: encode_row(&HistoryRow { created, replaces: false }), ttl_ms: None };
-    let write =
-        Write { operations: vec![Operation { key: RowKey::History(view).encode(), action }], ..Write::default() };
+    let created = house.date_ahead(view, Duration::from_secs(30));
     let leader = house.leader_of(ShardId::SYSTEM);
-    house.ask(leader, async |control| control.writer.write(write, now() + TIMEOUT).await).expect("dated");
     assert_eq!(read(&house, leader, "{ada}", ReadLevel::AsOf(created)).expect("read").body, None);
 
     house.ask(3, async |control| pause_view(&control.node, "v", false).await).expect("resumed");
@@ -103,7 +99,7 @@ fn a_follower_shows_no_lost_write_while_it_lacks_the_repair_after_a_recovery() {
     let leader = house.leader_of(group);
     let follower = leader % 3 + 1;
 
-    // The view gets a row whose document the table lacks.
+    // Simulate a lost write: add a row to the view without a document in the table.
     let row = read(&house, leader, "{ada}", ReadLevel::Linearizable).expect("read").body.expect("counted");
     let shard = house.node(leader).replicas().get(group).expect("hosted");
     let rows = vec![(view.layout.encode(b"{lost}"), Some(row.value))];

@@ -18,11 +18,16 @@ impl Router {
         if self.member.clock().is_near(created) { created } else { Timestamp::ZERO }
     }
 
-    /// Checks the level of a read of this shard, like [`Router::check_moment`].
-    pub(super) fn check_level(&self, entry: &TableEntry, shard: &Shard, level: ReadLevel) -> Result<()> {
-        let ReadLevel::AsOf(at) = level else { return Ok(()) };
+    /// Checks the level of a read of this shard, like [`Router::check_moment`]. Returns the level for the shard.
+    pub(super) fn check_level(&self, entry: &TableEntry, shard: &Shard, level: ReadLevel) -> Result<ReadLevel> {
+        let ReadLevel::AsOf(at) = level else { return Ok(level) };
         let state = shard.state();
-        self.check_moment(entry, state.last_timestamp.min(state.rounds.visible_until()), at)
+        self.check_moment(entry, state.last_timestamp.min(state.rounds.visible_until()), at)?;
+
+        // An empty shard reports the table's creation as its version. That version must stay readable and empty, even
+        // if the leader's clock has not reached it, or has stamped earlier versions since.
+        let is_creation = at == self.member.directory().created(entry.descriptor.id);
+        Ok(if is_creation { ReadLevel::AsOf(Timestamp::ZERO) } else { level })
     }
 
     /// Checks that a moment lies within the history of the table. `newest` is the last timestamp of the shard.

@@ -323,7 +323,7 @@ impl Router {
         let hold = move |bytes| share.map_or(Ok(()), |share| share.hold(bytes));
 
         let local = |shard: Arc<Shard>, descriptor: Arc<ShardDescriptor>| async move {
-            self.check_level(entry, &shard, level)?;
+            let level = self.check_level(entry, &shard, level)?;
             let served = match &entry.descriptor.view {
                 _ if serves_sealed(entry, &shard, level) => Box::pin(shard.read_sealed(keys, hold)).await,
                 None => shard.read_within(descriptor.epoch, keys, level, context.deadline, hold).await,

@@ -153,11 +153,11 @@ impl Router {
         entry: Arc<TableEntry>,
         shard: Arc<Shard>,
         descriptor: Arc<ShardDescriptor>,
-        request: PageRequest,
+        mut request: PageRequest,
         is_stored: bool,
         context: Context,
     ) -> Result<Served<ShardPage>> {
-        self.check_level(&entry, &shard, request.level)?;
+        request.level = self.check_level(&entry, &shard, request.level)?;
         shard.load().count(&request.start);
 
         let checked = |served| self.check_claim(descriptor.table, &shard, context.beyond_cut).and(served);

@@ -44,11 +44,6 @@ impl CutAtAsk {
 impl Router {
     /// The newest cut of a view at or before one of the view's versions.
     async fn view_cut_at(&self, view: &TableEntry, at: Timestamp, deadline: Instant) -> Result<ViewCut> {
-        // Every cut is later than the creation, which may still lie in the future of the anchor's clock.
-        if at <= self.member.directory().created(view.descriptor.id) {
-            return Ok(ViewCut::default());
-        }
-
         let anchor = anchor_of(view);
         let question = CutAtAsk { anchor: anchor.id, key: HexBytes(view.layout.encode(CUT_KEY)), at };
         if let Ok(cut) = question.answer(&self.member, deadline).await {
