@@ -68,7 +68,7 @@ from trivet.results import (
     Written,
 )
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 
 __all__ = [
     "AlreadyExists",
