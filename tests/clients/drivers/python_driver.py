@@ -222,8 +222,9 @@ class Driver:
 
         async def edit(transaction: Any) -> None:
             row = await self.call(transaction.get, **place)
-            row.json.update(request["set"])
-            transaction.put(**place, value=row.json)
+            document = row.json
+            document.update(request["set"])
+            transaction.put(**place, value=document)
 
         await self.call(db.transact, self.callback(edit))
 

@@ -325,8 +325,7 @@ async function execute(request: Request, signal?: AbortSignal): Promise<unknown>
     case "edit":
       return db.transact(async (tx) => {
         const row = await tx.table<Document>(request.table).get(read(request.key));
-        if (row) Object.assign(row.json, request.set);
-        tx.table(request.table).put(read(request.key), row?.json);
+        tx.table(request.table).put(read(request.key), row ? Object.assign(row.json, request.set) : undefined);
         return null;
       });
     case "exact":

@@ -23,10 +23,15 @@ def program(tmp_path):
     return path
 
 
-def test_the_examples_run(program, trivet_endpoints):
+@pytest.mark.parametrize("meaning", ["", "copy"])
+def test_the_examples_run_without_a_warning(program, trivet_endpoints, monkeypatch, meaning):
+    monkeypatch.setenv("TRIVET_ROW_JSON", meaning)
     subprocess.run([os.environ["TRIVET_BINARY"], "order", "setup", "--checkout", "--shards", "1"], check=True)
     # pytest runs the program when it imports it, and then the test at its end.
-    subprocess.run([sys.executable, "-m", "pytest", "--quiet", program.name], cwd=program.parent, check=True)
+    command = [sys.executable, "-m", "pytest", "--quiet", program.name]
+    ran = subprocess.run(command, cwd=program.parent, capture_output=True, text=True, check=False)
+    output = ran.stdout + ran.stderr
+    assert ran.returncode == 0 and "TRIVET_ROW_JSON" not in output, output
 
 
 def test_types_accept_the_examples_and_refuse_mistakes(program):

@@ -7,6 +7,7 @@ import { createSecureContext } from "node:tls";
 import * as check from "./check.js";
 import { Client } from "./client.js";
 import { CALL, type CallOptions, DEFAULT_SCOPE, narrow, printable } from "./options.js";
+import { emitWarning, RowJson } from "./rows/row-json.js";
 import { Store } from "./rows/store.js";
 import type { Endpoint, Identity } from "./transport/connection.js";
 import { Core } from "./transport/core.js";
@@ -33,6 +34,12 @@ export interface ConnectOptions extends CallOptions {
   token?: string | undefined;
   /** Memory for a near cache, which answers `get` with `maxAgeMs`. The default is 0: no cache. */
   nearCacheBytes?: number | undefined;
+  /**
+   * What `json` and `exactJson` of a result give: with `shared` the same document at each use, and with `copy` a new
+   * one, as in version 0.4. The default is the variable `TRIVET_ROW_JSON`. Without either, the document is shared, and
+   * the process gets one warning when `json` returns a document that was changed.
+   */
+  rowJson?: "shared" | "copy" | undefined;
   /** Receives warnings, and the errors that no caller waits for. The default is `process.emitWarning`. */
   onWarning?: ((warning: Error) => void) | undefined;
 }
@@ -44,15 +51,13 @@ export interface ConnectOptions extends CallOptions {
  * the variable `TRIVET_ENDPOINTS`. The client uses no other addresses.
  */
 export function connect(endpoints?: string | readonly string[], options: ConnectOptions = {}): Client {
-  const scope = narrow(DEFAULT_SCOPE, options, [...CALL, "tls", "token", "nearCacheBytes", "onWarning"]);
+  const scope = narrow(DEFAULT_SCOPE, options, [...CALL, "tls", "token", "nearCacheBytes", "rowJson", "onWarning"]);
   const nearCacheBytes = check.count("nearCacheBytes", options.nearCacheBytes ?? 0, 0, Number.MAX_SAFE_INTEGER);
-  const warn =
-    options.onWarning ??
-    ((warning: Error): void => {
-      process.emitWarning(warning.message, "TrivetWarning");
-    });
+  const warn = options.onWarning ?? emitWarning;
   check.callable("onWarning", warn);
-  const core = new Core(endpointsOf(endpoints ?? process.env.TRIVET_ENDPOINTS), identityOf(options), warn);
+  const rowJson = new RowJson(options.rowJson, warn);
+
+  const core = new Core(endpointsOf(endpoints ?? process.env.TRIVET_ENDPOINTS), identityOf(options), warn, rowJson);
   return new Client(new Store(core, nearCacheBytes), scope);
 }
 

@@ -24,6 +24,11 @@ export function range(length: number): number[] {
   return Array.from({ length }, (_, index) => index);
 }
 
+/** Returns a function that gives repeatable numbers below a bound. */
+export function seeded(seed: number): (bound: number) => number {
+  return (bound) => (seed = (seed * 48_271) % 2_147_483_647) % bound;
+}
+
 export async function newTable<T>(options?: CreateTableOptions): Promise<Table<T>> {
   return db.table((await db.createTable(unique("t"), { timeoutMs: TIMEOUT_MS, ...options })).name);
 }

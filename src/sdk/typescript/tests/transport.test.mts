@@ -1,6 +1,6 @@
 // Retries, failures of connections, TLS, and the life of the process.
 
-import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok, rejects } from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -316,5 +316,8 @@ test("the examples of the manual print what it says", async (t) => {
   const script = '"$0" order setup --checkout --deadline 60s >/dev/null && "$1" "$2"';
   const binary = process.env.TRIVET_BINARY ?? "trivet";
   const args = ["dev", "--", "sh", "-c", script, binary, process.execPath, join(process.cwd(), "tests/examples.mjs")];
-  match((await run(binary, args, { cwd: join(folder, "ca") })).stdout, /ran [1-9]\d* examples/);
+  const env = { ...process.env, TRIVET_ROW_JSON: "" };
+  const { stdout, stderr } = await run(binary, args, { cwd: join(folder, "ca"), env });
+  match(stdout, /ran [1-9]\d* examples/);
+  doesNotMatch(stderr, /TRIVET_ROW_JSON/);
 });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { Decimal } from "trivet";
 
-import { db, newTable, range } from "./support.mjs";
+import { db, newTable, range, seeded } from "./support.mjs";
 
 interface Cart {
   count: number;
@@ -17,11 +17,6 @@ interface Cart {
 const carts = await newTable<Cart>();
 const CART = '{"count":1,"total":19.90,"items":[{"price":1.10},{"price":2.00}],"rates":[0.10,0.1234567890123456789]}';
 const textOf = async (key: string) => (await carts.get(key))?.text;
-
-/** Returns a function that gives repeatable numbers below a bound. */
-function seeded(seed: number): (bound: number) => number {
-  return (bound) => (seed = (seed * 48_271) % 2_147_483_647) % bound;
-}
 
 test("a change of json is written back, and moved numbers keep their digits", async () => {
   await carts.put("a", CART);

@@ -15,6 +15,7 @@ from urllib.parse import quote
 import grpc
 
 from trivet._core import clock, inputs
+from trivet._core.row_json import Choice, choose
 from trivet._proto import kv
 
 Class = Literal["bulk", "normal", "critical"]
@@ -53,6 +54,7 @@ class Settings:
     ca: bytes | None
     identity: tuple[bytes, bytes] | None = field(repr=False)
     token: str | None = field(repr=False)
+    row_json: Choice
 
     def credentials(self) -> grpc.ChannelCredentials | None:
         """The credentials of a channel. `None` without TLS."""
@@ -74,6 +76,7 @@ def settings(
     token: str | None,
     server_name: str,
     near_cache_bytes: int,
+    row_json: object,
 ) -> Settings:
     """Checks the arguments of `connect`. The environment's identity belongs to the environment's endpoints."""
     if endpoints is None:
@@ -100,7 +103,8 @@ def settings(
         if authority is None:
             raise ValueError("a token needs TLS, or others could read it: also pass ca")
     cache = inputs.integer("near_cache_bytes", near_cache_bytes)
-    return Settings(names, cache, inputs.text("server_name", server_name), authority, identity, token)
+    choice = Choice(choose(row_json))
+    return Settings(names, cache, inputs.text("server_name", server_name), authority, identity, token, choice)
 
 
 def _endpoint(given: object) -> str:

@@ -35,7 +35,8 @@ async def write(
     """Applies operations to one shard. Raises `Conflict` if they were not applied."""
     request = kv.WriteRequest(table=table, request=core.request_id(), conditions=tests, operations=operations)
     keys = [(table, operation.key) for operation in operations] + [(table, test.key) for test in tests]
-    return writes.outcome(await core.write(methods.BATCH, request, origin, keys, deadline), tests, operations)
+    answer = await core.write(methods.BATCH, request, origin, keys, deadline)
+    return writes.outcome(answer, tests, operations, core.row_json)
 
 
 async def commit(core: Core, origin: Origin, buffer: Buffer, deadline: float | None = None) -> Written:
@@ -55,7 +56,8 @@ async def commit(core: Core, origin: Origin, buffer: Buffer, deadline: float | N
         method = methods.TRANSACT if buffer.operations else methods.VALIDATE
         answer = await core.write(method, transaction, origin, keys, deadline)
     del answer.integers[len(buffer.operations) :]
-    return writes.outcome(answer, [test for _, test in buffer.conditions], [op for _, op in buffer.operations])
+    tests = [test for _, test in buffer.conditions]
+    return writes.outcome(answer, tests, [op for _, op in buffer.operations], core.row_json)
 
 
 async def pause_after_conflict(pauses: Backoff, deadline: float, origin: Origin) -> None:
@@ -152,7 +154,7 @@ class Transaction(Writes):
         row = copy.copy(self._read.get(name))
         for operation in self._buffer.own_operations(*name)[0]:
             row = row_after(row, operation)
-        return row
+        return self._core.row_json.apply(row)
 
     def _validation(self) -> Buffer:
         """Conditions that hold if no key has changed since it was read."""

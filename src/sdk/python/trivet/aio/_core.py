@@ -47,6 +47,7 @@ class Core:
         self.nodes = Nodes(settings, self.tasks)
         self.map = self.nodes.map
         self.outages = Outages()
+        self.row_json = settings.row_json
         self.near = NearCache(settings.near_cache_bytes) if settings.near_cache_bytes else None
         self.reading: dict[Name, runtime.Event] = {}
         """The keys that callers are reading for the near cache."""
@@ -259,6 +260,7 @@ class Cores:
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
+        self.row_json = settings.row_json
         self._cores: dict[Hashable, tuple[int, Core]] = {}
         self.closed = False
         # The garbage collector may interrupt a thread that holds one of gRPC's locks.

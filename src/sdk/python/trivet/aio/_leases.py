@@ -108,8 +108,9 @@ class Leases(Handle):
 
         with suppress(ValueError, TypeError, KeyError):
             if row.expires:
+                stored = row.json
                 # Until the first renewal, the version of the row is the token.
-                return Lease(name, row.json["holder"], row.json.get("token", row.version), row.expires)
+                return Lease(name, stored["holder"], stored.get("token", row.version), row.expires)
         raise Invalid(f"the key {name} of table {LEASES_TABLE} holds no lease: delete it")
 
     async def renew(self, lease: Lease, ttl: Seconds = 30) -> Lease:

@@ -82,7 +82,7 @@ class Queue(Handle):
         Raises `Conflict` if a worker has taken that job. A repeat after `Undetermined` can make the job run twice.
         """
         request = writes.job(self.name, key, body, delay, attempts, priority)
-        return decode.job(await self._cores.current().call(methods.REPLACE_JOB, request, self._origin))
+        return self._job_of(await self._cores.current().call(methods.REPLACE_JOB, request, self._origin))
 
     async def work(
         self,
@@ -129,7 +129,7 @@ class Queue(Handle):
             if answer.jobs or monotonic() + 0.001 >= until:
                 break
 
-        jobs = [decode.job(job) for job in answer.jobs]
+        jobs = [self._job_of(job) for job in answer.jobs]
         for job in jobs:
             job._hold(Tenure(monotonic(), request.lease_ms / 1000))
         return jobs
@@ -137,7 +137,7 @@ class Queue(Handle):
     async def ack(self, job: Job) -> Job:
         """Marks a job as done. Like `fail` and `renew`, raises `Conflict` if the caller no longer holds the job."""
         request = queue.AckRequest(queue=self.name, key=_held(job).key, token=job.token)
-        return decode.job(await self._cores.current().call(methods.ACK, request, self._origin))
+        return self._job_of(await self._cores.current().call(methods.ACK, request, self._origin))
 
     async def fail(self, job: Job, error: str = "", *, retry_after: Seconds | None = None) -> Job:
         """Reports a failed attempt. The job is due again later, or becomes a dead letter."""
@@ -148,7 +148,7 @@ class Queue(Handle):
             error=inputs.text("error", error, empty=True)[:ERROR_CHARACTERS_MAX],
             retry_after_ms=None if retry_after is None else inputs.millis("retry_after", retry_after),
         )
-        return decode.job(await self._cores.current().call(methods.FAIL, request, self._origin))
+        return self._job_of(await self._cores.current().call(methods.FAIL, request, self._origin))
 
     async def renew(self, job: Job, lease: Seconds = 30) -> Job:
         """Lets the lease of a job last for this time from now."""
@@ -156,7 +156,7 @@ class Queue(Handle):
         asked, lasts = monotonic(), request.lease_ms / 1000
         tenure = job._tenure() or Tenure(asked, lasts)
         try:
-            renewed = decode.job(await self._cores.current().call(methods.RENEW_JOB, request, self._origin))
+            renewed = self._job_of(await self._cores.current().call(methods.RENEW_JOB, request, self._origin))
         except Conflict as error:
             if error.reason == "PRECONDITION_FAILED":
                 tenure.end()
@@ -196,7 +196,7 @@ class Queue(Handle):
             due_ms=None if at is None else inputs.moment("at", at),
             priority=None if priority is None else inputs.integer("priority", priority, 0, writes.PRIORITY_MAX),
         )
-        return decode.job(await self._cores.current().call(methods.RESCHEDULE, request, self._origin))
+        return self._job_of(await self._cores.current().call(methods.RESCHEDULE, request, self._origin))
 
     async def counts(self, *, limit: int = 65_536) -> QueueCounts:
         """Counts the jobs by state. Stops after about `limit` due jobs, later jobs and dead letters each."""
@@ -233,13 +233,16 @@ class Queue(Handle):
                 queue=self.name, after=cursor.decode() or None, limit=min(limit, DEAD_PAGE_MAX)
             )
             page = await self._cores.current().call(methods.LIST_DEAD, request, self._origin)
-            return [decode.job(job) for job in page.jobs], page.next.encode() or None
+            return [self._job_of(job) for job in page.jobs], page.next.encode() or None
 
         return Pages(fetch, limit, cursor)
 
     async def _step(self, method: methods.Method[queue.Job], key: str) -> Job:
         request = queue.JobRequest(queue=self.name, key=inputs.text("the key of the job", key))
-        return decode.job(await self._cores.current().call(method, request, self._origin))
+        return self._job_of(await self._cores.current().call(method, request, self._origin))
+
+    def _job_of(self, message: queue.Job) -> Job:
+        return self._cores.row_json.apply(decode.job(message))
 
 
 def _check_size(job: queue.PutRequest) -> None:

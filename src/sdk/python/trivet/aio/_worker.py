@@ -5,7 +5,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
-from trivet._core import decode, methods
+from trivet._core import methods
 from trivet._core.clock import monotonic
 from trivet._core.failures import CoroutineRefused, NoAnswer, may_pass
 from trivet._core.retry import Backoff
@@ -190,7 +190,7 @@ class Worker:
                 if response.queue_missing:
                     self._warn_of_missing_queue()
                 for job in response.jobs:
-                    self._begin(decode.job(job))
+                    self._begin(self._queue._job_of(job))
                     inbox.received += 1
         except (Error, NoAnswer) as error:
             inbox.failure = error

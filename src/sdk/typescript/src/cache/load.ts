@@ -139,7 +139,7 @@ export class Load {
     const place = placeOf(this.table, this.key);
     for (let flights = 1; ; flights++) {
       const found = await this.read({ ...this.scope, readsEntry: true });
-      if (found && isUsable(found.entry)) return new Loaded(found.entry, "cache");
+      if (found && isUsable(found.entry)) return this.store.core.rowJson.apply(new Loaded<T>(found.entry, "cache"));
 
       const enclosing = this.store.nesting.enclosing();
       if (enclosing.includes(place)) {
@@ -154,7 +154,7 @@ export class Load {
       );
       if (joined && !outcome.isShareable && flights < FLIGHTS_MAX) continue;
       if ("error" in outcome) throw outcome.error;
-      return new Loaded(outcome.entry, outcome.source);
+      return this.store.core.rowJson.apply(new Loaded<T>(outcome.entry, outcome.source));
     }
   }
 

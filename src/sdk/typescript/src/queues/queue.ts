@@ -118,7 +118,7 @@ export class Queue<T = unknown> {
     const scope = narrow(this.scope, options, [...CALL, ...JOB]);
     const request = jobMessage(this.name, key, body, options);
     // A repeat could run the job twice.
-    return new Job(
+    return this.jobOf(
       await this.core.unary(scope, QueueService.Replace, request, { effect: "once", attemptMs: Infinity }),
     );
   }
@@ -147,7 +147,7 @@ export class Queue<T = unknown> {
         { ...request, waitMs },
         { ...plan, effect: "read" },
       );
-      return jobs.length > 0 ? jobs.map((job) => new Job<T>(job)) : undefined;
+      return jobs.length > 0 ? jobs.map((job) => this.jobOf(job)) : undefined;
     }).then((jobs) => jobs ?? []);
   }
 
@@ -255,7 +255,7 @@ export class Queue<T = unknown> {
     return new Pages(options, async (cursor, left) => {
       const request = { queue: this.name, after: cursor?.toString(), limit: pageSize(left, PAGE_MAX) };
       const { jobs, next } = await this.core.unary(scope, QueueService.ListDead, request, { effect: "read" });
-      return { items: jobs.map((job) => new Job<T>(job)), cursor: next === undefined ? undefined : Buffer.from(next) };
+      return { items: jobs.map((job) => this.jobOf(job)), cursor: next === undefined ? undefined : Buffer.from(next) };
     });
   }
 
@@ -284,7 +284,12 @@ export class Queue<T = unknown> {
     request: NoInfer<Request>,
     effect: Effect = "idempotent",
   ): Promise<Job<T>> {
-    return new Job(await this.core.unary(scope, method, request, { effect }));
+    return this.jobOf(await this.core.unary(scope, method, request, { effect }));
+  }
+
+  /** @internal */
+  private jobOf(message: QueueJob): Job<T> {
+    return this.core.rowJson.apply(new Job<T>(message));
   }
 }
 

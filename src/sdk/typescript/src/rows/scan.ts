@@ -160,7 +160,8 @@ export function lookup<T>(
     });
     const page = required(answer.lookup, "page");
     store.noteView(table);
-    return { items: page.rows.map((row) => new ViewRow<T>(row, page.header)), cursor: page.cursor };
+    const items = page.rows.map((row) => store.core.rowJson.apply(new ViewRow<T>(row, page.header)));
+    return { items, cursor: page.cursor };
   });
 }
 
@@ -191,7 +192,10 @@ export function history<T>(
     store.core.observe(header, table);
     // A node may limit its pages further, so only an empty page is the end.
     const oldest = rows.at(-1)?.version;
-    const items = rows.map((row) => ({ version: row.version, row: rowOrNull<T>(key, row, header) }));
+    const items = rows.map((row) => ({
+      version: row.version,
+      row: store.core.rowJson.apply(rowOrNull<T>(key, row, header)),
+    }));
     return { items, cursor: oldest === undefined ? undefined : Buffer.from(String(oldest)) };
   });
 }

@@ -123,7 +123,8 @@ export class Table<T = unknown> {
       return found ? this.store.rowOf(this.name, bytes, found, header) : null;
     } catch (error) {
       if (orValue === undefined || !isOutage(error)) throw error;
-      return new Row(bytes, { value: Buffer.from(orValue), version: 0n }, { ageUs: undefined, degraded: true });
+      const fallback = { value: Buffer.from(orValue), version: 0n };
+      return this.store.core.rowJson.apply(new Row<T>(bytes, fallback, { ageUs: undefined, degraded: true }));
     }
   }
 
@@ -324,7 +325,7 @@ export class Table<T = unknown> {
     indexes?: number[],
   ): Promise<WriteResponse> {
     const response = await this.store.write(scope, this.name, conditions, operations);
-    if (!response.applied) throw conflictOf(response, conditions, operations, indexes);
+    if (!response.applied) throw conflictOf(this.store.core, response, conditions, operations, indexes);
     return response;
   }
 }

@@ -136,7 +136,8 @@ class Run implements Transaction {
       state = value && { value, version: 0n };
     }
     const copy = state && { ...state, value: Buffer.from(state.value) };
-    return rowOrNull(key, copy, undefined, (json) => this.spellings.set(placeOf(table, key), new Spelling(json)));
+    const keepDigits = (json: string): unknown => this.spellings.set(placeOf(table, key), new Spelling(json));
+    return this.store.core.rowJson.apply(rowOrNull<T>(key, copy, undefined, keepDigits));
   }
 
   private read(table: string, key: Buffer): Promise<Stored | undefined> {
@@ -217,7 +218,7 @@ async function writeBack(store: Store, contention: Contention, { draft, requirem
     throw error;
   }
   if (response.applied) return true;
-  const conflict = conflictOfDraft(response, whole);
+  const conflict = conflictOfDraft(store, response, whole);
   const isOutdated = conflict.condition !== undefined && conflict.condition >= requirements.length;
   if (isOutdated || !(await areCurrent(store, contention, draft))) return false;
   throw conflict;
@@ -242,8 +243,14 @@ async function areCurrent(store: Store, contention: Contention, { conditions }: 
   }
 }
 
-function conflictOfDraft(response: WriteResponse, { conditions, operations }: Draft, indexes?: number[]): Conflict {
+function conflictOfDraft(
+  store: Store,
+  response: WriteResponse,
+  { conditions, operations }: Draft,
+  indexes?: number[],
+): Conflict {
   return conflictOf(
+    store.core,
     response,
     conditions.map((each) => each.condition),
     operations.map((each) => each.operation),
@@ -273,6 +280,7 @@ export async function commit(store: Store, scope: Scope, given: MultiTableBatch)
   const response = await store.transact(scope, draft);
   if (!response.applied)
     throw conflictOfDraft(
+      store,
       response,
       draft,
       tests.flatMap((messages, index) => messages.map(() => index)),
