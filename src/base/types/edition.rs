@@ -40,6 +40,7 @@ impl Edition {
             "0.1.0" => Edition::First,
             "0.2.0" | "0.3.0" => Edition::Second,
             "0.4.0" => Edition::Fourth,
+            "0.5.0" => Edition::Fifth,
             _ => Edition::NEWEST,
         }
     }
