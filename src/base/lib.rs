@@ -8,6 +8,7 @@
 pub mod access;
 pub mod catalog;
 pub mod document;
+pub mod fingerprint;
 pub mod keyspace;
 pub mod limits;
 pub mod runtime;

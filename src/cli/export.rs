@@ -26,6 +26,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use indicatif::ProgressBar;
 use serde_json::value::RawValue;
+use trivet_base::fingerprint::FingerprintText;
 use trivet_base::types::{ReadLevel, Row, ScanBounds, Timestamp};
 use trivet_client::bulk::PageReader;
 
@@ -317,8 +318,7 @@ impl ExportSink {
 
         let mut name = path.file_name().unwrap_or_default().to_owned();
         name.push(format!(".{}.export", args.table));
-        let fingerprint = format!("export {} {layout:?} {:?} {:?}", args.table, args.prefix, args.as_of);
-        let checkpoint = Checkpoint::new(path.with_file_name(name), fingerprint);
+        let checkpoint = Checkpoint::new(path.with_file_name(name), fingerprint(args, layout));
         if args.force {
             checkpoint.remove().map_err(Stop::error)?;
         }
@@ -448,6 +448,18 @@ fn reopen(path: &Path, length: u64) -> Ended<File> {
     Ok(file)
 }
 
+/// Identifies an export in its checkpoint.
+fn fingerprint(args: &Args, layout: &Layout) -> String {
+    let format = match layout.format {
+        ExportFormat::Jsonl => "Jsonl",
+        ExportFormat::Csv => "Csv",
+    };
+    let fields = layout.fields.fingerprint_text();
+    let layout = format!("Layout {{ format: {format}, fields: {fields}, hex: {} }}", layout.hex);
+
+    format!("export {} {layout} {} {}", args.table, args.prefix.fingerprint_text(), args.as_of.fingerprint_text())
+}
+
 #[cfg(test)]
 mod tests {
     use std::io::Read;
@@ -475,6 +487,20 @@ mod tests {
         let mut text = Vec::new();
         layout.row(row, row.expires_ms.is_some(), &mut text).map_err(|stop| stop.message)?;
         Ok(String::from_utf8(text).expect("text"))
+    }
+
+    #[test]
+    fn an_export_has_the_fingerprint_that_the_releases_stored() {
+        let whole = Args { table: "t".into(), ..args(PathBuf::new()) };
+        let jsonl = Layout { format: ExportFormat::Jsonl, fields: vec![], hex: false };
+        assert_eq!(fingerprint(&whole, &jsonl), "export t Layout { format: Jsonl, fields: [], hex: false } None None");
+
+        let part = Args { prefix: Some("o-".into()), as_of: Some(Timestamp(5 << 16 | 7)), ..whole };
+        let csv = Layout { format: ExportFormat::Csv, fields: vec!["a".into(), "b".into()], hex: true };
+        assert_eq!(
+            fingerprint(&part, &csv),
+            r#"export t Layout { format: Csv, fields: ["a", "b"], hex: true } Some("o-") Some(5.7)"#
+        );
     }
 
     #[test]

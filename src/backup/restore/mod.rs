@@ -9,6 +9,7 @@
 //! | `state` | which tables and views existed at a moment, and which backups contain them |
 //! | `between` | refuses a moment whose rows are not known, and notes what else has changed between two backups |
 //! | `plan` | selects from them, and chooses names |
+//! | `fingerprint` | the settings of a table as a part of its staging name |
 //! | `check` | checks a plan against the files and the cluster |
 //! | `access` | checks rights and approvals, and proposes the restore |
 //! | `rows` | reads the rows of a table from a chain of backups, writes them, and compares them |
@@ -21,6 +22,7 @@ mod apply;
 mod between;
 mod check;
 mod extras;
+mod fingerprint;
 mod plan;
 mod rows;
 mod rules;

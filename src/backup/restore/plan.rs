@@ -14,6 +14,7 @@ use trivet_client::queue::{LEASES_TABLE, table_of_queue};
 use trivet_wire::admin::{NewTable, NewView, Renaming, TableChange, ViewDetails};
 
 use super::extras::PlannedExtras;
+use super::fingerprint::settings_text;
 use super::state::{StateAtMoment, is_replacement, time_of, with_sources};
 use super::{Restore, RestoreRequest, between};
 use crate::error::{BackupError, Cause, Result};
@@ -326,7 +327,7 @@ impl<'a> RestorePlan<'a> {
             let files = chain.iter().flat_map(|(_, entry)| &entry.files).map(|file| file.sha256.as_str());
             let files = files.collect::<String>();
             let settings = new_table(source.settings, request.shards)?;
-            let content = format!("{files} {} {settings:?}", source.upto);
+            let content = format!("{files} {} {}", source.upto, settings_text(&settings));
             let names = Names::new(&source.name, name, &content, existing);
 
             let staged_ttl =

@@ -14,7 +14,8 @@ use std::io::{self, IsTerminal};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use trivet_base::types::{Change, ChangeKind, Level, Timestamp};
+use trivet_base::fingerprint::FingerprintText;
+use trivet_base::types::{Change, ChangeKind, Level, ScanBounds, Timestamp};
 use trivet_client::Client;
 
 use self::consumer::Consumer;
@@ -45,7 +46,7 @@ const AGE_REPORTED: Duration = Duration::from_secs(5);
 /// only after the command has exited with 0.
 #[derive(Clone, Debug, clap::Args)]
 #[command(
-    after_help = "Examples:\n  trivet watch orders\n  trivet watch orders --prefix o-1 --previous --after 2026-01-31T12:00:00Z\n  trivet watch orders --checkpoint orders.place -o json -- ./my-consumer\n  trivet watch users --tag user:42 --only deletes --limit 1\n  trivet watch orders,stock --transactions"
+    after_help = "Examples:\n  trivet watch orders\n  trivet watch orders --prefix o-1 --previous --after 2026-01-31T12:00:00Z\n  trivet watch orders --checkpoint orders.checkpoint -o json -- ./my-consumer\n  trivet watch users --tag user:42 --only deletes --limit 1\n  trivet watch orders,stock --transactions"
 )]
 pub struct Args {
     /// Name of the table; with --transactions, several names with commas between them
@@ -106,7 +107,7 @@ pub async fn run(args: Args, global: &Global) -> Ended {
     }
 
     let bounds = args.bounds.decode().map_err(Stop::usage)?;
-    let fingerprint = format!("watch {} {bounds:?}", args.table);
+    let fingerprint = fingerprint(&args.table, &bounds);
     let checkpoint = args.checkpoint.clone().map(|path| Checkpoint::new(path, fingerprint));
     let stored = match &checkpoint {
         Some(checkpoint) => checkpoint.load::<SavedPosition>().map_err(Stop::error)?.map(|place| place.cursor),
@@ -232,4 +233,35 @@ fn cursor_line(position: &WatchPosition, age: Option<Duration>, json: bool) -> S
     }
     let age_ms = age.map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX));
     format!("-- age {}, cursor {position}\n", age_ms.map_or("unknown".to_owned(), time::show_duration_ms))
+}
+
+/// Identifies a watch in its checkpoint.
+fn fingerprint(table: &str, bounds: &ScanBounds) -> String {
+    let bounds = match bounds {
+        ScanBounds::All => "All".to_owned(),
+        ScanBounds::Tag(tag) => format!("Tag({})", tag.fingerprint_text()),
+        ScanBounds::Prefix(prefix) => format!("Prefix({})", prefix.fingerprint_text()),
+        ScanBounds::Range(from, to) => format!("Range({}, {})", from.fingerprint_text(), to.fingerprint_text()),
+        ScanBounds::Lookup(_) | ScanBounds::Stored | ScanBounds::Filtered(_) => {
+            unreachable!("no option of a watch gives these bounds")
+        }
+    };
+    format!("watch {table} {bounds}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_watch_has_the_fingerprint_that_the_releases_stored() {
+        for (bounds, stored) in [
+            (ScanBounds::All, "watch t All"),
+            (ScanBounds::Tag("ü".into()), r#"watch t Tag(b"\xc3\xbc")"#),
+            (ScanBounds::Prefix("o-".into()), r#"watch t Prefix(b"o-")"#),
+            (ScanBounds::Range(Some("a".into()), None), r#"watch t Range(Some(b"a"), None)"#),
+        ] {
+            assert_eq!(fingerprint("t", &bounds), stored);
+        }
+    }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde_json::json;
+use trivet_base::fingerprint::FingerprintText;
 use trivet_base::types::{Change, ScanBounds};
 use trivet_client::ChangeGroup;
 
@@ -27,7 +28,8 @@ pub(super) async fn run(args: Args, global: &Global) -> Ended {
 
     let mut tables: Vec<&str> = args.table.split(',').collect();
     tables.sort_unstable();
-    let checkpoint = args.checkpoint.clone().map(|path| Checkpoint::new(path, format!("transactions {tables:?}")));
+    let fingerprint = format!("transactions {}", tables.fingerprint_text());
+    let checkpoint = args.checkpoint.clone().map(|path| Checkpoint::new(path, fingerprint));
     let saved = checkpoint.as_ref().map(Checkpoint::load::<SavedVersion>).transpose().map_err(Stop::error)?.flatten();
     let saved = saved.map(|saved| time::parse_version(&saved.after)).transpose().map_err(Stop::error)?;
     let save = |after: String| match &checkpoint {

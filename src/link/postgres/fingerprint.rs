@@ -10,6 +10,7 @@ use sha2::{Digest, Sha256};
 
 use super::catalog::{LinkedTable, PostgresColumn};
 use super::types::Types;
+use super::values::Kind;
 use crate::source::Schema;
 
 /// The bytes of a hash that a fingerprint keeps.
@@ -24,8 +25,8 @@ pub fn schema(linked: &LinkedTable, types: &Types) -> Schema {
     facts.extend(table.entries.iter().map(|entry| entry.version.clone()));
     for PostgresColumn { name, number, type_oid, .. } in linked.used_columns() {
         let format = types.format(*type_oid);
-        let kind = types.kind(*type_oid);
-        facts.push(format!("{name} {number} {format} {kind:?} {}", types.definition(*type_oid)));
+        let kind = kind_text(&types.kind(*type_oid));
+        facts.push(format!("{name} {number} {format} {kind} {}", types.definition(*type_oid)));
     }
     let mut hash = Sha256::new_with_prefix(facts.join("\0"));
 
@@ -57,11 +58,39 @@ fn released_fingerprint(linked: &LinkedTable, types: &Types) -> String {
     facts.extend(table.parts.iter().map(|part| part.released_version.clone()));
     facts.extend(table.entries.iter().map(|entry| entry.released_version.clone()));
     for PostgresColumn { name, type_oid, released_version, .. } in linked.used_columns() {
-        facts.push(format!("{name} {released_version} Some({:?}) {}", types.kind(*type_oid), types.labels(*type_oid)));
+        let kind = kind_text(&types.kind(*type_oid));
+        facts.push(format!("{name} {released_version} Some({kind}) {}", types.labels(*type_oid)));
     }
     finish(Sha256::new_with_prefix(facts.join("\0")))
 }
 
+/// The text of a kind in a fingerprint. Another text would make every link copy its tables again.
+fn kind_text(kind: &Kind) -> String {
+    match kind {
+        Kind::Bool => "Bool".to_owned(),
+        Kind::Number => "Number".to_owned(),
+        Kind::Money(decimals) => format!("Money({decimals})"),
+        Kind::Text => "Text".to_owned(),
+        Kind::Bytes => "Bytes".to_owned(),
+        Kind::Json => "Json".to_owned(),
+        Kind::Timestamp => "Timestamp".to_owned(),
+        Kind::Array(element) => format!("Array({})", kind_text(element)),
+    }
+}
+
 fn finish(hash: Sha256) -> String {
     STANDARD.encode(&hash.finalize()[..FINGERPRINT_BYTES])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn kinds_have_the_texts_that_the_releases_hashed() {
+        let prices = Kind::Array(Box::new(Kind::Money(2)));
+        let kinds = [Kind::Bool, Kind::Number, Kind::Text, Kind::Bytes, Kind::Json, Kind::Timestamp, prices];
+        let texts = kinds.each_ref().map(kind_text);
+        assert_eq!(texts, ["Bool", "Number", "Text", "Bytes", "Json", "Timestamp", "Array(Money(2))"]);
+    }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use serde::Deserialize;
+use trivet_base::fingerprint::FingerprintText;
 
 use super::charset::Charset;
 use super::errors::Error;
@@ -103,7 +104,7 @@ impl Types {
         while let Some(oid) = open.pop() {
             let Some(found) = self.by_oid.get(&oid).filter(|_| seen.insert(oid)) else { continue };
             if found.input == "enum_in" || !found.members.is_empty() {
-                text += &format!("{} {:?}", found.labels, found.members);
+                text += &format!("{} {}", found.labels, found.members.fingerprint_text());
             }
             open.push(found.inner);
             open.extend(&found.members);
