@@ -1,4 +1,4 @@
-//! Trivet: a distributed sharded key-value store. Each replica can prove an upper bound for the age of its data.
+//! Trivet is a sharded, replicated key-value database for online shops, with orders, transactions and views.
 //!
 //! Applications begin at [`client::Client`]. Without the default feature `server`, this crate is the client alone and
 //! needs neither RocksDB nor openraft.

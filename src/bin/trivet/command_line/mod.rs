@@ -1,5 +1,7 @@
 //! Parses the command line, and runs the command.
 
+mod hints;
+
 use std::ffi::OsString;
 
 use clap::error::ErrorKind;
@@ -13,7 +15,7 @@ use trivet_cli::common::wait::BARE_WAIT;
 
 use crate::{completions, debug, dev, overview, serve};
 
-/// A distributed, sharded key-value store whose replicas know how stale their data is.
+/// A sharded, replicated key-value database for online shops, with orders, transactions and views.
 #[derive(Debug, Parser)]
 #[command(name = "trivet", version, max_term_width = overview::WIDTH_MAX, propagate_version = false)]
 #[command(after_help = format!("{}\n\n{}", overview::NOTES, overview::EXAMPLES))]
@@ -54,7 +56,7 @@ impl Cli {
             ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
                 overview::lay_out(Cli::command(), None).try_get_matches_from(arguments).err().unwrap_or(error)
             }
-            _ => error,
+            _ => hints::add_hint(error, Cli::command(), arguments),
         })
     }
 

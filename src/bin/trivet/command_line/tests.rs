@@ -299,3 +299,39 @@ fn all_options_for_moments_accept_the_same_forms() {
         }
     }
 }
+
+fn tips(line: &str) -> Vec<String> {
+    let arguments: Vec<OsString> = line.split(' ').map(OsString::from).collect();
+    let message = Cli::from_arguments(&arguments).expect_err(line).to_string();
+    message.lines().filter(|line| line.contains("tip:")).map(str::to_owned).collect()
+}
+
+#[test]
+fn a_habit_of_another_tool_gets_one_hint_with_the_right_command() {
+    for (line, advised) in [
+        ("trivet set k v", "'trivet put TABLE KEY VALUE'"),
+        ("trivet --endpoints a:1 SET t k v --ttl 1m", "'trivet put TABLE KEY VALUE'"),
+        ("trivet ping", "'trivet cluster status'"),
+        ("trivet status --json", "'trivet cluster status'"),
+        ("trivet keys *", "'trivet scan TABLE'"),
+        ("trivet ttl t k", "'trivet get TABLE KEY -o json'"),
+        ("trivet count t", "'trivet scan TABLE --count'"),
+        ("trivet get t k --json", "'-o json'"),
+        ("trivet put t k v --json", "'-o json'"),
+        ("trivet --json table list", "'-o json'"),
+        ("trivet order list ana --json", "'-o json'"),
+    ] {
+        let tips = tips(line);
+        assert!(matches!(&tips[..], [tip] if tip.ends_with(advised)), "{line}: {tips:?}");
+    }
+
+    for (_, _, command) in hints::FOREIGN_COMMANDS {
+        assert!(parse(command).is_ok(), "{command}");
+    }
+}
+
+#[test]
+fn other_unknown_commands_get_hints_by_their_spelling() {
+    assert!(tips("trivet tabel list").concat().contains("'table'"));
+    assert!(!tips("trivet table set").concat().contains("trivet put"));
+}
