@@ -13,6 +13,7 @@ use super::render;
 use super::view::serving::{ServingView, ttl_warnings};
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::replicas::hide_expected_shortage;
 use crate::common::{pair, text, time};
 
 /// Creates, lists, describes, alters, renames, truncates and drops tables.
@@ -216,10 +217,12 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
             }
         }
         Verb::Describe(args) => {
-            let details = global.connect().await?.admin().table(&args.name).await?;
+            let client = global.connect().await?;
+            let mut details = client.admin().table(&args.name).await?;
             if global.json() {
                 say!("{}", render::table_json(&details));
             } else {
+                hide_expected_shortage(&client, &mut details.table).await;
                 say_text!("{}", render::table(&details));
             }
         }
@@ -248,10 +251,12 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
 
 async fn create(args: Create, global: &Global) -> Ended<()> {
     let new = args.table().map_err(Stop::usage)?;
-    let details = global.connect().await?.admin().create_table_with_ttl(new, args.ttl.and_then(|ttl| ttl.0)).await?;
+    let client = global.connect().await?;
+    let mut details = client.admin().create_table_with_ttl(new, args.ttl.and_then(|ttl| ttl.0)).await?;
     if global.json() {
         say!("{}", render::table_json(&details));
     } else {
+        hide_expected_shortage(&client, &mut details.table).await;
         let label = if args.dry_run { "would create (--dry-run; nothing done)" } else { "created" };
         say_text!("{label} {}", render::table(&details));
     }
@@ -350,13 +355,14 @@ async fn alter(client: &Client, change: TableChange, ttl: Option<Ttl>, global: &
     }
 
     let dry_run = change.dry_run;
-    let details = match ttl {
+    let mut details = match ttl {
         Some(Ttl(ttl)) => client.admin().alter_table_with_ttl(change, ttl).await?,
         None => client.admin().alter_table(change).await?,
     };
     if global.json() {
         say!("{}", render::table_json(&details));
     } else {
+        hide_expected_shortage(client, &mut details.table).await;
         let label = if dry_run { "would alter (--dry-run; nothing done)" } else { "altered" };
         say_text!("{label} {}", render::table(&details));
     }

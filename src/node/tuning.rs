@@ -5,7 +5,7 @@
 //! options that it was started with.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -43,6 +43,9 @@ pub struct Tuning {
     pub moves_max: Live<Option<usize>>,
     /// Maximum number of calls in progress. Every call reads it.
     pub calls_max: AtomicUsize,
+    /// Whether the node is a whole cluster for development or tests, which expects no further nodes.
+    #[doc(hidden)]
+    pub is_for_development: AtomicBool,
     configuration: OnceLock<Arc<dyn Configuration>>,
 }
 
@@ -56,6 +59,7 @@ impl Tuning {
             sizes: Live::new(options.sizes),
             moves_max: Live::default(),
             calls_max: AtomicUsize::new(Tuning::CALLS_MAX),
+            is_for_development: AtomicBool::new(false),
             configuration: OnceLock::new(),
         }
     }

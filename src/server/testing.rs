@@ -20,6 +20,7 @@
 //! ```
 
 use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tempfile::TempDir;
@@ -106,6 +107,7 @@ async fn start_in(data: PathBuf, limits: Limits) -> Result<Running, Error> {
         .map_err(|source| Error::System { what: "the gRPC port has no address".into(), source })?;
     config.found = vec![format!("{}={address}", id.0)];
     let running = start_on(config, listeners).await?;
+    running.node().tuning().is_for_development.store(true, Ordering::Relaxed);
 
     let mut attempts = Attempts::within(&Clock::system(), READY_MAX, READY_INTERVAL);
     while !running.ready().pass() {

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::path::Path;
 use std::process::Stdio;
 
-use crate::harness::{DEADLINE, binary_path, eventually, finish, run};
+use crate::harness::{Cluster, DEADLINE, binary_path, eventually, finish, run};
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice cluster"]
@@ -44,4 +44,15 @@ fn a_command_of_dev_finds_trivet_and_a_closed_terminal_leaves_no_data() {
     let ended = finish(dev.arg(name));
     assert!(ended.code == 7 && ended.out.starts_with("trivet "), "{ended:?}");
     assert_eq!(std::fs::read_dir(temporary.path()).expect("readable").count(), 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_single_node_outside_dev_reports_missing_replicas() {
+    let script = r#""$0" table create t --hash && "$0" table describe t && "$0" cluster status --wait 60s"#;
+    let printed = finish(run(&binary_path()).args(["dev", "--", "sh", "-c", script]).arg(binary_path())).ok();
+    assert!(!printed.contains("note:") && !printed.contains("warning:"), "{printed}");
+
+    let cluster = Cluster::relaxed(1).await;
+    assert!(cluster.trivet(&["table", "create", "t", "--hash"]).ok().contains("1 of 3 desired replicas"));
+    assert!(cluster.trivet(&["cluster", "status"]).out.contains("REPLICAS_MISSING"));
 }

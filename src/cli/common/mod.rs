@@ -1,8 +1,8 @@
 //! What all commands share: the common options and the connection that they describe (`global`, `identity`), exit codes
 //! (`exit`), commands under a lease (`child`, `supervisor`, `signals`), small files (`files`), the checks of dry runs
 //! (`limits`), the standard output and error (`output`), and the parsing and formatting of text and times (`text`,
-//! `time`, `levels`). `pair` asks for the cluster's role, and `rights` for the caller's rights. `wait` has the
-//! options of the commands that wait.
+//! `time`, `levels`). `pair` asks for the cluster's role, `replicas` whether it lacks nodes, and `rights` for the
+//! caller's rights. `wait` has the options of the commands that wait.
 //!
 //! This module uses no command, so `backup`, `bench` and the commands of the binary can all use it.
 
@@ -19,6 +19,7 @@ pub mod identity;
 pub mod levels;
 pub mod limits;
 pub mod pair;
+pub mod replicas;
 pub mod rights;
 pub mod signals;
 pub mod supervisor;

@@ -16,6 +16,7 @@ use super::serving::ServingView;
 use super::warnings::PrintedWarnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::replicas::hide_expected_shortage;
 use crate::common::wait::{WaitArgs, describe_wait};
 use crate::common::{files, output, time};
 use crate::render;
@@ -152,7 +153,11 @@ async fn dry_run(
     }
 
     // The sample reports on the documents.
-    let planned = planned.map(|view| ViewDetails { documents: None, ..view });
+    let mut planned = planned.map(|view| ViewDetails { documents: None, ..view });
+    if let Ok(view) = &mut planned {
+        hide_expected_shortage(client, &mut view.table.table).await;
+    }
+
     let plan = planned.map(|view| format!("would create (--dry-run; nothing done) {}", render::view(&view)));
     let texts: Vec<String> = plan.into_iter().chain(sample.map(|sample| sample.text())).collect();
     say_text!("{}", texts.join("\n"));
@@ -222,6 +227,7 @@ async fn build(
     if global.json() {
         say!("{}", render::view_json(&view));
     } else {
+        hide_expected_shortage(client, &mut view.table.table).await;
         let label = if dry_run { "would create (--dry-run; nothing done)" } else { "created" };
         say_text!("{label} {}", render::view(&view));
         if wait.is_none() && !dry_run {

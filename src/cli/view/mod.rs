@@ -23,6 +23,7 @@ use self::verify::{Verify, verify};
 use self::warnings::PrintedWarnings;
 use crate::common::exit::{Ended, Exit, Stop};
 use crate::common::global::Global;
+use crate::common::replicas::hide_expected_shortage;
 use crate::render::{self, PauseAction};
 
 /// Creates, lists, describes, verifies, rebuilds, pauses, resumes and drops views.
@@ -113,10 +114,11 @@ pub async fn run(verb: Verb, global: &Global) -> Ended {
         }
         Verb::Describe(args) => {
             let client = global.connect().await?;
-            let view = client.admin().view(&args.name).await?;
+            let mut view = client.admin().view(&args.name).await?;
             if global.json() {
                 say!("{}", render::view_json(&view));
             } else {
+                hide_expected_shortage(&client, &mut view.table.table).await;
                 say_text!("{}", render::view(&view));
                 PrintedWarnings::default().print_remarks(&view);
             }

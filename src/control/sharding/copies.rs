@@ -5,10 +5,12 @@
 //! can be replaced.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
 
 use trivet_base::catalog::change::{self, REPLICATION_DEFAULT};
 use trivet_base::catalog::{Directory, NodeState};
 use trivet_base::types::{NodeId, ReplicaRole, Result, ShardDescriptor, ShardId, TableDescriptor, TableId, in_words};
+use trivet_node::Node;
 use trivet_wire::admin::{ShardDetails, TableDetails};
 
 use crate::catalog_writes::writer::CatalogWriter;
@@ -92,7 +94,12 @@ pub fn details(table: &TableDescriptor, shards: Vec<ShardDetails>) -> TableDetai
 }
 
 /// A note with the remedy that names the tables with missing voters; `None` if no voter is missing.
-pub fn note(directory: &Directory) -> Option<String> {
+pub fn note(node: &Node, directory: &Directory) -> Option<String> {
+    // `trivet dev` is meant to run alone.
+    if node.tuning().is_for_development.load(Ordering::Relaxed) && directory.nodes().count() <= 1 {
+        return None;
+    }
+
     let catalog =
         directory.shard(ShardId::SYSTEM).map(|system| ("the catalog", voters_of(system), REPLICATION_DEFAULT));
     let tables = directory.tables().map(|entry| &entry.descriptor).filter(|table| table.id != TableId::SYSTEM);

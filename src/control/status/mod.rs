@@ -132,7 +132,7 @@ pub async fn status(node: &Node) -> ClusterStatus {
     let mut notes = balance.as_ref().map(|report| notes::of_balance(&directory, report, &reports)).unwrap_or_default();
     let now_ms = node.clock().wall_ms();
     notes.extend(role);
-    notes.extend(copies::note(&directory));
+    notes.extend(copies::note(node, &directory));
     notes.extend(notes::of_views(&directory));
     notes.extend(recovery::notes(&directory, now_ms));
     notes.extend(levels::note(&directory));

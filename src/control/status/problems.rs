@@ -103,7 +103,7 @@ pub fn problems_in_catalog(node: &Node, directory: &Directory) -> Vec<Problem> {
         }
     }
 
-    problems.extend(copies::note(directory).map(|note| Problem::new(ProblemCode::ReplicasMissing, note)));
+    problems.extend(copies::note(node, directory).map(|note| Problem::new(ProblemCode::ReplicasMissing, note)));
     problems.extend(zones::problems(directory, node.clock().wall_ms()));
     problems.extend(zones::critical(directory));
     let overdue = holds::notes(directory, node.clock().wall_ms());
