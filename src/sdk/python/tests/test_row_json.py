@@ -115,6 +115,12 @@ def test_the_variable_applies_to_clients_and_constructed_rows(connect, table, na
     assert [(each.category, each.filename) for each in warned] == ([] if variable else [(RuntimeWarning, __file__)])
 
 
+def test_a_program_that_turns_warnings_into_errors_continues(caplog):
+    warnings.simplefilter("error")
+    assert meaning_of(trivet.Row(b"k", STORED, 1)) == "shared"
+    assert caplog.text.count("row.json returns") == 1
+
+
 def test_a_bad_choice_is_refused(nowhere, monkeypatch):
     for bad in ("Copy", "", True):
         with pytest.raises(ValueError, match=r'row_json is .*"shared".*"copy"'):

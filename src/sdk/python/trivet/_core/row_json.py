@@ -1,5 +1,6 @@
 """The two meanings of `row.json`, and the warning for programs that depend on one without choosing it."""
 
+import logging
 import os
 import threading
 import warnings
@@ -101,7 +102,11 @@ class SharedDocument:
         self._rereads += 1
         is_due = self._rereads <= REREADS_COMPARED or self._rereads % (len(value) // BYTES_PER_REREAD + 1) == 0
         if is_due and self._has_changed(parse, value) and _warned.acquire(blocking=False):
-            warnings.warn(_WARNING, RuntimeWarning, stacklevel=_APPLICATION_FRAME)
+            try:
+                warnings.warn(_WARNING, RuntimeWarning, stacklevel=_APPLICATION_FRAME)
+            except RuntimeWarning:
+                # The program turns warnings into errors. It works with version 0.5, so it must not fail here.
+                logging.getLogger("trivet").warning(_WARNING)
         return self._document
 
     def _has_changed(self, parse: Parser, value: bytes) -> bool:
