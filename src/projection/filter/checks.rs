@@ -91,7 +91,7 @@ pub fn check_functions(expression: &str, usage: &ExpressionUsage, edition: Editi
         if of_a_time && !call.args.iter().all(is_fixed) {
             let text = format!(
                 "calls {name} with a time zone by name, whose rules change: give its offset from UTC, as in \
-                 {name}('+02:00')"
+                 {name}('+02:00'); for days that follow summer time, use date(TIME, ZONE) in fields or partition_by"
             );
             return Err(Error::invalid(text));
         }
