@@ -138,6 +138,20 @@ build_environment() {
   fi
 }
 
+# Incremental compilation makes a first build a quarter slower. Builds share their crates only if they agree on this.
+without_incremental_compilation() { export CARGO_PROFILE_DEV_INCREMENTAL=${CARGO_PROFILE_DEV_INCREMENTAL:-false}; }
+
+# Builds the unoptimised binary with the settings and features of tests/run, which reuses it. Sets TRIVET_BIN.
+build_unoptimised_trivet() {
+  prerequisites
+  build_environment
+  without_incremental_compilation
+  step "building trivet without optimisation (the first build takes 6 to 15 minutes on two cores)"
+  (cd "$ROOT" && cargo build --locked -p trivet -p trivet-one-build --bin trivet --features "${CLUSTER_FEATURES:-}") ||
+    fail "the build failed"
+  TRIVET_BIN=$CARGO_TARGET_DIR/debug/trivet
+}
+
 # Sets TRIVET_BIN to the given binary, or builds it.
 find_or_build_trivet() {
   if [ -n "${TRIVET_BIN:-}" ]; then
@@ -146,7 +160,7 @@ find_or_build_trivet() {
   fi
   prerequisites
   build_environment
-  step "building trivet (the first build takes 10 to 20 minutes on two cores)"
+  step "building trivet (the first build takes 15 to 35 minutes on two cores)"
   (cd "$ROOT" && cargo build --release --locked --bin trivet --features "${CLUSTER_FEATURES:-}") || fail "the build failed"
   TRIVET_BIN=$CARGO_TARGET_DIR/release/trivet
 }

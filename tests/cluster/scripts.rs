@@ -96,6 +96,24 @@ fn cpu_ticks(pid: &str) -> u64 {
     fields[11].parse::<u64>().expect("user time") + fields[12].parse::<u64>().expect("system time")
 }
 
+#[test]
+#[ignore = "slice tools"]
+fn a_plain_start_replaces_the_nodes_of_a_quick_one_and_completes_its_demo() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let local = Local { data: directory.path().join("data"), bases: free_bases() };
+    let first_pid = || std::fs::read_to_string(local.data.join("node1/pid")).expect("a pid file");
+
+    let quick = local.script("up", &["--quick"]);
+    assert!(quick.code == 0 && quick.err.contains("not for measuring"), "{quick:?}");
+    assert!(quick.out.contains("orders_by_user: 2000 rows in 8 shards, all equal"), "{quick:?}");
+    let quick_pid = first_pid();
+
+    let plain = local.script("up", &[]);
+    assert!(plain.code == 0 && !plain.err.contains("not for measuring"), "{plain:?}");
+    assert!(plain.out.contains(&format!("orders_by_user: {ORDERS} rows in 8 shards, all equal")), "{plain:?}");
+    assert_ne!(first_pid(), quick_pid);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice tools"]
 async fn the_startup_script_starts_a_cluster_and_loads_the_demo_data() {
