@@ -14,7 +14,7 @@ MOCKS = {
         [ "$1" != --list ] || { printf 'check %s\\n' first lint shipped $(seq -f 's%g' "$SLICES"); exit; }
         [ $# = 0 ] && minutes=$FIRST_MINUTES || minutes=10
         echo $(($(cat clock) + 60 * minutes)) >clock
-        [ "${2:-first}" != "$FAILING" ]
+        [ -n "$CI" ] && [ "${2:-first}" != "$FAILING" ]
     """,
 }
 

@@ -13,6 +13,7 @@ const TOP_LEVEL: &[&str] = &[
     ".clippy.toml",
     ".config",
     ".deny.toml",
+    ".github",
     ".gitignore",
     ".rustfmt.toml",
     "CHANGELOG.md",
@@ -106,10 +107,9 @@ fn files_contain_no_todo_markers_banner_comments_or_local_paths() {
         concat!("unimple", "mented!("),
         concat!("db", "g!("),
         concat!("#[ign", "ore]"),
-        concat!("/wo", "rk/"),
-        concat!("/fa", "rm/"),
         concat!("/ro", "ot/"),
         concat!("/ho", "me/"),
+        concat!("/Us", "ers/"),
     ];
     let mut problems = Vec::new();
     for file in files() {
