@@ -25,6 +25,49 @@ needs_database_versions() {
 
 needs_tools() { test_prerequisites && tests/cluster/environments; }
 
+# list_marks ARGUMENT… -- [FILTER…]: prints "NAME MARK" for each test with #[ignore = "MARK"]. The arguments select
+# cargo's targets.
+list_marks() {
+  local targets=() ignored
+  while [ "$1" != -- ]; do targets+=("$1") && shift; done
+  mapfile -t ignored < <(cargo test "${targets[@]}" "$@" --list --ignored 2>/dev/null | sed -n 's/: test$//p')
+  [ ${#ignored[@]} -gt 0 ] || return 0
+
+  # A test program prints a mark only when it leaves the test out.
+  cargo test "${targets[@]}" -- --exact "${ignored[@]}" 2>/dev/null | sed -n 's/^test \([^ ]*\) .* ignored, /\1 /p'
+}
+
+# Whether one of these filters can select a test of Kafka. Only a build with that feature could list them.
+selects_kafka() {
+  local filter names
+  names=$(grep -rhs -A 1 '#\[ignore' tests/cluster/links/kafka* | sed -n 's/.*fn \([a-z0-9_]*\).*/links::kafka::\1/p')
+  for filter in "$@"; do
+    [[ $filter != *kafka* && $names != *"$filter"* ]] || return 0
+  done
+  return 1
+}
+
+# prepare_cluster_tests FILTER…: builds and installs only what the selected process tests need.
+prepare_cluster_tests() {
+  ! selects_kafka "$@" || needs_kafka || return 1
+  local target=(--features "${CLUSTER_FEATURES:-}" --test cluster)
+  cargo test "${target[@]}" --no-run || return 1
+
+  local marks
+  marks=$(list_marks "${target[@]}" -- "$@")
+  ! grep -qE ' slice (databases|timing)$' <<<"$marks" || test_prerequisites
+  ! grep -qE ' (slice versions|long)$' <<<"$marks" || needs_database_versions
+  ! grep -qE ' (slice tools|long)$' <<<"$marks" || needs_tools || return 1
+
+  # These tests judge time or memory, package the binary, or have too much data for unoptimised nodes.
+  local demanding
+  demanding=$(grep -m 1 -E ' (slice (timing|scale|tools)|long|a measurement)$' <<<"$marks") || return 0
+  say "${demanding%% *} needs the optimised binary"
+  # The tests keep the features with which they were compiled above.
+  local CLUSTER_FEATURES
+  needs_binary
+}
+
 # marked_tests MARK THREADS [ARGUMENT…]: runs the tests with #[ignore = "MARK"]. The arguments select cargo's targets.
 marked_tests() {
   local mark=$1
@@ -33,10 +76,8 @@ marked_tests() {
   [ $# -gt 0 ] || set -- --tests
   cargo test "$@" --no-run || return 1
 
-  # A test program prints a mark only when it leaves the test out.
-  local ignored marked
-  mapfile -t ignored < <(cargo test "$@" -- --list --ignored 2>/dev/null | sed -n 's/: test$//p')
-  mapfile -t marked < <(cargo test "$@" -- --exact "${ignored[@]}" 2>/dev/null | sed -n "s/^test \([^ ]*\) .* ignored, $mark\$/\1/p")
+  local marked
+  mapfile -t marked < <(list_marks "$@" -- | sed -n "s/^\([^ ]*\) $mark\$/\1/p")
   [ ${#marked[@]} -gt 0 ] || fail "no test has #[ignore = \"$mark\"]"
 
   cargo test "$@" --no-fail-fast -- --ignored --exact --show-output --test-threads "$threads" "${marked[@]}"
@@ -85,7 +126,9 @@ check_light() { cargo check -p trivet-light; }
 
 check_build() { needs_binary; }
 check_examples() {
-  needs_binary && cargo test --doc && cargo build -p trivet -p trivet-light --bin tutorial &&
+  needs_binary && cargo test --doc &&
+    cargo build -p trivet -p trivet-light --features trivet-light/server --bin tutorial --bin guide &&
+    "$CARGO_TARGET_DIR/debug/guide" &&
     "$TRIVET_BINARY" dev -- "$CARGO_TARGET_DIR/debug/tutorial" | grep -F '{lamp}:cem {"product": "lamp", "user": "cem", "stars": 4}'
 }
 check_references() { needs_binary && tests/reference/generate; }
@@ -106,6 +149,10 @@ check_cluster_long() {
   needs_database_versions
   needs_binary && needs_kafka && needs_tools && marked_tests "long" 1 --features kafka --tests
 }
+
+check_workflows() { tests/platforms/workflows; }
+check_oldest_rust() { tests/platforms/oldest-rust; }
+check_arm64() { tests/platforms/arm64; }
 
 check_released_upgrades() { needs_binary && marked_tests "slice released" 1; }
 check_released_older() { needs_binary && marked_tests "slice older" 1; }

@@ -13,23 +13,30 @@ ROOT=$PWD BOLD='' PLAIN=''
 say() { echo "$*"; }
 fail() { echo "$*"; exit 1; }
 prerequisites() { :; }
+test_prerequisites() { :; }
+without_incremental_compilation() { :; }
+with_kafka() { export CLUSTER_FEATURES=kafka; }
 build_environment() { CARGO_TARGET_DIR=$ROOT; }
 """
 
 
-def exit_code(arguments, printed=PASSED, **variables):
+def run(arguments, printed=PASSED, **variables):
     with tempfile.TemporaryDirectory() as directory:
         root = Path(directory)
         shutil.copytree(Path(__file__).parent, root / "tests/suite")
         shutil.copy(Path(__file__).parents[1] / "run", root / "tests")
         (root / "cluster").mkdir()
         (root / "cluster/lib.sh").write_text(LIBRARY)
-        (root / "cargo").write_text(f"#!/bin/sh\necho '{printed}'\n")
+        (root / "cargo").write_text(f"#!/bin/sh\necho cargo $*\necho '{printed}'\n")
         (root / "cargo").chmod(0o755)
 
         variables["PATH"] = f"{root}:{os.environ['PATH']}"
         command = ["tests/run", *arguments.split()]
-        return subprocess.run(command, cwd=root, env=variables, capture_output=True, check=False).returncode
+        return subprocess.run(command, cwd=root, env=variables, capture_output=True, text=True, check=False)
+
+
+def exit_code(arguments, printed=PASSED, **variables):
+    return run(arguments, printed, **variables).returncode
 
 
 class ExitCodes(unittest.TestCase):
@@ -46,3 +53,18 @@ class ExitCodes(unittest.TestCase):
 
     def test_a_missing_binary_is_refused(self):
         self.assertEqual(exit_code("--only build", TRIVET_BINARY="/missing"), 2)
+
+
+class FilteredClusterTests(unittest.TestCase):
+    def commands(self, mark, name="orders::pay"):
+        ran = run(f"cluster {name}", f"{name}: test\ntest {name} ... ignored, {mark}\n{PASSED}")
+        self.assertEqual(ran.returncode, 0, ran)
+        return [line for line in ran.stdout.splitlines() if line.startswith("cargo ")]
+
+    def test_only_a_demanding_test_gets_the_optimised_binary(self):
+        for mark, is_optimised in (("slice cluster", False), ("slice databases", False), ("slice timing", True)):
+            self.assertEqual(any("--release" in command for command in self.commands(mark)), is_optimised, mark)
+
+    def test_only_the_tests_of_kafka_are_compiled_with_it(self):
+        self.assertIn("--features kafka", self.commands("slice kafka", "links::kafka")[-1])
+        self.assertNotIn("kafka", self.commands("slice timing")[-1])
