@@ -23,3 +23,9 @@ mod client_5c46e29;
 #[path = "../released/5c46e29/mocks.rs"]
 #[rustfmt::skip]
 mod mocks_5c46e29;
+#[path = "../released/0e98ba8/client.rs"]
+#[rustfmt::skip]
+mod client_0e98ba8;
+#[path = "../released/0e98ba8/mocks.rs"]
+#[rustfmt::skip]
+mod mocks_0e98ba8;

@@ -7,6 +7,11 @@ use std::time::Duration;
 use crate::harness::wait;
 use crate::record::{name, newest, recording, records};
 
+/// The commit of release 0.3.0, at feature level 2.
+pub const RELEASE_0_3: &str = "7d08f7a";
+/// The commit of release 0.4.0, at feature level 3.
+pub const RELEASE_0_4: &str = "5c46e29";
+
 /// Time limit for building the release. On two cores this takes minutes, and most of an hour if RocksDB must be
 /// compiled too.
 const BUILT_WITHIN: Duration = Duration::from_secs(90 * 60);

@@ -87,6 +87,16 @@ replay() {
   done
 }
 
+# Runs statements in a database of sources.rs: sql ENGINE STATEMENTS.
+sql() { "${BASH_SOURCE[0]%/*}/../../cluster/databases.py" sql "$@"; }
+
+# Waits until a link has applied all changes, and fails unless it has a dead letter: wait_with_dead_letter LINK.
+wait_with_dead_letter() {
+  local code=0
+  trivet link wait "$1" || code=$?
+  [ "$code" = 6 ]
+}
+
 # The two clusters of the stored pair.
 east() { TRIVET_ENDPOINTS=127.44.7.1:7611 trivet "$@"; }
 west() { TRIVET_ENDPOINTS=127.44.7.2:7611 trivet "$@"; }

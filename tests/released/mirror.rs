@@ -8,7 +8,8 @@ use crate::harness::{Entry, command_line, finish};
 use crate::record::{recording, releases_with};
 use crate::runner::Runner;
 
-/// Data directories of two clusters of one node. Node 1 is the primary, with changes that node 2 lacks.
+/// Data directories of two clusters of one node. Node 1 is the primary, with changes that node 2 lacks. From 0.5.0 on,
+/// the archive also has a backup of node 2.
 const ARCHIVE: &str = "mirror.tar.gz";
 const FILL: &str = "fill-mirror";
 
@@ -38,7 +39,7 @@ async fn store(release: &Path) {
 
     stored.fill(FILL, "unsent");
     stored.stop();
-    stored.pack(&["node1", "node2"], &release.join(ARCHIVE));
+    stored.pack(&["node1", "node2", "mirror-backup"], &release.join(ARCHIVE));
 }
 
 /// Reads the stored pair, starts its runners, and runs one more dialogue.

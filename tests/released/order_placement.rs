@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use trivet::types::Level;
 
-use crate::binary::released_binary;
+use crate::binary::{RELEASE_0_4, released_binary};
 use crate::harness::{Cluster, binary_path, eventually};
 use crate::levels::raise;
 use crate::rolling::{restart, say};
@@ -26,9 +26,9 @@ async fn placement(cluster: &Cluster) -> (BTreeSet<BTreeSet<u64>>, BTreeSet<Opti
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice older"]
 async fn five_upgraded_nodes_gather_the_tables_of_orders_without_a_failed_call() {
-    let Some(released) = released_binary("5c46e29") else { return };
+    let Some(released) = released_binary(RELEASE_0_4) else { return };
     let mut cluster = Cluster::of_nodes(5, |node| node.program.clone_from(&released));
     cluster.ids().into_iter().for_each(|id| cluster.start(id));
     cluster.healthy().await;

@@ -2,15 +2,15 @@
 
 use serde_json::{Value, json};
 
-use crate::binary::released_binary;
+use crate::binary::{RELEASE_0_4, released_binary};
 use crate::harness::{Cluster, DEADLINE, eventually, finish, run};
 
 const STEPS: &str = "packed = { status = 'paid', after = ['paid'] }";
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice released"]
+#[ignore = "slice older"]
 async fn the_released_binary_moves_new_orders_without_loss_and_its_views_have_right_totals() {
-    let Some(released) = released_binary("5c46e29") else { return };
+    let Some(released) = released_binary(RELEASE_0_4) else { return };
     let cluster = Cluster::relaxed(1).await;
     let new = |line: &str| cluster.trivet(&line.split(' ').chain(["-o", "json"]).collect::<Vec<_>>());
     let old = |line: &str| {

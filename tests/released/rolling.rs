@@ -9,7 +9,7 @@ use serde_json::Value;
 use trivet::types::Level;
 use trivet::wire::proto::v1::{ShardInfo, TransferLeaderRequest};
 
-use crate::binary::{newest_binary, released_binary};
+use crate::binary::{RELEASE_0_3, RELEASE_0_4, newest_binary, released_binary};
 use crate::harness::{Cluster, DEADLINE, Finished, binary_path, eventually, finish, run};
 use crate::levels::raise;
 use crate::load::{Load, connect};
@@ -17,8 +17,20 @@ use crate::workloads::Workload;
 
 /// Enough rows for every shard to have a middle at which it can be split.
 const ROWS: u32 = 200;
-/// Release 0.3.0, whose feature level is lower than that of this build.
-const BEFORE_TRANSACTIONS: &str = "7d08f7a";
+/// A view with a join and groups, whose rows change with each order of the workload.
+const JOINED_VIEW: &str = r#"
+name = "joined"
+kind = "aggregate"
+shards = 2
+aggregates = { amount = "sum(amount)", carts = "count_distinct(business_key)" }
+
+[[sources]]
+table = "orders"
+where = "!key.startsWith('{')"
+join.same = { table = "orders", on = { "$key" = "order_id" } }
+partition_by = "user_id"
+group_by = ["same.status"]
+"#;
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice released"]
@@ -30,8 +42,16 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice older"]
-async fn no_write_is_lost_during_a_rolling_upgrade_that_raises_the_feature_level() {
-    if let Some(released) = released_binary(BEFORE_TRANSACTIONS) {
+async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_3() {
+    if let Some(released) = released_binary(RELEASE_0_4) {
+        roll(&released).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice older"]
+async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_2() {
+    if let Some(released) = released_binary(RELEASE_0_3) {
         roll(&released).await;
     }
 }
@@ -51,6 +71,15 @@ async fn roll(released: &Path) {
     let level = by_release(&cluster, &["cluster", "upgrade", "--dry-run", "-o", "json"]);
     let level = serde_json::from_str::<Value>(&level).expect("JSON")["level"].take();
     let level: Level = serde_json::from_value(level).expect("a level");
+
+    let mut views = vec!["orders_by_user", "user_stats"];
+    if level >= Level::VIEW_CUTS {
+        let file = cluster.root().join("joined.toml");
+        std::fs::write(&file, JOINED_VIEW).expect("written");
+        by_release(&cluster, &["view", "create", file.to_str().expect("text"), "--wait=120s"]);
+        views.push("joined");
+    }
+
     for table in ["t", "orders"] {
         cluster.gathered(table).await;
     }
@@ -78,7 +107,7 @@ async fn roll(released: &Path) {
             // Runs commands of both builds against nodes of both builds.
             rearrange(&cluster, other, program).await;
             progress(&load, &mut workloads).await;
-            equal(&cluster, program).await;
+            equal(&cluster, program, &views).await;
         }
     }
 
@@ -92,7 +121,7 @@ async fn roll(released: &Path) {
         workload.finish().await;
     }
     load.assert_flawless(300).await;
-    equal(&cluster, &current).await;
+    equal(&cluster, &current, &views).await;
     pay_and_cancel_checkouts(&cluster, released).await;
 }
 
@@ -177,15 +206,23 @@ pub async fn restart(cluster: &mut Cluster, id: u64, program: &Path) {
     cluster.healthy().await;
 }
 
-/// Released clients keep working while the nodes change to TLS, and are told why they are refused afterwards.
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice older"]
-async fn released_clients_work_until_authentication_is_enforced() {
-    for released in released_binary(BEFORE_TRANSACTIONS).into_iter().chain(newest_binary()) {
+#[ignore = "slice released"]
+async fn the_client_of_the_newest_release_works_until_authentication_is_enforced() {
+    if let Some(released) = newest_binary() {
         secure_beside_client(released).await;
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice older"]
+async fn released_clients_work_until_authentication_is_enforced() {
+    for released in [RELEASE_0_3, RELEASE_0_4].into_iter().filter_map(released_binary) {
+        secure_beside_client(released).await;
+    }
+}
+
+/// A released client keeps working while the nodes change to TLS, and is told why it is refused afterwards.
 async fn secure_beside_client(released: PathBuf) {
     let mut cluster = Cluster::with_table(3).await;
     let [ca, tls] = ["ca", "tls"].map(|name| cluster.root().join(name).display().to_string());
@@ -275,13 +312,13 @@ async fn shards(cluster: &Cluster, table: &str) -> Vec<ShardInfo> {
 }
 
 /// Checks that all replicas of each shard are equal, and that views match their sources.
-async fn equal(cluster: &Cluster, program: &Path) {
+async fn equal(cluster: &Cluster, program: &Path, views: &[&str]) {
     eventually("all replicas are equal", || async {
         let checked = attempt(&cluster.endpoints(), program, &["shard", "checksum", "--all"]);
         if checked.code == 0 { Ok(()) } else { Err(checked.said()) }
     })
     .await;
-    for view in ["orders_by_user", "user_stats"] {
+    for view in views {
         say(cluster, program, &["view", "verify", view]);
     }
 }

@@ -6,7 +6,7 @@ use std::process::{Child, Stdio};
 use rustix::process::{Pid, Signal, kill_process};
 
 use crate::dialogue::ask;
-use crate::harness::{Cluster, HEALTHY_WITHIN, binary, command_line, eventually, finish, wait};
+use crate::harness::{Cluster, HEALTHY_WITHIN, command_line, eventually, finish, run, wait};
 
 /// A process of `trivet link run` with the connections of `dialogue.sh`. Dropping it kills the process.
 pub struct Runner {
@@ -14,7 +14,7 @@ pub struct Runner {
 }
 
 impl Runner {
-    /// Starts a runner for the cluster of this node, and waits until it has announced its connections.
+    /// Starts a runner with the binary and the address of this node, and waits until it has announced its connections.
     pub async fn start(cluster: &Cluster, node: u64) -> Runner {
         let connections = cluster.root().join("connections.toml");
         if !connections.exists() {
@@ -24,7 +24,7 @@ impl Runner {
         let name = format!("runner{node}");
         let address = cluster.node(node).address();
         let log = File::create(cluster.root().join(format!("{name}.log"))).expect("a log file");
-        let mut command = binary();
+        let mut command = run(&cluster.node(node).program);
         command.args(["link", "run", "--name", &name, "--endpoints", &address, "--connections"]).arg(connections);
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
         let runner = Runner { process: Some(command.spawn().expect("trivet starts")) };

@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use crate::archive::Stored;
-use crate::binary::newest_binary;
+use crate::binary::{RELEASE_0_4, released_binary};
 use crate::dialogue::{Same, ask, assert_same, converse};
 use crate::harness::binary_path;
-use crate::record::{newest, recording, releases_with};
+use crate::record::{name, newest, recording, records, releases_with};
 
 /// Data directory of the stopped node, with the certificates, passwords and tokens of its callers.
 const ARCHIVE: &str = "secured.tar.gz";
@@ -47,12 +47,22 @@ async fn users_roles_and_tokens_of_earlier_releases_keep_their_rights() {
     }
 }
 
-/// Plans expire after a day, so the binary of the release must store a new one.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice released"]
 async fn a_plan_that_was_approved_before_an_upgrade_can_be_carried_out() {
-    let Some(released) = newest_binary() else { return };
-    let mut stored = Stored::unpack(1, &newest().join(ARCHIVE)).await;
+    carry_out_plan_of(&name(&newest())).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice older"]
+async fn a_plan_that_was_approved_at_feature_level_3_can_be_carried_out() {
+    carry_out_plan_of(RELEASE_0_4).await;
+}
+
+/// Plans expire after a day, so the binary of the release must store a new one.
+async fn carry_out_plan_of(commit: &str) {
+    let Some(released) = released_binary(commit) else { return };
+    let mut stored = Stored::unpack(1, &records().join(commit).join(ARCHIVE)).await;
     stored.cluster.node_mut(1).program = released;
     start(&mut stored);
     let change = "table truncate prices --yes";

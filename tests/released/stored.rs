@@ -71,10 +71,14 @@ async fn assert_same_data(cluster: &Cluster, release: &Path) -> Option<Runner> {
     runner
 }
 
+/// Unoptimised nodes need up to a minute for each record, so only the next test opens those of all releases.
 #[tokio::test(flavor = "multi_thread")]
-async fn data_backups_and_links_of_earlier_releases_keep_their_values() {
+async fn data_backups_and_links_of_the_first_and_the_newest_release_keep_their_values() {
     // The next test writes the record.
-    for release in releases_with(ARCHIVE).iter().filter(|_| recording().is_none()) {
+    if recording().is_some() {
+        return;
+    }
+    for release in [&releases_with(ARCHIVE)[0], &newest()] {
         let stored = open(release, &SLOW_TIMERS).await;
         assert_same_data(&stored.cluster, release).await;
     }

@@ -30,7 +30,11 @@ const isReference = (type) => Boolean(type.objectFlags & ts.ObjectFlags.Referenc
 const isClass = (symbol) => Boolean(symbol?.flags & ts.SymbolFlags.Class);
 const isMethod = (symbol) => Boolean(symbol.flags & ts.SymbolFlags.Method);
 const members = (type) => checker.getPropertiesOfType(type).filter(isOwn);
-const angled = (names) => (names.length > 0 ? `<${names.join(", ")},>` : "");
+
+// These take the declarations of type variables. `angled` declares them again, and `applied` passes them on.
+const bounded = ({ name, constraint }) => (constraint ? `${name.text} extends ${constraint.getText()}` : name.text);
+const angled = (variables) => (variables.length > 0 ? `<${variables.map(bounded).join(", ")},>` : "");
+const applied = (variables) => (variables.length > 0 ? `<${variables.map(({ name }) => name.text).join(", ")}>` : "");
 
 /** The types that programs pass to the library, and those that they get from it. */
 const passed = new Set();
@@ -67,8 +71,8 @@ function argument(parameter) {
 
 /** Functions that make a call with the required arguments, and with all. */
 function calls(callee, signature, receiver = [], variables = []) {
-  const generics = (signature.typeParameters ?? []).map((type) => spell(type));
-  const explicit = generics.length > 0 ? `<${generics.join(", ")}>` : "";
+  const generics = (signature.typeParameters ?? []).map((type) => type.symbol.declarations[0]);
+  const explicit = applied(generics);
   const required = signature.parameters.filter((parameter) => !checker.isOptionalParameter(parameter.valueDeclaration));
   const forms = [required, signature.parameters].map((parameters) => {
     const declared = parameters.map((parameter) => `${parameter.name}: ${spell(checker.getTypeOfSymbol(parameter))}`);
@@ -121,8 +125,8 @@ function* uses(symbol) {
   if (!isType(symbol)) return;
 
   const type = checker.getDeclaredTypeOfSymbol(symbol);
-  const variables = (symbol.declarations[0].typeParameters ?? []).map((node) => node.name.text);
-  const owner = symbol.name + angled(variables).replace(",>", ">");
+  const variables = symbol.declarations[0].typeParameters ?? [];
+  const owner = symbol.name + applied(variables);
   if (symbol.flags & ts.SymbolFlags.TypeAlias) {
     yield `${angled(variables)}(it: ${spell(type, ts.TypeFormatFlags.InTypeAlias)}): ${owner} => it`;
     const choices = type.isUnion() ? type.types.filter((choice) => members(choice).length > 0) : [];
