@@ -26,7 +26,7 @@ async fn placement(cluster: &Cluster) -> (BTreeSet<BTreeSet<u64>>, BTreeSet<Opti
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice older"]
+#[ignore = "slice level-3"]
 async fn five_upgraded_nodes_gather_the_tables_of_orders_without_a_failed_call() {
     let Some(released) = released_binary(RELEASE_0_4) else { return };
     let mut cluster = Cluster::of_nodes(5, |node| node.program.clone_from(&released));

@@ -8,7 +8,7 @@ use crate::harness::{Cluster, DEADLINE, eventually, finish, run};
 const STEPS: &str = "packed = { status = 'paid', after = ['paid'] }";
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice older"]
+#[ignore = "slice level-3"]
 async fn the_released_binary_moves_new_orders_without_loss_and_its_views_have_right_totals() {
     let Some(released) = released_binary(RELEASE_0_4) else { return };
     let cluster = Cluster::relaxed(1).await;

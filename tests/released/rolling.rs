@@ -41,7 +41,7 @@ async fn no_write_is_lost_during_a_rolling_upgrade_and_downgrade() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice older"]
+#[ignore = "slice level-3"]
 async fn no_write_is_lost_during_a_rolling_upgrade_from_feature_level_3() {
     if let Some(released) = released_binary(RELEASE_0_4) {
         roll(&released).await;
@@ -217,7 +217,15 @@ async fn the_client_of_the_newest_release_works_until_authentication_is_enforced
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slice older"]
 async fn released_clients_work_until_authentication_is_enforced() {
-    for released in [RELEASE_0_3, RELEASE_0_4].into_iter().filter_map(released_binary) {
+    if let Some(released) = released_binary(RELEASE_0_3) {
+        secure_beside_client(released).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slice level-3"]
+async fn a_client_of_feature_level_3_works_until_authentication_is_enforced() {
+    if let Some(released) = released_binary(RELEASE_0_4) {
         secure_beside_client(released).await;
     }
 }

@@ -54,7 +54,7 @@ async fn a_plan_that_was_approved_before_an_upgrade_can_be_carried_out() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slice older"]
+#[ignore = "slice level-3"]
 async fn a_plan_that_was_approved_at_feature_level_3_can_be_carried_out() {
     carry_out_plan_of(RELEASE_0_4).await;
 }
