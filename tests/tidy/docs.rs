@@ -132,3 +132,14 @@ fn dead_links_are_found() {
     assert!(dead(Path::new("docs"), "# A title", "#a-title").is_none());
     assert!(dead(Path::new("docs"), "", "no-such-page.md").is_some());
 }
+
+#[test]
+fn the_readme_and_the_help_describe_the_product_as_the_manifest_does() {
+    let read = |path| fs::read_to_string(root().join(path)).expect(path);
+    let manifest = read("Cargo.toml");
+    let quoted = manifest.lines().find_map(|line| line.strip_prefix("description = ")).expect("a description");
+
+    for path in ["README.md", "src/bin/trivet/golden/help.txt"] {
+        assert!(read(path).contains(quoted.trim_matches('"')), "{path} lacks the description {quoted}");
+    }
+}
