@@ -59,13 +59,20 @@ prepare_cluster_tests() {
   ! grep -qE ' (slice versions|long)$' <<<"$marks" || needs_database_versions
   ! grep -qE ' (slice tools|long)$' <<<"$marks" || needs_tools || return 1
 
-  # These tests judge time or memory, package the binary, or have too much data for unoptimised nodes.
+  # These tests judge time or memory, package the binary, or have too much data or load for unoptimised nodes.
   local demanding
-  demanding=$(grep -m 1 -E ' (slice (timing|scale|tools)|long|a measurement)$' <<<"$marks") || return 0
+  demanding=$(grep -m 1 -E '_under_(faults|kills|load)| (slice (timing|scale|tools)|long|a measurement)$' <<<"$marks") || return 0
   say "${demanding%% *} needs the optimised binary"
   # The tests keep the features with which they were compiled above.
   local CLUSTER_FEATURES
   needs_binary
+}
+
+# Ends a failed run of filtered process tests.
+suggest_optimised_binary() {
+  [ -n "${TRIVET_BINARY:-}" ] ||
+    say "The nodes were unoptimised. After a timeout, run tests/run --only build, and try again with TRIVET_BINARY=$CARGO_TARGET_DIR/release/trivet"
+  return 1
 }
 
 # marked_tests MARK THREADS [ARGUMENT…]: runs the tests with #[ignore = "MARK"]. The arguments select cargo's targets.

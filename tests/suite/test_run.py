@@ -64,6 +64,7 @@ class FilteredClusterTests(unittest.TestCase):
     def test_only_a_demanding_test_gets_the_optimised_binary(self):
         for mark, is_optimised in (("slice cluster", False), ("slice databases", False), ("slice timing", True)):
             self.assertEqual(any("--release" in command for command in self.commands(mark)), is_optimised, mark)
+        self.assertIn("--release", " ".join(self.commands("slice cluster", "orders::pay_under_load")))
 
     def test_only_the_tests_of_kafka_are_compiled_with_it(self):
         self.assertIn("--features kafka", self.commands("slice kafka", "links::kafka")[-1])
