@@ -146,7 +146,7 @@ build_unoptimised_trivet() {
   prerequisites
   build_environment
   without_incremental_compilation
-  step "building trivet without optimisation (the first build takes 6 to 15 minutes on two cores)"
+  step "building trivet without optimisation (the first build takes 10 to 15 minutes on two cores)"
   (cd "$ROOT" && cargo build --locked -p trivet -p trivet-one-build --bin trivet --features "${CLUSTER_FEATURES:-}") ||
     fail "the build failed"
   TRIVET_BIN=$CARGO_TARGET_DIR/debug/trivet
