@@ -6,8 +6,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::rows::{
-    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, NodeRow, RecoveryRow, RowKey, corrupt,
-    decode_row,
+    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LocalityRow, NodeRow, RecoveryRow,
+    RowKey, corrupt, decode_row,
 };
 use super::zones::ZonesRow;
 use crate::access::{Approvals, Policy};
@@ -41,6 +41,7 @@ pub struct Directory {
     descriptors: BTreeMap<TableId, VersionedRow<TableDescriptor>>,
     names: BTreeMap<String, VersionedRow<TableId>>,
     histories: BTreeMap<TableId, VersionedRow<HistoryRow>>,
+    localities: BTreeMap<TableId, VersionedRow<LocalityRow>>,
     fences: BTreeMap<TableId, Timestamp>,
     former_requests: BTreeMap<String, VersionedRow<Arc<SeenRequests>>>,
     shards: BTreeMap<ShardId, VersionedRow<Arc<ShardDescriptor>>>,
@@ -276,6 +277,12 @@ impl Directory {
         self.histories.get(&table).filter(|stored| stored.row.replaces).map(|stored| stored.version)
     }
 
+    /// The family and the owner of a table. `None` if it has never had either.
+    #[doc(hidden)]
+    pub fn locality(&self, table: TableId) -> Option<&LocalityRow> {
+        self.localities.get(&table).map(|stored| &stored.row)
+    }
+
     /// The tables whose drop, truncation, rename or replacement is in progress.
     pub fn fenced_tables(&self) -> impl Iterator<Item = TableId> {
         self.fences.keys().copied()
@@ -446,6 +453,7 @@ impl Directory {
             RowKey::Fence(id) => self.fences.get(id).copied(),
             RowKey::FormerRequests(name) => self.former_requests.get(name).map(|stored| stored.version),
             RowKey::History(id) => self.histories.get(id).map(|stored| stored.version),
+            RowKey::Locality(id) => self.localities.get(id).map(|stored| stored.version),
             RowKey::Shard(_, id) => self.shards.get(id).map(|stored| stored.version),
             RowKey::Counter(counter) => self.counters.get(counter).map(|stored| stored.version),
         }
@@ -512,6 +520,7 @@ impl Directory {
                 replace(&mut self.former_requests, name.clone(), row);
             }
             RowKey::History(id) => replace(&mut self.histories, *id, read(key, version, value)?),
+            RowKey::Locality(id) => replace(&mut self.localities, *id, read(key, version, value)?),
             RowKey::Shard(table, id) => {
                 let row = read(key, version, value)?;
                 let fits = |stored: &VersionedRow<ShardDescriptor>| stored.row.id == *id && stored.row.table == *table;

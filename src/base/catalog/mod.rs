@@ -23,6 +23,7 @@
 //! link/{name}                        LinkRow          a link, and the history that it still needs
 //! mirror                             MirrorRow        the cluster's role in a pair of a primary and its mirror
 //! write_floor                        Takeovers        bounds for request ids and versions, and the times as a mirror
+//! locality/{id}                      LocalityRow      the family and the owner of a table
 //! rule/{name}                        Rule             what happens to some calls, or a switch of an application
 //! setting/{key}                      text             the value of a configuration key for all nodes
 //! access/…                           Policy           roles, users, tokens and plans; clients cannot read the values
@@ -55,8 +56,8 @@ pub use access::hide_secrets;
 pub use directory::{Directory, Load, TableEntry};
 pub use plans::{CurrentPlan, PlanState};
 pub use rows::{
-    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LostNode, NextIds, NodeRow, NodeState,
-    RecoveredReplica, RecoveredShard, RecoveryRow, RowKey, decode_row, encode_row,
+    BalancingRow, ClusterRow, Counter, HistoryRow, HoldRow, LeftRow, LevelRow, LocalityRow, LostNode, NextIds, NodeRow,
+    NodeState, RecoveredReplica, RecoveredShard, RecoveryRow, RowKey, decode_row, encode_row,
 };
 
 pub use crate::types::SeenRequests;

@@ -53,6 +53,8 @@ pub enum RowKey {
     Fence(TableId),
     /// The request ids that the former tables of a name have seen: [`SeenRequests`](super::SeenRequests).
     FormerRequests(String),
+    /// The family and the owner of a table.
+    Locality(TableId),
 }
 
 /// Kinds of ids that the catalog allocates. No id is allocated twice.
@@ -103,6 +105,7 @@ impl RowKey {
             RowKey::Fence(id) => format!("fence/{:010}", id.0),
             RowKey::FormerRequests(name) => format!("former_requests/{name}"),
             RowKey::History(id) => format!("history/{:010}", id.0),
+            RowKey::Locality(id) => format!("locality/{:010}", id.0),
             RowKey::Shard(table, id) => format!("shard/{:010}/{:020}", table.0, id.0),
             RowKey::Counter(counter) => format!("counter/{}", counter.name()),
         })
@@ -144,6 +147,7 @@ impl RowKey {
             "fence" => rest.parse().ok().map(|id| RowKey::Fence(TableId(id))),
             "former_requests" => Some(RowKey::FormerRequests(rest.to_owned())),
             "history" => rest.parse().ok().map(|id| RowKey::History(TableId(id))),
+            "locality" => rest.parse().ok().map(|id| RowKey::Locality(TableId(id))),
             "shard" => rest.split_once('/').and_then(|(table, shard)| {
                 Some(RowKey::Shard(TableId(table.parse().ok()?), ShardId(shard.parse().ok()?)))
             }),
@@ -272,6 +276,19 @@ pub struct HistoryRow {
     /// Whether the table has taken the place of another one: it was truncated, restored or rebuilt.
     #[serde(default)]
     pub replaces: bool,
+}
+
+/// The family and the owner of a hash table. The row stays until the table is dropped, also without either: a shard of
+/// such a table may still have local views.
+#[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[non_exhaustive]
+pub struct LocalityRow {
+    /// Tables with the same value form a family. It is the id of the first member, which may have been dropped since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub family: Option<TableId>,
+    /// The path of the field that names the owner of a document, such as `user_id`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner: Option<String>,
 }
 
 /// History that is kept beyond the history windows of tables, because a backup still needs it.
@@ -429,6 +446,7 @@ mod tests {
             (RowKey::Table(TableId(3)), "table/0000000003"),
             (RowKey::TableName("a.b-c".into()), "table_name/a.b-c"),
             (RowKey::History(TableId(7)), "history/0000000007"),
+            (RowKey::Locality(TableId(7)), "locality/0000000007"),
             (RowKey::Left(NodeId(7)), "left/00000000000000000007"),
             (RowKey::Balancing, "balancing"),
             (RowKey::Zones, "zones"),

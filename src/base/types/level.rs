@@ -75,8 +75,14 @@ impl Level {
     pub const VIEW_CUTS: Level = Level(4);
     /// From this level on, all nodes filter scans and lookups.
     pub const FILTERS: Level = Level(4);
+    /// From this level on, tables can have an owner, and their shards keep notices of foreign writes.
+    pub const OWNERS: Level = Level(5);
+    /// From this level on, the catalog stores the families of tables.
+    pub const FAMILIES: Level = Level(5);
+    /// From this level on, source shards store how far their views are delivered, so views need no empty updates.
+    pub const DELIVERY_MARKS: Level = Level(5);
     /// The newest level that this build knows. New clusters begin with it.
-    pub const NEWEST: Level = Level::FENCES;
+    pub const NEWEST: Level = Level::OWNERS;
 
     /// Checks that a cluster at this level has a feature, such as "transactions", which `needed` has brought.
     pub fn require(self, needed: Level, feature: &str) -> Result<()> {
@@ -105,6 +111,7 @@ impl Level {
                 Some("transactions over shards, patches of documents, new kinds of views, and links")
             }
             Level::FENCES => Some("drops, truncations and renames lose no write while a node is paused or cut off"),
+            Level::OWNERS => Some("families and owners of tables, with which a fresh list of one user asks one shard"),
             _ => None,
         }
     }
@@ -117,6 +124,7 @@ impl Level {
             Level::CARRIERS => Some("0.3.0"),
             Level::TRANSACTIONS => Some("0.4.0"),
             Level::FENCES => Some("0.5.0"),
+            Level::OWNERS => Some("0.6.0"),
             _ => None,
         }
     }

@@ -413,8 +413,10 @@ pub fn finish_drop(directory: &Directory, table: TableId) -> Result<Write> {
         draft.rely_on(&RowKey::Table(table));
     } else {
         draft.delete(&RowKey::Table(table));
-        if directory.version(&RowKey::History(table)).is_some() {
-            draft.delete(&RowKey::History(table));
+        for key in [RowKey::History(table), RowKey::Locality(table)] {
+            if directory.version(&key).is_some() {
+                draft.delete(&key);
+            }
         }
     }
     draft.finish()
