@@ -51,7 +51,7 @@ pub mod catalog {
 pub mod keyspace {
     pub use trivet_base::keyspace::{
         CHANGES_CURSOR_BYTES_MAX, ChangesCursor, Filter, Layout, Part, ScanCursor, ScanPlan, ShardMap, Watermark,
-        Watermarks, bounds_of_view, key_of_view, of_view, prefix_end, scanned_in_view, slot, tag,
+        Watermarks, beside, bounds_of_view, key_of_view, of_view, prefix_end, scanned_in_view, slot, tag,
     };
 
     /// Keys of the records that a replica stores next to the versions, in the same column family: the outcomes of

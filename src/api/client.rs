@@ -48,7 +48,7 @@ pub mod orders {
         ListParams, Listed, ListedOrder, Move, Moved, NAME_BYTES_MAX, NOTE_BYTES_MAX, NewOrder, OWN_FIELDS_BYTES_MAX,
         Order, Orders, OwnFields, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, PAY_WITHIN_DEFAULT, Product, QUANTITY_MAX,
         REFUNDS_MAX, ReadParams, STEPS_MAX, Status, Step, StepRule, Steps, Submission, TOTALS_ORDERS_MAX, Totals,
-        TransitionParams, Update, Updated, UserStats, Way, allowed,
+        TransitionParams, Update, Updated, UserStats, Way, allowed, key_for, new_request_id,
     };
 
     #[doc(hidden)]

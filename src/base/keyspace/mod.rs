@@ -34,6 +34,7 @@
 
 mod changes_cursor;
 mod cursor;
+mod endings;
 mod escape;
 mod former_names;
 mod layout;
@@ -48,6 +49,7 @@ mod watermarks;
 
 pub use changes_cursor::{CHANGES_CURSOR_BYTES_MAX, ChangesCursor, Part};
 pub use cursor::{CursorCut, ScanCursor};
+pub use endings::{ID_DIGITS, beside, ending_in_slot, slot_of_partition};
 pub use layout::Layout;
 pub use scan::{Filter, ScanPlan};
 pub use shard_map::ShardMap;

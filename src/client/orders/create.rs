@@ -230,7 +230,7 @@ impl Orders {
     /// Row 2 for a new order.
     pub(super) fn reservation(&self, new: &NewOrder, fields: &OwnFields) -> Reservation {
         Reservation {
-            order_id: keys::new_order_id(),
+            order_id: keys::new_order_id(&new.submission.user_id),
             request_id: new.request_id.clone(),
             request_owner: self.id_owner.as_deref().map(str::to_owned),
             created_ms: new.submission.created_ms.unwrap_or_else(|| self.clock.wall_ms()),

@@ -6,8 +6,12 @@
 //!
 //! The tag of a view's row is a field of the document, percent-encoded. So braces and slashes in the field have no
 //! special meaning.
+//!
+//! Generated ids end in four digits that choose their slot, so that the rows of one call can share a Raft group. Only
+//! speed depends on that: imported orders and those of released clients have ids in any slot.
 
 use bytes::Bytes;
+use trivet_base::keyspace::{ID_DIGITS, ending_in_slot, slot, slot_of_partition};
 use trivet_base::runtime::random_u64;
 use trivet_base::types::{Error, Result, percent_encoded};
 
@@ -25,19 +29,38 @@ pub const EXPIRY: &str = "{/shop}/expiry";
 
 /// Prefix of all order ids.
 const ORDER_PREFIX: &str = "o-";
-/// Characters of an order id: Crockford's base 32, which leaves out letters that look like others.
-const DIGITS: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
-/// Number of characters after the prefix: 80 random bits.
-const ORDER_DIGITS: usize = 16;
+/// Number of random digits in an order id: 60 bits. Four more digits choose its slot.
+const RANDOM_DIGITS: usize = 12;
 
-/// Generates an order id from 80 random bits. Even if the id is already in use, the existing order is safe: a new order
-/// is only written if its row does not exist.
-pub fn new_order_id() -> String {
-    let mut id = String::from(ORDER_PREFIX);
-    for half in [random_u64(), random_u64()] {
-        id.extend((0..ORDER_DIGITS / 2).map(|at| char::from(DIGITS[(half >> (5 * at)) as usize & 31])));
-    }
+/// Generates an order id in the slot of its user. The id may be in use: `create` says what happens then.
+pub fn new_order_id(user_id: &str) -> String {
+    let mut id: String = ORDER_PREFIX.chars().chain(random_digits()).collect();
+    id.extend(ending_in_slot(id.as_bytes(), slot_of_partition(user_id)));
     id
+}
+
+/// Derives a business key that is stored beside the orders of its user, such as `ana/cart-23~383c`. One Raft group can
+/// then create the order. The same arguments always give the same key, and different arguments never do.
+///
+/// The result is another business key than `key`. Use it only for carts that were never submitted under `key`.
+pub fn key_for(user: &str, key: &str) -> String {
+    // The digits alone would not keep apart two users of one slot. The encoded user has no slash.
+    let mut business_key = format!("{}/{key}~", percent_encoded(user.as_bytes()));
+    business_key.extend(ending_in_slot(&reservation(&business_key), slot_of_partition(user)));
+    business_key
+}
+
+/// Generates a request id for a submission, from 120 random bits. It is stored beside the business key, so it adds no
+/// shard to the transaction.
+pub fn new_request_id(business_key: &str) -> String {
+    let mut id: String = random_digits().chain(random_digits()).collect();
+    id.extend(ending_in_slot(&claim(&id), slot(&reservation(business_key))));
+    id
+}
+
+fn random_digits() -> impl Iterator<Item = char> {
+    let bits = random_u64();
+    (0..RANDOM_DIGITS).map(move |at| char::from(ID_DIGITS[(bits >> (5 * at)) as usize & 31]))
 }
 
 /// Rejects a text that cannot be an order id.
@@ -118,12 +141,35 @@ mod tests {
 
     #[test]
     fn the_row_that_archiving_leaves_is_in_the_same_shard_as_the_order() {
-        let id = new_order_id();
-        assert_eq!(id.len(), ORDER_PREFIX.len() + ORDER_DIGITS);
+        let id = new_order_id("ana");
+        assert_eq!(id.len(), "o-4hn01kmy9fksvd3z".len());
         assert!(check_order_id(&id).is_ok(), "{id}");
         assert_eq!(tag(&order(&id)), tag(&fence(&id)));
         assert!(is_fence(&fence(&id)) && !is_fence(&order(&id)));
-        assert_ne!(id, new_order_id());
+        assert_ne!(id, new_order_id("ana"));
+    }
+
+    #[test]
+    fn all_generated_keys_lie_in_the_slot_of_the_user() {
+        for user in ["ana", "Müller", "a}b", "{a}", "42", "50%25"] {
+            let key = key_for(user, "{cart} 23");
+            for row in [order(&new_order_id(user)), reservation(&key), claim(&new_request_id(&key))] {
+                assert_eq!(slot(&row), slot(&view_row(user)), "{row:?}");
+            }
+        }
+    }
+
+    /// If these keys change, a repeated submission creates a second order.
+    #[test]
+    fn derived_business_keys_are_stable() {
+        assert_eq!(key_for("ana", "cart-23"), "ana/cart-23~383c");
+        assert_eq!(key_for("Müller", "{a} b"), "M%C3%BCller/{a} b~3g4r");
+    }
+
+    #[test]
+    fn two_users_of_one_slot_get_different_business_keys() {
+        let neighbour = trivet_base::keyspace::beside("user-", "ana").expect("valid");
+        assert_ne!(key_for("ana", "cart-1"), key_for(&neighbour, "cart-1"));
     }
 
     #[test]
