@@ -10,7 +10,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use trivet_base::keyspace::Layout;
 use trivet_base::text;
-use trivet_base::types::{Edition, Partitioning, Timestamp};
+use trivet_base::types::{DeclaredLocality, Edition, Partitioning, Timestamp};
 use trivet_wire::admin::{TableDetails, ViewDetails};
 
 use crate::error::{BackupError, Cause, Result};
@@ -108,6 +108,9 @@ pub struct TableSettings {
     /// The default time to live, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_ttl_ms: Option<u64>,
+    /// The family and the owner. The family also names tables that the backup lacks.
+    #[serde(default, skip_serializing_if = "DeclaredLocality::is_empty")]
+    pub locality: DeclaredLocality,
 }
 
 /// A file of a backup.
@@ -144,7 +147,7 @@ pub struct ViewEntry {
 
 impl TableSettings {
     /// The settings of an existing table.
-    pub fn from_details(details: &TableDetails) -> TableSettings {
+    pub fn from_details(details: &TableDetails, locality: DeclaredLocality) -> TableSettings {
         let layout = Layout::of(&details.table);
         let starts = details.shards.iter().skip(1).filter_map(|shard| layout.decode(&shard.start).ok());
         let split_points = match details.table.partitioning {
@@ -160,6 +163,7 @@ impl TableSettings {
             read_replica_zone: details.table.read_replica_zone.clone(),
             history_ms: details.table.history_ms,
             default_ttl_ms: details.table.default_ttl_ms,
+            locality,
         }
     }
 }

@@ -409,6 +409,7 @@ impl BackupCommand<'_> {
         let BackupMoment { version, primary_ms, mirror_since_ms, history_from, incomplete, .. } =
             self.choose_moment(selection).await?;
 
+        let mut localities = self.client.admin().declared_localities().await?;
         let mut entries = Vec::new();
         let mut parts = Vec::new();
         for (at, details) in selection.tables.iter().enumerate() {
@@ -423,7 +424,10 @@ impl BackupCommand<'_> {
             entries.push(TableEntry {
                 name,
                 id,
-                settings: TableSettings::from_details(details),
+                settings: TableSettings::from_details(
+                    details,
+                    localities.remove(&details.table.name).unwrap_or_default(),
+                ),
                 continues,
                 files: Vec::new(),
             });

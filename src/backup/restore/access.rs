@@ -93,6 +93,7 @@ fn steps_of(plan: &RestorePlan<'_>) -> Result<Vec<ProposedStep>> {
         if table.names.begun.is_none() {
             steps.push(step(Request::CreateTable(table.creation().encode())));
         }
+        steps.extend(table.family_change().map(Request::AlterTable).map(step));
         if let Some(ttl) = table.pending_ttl() {
             let default_ttl_ms = u64::try_from(ttl.as_millis()).ok();
             let request = v1::AlterTableRequest { default_ttl_ms, ..table.alteration().into() };
@@ -102,6 +103,7 @@ fn steps_of(plan: &RestorePlan<'_>) -> Result<Vec<ProposedStep>> {
     for view in plan.views.iter().filter(|view| view.names.begun.is_none()) {
         steps.push(step(Request::CreateView(plan.new_view(view).encode())));
     }
+    steps.extend(plan.tables.iter().filter_map(PlannedTable::owner_change).map(Request::AlterTable).map(step));
 
     steps.extend(plan.extras.rules_change()?.map(|change| step(Request::ApplyRules(change.into()))));
     steps.extend(plan.extras.creations().map(|creation| match creation {

@@ -104,6 +104,8 @@ impl Restore<'_> {
                 let created = admin.create_table(table.creation()).await;
                 ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?.table.id);
             }
+            // An empty table moves to its family at no cost.
+            self.change_locality(table, table.family_change()).await?;
             self.write(table, restored, plan.rows()).await.map_err(|error| error.about(name))?;
             // Set after the rows are written, so that those without a time to live get none.
             if table.pending_ttl().is_some() {
@@ -124,6 +126,11 @@ impl Restore<'_> {
                 created => created,
             };
             ids.insert(staging, created.map_err(|error| BackupError::from(error).about(name))?);
+        }
+
+        // The owners come last, because the writes of foreign rows would need notices.
+        for table in &plan.tables {
+            self.change_locality(table, table.owner_change()).await?;
         }
         Ok(ids)
     }

@@ -135,6 +135,8 @@ fn differing_settings(one: &TableSettings, other: &TableSettings) -> Option<Stri
         ("replication", one.replication != other.replication),
         ("read replicas", one.read_replicas != other.read_replicas),
         ("zone of the read replicas", one.read_replica_zone != other.read_replica_zone),
+        ("owner", one.locality.owner != other.locality.owner),
+        ("family", one.locality.family != other.locality.family),
     ];
     let names: Vec<&str> = settings.into_iter().filter(|(_, differs)| *differs).map(|(name, _)| name).collect();
     (!names.is_empty()).then(|| names.join(", "))

@@ -34,6 +34,7 @@ impl Restore<'_> {
             plan.notes.extend(self.check_rows(table, limits.as_ref()).await?);
         }
 
+        self.plan_localities(plan, &rights).await?;
         self.check_writes(plan, request).await?;
         self.check_approvals(plan).await
     }

@@ -11,6 +11,7 @@
 //! | `plan` | selects from them, and chooses names |
 //! | `fingerprint` | the settings of a table as a part of its staging name |
 //! | `check` | checks a plan against the files and the cluster |
+//! | `locality` | restores families and owners |
 //! | `access` | checks rights and approvals, and proposes the restore |
 //! | `rows` | reads the rows of a table from a chain of backups, writes them, and compares them |
 //! | `extras` | restores rules and users |
@@ -23,6 +24,7 @@ mod between;
 mod check;
 mod extras;
 mod fingerprint;
+mod locality;
 mod plan;
 mod rows;
 mod rules;

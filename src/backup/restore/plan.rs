@@ -7,7 +7,8 @@ use sha2::{Digest, Sha256};
 use trivet_base::catalog::tables_of_view;
 use trivet_base::text;
 use trivet_base::types::{
-    Edition, Level, Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId, Timestamp,
+    DeclaredLocality, Edition, Level, Partitioning, SHARDS_MAX, TABLE_NAME_BYTES_MAX, TableDescriptor, TableId,
+    Timestamp,
 };
 use trivet_client::leftovers::{REPLACED, STAGING, is_leftover, is_staging};
 use trivet_client::queue::{LEASES_TABLE, table_of_queue};
@@ -86,6 +87,12 @@ pub struct PlannedTable<'a> {
     staged_ttl: Option<Duration>,
     /// The default time to live.
     pub default_ttl: Option<Duration>,
+    /// The family and the owner that the backup records.
+    pub(super) locality: DeclaredLocality,
+    /// The table whose family the staging table has yet to join.
+    pub(super) pending_beside: Option<String>,
+    /// The owner that the staging table still lacks.
+    pub(super) pending_owner: Option<String>,
     /// The backups that contain the table, oldest first.
     pub chain: Vec<(&'a Backup, &'a TableEntry)>,
     /// The version up to which rows are restored.
@@ -338,6 +345,9 @@ impl<'a> RestorePlan<'a> {
                 settings,
                 staged_ttl,
                 default_ttl,
+                locality: source.settings.locality.clone(),
+                pending_beside: None,
+                pending_owner: None,
                 chain,
                 upto: source.upto,
                 rows: 0,

@@ -58,6 +58,10 @@ impl Directory {
         (self.cluster(), recovered_ms, self.next_id(Counter::Table)).hash(&mut hasher);
         for id in self.tables().map(|entry| entry.descriptor.id) {
             (id, self.version(&RowKey::Table(id))).hash(&mut hasher);
+            // Without the row, nodes of version 0.5.0 must compute the same fingerprint.
+            if let Some(version) = self.version(&RowKey::Locality(id)) {
+                version.hash(&mut hasher);
+            }
         }
         // Below this level, nodes of version 0.4.0 must compute the same fingerprint.
         let level = self.level().level;
@@ -72,6 +76,7 @@ impl Directory {
             created: self.created(entry.descriptor.id),
         };
         let tables = (known != Some(fingerprint)).then(|| self.mirrored_tables().map(describe).collect());
+        let localities = (tables.is_some() && level >= Level::OWNERS).then(|| self.declared_localities(is_mirrored));
         let cluster = self.cluster().unwrap_or_default();
         let row = self.mirror().cloned();
         let unmirrored = self.tables().map(|entry| &entry.descriptor).filter(|table| !is_mirrored(&table.name));
@@ -88,6 +93,7 @@ impl Directory {
             unmirrored: unmirrored.cloned().collect(),
             access: self.access_checksums(),
             survey: ShardSurvey::default(),
+            localities,
         }
     }
 

@@ -46,6 +46,7 @@
 mod access;
 pub mod change;
 mod directory;
+mod locality;
 mod mirror;
 mod plans;
 mod rows;

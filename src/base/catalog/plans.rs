@@ -89,7 +89,12 @@ impl Directory {
                 let id = next.unwrap_or(table).id.0;
                 let voters = table.desired_replication.unwrap_or(table.replication);
                 let state = (id, voters, history_ms, default_ttl_ms, read_replicas, read_replica_zone);
-                Some(if kind == "table" { serde_json::json!(state).to_string() } else { id.to_string() })
+                let state = match self.locality(table.id) {
+                    Some(locality) => serde_json::json!((state, locality)),
+                    // The stored plans of 0.5.0 have this form.
+                    None => serde_json::json!(state),
+                };
+                Some(if kind == "table" { state.to_string() } else { id.to_string() })
             }
             ("link", name) => self.link(name).map(|row| match row.requests.alterations {
                 // The stored plans of 0.4.0 have only the id.

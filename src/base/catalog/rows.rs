@@ -283,7 +283,7 @@ pub struct HistoryRow {
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct LocalityRow {
-    /// Tables with the same value form a family. It is the id of the first member, which may have been dropped since.
+    /// Tables with the same value form a family. The value comes from the ids of tables, but no table has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub family: Option<TableId>,
     /// The path of the field that names the owner of a document, such as `user_id`.

@@ -18,6 +18,7 @@ mod increment;
 mod level;
 mod limits;
 mod link;
+mod locality;
 mod lookup;
 mod mirror;
 mod older;
@@ -56,6 +57,7 @@ pub use link::{
     LinkReport, LinkRequests, LinkRow, LinkSource, LinkState, LinkStatus, LinkTarget, LinkedTable, OnBadRow, PeerOffer,
     RUNNERS_TAG, RetainedLog, RunnerOffer, SourceTable, TopicFormat, Verification,
 };
+pub use locality::{DeclaredLocalities, DeclaredLocality};
 pub use lookup::{Lookup, ViewKey, ViewRow};
 pub use mirror::{
     CopiedPeriod, CutSchema, IDEMPOTENCY_TABLE, LEASES_TABLE, MIRROR_HOLD_MS_DEFAULT, MirrorCause, MirrorChange,

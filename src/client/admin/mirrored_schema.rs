@@ -41,6 +41,20 @@ impl MirroredSchema {
         self.run(Request::AlterTable(v1::AlterTableRequest { default_ttl_ms, ..change.into() })).await
     }
 
+    /// Copies a family or an owner. `None` keeps a setting, and an empty text removes it. Needs feature level 5.
+    pub async fn copy_locality(&self, table: &str, beside: Option<String>, owner: Option<String>) -> Result<()> {
+        self.admin.check_locality_level(beside.clone(), owner.clone()).await?;
+        let name = table.to_owned();
+        self.run(Request::AlterTable(v1::AlterTableRequest {
+            name,
+            beside,
+            owner,
+            copies_locality: true,
+            ..Default::default()
+        }))
+        .await
+    }
+
     /// Like [`Admin::rename_tables`].
     pub async fn rename_tables(&self, tables: Vec<Renaming>) -> Result<()> {
         let tables = tables.into_iter().map(Into::into).collect();

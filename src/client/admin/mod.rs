@@ -9,6 +9,7 @@ mod apply;
 mod approvals;
 mod backup;
 mod links;
+mod locality;
 mod mirror;
 pub mod mirrored_schema;
 pub mod rights;
@@ -154,10 +155,16 @@ impl Admin {
     /// Like [`Admin::create_table`], with a default time to live for the puts and new counters that name none. A
     /// default needs feature level 3.
     pub async fn create_table_with_ttl(&self, table: NewTable, ttl: Option<Duration>) -> Result<TableDetails> {
-        let request = &v1::CreateTableRequest { default_ttl_ms: default_ttl_ms(ttl)?, ..table.clone().encode() };
+        self.create_table_from(&v1::CreateTableRequest { default_ttl_ms: default_ttl_ms(ttl)?, ..table.encode() }).await
+    }
+
+    /// Like [`Admin::create_table`], with all fields of the request, such as `beside` and `owner`.
+    /// [`NewTable::encode`] returns a request to start from.
+    pub async fn create_table_from(&self, request: &v1::CreateTableRequest) -> Result<TableDetails> {
+        self.check_locality_level(request.beside.clone(), request.owner.clone()).await?;
         let created = self
             .ask(None, |node, until| async move {
-                if request.default_ttl_ms.is_some() {
+                if request.default_ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) {
                     let trial = v1::CreateTableRequest { dry_run: true, ..request.clone() };
                     knows_default_ttl(&node.send_create_table(trial, until).await?)?;
                 }
@@ -165,8 +172,8 @@ impl Admin {
             })
             .await?;
 
-        if !table.dry_run {
-            self.wait_for_map(&table.name, Presence::Present).await;
+        if !request.dry_run {
+            self.wait_for_map(&request.name, Presence::Present).await;
         }
         Ok(created)
     }
@@ -198,17 +205,19 @@ impl Admin {
     /// Errors: `UNKNOWN_TABLE`, `TABLE_EXISTS` if the new name is taken, `INVALID_REQUEST`, and `RESULT_UNDETERMINED`
     /// if the node failed during the call.
     pub async fn alter_table(&self, change: TableChange) -> Result<TableDetails> {
-        self.alter(&change.into()).await
+        self.alter_table_from(&change.into()).await
     }
 
     /// Like [`Admin::alter_table`], and sets the table's default time to live, or with `None` removes it. Stored rows
     /// keep their expiry. A default needs feature level 3, and a view cannot have one.
     pub async fn alter_table_with_ttl(&self, change: TableChange, ttl: Option<Duration>) -> Result<TableDetails> {
         let default_ttl_ms = Some(default_ttl_ms(ttl)?.unwrap_or(0));
-        self.alter(&v1::AlterTableRequest { default_ttl_ms, ..change.into() }).await
+        self.alter_table_from(&v1::AlterTableRequest { default_ttl_ms, ..change.into() }).await
     }
 
-    async fn alter(&self, request: &v1::AlterTableRequest) -> Result<TableDetails> {
+    /// Like [`Admin::alter_table`], with all fields of the request. They take effect together or not at all.
+    pub async fn alter_table_from(&self, request: &v1::AlterTableRequest) -> Result<TableDetails> {
+        self.check_locality_level(request.beside.clone(), request.owner.clone()).await?;
         let altered = self
             .ask(None, |node, until| async move {
                 if request.default_ttl_ms.is_some_and(|ttl_ms| ttl_ms > 0) {

@@ -81,6 +81,7 @@ mod tests {
     /// The difference after the view at this place of `VIEWS` got another value at the JSON pointer `path`.
     fn after(view: usize, path: &str, value: Value, sources: &[&str]) -> String {
         let mut found = parse(VIEWS[view].1);
+        found["shards"] = Value::Null;
         found["sources"][0]["include"] = Value::Null;
         found["sources"][0]["group_by"] = Value::Null;
         *found.pointer_mut(path).expect("a field") = value;

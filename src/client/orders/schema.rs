@@ -5,14 +5,17 @@
 //! settings of the shop, and lists of what checkouts have taken (see `returns`). Their keys begin with a brace.
 
 use trivet_base::access::{Keys, Need, Right};
-use trivet_base::types::{Error, Partitioning, Reason, Result, TableDescriptor};
+use trivet_base::types::{Error, Level, Partitioning, Reason, Result, SHARDS_MAX, TableDescriptor};
 use trivet_wire::admin::{NewTable, NewView};
+use trivet_wire::proto::v1::CreateTableRequest;
 
 use super::definitions;
 use crate::{Admin, Client};
 
 /// Orders that are not archived, by order id.
 pub const ORDERS: &str = "orders";
+/// The owner of a new table [`ORDERS`].
+pub const ORDERS_OWNER: &str = "user_id";
 /// Used business keys and request ids.
 pub const ORDER_KEYS: &str = "order_keys";
 /// Archived orders, by order id.
@@ -57,13 +60,12 @@ include = ["order.order_id", "order.status", "order.amount", "order.created_ms"]
 "#,
 );
 
-/// The views that every setup creates, and their definitions.
+/// The views that every setup creates, and their definitions. Each starts with as many shards as its first source has.
 pub const VIEWS: [(&str, &str); 3] = [
     (
         ORDERS_BY_USER,
         r#"name = "orders_by_user"
 kind = "rekeyed"
-shards = 8
 
 [[sources]]
 table = "orders"
@@ -149,7 +151,8 @@ impl Made {
 }
 
 /// Creates the missing tables and views, and leaves existing ones unchanged. After an interruption, call it again.
-/// It checks all names and rights before it creates anything.
+/// It checks all names and rights before it creates anything. From feature level 5 on, a new table [`ORDERS`] gets
+/// the owner `user_id`.
 ///
 /// Errors: `TABLE_EXISTS` if one of the names belongs to a table of another kind or to a view that does not fit (see
 /// [`check_views`]), and the errors of creating a table or view.
@@ -224,7 +227,11 @@ async fn table(client: &Client, name: &'static str, options: &SetUp) -> Result<M
     if let Some(made) = check_existing(&admin, name, "hash table", fits, options).await? {
         return Ok(made);
     }
-    made(admin.create_table(NewTable::hash(name, options.shards)).await)
+
+    // The client's own map may not show yet that the level was raised.
+    let has_owner = name == ORDERS && admin.topology().await?.level >= Level::OWNERS;
+    let owner = has_owner.then(|| ORDERS_OWNER.to_owned());
+    made(admin.create_table_from(&CreateTableRequest { owner, ..NewTable::hash(name, options.shards).encode() }).await)
 }
 
 /// Creates one view from its definition, if the view is missing.
@@ -233,7 +240,11 @@ async fn view(client: &Client, name: &'static str, definition: &str, options: &S
     if let Some(made) = check_existing(&admin, name, "view", |table| table.view.is_some(), options).await? {
         return Ok(made);
     }
-    made(admin.create_view(NewView::of(definition)).await)
+
+    // A family shares its split points, so a view with more shards would split all its tables.
+    let source = sources_of(definition).next().expect("each view of orders has a source");
+    let shards = admin.table(source).await?.shards.len().clamp(1, SHARDS_MAX as usize);
+    made(admin.create_view(NewView::of(&format!("shards = {shards}\n{definition}"))).await)
 }
 
 /// Looks up a table or view. Returns `None` if it does not exist and must be created, and an error if the name belongs

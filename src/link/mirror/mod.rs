@@ -16,6 +16,7 @@
 mod compare;
 mod duty;
 mod failure;
+mod locality;
 mod own_tables;
 mod pairing;
 mod peer;

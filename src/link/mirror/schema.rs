@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use trivet_base::types::{Level, MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp, is_reserved_name};
+use trivet_base::types::{
+    DeclaredLocalities, Level, MirrorRow, MirroredTable, Result, TableDescriptor, Timestamp, is_reserved_name,
+};
 use trivet_client::Client;
 
 /// The part of a catalog that concerns the mirror.
@@ -12,6 +14,8 @@ pub struct ClusterSchema {
     pub row: Option<MirrorRow>,
     /// The mirrored tables and views.
     pub all: Vec<MirroredTable>,
+    /// Their families and owners. `None` below feature level 5.
+    pub localities: Option<DeclaredLocalities>,
     /// The cluster's time at the last refresh, in milliseconds since 1970.
     pub now_ms: u64,
     /// When the cluster was last recovered from a lost quorum, or zero.
@@ -41,6 +45,7 @@ impl ClusterSchema {
         self.access = read.access;
         if let Some(all) = read.tables {
             self.all = all;
+            self.localities = read.localities;
             self.fingerprint = Some(read.fingerprint);
         }
         Ok(())

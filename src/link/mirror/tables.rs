@@ -17,7 +17,7 @@ use super::pairing::{OUTGOING, incoming};
 use super::renames::rename;
 use super::rows::TableSnapshot;
 use super::schema::ClusterSchema;
-use super::views;
+use super::{locality, views};
 
 /// Creates the local table for a source, with about the same shards.
 pub async fn create(
@@ -57,6 +57,7 @@ pub fn describe(theirs: &ClusterSchema, ours: &ClusterSchema, sources: &BTreeMap
         settings: all.values().map(|it| (it.name.clone(), (it.history_ms, it.default_ttl_ms))).collect(),
         views: views.iter().map(|(name, view)| (name.clone(), view.definition.clone())).collect(),
         editions: editions.collect(),
+        localities: theirs.localities.clone(),
     }
 }
 
@@ -87,7 +88,7 @@ pub async fn align(client: &Client, link: LinkId, ours: &mut ClusterSchema, want
             change.alter_table(settings, default_ttl_ms).await?;
         }
     }
-    Ok(())
+    locality::align(&change, ours, wanted).await
 }
 
 /// Whether a table has no rows, neither at the cut `at` nor among those that have arrived since.

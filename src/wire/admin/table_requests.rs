@@ -117,7 +117,7 @@ impl NewTable {
         })
     }
 
-    /// Encodes the request without a default time to live. A caller that needs one sets `default_ttl_ms` afterwards.
+    /// Encodes the request without a default time to live, a family or an owner. A caller sets those afterwards.
     pub fn encode(self) -> v1::CreateTableRequest {
         let (partitioning, group_delimiter) = encode_partitioning(self.partitioning);
         v1::CreateTableRequest {
@@ -132,6 +132,8 @@ impl NewTable {
             dry_run: self.dry_run,
             read_replicas: self.read_replicas,
             read_replica_zone: self.read_replica_zone,
+            beside: None,
+            owner: None,
         }
     }
 }
@@ -180,6 +182,9 @@ impl From<TableChange> for v1::AlterTableRequest {
             dry_run: change.dry_run,
             read_replicas: change.read_replicas,
             read_replica_zone: change.read_replica_zone,
+            beside: None,
+            owner: None,
+            copies_locality: false,
         }
     }
 }

@@ -181,6 +181,8 @@ impl From<TableDetails> for v1::TableInfo {
             shards: details.shards.into_iter().map(Into::into).collect(),
             view: details.table.view.is_some(),
             desired_replication: details.table.desired_replication,
+            owner: None,
+            family: Vec::new(),
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::links::{refuse_expiry, refuse_linked};
+use super::locality::{LocalityChange, change_locality};
 use super::tables::{READ_REPLICAS_MAX, REPLICATION_MAX, default_ttl, restart_history, unknown_table};
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
@@ -52,6 +53,16 @@ pub fn alter_table(
     name: &str,
     request: &Alteration,
 ) -> Result<(TableDescriptor, Option<Write>)> {
+    alter_table_with_locality(directory, name, request, &LocalityChange::default())
+}
+
+/// Like [`alter_table`], and changes the family and the owner in the same write.
+pub fn alter_table_with_locality(
+    directory: &Directory,
+    name: &str,
+    request: &Alteration,
+    locality: &LocalityChange,
+) -> Result<(TableDescriptor, Option<Write>)> {
     let former = alterable(directory, name)?;
     let mut table = former.clone();
 
@@ -97,12 +108,12 @@ pub fn alter_table(
     if let Some(new) = request.name.as_deref().filter(|new| *new != name) {
         table = rename(&mut draft, vec![(table, new)])?.remove(0);
     }
-    if table == former {
-        return Ok((table, None));
-    }
+    change_locality(&mut draft, &table, table.id, locality)?;
 
-    draft.put(&RowKey::Table(table.id), &table);
-    Ok((table, Some(draft.finish()?)))
+    if table != former {
+        draft.put(&RowKey::Table(table.id), &table);
+    }
+    Ok((table, draft.finish_if_changed()?))
 }
 
 /// Renames tables and views in one write. One may get the name that another gives up. The definitions of views change

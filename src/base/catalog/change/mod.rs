@@ -21,6 +21,7 @@ mod holds;
 mod levels;
 mod link_conflicts;
 mod links;
+mod locality;
 mod merges;
 mod mirror;
 mod nodes;
@@ -41,7 +42,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 
 pub use access::{change_access, enforce_from_the_start};
-pub use alter::{Alteration, Renaming, alter_table, rename_tables};
+pub use alter::{Alteration, Renaming, alter_table, alter_table_with_locality, rename_tables};
 pub use carriers::{JOINING_MAX, begin_joining, begin_leaving, create_carrier, finish_exchange, remove_carrier};
 pub use copies::{REPLICATION_DEFAULT, add_replica, note_desired, remove_replica};
 pub use fences::{Fenced, ReleasedName, begin_fence, finish_fence, forget_requests, lift_fences, released_names};
@@ -52,6 +53,7 @@ pub use levels::{check_level, set_level};
 pub use links::{
     LINKS_MAX, advance_links, alter_link, change_link, check_link, create_link, dismiss_dead_letters, no_runner,
 };
+pub use locality::{FAMILY_TABLES_MAX, LocalityChange};
 pub use merges::{abandon_merge, begin_merge, finish_merge};
 pub use mirror::{advance_mirror, change_mirror};
 pub use nodes::{
@@ -65,8 +67,9 @@ pub use rules::{RULES_MAX, set_rules};
 pub use settings::set_settings;
 pub use splits::{begin_split, finish_split};
 pub use tables::{
-    Creation, NewTable, REMOVALS_MAX, REPLICATION_MAX, SHARDS_MAX, change_view, create_table, drop_table, finish_drop,
-    mark_ready, name_of_next, replace_former_view, require_default_ttl, unknown_table, view_named,
+    Creation, NewTable, REMOVALS_MAX, REPLICATION_MAX, SHARDS_MAX, change_view, create_table, create_table_cut_at,
+    drop_table, finish_drop, mark_ready, name_of_next, replace_former_view, require_default_ttl, unknown_table,
+    view_named,
 };
 pub use votes::{SYSTEM_VOTERS_MAX, assign_votes, relieve_lost};
 pub use zones::{check_drain, current_zones, plan_zones, set_zones};

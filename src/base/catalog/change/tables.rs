@@ -5,13 +5,14 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::links::refuse_linked;
+use super::locality::{LocalityChange, change_locality};
 use super::{Draft, Write};
 use crate::catalog::directory::{Directory, TableEntry};
 use crate::catalog::rows::{Counter, HistoryRow, RowKey, encode_row};
 use crate::keyspace::Layout;
 use crate::types::{
     Action, Error, Level, NodeId, Operation, Partitioning, Reason, ReplicaDescriptor, ReplicaId, ReplicaRole, Result,
-    ShardDescriptor, ShardId, TableDescriptor, TableId, TableState, ViewDescriptor, check_table_name,
+    ShardDescriptor, ShardId, Slot, TableDescriptor, TableId, TableState, ViewDescriptor, check_table_name,
 };
 
 /// Maximum number of shards of a new table.
@@ -97,6 +98,19 @@ pub fn create_table(
     request: &NewTable,
     place: impl FnOnce(&[ShardId]) -> Result<Vec<Vec<NodeId>>>,
 ) -> Result<Creation> {
+    create_table_cut_at(directory, request, &LocalityChange::default(), &[], place)
+}
+
+/// Like [`create_table`], and cuts the last shard of a hash table before each of these ascending slots. The cuts count
+/// as automatic splits, so merges may undo them. The table gets this family and owner, or inherits those of the table
+/// that it empties.
+pub fn create_table_cut_at(
+    directory: &Directory,
+    request: &NewTable,
+    locality: &LocalityChange,
+    cuts: &[Slot],
+    place: impl FnOnce(&[ShardId]) -> Result<Vec<Vec<NodeId>>>,
+) -> Result<Creation> {
     check_table_name(&request.name)?;
     let former = if request.empties { Some(droppable(directory, &request.name)?) } else { None };
     if former.is_none() && directory.name_is_taken(&request.name) {
@@ -123,8 +137,18 @@ pub fn create_table(
         state: TableState::Ready,
         view: request.view.clone(),
     };
+    change_locality(&mut draft, &table, former.map_or(table.id, |former| former.id), locality)?;
 
-    let ranges = Layout::of(&table).initial_ranges(request.shards, &request.split_points)?;
+    let layout = Layout::of(&table);
+    let mut ranges = layout.initial_ranges(request.shards, &request.split_points)?;
+    let requested = ranges.len();
+    for &slot in cuts {
+        let (start, end) = ranges.pop().expect("a table has a shard");
+        let at = layout.cut_before_slot(slot)?;
+        layout.check_cut(&start, &end, &at)?;
+        ranges.extend([(start, at.clone()), (at, end)]);
+    }
+
     let ids: Vec<ShardId> = ranges.iter().map(|_| ShardId(draft.take(Counter::Shard))).collect();
     let placed = place(&ids)?;
     if placed.len() != ids.len() {
@@ -144,7 +168,8 @@ pub fn create_table(
         let voters = replicas.iter().filter(|replica| replica.role == ReplicaRole::Voter);
         let founders = voters.map(|replica| replica.id).collect();
         let range = (start.to_vec(), end.to_vec());
-        let shard = ShardDescriptor { founders, ..ShardDescriptor::new(id, table.id, range, replicas) };
+        let unasked = shards.len() >= requested;
+        let shard = ShardDescriptor { founders, unasked, ..ShardDescriptor::new(id, table.id, range, replicas) };
         draft.put_fresh(&RowKey::Shard(table.id, id), &shard);
         shards.push(shard);
     }
@@ -180,7 +205,7 @@ fn check_settings(request: &NewTable) -> Result<()> {
     Ok(())
 }
 
-fn allocate_table_id(draft: &mut Draft<'_>) -> Result<TableId> {
+pub(super) fn allocate_table_id(draft: &mut Draft<'_>) -> Result<TableId> {
     if draft.directory.next_id(Counter::Table) > u64::from(TableId::RESERVED) {
         draft.counters.insert(Counter::Table, REPAIRED_TABLE_ID);
     }

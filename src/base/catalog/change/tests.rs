@@ -3,6 +3,7 @@
 
 mod link_conflicts;
 mod links;
+mod locality;
 mod mirror;
 mod plans;
 mod votes;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::types::{Edition, SeenRequests, TableId, Timestamp};
+use crate::types::{DeclaredLocalities, Edition, SeenRequests, TableId, Timestamp};
 
 /// This cluster's tables at `local` equal the peer's tables at `source`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -44,6 +44,9 @@ pub struct CutSchema {
     /// The edition of each view. Empty if the mirror cannot choose editions.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub editions: BTreeMap<String, Edition>,
+    /// The families and owners. `None` if the primary or the runner cannot have any; the local ones then stay.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub localities: Option<DeclaredLocalities>,
 }
 
 impl MirrorCut {

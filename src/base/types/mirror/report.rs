@@ -6,7 +6,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::{MirrorCause, MirrorCut, MirrorRow};
-use crate::types::{ClusterId, Level, SeenRequests, TableDescriptor, TableId, Takeovers, Timestamp};
+use crate::types::{
+    ClusterId, DeclaredLocalities, Level, SeenRequests, TableDescriptor, TableId, Takeovers, Timestamp,
+};
 
 /// A status that is older than this many milliseconds has no runner. A change of runners takes less.
 const STATUS_AGE_MS_MAX: u64 = 10_000;
@@ -199,6 +201,9 @@ pub struct MirrorSchema {
     pub access: BTreeMap<String, u32>,
     /// Empty unless the caller has requested it.
     pub survey: ShardSurvey,
+    /// The families and owners of `tables`. `None` without `tables`, and below feature level 5.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub localities: Option<DeclaredLocalities>,
 }
 
 /// What only the shards of the mirrored tables know.
